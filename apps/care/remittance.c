@@ -1,7 +1,6 @@
 /* Remittance advices: which care claims each bank transfer pays. */
 #include "apps/care/remittance.h"
 #include "apps/common/letters/letters.h"
-#include "apps/common/people/contacts.h"
 #include "clients/core/rows.h"
 
 enum { REMITTANCE_ARENA_MAX = 1 << 30 }; /* a million transfers take under a third */
@@ -82,11 +81,10 @@ static void take_credit(void *ctx, struct table_row *row)
     struct document *d = r->document;
     const struct locale *locale = &d->locale;
     struct arena *a = locale->arena;
-    const struct contact holder = contacts_find(&r->letters->people, field_text(row, "holder"), a);
+    const char *holder = letters_name(r->letters, field_text(row, "holder"));
     const int64_t cents = field_money(row, "amount");
     const int64_t minutes = field_int(row, "minutes");
-    const char *client =
-        arena_printf(a, "%s\n%s", contact_clean(a, &holder).name, field_text(row, "id"));
+    const char *client = arena_printf(a, "%s\n%s", holder, field_text(row, "id"));
     const char *period = arena_printf(a, "%s – %s", locale_date(locale, field_day(row, "from")),
                                       locale_date(locale, field_day(row, "before") - 1));
     const char *hours = arena_printf(a, "%d:%02d", (int)(minutes / 60), (int)(minutes % 60));
@@ -153,17 +151,21 @@ static err write_advice(struct remittance *r, const struct transfer *t)
     if (!r->stands) {
         return err_ok();
     }
-    struct document *d = letters_begin(l, t->who);
+    struct document *d = &l->document;
+    const char *name = arena_printf(&l->arena, "%s-%s", t->batch, t->who);
+    const char *facts = arena_printf(&l->arena, "payout=%lld amount=%lld", (long long)t->payout,
+                                     (long long)t->cents);
+    TRY(letters_begin(l, &(struct letter){.id = {"remittance", name, t->who, facts}}));
     r->document = d;
     document_title(d, document_phrase(d, PHRASE_REMITTANCE_TITLE));
     document_fact(d, document_phrase(d, PHRASE_REMITTANCE_BATCH), t->batch);
     document_text(d, STYLE_NORMAL,
                   PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD, locale_money(&d->locale, t->cents),
-                              locale_day(&d->locale, r->day)));
+                              locale_day(&d->locale, letters_keep_day(l, "paid", r->day))));
     TRY(put_claims(r, t));
     document_text(d, STYLE_SMALL, document_phrase(d, PHRASE_REMITTANCE_NOTE));
     l->total_cents += t->cents;
-    return letters_end(l, arena_printf(d->locale.arena, "%s-%s", t->batch, t->who));
+    return letters_end(l, name);
 }
 
 static err write_selected(struct remittance *r)
@@ -197,4 +199,4 @@ static err write_advices(struct letters *l)
     return e;
 }
 
-const struct letter_kind LETTER_REMITTANCE = {"remittance", "payer", write_advices};
+const struct letter_kind LETTER_REMITTANCE = {"remittance", "payer", write_advices, true};

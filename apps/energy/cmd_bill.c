@@ -12,7 +12,6 @@
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/billing/seller_bills.h"
 #include "apps/energy/cmd_bill.h"
-#include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
@@ -23,7 +22,7 @@ enum { TEXTS_MAX = 1 << 30 };
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "only this member's bill; default: all that the profile may read", true},
-    {"people", "FILE", "people list with names, addresses and VAT numbers (CSV or .xlsx)", false},
+    {"people", "FILE", "people list (CSV or .xlsx); default: the organiser's stored list", false},
     {"lang", "LANGUAGE", "language if the list gives none: en, fr, nl or de; default: LANG", false},
     {"out", "DIR", "write each bill and the tables to this directory", false},
     {"html", "FILE", "write all bills to one printable HTML file", false},
@@ -40,6 +39,7 @@ static const struct option OPTIONS[] = {
      "write nothing and exit with 1 unless the bills are final and have\n"
      "all legally required details",
      false},
+    ISSUING_OPTIONS,
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -49,7 +49,7 @@ struct billing {
     const struct given *given;
     struct seller_period period;
     struct bill_month month;
-    struct people people;
+    struct issuing issuing;
     struct arena texts;
     struct bill_options options;
     struct payments payments;
@@ -77,34 +77,24 @@ struct bill_options cmd_bill_options(const struct given *g)
                                  .json = g->json};
 }
 
-static bool read_people(struct billing *b, const char *path)
+static int open_issuing(struct billing *b, struct law *law)
 {
-    struct findings findings = {0};
-    people_read(path, b->given->arguments[0], &b->people, &findings);
-    contacts_check(&b->people, &findings);
-    return findings_report(&findings);
-}
-
-static const char *joined(struct arena *a, const char *first, const char *sign, const char *second)
-{
-    return arena_printf(a, "%s%s%s", first, *first != '\0' && *second != '\0' ? sign : "", second);
-}
-
-static void take_person(struct arena *a, const struct person *from, struct bill_person *to)
-{
-    const char *const *c = from->cells;
-    const char *street = joined(a, c[PEOPLE_ADDRESS], "\n", c[PEOPLE_STREET]);
-    const char *town = joined(a, c[PEOPLE_POSTCODE], " ", c[PEOPLE_CITY]);
-    *to = (struct bill_person){.name = c[PEOPLE_NAME],
-                               .address = street[0] == '\0' ? "" : joined(a, street, "\n", town),
-                               .country = c[PEOPLE_COUNTRY],
-                               .vat = c[PEOPLE_VAT],
-                               .registration = c[PEOPLE_REGISTER],
-                               .iban = c[PEOPLE_IBAN],
-                               .note = c[PEOPLE_NOTE],
-                               .mandate = c[PEOPLE_MANDATE],
-                               .creditor = c[PEOPLE_CREDITOR]};
-    to->has_language = contacts_language(c[PEOPLE_LANGUAGE], &to->language);
+    const struct given *g = b->given;
+    const struct issuing_request request = {.law = law,
+                                            .role = "organiser",
+                                            .people = b->options.people,
+                                            .directory = given_value(g, "directory"),
+                                            .language = b->options.language,
+                                            .translate = given_has(g, "lang"),
+                                            .writes = bill_options_write_documents(&b->options),
+                                            .reissue = given_has(g, "reissue"),
+                                            .local = b->options.local,
+                                            .unsigned_seals = given_has(g, "unsigned")};
+    const int code = issuing_open(&request, &b->issuing);
+    if (b->issuing.list.found) {
+        b->options.people = b->issuing.list.path;
+    }
+    return code;
 }
 
 /* ---- what the manager is told ---- */
@@ -162,7 +152,7 @@ static bool lacks(const struct bill_member *one, enum bill_mention mention)
 /* Returns whether anything is missing. */
 static bool tell_missing(struct billing *b)
 {
-    const bool listed = given_value(b->given, "people") != NULL;
+    const bool listed = b->options.people != NULL;
     bool any = false;
     for (uint32_t k = 0; k < BILL_MENTIONS; k++) {
         const enum bill_mention mention = (enum bill_mention)k;
@@ -253,7 +243,7 @@ static int choose(struct billing *b)
                                 said[0], said[1]);
 }
 
-static int present(struct billing *b)
+static int present(struct billing *b, const struct bill_invoices *purchases)
 {
     const uint32_t not_final = 1U << BILL_WRONG | 1U << BILL_OPEN | 1U << BILL_CHANGED |
                                1U << BILL_REPRICED | 1U << BILL_UNBILLED;
@@ -270,19 +260,18 @@ static int present(struct billing *b)
     if (options->strict || !invoices) { /* invoices report their own missing details */
         missing = tell_missing(b);
     }
+    missing = missing || b->issuing.notices[ISSUING_UNCONFIRMED].count > 0;
     if (options->strict && (missing || (remarks & not_final) != 0)) {
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
     }
     if (!b->given->json) {
         show_plain_output();
     }
-    if (invoices) {
-        const int code = bill_invoices_write(options, &b->month, &b->people, &b->payments);
-        /* A wrong amount fails the command, but its files are still written for inspection. */
-        const bool only_wrong = code == EXIT_REFUSED && !bill_options_for_sending(options);
-        if (code != EXIT_DONE && !only_wrong) {
-            return code;
-        }
+    const int code = bill_invoices_write(purchases, options, &b->payments);
+    /* A wrong amount fails the command, but its files are still written for inspection. */
+    const bool only_wrong = code == EXIT_REFUSED && !bill_options_for_sending(options);
+    if (code != EXIT_DONE && !only_wrong) {
+        return code;
     }
     const err e = bill_files_write(options, &b->month, &why);
     if (failed(e)) {
@@ -299,7 +288,7 @@ static err read_payments(struct billing *b, struct law *law, struct seller_perio
     const struct payment_query query = {.first = period.first,
                                         .end = seller_month(period, period.months),
                                         .options = &b->options,
-                                        .people = &b->people};
+                                        .people = &b->issuing.list.people};
     return payments_read(law, &query, &b->month, &b->payments);
 }
 
@@ -324,7 +313,7 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
     }
     const int code = failed(*ret)
                          ? EXIT_DONE
-                         : seller_bills_show(&b->options, &seller, &b->people, &b->payments);
+                         : seller_bills_show(&b->options, &seller, &b->issuing, &b->payments);
     seller_done(&seller);
     return code;
 }
@@ -333,7 +322,6 @@ static int bill_month(struct billing *b, struct law *law, err *ret)
 {
     const struct given *g = b->given;
     struct bill_month *m = &b->month;
-    const char *list = given_value(g, "people");
     if (b->period.months != 1 || given_has(g, "draft")) {
         return complain(EXIT_USAGE, "quarters, years and --draft need a contract from the template "
                                     "`community`; a month is written 2026-07");
@@ -348,34 +336,37 @@ static int bill_month(struct billing *b, struct law *law, err *ret)
     if (failed(*ret)) {
         return EXIT_DONE;
     }
-    for (size_t i = 0; list != NULL && i < m->member_count; i++) {
-        const struct person *person = people_find(&b->people, m->members[i]->party);
-        if (person != NULL) {
-            take_person(&m->arena, person, &m->members[i]->person);
-        }
+    for (size_t i = 0; i < m->member_count; i++) {
+        const struct contact contact =
+            contacts_find(&b->issuing.list.people, m->members[i]->party, &m->arena);
+        m->members[i]->person = *bill_invoices_person(&contact, &m->arena);
     }
     bill_compose(m);
-    const int code = choose(b);
-    return code == EXIT_DONE ? present(b) : code;
+    int code = choose(b);
+    if (code == EXIT_DONE) {
+        struct bill_invoices purchases;
+        *ret = bill_invoices_make(m, &b->issuing, &purchases);
+        code = failed(*ret) ? code : present(b, &purchases);
+        bill_invoices_done(&purchases);
+    }
+    return code;
 }
 
 static int make_bills(struct billing *b)
 {
-    const struct given *g = b->given;
     struct law law = {0};
     struct session s;
-    if (given_has(g, "people") && !read_people(b, given_value(g, "people"))) {
-        return EXIT_USAGE;
-    }
-    int code = session_open(g, &s);
+    int code = session_open(b->given, &s);
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = law_load(&s, g->arguments[0], &law);
-    if (!failed(e)) {
-        people_bind_roles(&b->people, law_today(&law));
+    err e = law_load(&s, b->given->arguments[0], &law);
+    code = failed(e) ? code : open_issuing(b, &law);
+    if (!failed(e) && code == EXIT_DONE) {
         code = seller_supports(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
+        e = failed(e) ? e : issuing_finish(&b->issuing);
     }
+    issuing_done(&b->issuing);
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
@@ -398,7 +389,6 @@ static int run_bill(const struct given *g)
     arena_init(&b.texts, TEXTS_MAX);
     const int code = make_bills(&b);
     arena_done(&b.texts);
-    people_done(&b.people);
     bill_done(&b.month);
     return code;
 }
@@ -413,10 +403,13 @@ const struct command BILL = {
     "(2026-Q3) or a year. Amounts come from the ledger, names from --people. Without\n"
     "an output option, prints one line (or JSON object) per member. Reports missing\n"
     "invoice details and whether the period is not yet billed or was corrected since.\n"
-    "Exits with 1 if a ledger amount does not match the quantities behind it.",
+    "Exits with 1 if a ledger amount does not match the quantities behind it.\n\n"
+    "A complete invoice is archived when it is first written. Reprints keep its details,\n"
+    "whatever the list says by then; --reissue corrects a wrong address.",
     OPTIONS,
     "  concordat bill solar.roquefort 2026-07\n"
     "  concordat bill solar.sonnental 2026-Q3 --people members.csv --draft --pdf draft.pdf\n"
     "  concordat bill solar.roquefort 2026-07 --people people.csv --lang fr --out bills --strict\n"
+    "  concordat bill solar.roq 2026-07 --member solar.roq.m1 --reissue --out corrected\n"
     "  concordat bill energy.bill 2026-07 --member c01 --html c01.html\n",
     run_bill};

@@ -9,6 +9,7 @@
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
+#include "formats/text/name_list.h"
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "bill only this member; default: all", true},
@@ -24,6 +25,7 @@ struct closing {
     struct seller seller;
     struct list_import parts;
     int64_t gross[BILL_SIDES];
+    json_t *incomplete; /* the parties that lack readings */
 };
 
 static err check(struct closing *c)
@@ -47,6 +49,30 @@ static err check(struct closing *c)
     return err_ok();
 }
 
+static err report_gaps(struct closing *c)
+{
+    struct seller *s = &c->seller;
+    struct arena *a = &s->month.arena;
+    struct name_list parties = {0};
+    TRY(seller_read_energy(s));
+    for (size_t i = 0; i < s->member_count; i++) {
+        if (s->members[i]->gaps) {
+            name_list_add(&parties, s->members[i]->party, a);
+            json_array_append_new(c->incomplete, json_string(s->members[i]->party));
+        }
+    }
+    if (parties.count > 0) {
+        const char *period = seller_period_text(a, s->period);
+        complain(EXIT_DONE,
+                 "%s is incomplete: readings are missing for %s. After importing them, close %s "
+                 "again to bill the difference%s",
+                 period, name_list_text(&parties, a), period,
+                 s->period.months > 1 ? "; once it is closed, its months cannot be billed singly"
+                                      : "");
+    }
+    return err_ok();
+}
+
 static err close_period(struct closing *c, struct session *session, struct seller_period period)
 {
     const struct given *g = session->given;
@@ -60,6 +86,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
     const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check(c));
+    TRY(report_gaps(c));
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
     for (size_t i = 0; i < c->seller.member_count; i++) {
@@ -82,12 +109,12 @@ static void report(struct closing *c, const struct given *g)
     const char *period = seller_period_text(a, c->seller.period);
     const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned");
     if (g->json) {
-        show_json_line(json_pack("{ss ss sI sI sI sI sI sb}", "contract", c->law.name, "period",
-                                 period, "parties", (json_int_t)c->parts.row_count, "documents",
-                                 (json_int_t)c->seller.document_count, "invoiced_cents",
-                                 (json_int_t)c->gross[BILL_USED], "credited_cents",
-                                 (json_int_t)c->gross[BILL_MADE], "rejected",
-                                 (json_int_t)c->parts.rejected, "dry_run", dry));
+        show_json_line(json_pack(
+            "{ss ss sI sI sI sI sI sb sO}", "contract", c->law.name, "period", period, "parties",
+            (json_int_t)c->parts.row_count, "documents", (json_int_t)c->seller.document_count,
+            "invoiced_cents", (json_int_t)c->gross[BILL_USED], "credited_cents",
+            (json_int_t)c->gross[BILL_MADE], "rejected", (json_int_t)c->parts.rejected, "dry_run",
+            dry, "incomplete", c->incomplete));
     } else if (c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
                c->parts.rejected);
@@ -115,11 +142,13 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
+    c.incomplete = json_array();
     const err e = close_period(&c, &s, period);
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
         report(&c, g);
     }
+    json_decref(c.incomplete);
     list_import_done(&c.parts);
     seller_done(&c.seller);
     law_done(&c.law);

@@ -321,10 +321,12 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
-    printf("  concordat import members %s --contract %s\n\nEach month:\n", list, contract);
+    printf("  concordat import members %s --contract %s --register\n\nEach month:\n", list,
+           contract);
     printf("  concordat import readings FILE... --contract %s --points %s --as %s\n", contract,
            list, template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
     if (s->sells) {
+        printf("  concordat bill %s YYYY-MM --people %s --draft\n", contract, list);
         printf("  concordat community close %s YYYY-MM\n", contract);
     } else {
         printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract,

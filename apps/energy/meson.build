@@ -9,6 +9,7 @@ energy_app_dep = declare_dependency(
       'billing/bill_fetch.c', 'billing/bill_files.c', 'billing/bill_json.c',
       'billing/bill_invoices.c', 'billing/bill_options.c', 'billing/payments.c',
       'billing/bill_lines.c', 'billing/bill_source.c', 'billing/bill_wallets.c',
+      'billing/invoice_archive.c', 'billing/seller_payment.c',
       'billing/invoice_checks.c', 'billing/invoice_files.c', 'billing/seller.c',
       'billing/seller_bills.c', 'cmd_bill.c', 'cmd_community_close.c', 'cmd_community_new.c',
       'cmd_import.c', 'cmd_members.c', 'import/allocation.c', 'import/classify.c',

@@ -12,17 +12,42 @@ static const char *kind_of(const struct document *d, const struct tax_bill *b)
                                            : b->kind;
 }
 
-static struct document *begin(struct letters *l, const struct tax_bill *b, enum phrase title)
+/* Archives store this text: a change would reissue all their letters. */
+static const char *state_of(struct arena *a, const struct tax_bill *b)
 {
-    struct document *d = letters_begin(l, b->payer);
+    const char *state = arena_printf(
+        a, "relieved=%lld fees=%lld penalties=%lld open=%lld debited=%lld objected=%d answered=%d",
+        (long long)b->relieved, (long long)b->fees, (long long)b->penalties, (long long)b->open,
+        (long long)b->being_debited, b->objected, b->answered);
+    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        state = arena_printf(a, "%s %d=%lld", state, i->due, (long long)i->amount);
+    }
+    return state;
+}
+
+/* `reminded` is the last instalment of a reminder, or NULL for a notice. */
+static err begin(struct letters *l, const struct tax_bill *b, const struct tax_instalment *reminded)
+{
+    struct arena *a = &l->arena;
+    struct document *d = &l->document;
+    const enum phrase title = reminded == NULL ? PHRASE_TAX_NOTICE : PHRASE_TAX_REMINDER;
+    const char *facts = arena_printf(a, "year=%lld amount=%lld issued=%d", (long long)b->year,
+                                     (long long)b->amount, b->issued);
+    struct letter letter = {
+        .id = {"notice", b->id, b->payer, facts}, .state = state_of(a, b), .asks_payment = true};
+    if (reminded != NULL) {
+        letter.id.kind = "reminder";
+        letter.id.number = arena_printf(a, "%s-%lld", b->id, (long long)reminded->no);
+    }
+    TRY(letters_begin(l, &letter));
     const char *year = locale_digits(d->locale.arena, b->year, 0, 0);
     document_title(d, PHRASE_WITH(d, title, kind_of(d, b), year));
     document_fact(d, document_phrase(d, PHRASE_TAX_NUMBER), b->id);
-    if (b->issued != NO_DAY && b->issued != l->date) {
+    if (b->issued != NO_DAY && b->issued != letters_date(l)) {
         document_fact(d, document_phrase(d, PHRASE_TAX_ISSUED), locale_date(&d->locale, b->issued));
     }
     document_fact(d, document_phrase(d, PHRASE_TAX_OBJECT), b->object);
-    return d;
+    return err_ok();
 }
 
 /* Leaves out a zero, unless it is a total. */
@@ -149,38 +174,52 @@ static void put_objection(struct document *d, const struct tax_bill *b, int32_t 
 
 static err write_notice(struct letters *l, const struct tax_bill *b)
 {
-    struct document *d = begin(l, b, PHRASE_TAX_NOTICE);
+    struct document *d = &l->document;
+    TRY(begin(l, b, NULL));
     put_calculation(d, b);
-    put_next_payment(d, b, l->date);
-    put_objection(d, b, l->date);
+    put_next_payment(d, b, letters_date(l));
+    put_objection(d, b, letters_date(l));
     l->total_cents += due_through(b, NULL);
     return letters_end(l, arena_printf(d->locale.arena, "notice-%s", b->id));
 }
 
-static err write_reminder(struct letters *l, const struct tax_bill *b)
+static bool is_reminded(const struct tax_bill *b, const struct tax_instalment *i)
 {
-    struct payment p = {.due = NO_DAY};
-    int32_t missed = NO_DAY;
+    return i->pay_by != NO_DAY && due_through(b, i) > 0;
+}
+
+static int32_t next_deadline(const struct tax_bill *b, int32_t today)
+{
     for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
-        if (i->pay_by != NO_DAY && due_through(b, i) > 0) {
-            p.cents = due_through(b, i);
-            p.due = p.due == NO_DAY && i->pay_by >= l->date ? i->pay_by : p.due;
-            missed = i->due;
+        if (is_reminded(b, i) && i->pay_by >= today) {
+            return i->pay_by;
         }
     }
-    if (p.cents == 0) {
+    return NO_DAY;
+}
+
+static err write_reminder(struct letters *l, const struct tax_bill *b)
+{
+    struct document *d = &l->document;
+    const struct tax_instalment *missed = NULL;
+    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        missed = is_reminded(b, i) ? i : missed;
+    }
+    if (missed == NULL) {
         return err_ok();
     }
-    struct document *d = begin(l, b, PHRASE_TAX_REMINDER);
+    TRY(begin(l, b, missed));
+    const struct payment p = {.cents = due_through(b, missed),
+                              .due = next_deadline(b, letters_date(l))};
     document_text(d, STYLE_NORMAL,
-                  PHRASE_WITH(d, PHRASE_TAX_MISSED, locale_day(&d->locale, missed)));
+                  PHRASE_WITH(d, PHRASE_TAX_MISSED, locale_day(&d->locale, missed->due)));
     document_table(d, "lr");
     put_changes(d, b);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_LATER, p.cents - due_through(b, NULL));
     put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, p.cents);
     put_payment(d, b, p, false);
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_CONSEQUENCES));
-    put_objection(d, b, l->date);
+    put_objection(d, b, letters_date(l));
     l->total_cents += p.cents;
     return letters_end(l, arena_printf(d->locale.arena, "reminder-%s", b->id));
 }
@@ -188,11 +227,11 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
 /* A typing error would be on every letter, and only show in the missing QR code. */
 static void check_account(struct letters *l)
 {
-    const char *given = contacts_find(&l->people, l->sender, &l->arena).iban;
+    const char *given = contacts_find(&l->issuing.list.people, l->issuing.issuer, &l->arena).iban;
     char iban[SEPA_ID_SIZE];
     if (given != NULL && given[0] != '\0' && sepa_iban(given, iban) != NULL) {
         complain(EXIT_DONE, "payment instructions need a valid IBAN in the column 'iban': %s",
-                 l->sender);
+                 l->issuing.issuer);
     }
 }
 
@@ -208,5 +247,5 @@ static err write_reminders(struct letters *l)
     return tax_roll_each(l, true, write_reminder);
 }
 
-const struct letter_kind LETTER_TAX_NOTICE = {"tax-notice", "office", write_notices};
-const struct letter_kind LETTER_TAX_REMINDER = {"tax-reminder", "office", write_reminders};
+const struct letter_kind LETTER_TAX_NOTICE = {"tax-notice", "office", write_notices, false};
+const struct letter_kind LETTER_TAX_REMINDER = {"tax-reminder", "office", write_reminders, false};

@@ -2,34 +2,33 @@
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
-#include <time.h>
 
 #include "apps/care/remittance.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
 #include "apps/tax/tax.h"
-#include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/show.h"
-#include "rules/host/lookup.h"
 
 enum { LETTER_BYTES_MAX = 1 << 30 };
 
-static const struct letter_kind INVITATION = {"invitation", NULL, NULL};
+static const struct letter_kind INVITATION = {"invitation", NULL, NULL, false};
 
 static const struct letter_kind *const KINDS[] = {
     &INVITATION, &LETTER_REMITTANCE, &LETTER_TAX_NOTICE, &LETTER_TAX_REMINDER, NULL,
 };
 
 static const struct option OPTIONS[] = {
-    {"people", "FILE", "people list with the sender and the recipients (CSV or .xlsx)", false},
+    {"people", "FILE", "people list (CSV or .xlsx); default: the sender's stored list", false},
     {"to", "PARTY", "only letters to this party", true},
     {"date", "DATE", "date of the letters (YYYY-MM-DD); default: today", false},
     {"out", "DIR", "write one PDF file per letter to this directory", false},
     {"mail", "DIR", "write one e-mail (.eml) per letter to this directory", false},
     LETTER_OPTIONS,
+    {"original", NULL, "write the first issued version of each letter to --out", false},
+    ISSUING_OPTIONS,
     LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -43,8 +42,11 @@ static void print_summary(const struct given *g, struct letters *l)
                  l->unaddressed, l->first_unaddressed);
     }
     if (g->json) {
-        show_json_line(json_pack("{sI sI sO}", "letters", (json_int_t)count, "total_cents",
-                                 (json_int_t)l->total_cents, "files", output_files(l->output)));
+        show_json_line(json_pack("{sI sI sO sI sI sI}", "letters", (json_int_t)count, "total_cents",
+                                 (json_int_t)l->total_cents, "files", output_files(l->output),
+                                 "issued", (json_int_t)l->issuing.issued, "reprinted",
+                                 (json_int_t)l->issuing.reprinted, "outdated",
+                                 (json_int_t)l->issuing.notices[ISSUING_OUTDATED].count));
         return;
     }
     output_print(l->output);
@@ -66,16 +68,29 @@ static err open_output(const struct given *g, struct letters *l)
     return output_open(&paths, &l->output, &l->session.why);
 }
 
-static int write_invitations(const struct given *g, struct letters *l)
+static int write_invitations(const struct given *g, struct letters *l, struct people *people)
 {
     struct findings findings = {0};
     if (given_has(g, "mail")) {
         return complain(EXIT_USAGE, "an invitation code is a password: print it with --pdf");
     }
+    if (given_has(g, "reissue") || given_has(g, "original") || given_has(g, "unsigned")) {
+        return complain(
+            EXIT_USAGE,
+            "invitations are never archived: omit --reissue, --original and --unsigned");
+    }
+    if (given_has(g, "people")) {
+        people_read(given_value(g, "people"), l->selection, people, &findings);
+        contacts_check(people, &findings);
+    }
+    if (!findings_report(&findings)) {
+        return EXIT_USAGE;
+    }
+    findings = (struct findings){0};
     err e = open_output(g, l);
     const struct invitation_letters letters = {.from = given_all(g, "from"),
                                                .to = l->to,
-                                               .people = &l->people,
+                                               .people = people,
                                                .language = l->locale.language,
                                                .date = l->date,
                                                .output = l->output};
@@ -87,25 +102,42 @@ static int write_invitations(const struct given *g, struct letters *l)
     return failed(e) ? complain_err(e, &l->session.why) : EXIT_DONE;
 }
 
+static int open_issuing(const struct given *g, const struct letter_kind *kind, struct letters *l)
+{
+    const bool rendered = given_has(g, "pdf") || given_has(g, "html") || given_has(g, "mail");
+    const struct issuing_request request = {
+        .law = &l->law,
+        .role = kind->sender,
+        .people = given_value(g, "people"),
+        .directory = given_value(g, "directory"),
+        .only = l->to.count == 1 && !kind->names_others ? l->to.items[0] : NULL,
+        .language = l->locale.language,
+        .translate = given_has(g, "lang"),
+        .writes = rendered || given_has(g, "out"),
+        .reissue = given_has(g, "reissue"),
+        .originals = given_has(g, "original"),
+        .local = l->local,
+        .unsigned_seals = given_has(g, "unsigned")};
+    if (request.originals && (rendered || request.reissue)) {
+        return complain(EXIT_USAGE, "--original copies archived files: use it only with --out DIR");
+    }
+    return issuing_open(&request, &l->issuing);
+}
+
 static err write_kind(const struct letter_kind *kind, struct letters *l)
 {
-    const struct given *g = l->session.given;
-    const struct rules_program *program = law_today(&l->law);
-    const struct bytes sender = rules_party_in_role(program, bytes_text(kind->sender));
-    const struct civil_time now = {.seconds = time(NULL)};
-    if (sender.size == 0) {
+    if (l->issuing.issuer[0] == '\0') {
         return err_fail(&l->session.why, ERR_INVALID,
                         "%s has no party '%s' to send %s letters: name another contract",
                         l->contract, kind->sender, kind->name);
     }
-    if (!given_has(g, "date") && civil_time_day(now, contract_zone(program), &l->date) != NUM_OK) {
-        return err_fail(&l->session.why, ERR_INVALID, "the clock is out of range: use --date");
+    if (!l->date_given) {
+        l->date = l->issuing.today;
     }
-    snprintf(l->sender, sizeof l->sender, "%.*s", (int)sender.size, (const char *)sender.data);
-    people_bind_roles(&l->people, program);
-    TRY(open_output(g, l));
+    TRY(open_output(l->session.given, l));
     TRY(kind->write(l));
-    return output_finish(l->output);
+    TRY(output_finish(l->output));
+    return issuing_finish(&l->issuing);
 }
 
 static int write_from_ledger(const struct given *g, const struct letter_kind *kind,
@@ -114,23 +146,23 @@ static int write_from_ledger(const struct given *g, const struct letter_kind *ki
     if (given_has(g, "from")) {
         return complain(EXIT_USAGE, "--from is for invitations: put the sender in --people");
     }
-    const int code = session_open(g, &l->session);
+    int code = session_open(g, &l->session);
     if (code != EXIT_DONE) {
         return code;
     }
     err e = law_load(&l->session, l->contract, &l->law);
     if (!failed(e)) {
-        e = write_kind(kind, l);
+        code = open_issuing(g, kind, l);
+        e = code == EXIT_DONE ? write_kind(kind, l) : e;
         law_done(&l->law);
     }
-    return failed(e) ? session_fail(&l->session, e) : session_close(&l->session, EXIT_DONE);
+    return failed(e) ? session_fail(&l->session, e) : session_close(&l->session, code);
 }
 
 static int write_letters(const struct given *g, struct letters *l)
 {
     const struct letter_kind *const *kind = KINDS;
     const char *known = "";
-    struct findings findings = {0};
     for (; *kind != NULL && strcmp((*kind)->name, g->arguments[0]) != 0; kind++) {
         known = arena_printf(&l->arena, "%s%s%s", known, kind == KINDS ? "" : ", ", (*kind)->name);
     }
@@ -138,21 +170,21 @@ static int write_letters(const struct given *g, struct letters *l)
         return complain(EXIT_USAGE, "unknown kind of letter '%s'; choose from: %s", g->arguments[0],
                         known);
     }
-    l->contract = *kind == &INVITATION ? l->selection : g->arguments[1];
-    if (given_has(g, "people")) {
-        people_read(given_value(g, "people"), l->contract, &l->people, &findings);
-        contacts_check(&l->people, &findings);
+    if (*kind != &INVITATION) {
+        l->contract = g->arguments[1];
+        return write_from_ledger(g, *kind, l);
     }
-    if (!findings_report(&findings)) {
-        return EXIT_USAGE;
-    }
-    return *kind == &INVITATION ? write_invitations(g, l) : write_from_ledger(g, *kind, l);
+    struct people people = {0};
+    const int code = write_invitations(g, l, &people);
+    people_done(&people);
+    return code;
 }
 
 static int run(const struct given *g)
 {
     struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL,
                         .to = given_all(g, "to"),
+                        .date_given = given_has(g, "date"),
                         .local = given_has(g, "local")};
     const char *date = given_value(g, "date");
     if (!reader_language(given_value(g, "lang"), &l.locale.language)) {
@@ -168,7 +200,8 @@ static int run(const struct given *g)
         print_summary(g, &l);
     }
     output_free(l.output);
-    people_done(&l.people);
+    issuing_plan_done(&l.plan);
+    issuing_done(&l.issuing);
     arena_done(&l.arena);
     return code;
 }
@@ -180,7 +213,8 @@ const struct command LETTERS = {
     3,
     "Write form letters as PDF, HTML or e-mail\n\n"
     "Names and addresses come from --people. Without an output option, only counts the\n"
-    "letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n\n"
+    "letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n"
+    "Complete letters are archived, except invitations, and reprints keep their details.\n\n"
     "  tax-notice CONTRACT [WHICH]  a YEAR, bill:NUMBER, or those issued since a DATE\n"
     "  tax-reminder CONTRACT [WHICH]  the same, for reminders that are still unpaid\n"
     "  remittance CONTRACT [BATCH]  the care claims in each transfer; default: open ones\n"

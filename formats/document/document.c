@@ -69,6 +69,14 @@ void document_init(struct document *d, const struct locale *locale, const struct
                                          : strstr("FR BE LU CH MC IT ES PT", country) != NULL;
 }
 
+void document_withhold_payment(struct document *d)
+{
+    d->no_payment = true;
+    d->sender.iban = "";
+    d->sender.bic = "";
+    d->footer = footer(d);
+}
+
 void document_title(struct document *d, const char *title)
 {
     d->title = contact_join_lines(d->locale.arena, plain(d, title), " ");

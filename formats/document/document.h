@@ -71,12 +71,18 @@ struct document {
     struct document_block *first, *last;
     struct bytes factur_x;     /* XML to embed in the PDF, or empty */
     const char *factur_x_date; /* YYYYMMDD */
+    struct bytes pdf;          /* the file as it was issued, or empty */
+    bool numbered;             /* an earlier file of it may have been sent */
+    bool no_payment;           /* see document_withhold_payment */
 };
 
 /* Uses the recipient's language if she has one, else the locale's. Everything is allocated in the
  * locale's arena. */
 void document_init(struct document *d, const struct locale *locale, const struct contact *sender,
                    const struct contact *recipient);
+
+/* For a copy without reliable bank details: payment.h then adds a notice instead of instructions. */
+void document_withhold_payment(struct document *d);
 
 /* Also the subject of an e-mail. */
 void document_title(struct document *d, const char *title);

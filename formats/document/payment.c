@@ -77,6 +77,12 @@ static void put_sentence(struct document *d, const struct payment *p, enum phras
                              locale_money(&d->locale, p->cents), locale_day(&d->locale, p->due)));
 }
 
+static void put_withheld(struct document *d, const struct payment *p)
+{
+    document_text(d, STYLE_NOTICE,
+                  PHRASE_WITH(d, PHRASE_NO_PAYMENT, locale_money(&d->locale, p->cents)));
+}
+
 bool payment_has_mandate(const struct document *d)
 {
     return d->recipient.mandate[0] != '\0' && d->recipient.iban[0] != '\0' &&
@@ -85,6 +91,10 @@ bool payment_has_mandate(const struct document *d)
 
 void payment_put_debit(struct document *d, const struct payment *p)
 {
+    if (d->no_payment) {
+        put_withheld(d, p);
+        return;
+    }
     document_panel(d, NULL, NULL);
     put_sentence(d, p, PHRASE_DEBIT_ON, PHRASE_DEBIT);
     put_recipient_account(d);
@@ -95,6 +105,10 @@ void payment_put_debit(struct document *d, const struct payment *p)
 
 void payment_put_transfer(struct document *d, const struct payment *p)
 {
+    if (d->no_payment) {
+        put_withheld(d, p);
+        return;
+    }
     document_panel(d, epc_payload(d, p), document_phrase(d, PHRASE_SCAN_TO_PAY));
     put_sentence(d, p, PHRASE_TRANSFER_BY, PHRASE_TRANSFER);
     put_detail(d, document_phrase(d, PHRASE_PAYEE), d->sender.holder);

@@ -291,6 +291,25 @@ def check_invoices(town: Community, contract: str, bills: Json) -> None:
     check_journal(out / "journal.csv", bills)
 
 
+def check_reprint(town: Community, contract: str, profiles: Json) -> None:
+    def write(people: str, *options: str, **how: Any) -> tuple[str, set[bytes]]:
+        out = Path(tempfile.mkdtemp(dir=town.bench.folder))
+        town.run(contract, "--people", people, "--member=c01", f"--out={out}",
+                 f"--pdf={out}/all.pdf", f"--directory={town.bench.lab.path('directory')}",
+                 *options, **how)
+        return (Page(f"{out}/{town.month}-c01.html").text,
+                {path.read_bytes() for path in out.glob("*.pdf")})
+    changed = Path(town.path("changed.csv"))
+    changed.write_bytes(Path(town.people).read_bytes().replace(b"Roquefort", b"Millau"))
+    _, sent = write(town.people)
+    page, again = write(str(changed), profile=profiles["c01"])
+    check(again == sent and "Millau" not in page, "bill and invoices keep their addresses")
+    page, _ = write(str(changed), profile=town.bench.auditor(contract))
+    check("12250 Roquefort" not in page, "a third party who reads the rows gets none of them")
+    page, again = write(str(changed), "--reissue")
+    check(not again & sent and "Millau" in page and "Réédité le" in page, "a reissue is marked")
+
+
 def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> None:
     equal(town.bills(contract, profile=profiles[OFFICE]), bills, "the organiser's key sees all")
     for party in ("c01", "p01"):
@@ -368,6 +387,7 @@ def solar(town: Community, profiles: Json) -> None:
           "the bill is a SEPA pre-notification")
     check_invoices(town, SOLAR, bills)
     check_sight(town, SOLAR, bills, profiles)
+    check_reprint(town, SOLAR, profiles)
     check_print(town, os.path.join(town.path(SOLAR), town.month + "-c01.html"))
     town.enter(SOLAR, "correct_price", OFFICE,
                {"meter": "p01", "period": town.first, "price": "0.25 EUR/kWh", "reason": "typo"})
@@ -540,11 +560,13 @@ def released(town: Community) -> None:
 def mistakes(town: Community) -> None:
     with open(town.path("few.csv"), "w", encoding="utf-8") as f:
         f.write("party,name,address\nc01,A,B\np01,C,\n")
-    said = town.run(SOLAR, "--people", f.name, "--member", "c01", "--html", town.path("one.html"))
+    unissued = "--directory=" + town.path("empty")
+    said = town.run(SOLAR, "--people", f.name, "--member", "c01", "--html", town.path("one.html"),
+                    unissued)
     check("the seller's VAT number (column 'vat'): p01" in said.stderr and
           "buyer" not in said.stderr and "Il manque" in Page(town.path("one.html")).text,
           "what an invoice lacks is said to the manager and on the page")
-    town.run(SOLAR, "--people", f.name, "--mail", town.path("unsent"),
+    town.run(SOLAR, "--people", f.name, "--mail", town.path("unsent"), unissued,
              "--html", town.path("unsent.html"), code=1)
     equal(list(Path(town.bench.folder).glob("unsent*")), [], "incomplete invoices are not sent")
     for words, code, options in (("list of people", 2, ("--people", f.name, "--csv", f.name)),

@@ -92,6 +92,25 @@ def spring(city):
     return re.search(r"RF\d\d ?TF10 ?01", lea)[0].replace(" ", "")
 
 
+def notice(city, options):
+    shutil.rmtree(city.work / "one", ignore_errors=True)
+    city.run(f"letters tax-notice {TAX} bill:TF-1001 --out one {options}")
+    return (city.work / "one/notice-TF-1001.pdf").read_bytes()
+
+
+def reprints(city):
+    sent = notice(city, "--people people.csv")
+    city.go("04-20")
+    people = (city.work / "people.csv").read_text("utf-8")
+    (city.work / "left.csv").write_text(re.sub(".*Léa Martin.*\n", "", people), "utf-8")
+    (city.work / "renamed.csv").write_text(people.replace("Léa Martin", "Léa Roux"), "utf-8")
+    for options in "--people left.csv", "--people renamed.csv", "":
+        check(notice(city, options) == sent, f"a later reprint is the same: {options}")
+    notice(city, "--people renamed.csv --reissue")
+    says(*city.pages("one/notice-TF-1001.pdf"), "Léa Roux", f"Réédité le 20 avril {YEAR}")
+    return sent
+
+
 def corrections(city):
     story, both = city.story, [OFFICE, "annecy.controle"]
     city.go("05-04")
@@ -111,9 +130,9 @@ def summer(city, reference):
     [order] = city.work.glob("bank/*.xml")
     equal([debit.cents for debit in city.bank.take(str(order))], [99681, 48980, 7905],
           "one file debits what is due from those with a mandate")
-    [notice] = city.letters("tax-notice", "bill:TF-1002")
-    says(notice, "-996,81", "À payer 0,00")
-    check("RUM-1002" not in notice and notice.count("996,81") == 2,  # the tax, and its debit
+    [debited] = city.letters("tax-notice", "bill:TF-1002")
+    says(debited, "-996,81", "À payer 0,00")
+    check("RUM-1002" not in debited and debited.count("996,81") == 2,  # the tax, and its debit
           "a notice does not ask again for what is being debited")
     city.go("06-04")
     day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
@@ -133,7 +152,9 @@ def summer(city, reference):
 def main(bench, _args):
     city = City(bench)
     reference = spring(city)
+    sent = reprints(city)
     corrections(city)
+    check(notice(city, "--original") == sent, "the original outlives a reissue and a relief")
     summer(city, reference)
 
 

@@ -8,16 +8,35 @@
 #include "apps/common/archive/seals.h"
 #include "base/require.h"
 #include "cli/common/command.h"
+#include "crypto/cert.h"
 
-/* An institution's profile names no party. On its own machine, file permissions decide. */
+static bool certificate_names(const char *path, const char *party)
+{
+    struct cert *cert = NULL;
+    bool named = false;
+    if (path == NULL || failed(cert_read(path, &cert, NULL))) {
+        return false;
+    }
+    const struct identity_parties parties = cert_read_parties(cert);
+    for (size_t i = 0; i < parties.count; i++) {
+        named = named || bytes_equal(parties.names[i], bytes_text(party));
+    }
+    free(parties.names);
+    cert_free(cert);
+    return named;
+}
+
+/* Outside a gateway, file permissions decide what an institution's profile may do. */
 static bool acts_for_issuer(const struct archive_request *request)
 {
     const struct profile *profile = &request->law->session->profile;
     if (profile_key_path(profile, request->issuer) != NULL) {
         return true;
     }
-    return profile->party == NULL ? !request->folder->in_job
-                                  : strcmp(profile->party, request->issuer) == 0;
+    if (profile->party != NULL) {
+        return strcmp(profile->party, request->issuer) == 0;
+    }
+    return !request->folder->in_job || certificate_names(profile->cert, request->issuer);
 }
 
 err archive_begin(const struct archive_request *request, struct archive *ret)

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -14,6 +15,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "cli/common/command.h"
+#include "crypto/keyfile.h"
 #include "formats/document/html.h"
 #include "formats/document/mail.h"
 #include "formats/document/pdf.h"
@@ -36,6 +38,7 @@ struct document_output {
     struct affected no_font, no_email;
     struct map stems;
     struct buf content, message;
+    struct buf only_pdf; /* as issued, while the volume has one document */
     struct arena arena;
     json_t *files;
 };
@@ -113,6 +116,38 @@ err output_save(const char *path, struct buf *content, const char *input, struct
     return fd < 0 ? cannot_write(path, reterr) : drain_and_close(fd, path, content, reterr);
 }
 
+static bool has_other_content(const char *path, struct bytes content)
+{
+    struct stat status;
+    struct errtext ignored;
+    struct buf old;
+    if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) || status.st_size == 0) {
+        return false;
+    }
+    buf_init(&old, CONTENT_BYTES_MAX);
+    const bool differs =
+        failed(keyfile_read_public(path, &old, &ignored)) || !bytes_equal(buf_bytes(&old), content);
+    buf_done(&old);
+    return differs;
+}
+
+err output_keep_previous(const char *path, struct bytes content, struct errtext *reterr)
+{
+    char kept[PATH_MAX + 16];
+    unsigned number = 0;
+    if (!has_other_content(path, content)) {
+        return err_ok();
+    }
+    do {
+        snprintf(kept, sizeof kept, "%s.old%u", path, ++number);
+    } while (access(kept, F_OK) == 0);
+    if (rename(path, kept) != 0) {
+        return cannot_write(kept, reterr);
+    }
+    complain(EXIT_DONE, "an earlier print differs, and is kept as %s", kept);
+    return err_ok();
+}
+
 /* ---- documents ---- */
 
 static err check_path(struct document_output *o, const char *path)
@@ -141,6 +176,7 @@ err output_open(const struct output_paths *paths, struct document_output **ret, 
     *ret = o;
     map_init(&o->stems, 0, 0);
     buf_init(&o->content, CONTENT_BYTES_MAX);
+    buf_init(&o->only_pdf, CONTENT_BYTES_MAX);
     buf_init(&o->message, CONTENT_BYTES_MAX);
     arena_init(&o->arena, CONTENT_BYTES_MAX);
     if (paths->folder != NULL || paths->pdf != NULL || paths->mail != NULL) {
@@ -179,7 +215,11 @@ static const char *volume_path(struct document_output *o, size_t number)
 static err finish_volume(struct document_output *o)
 {
     const char *path = volume_path(o, ++o->volume_count);
-    TRY(o->writer->finish(o->volume, &o->content, o->why));
+    if (o->only_pdf.size > 0) {
+        buf_put_bytes(&o->content, buf_bytes(&o->only_pdf));
+    } else {
+        TRY(o->writer->finish(o->volume, &o->content, o->why));
+    }
     o->writer->destroy(o->volume);
     o->volume = NULL;
     note_file(o, path);
@@ -188,7 +228,11 @@ static err finish_volume(struct document_output *o)
 
 static err add_to_volume(struct document_output *o, const struct document *d)
 {
-    o->volume = o->volume == NULL ? o->writer->create() : o->volume;
+    buf_clear(&o->only_pdf);
+    if (o->volume == NULL) {
+        o->volume = o->writer->create();
+        buf_put_bytes(&o->only_pdf, d->pdf);
+    }
     if (!o->writer->add(o->volume, d)) {
         note_problem(o, &o->no_font, d);
     }
@@ -226,10 +270,11 @@ static err save_mail(struct document_output *o, const struct document *d, const 
                        &o->message, NULL, o->why);
 }
 
-static err save_separately(struct document_output *o, const struct document *d, const char *stem)
+static err put_pdf(struct document_output *o, const struct document *d)
 {
-    if (map_put(&o->stems, bytes_text(stem), o) != NULL) {
-        return err_fail(o->why, ERR_EXISTS, "two documents have the file name %s; use --pdf", stem);
+    if (d->pdf.size > 0) {
+        buf_put_bytes(&o->content, d->pdf);
+        return err_ok();
     }
     struct pdf *pdf = o->writer->create();
     if (!o->writer->add(pdf, d) && o->paths.pdf == NULL) {
@@ -237,12 +282,23 @@ static err save_separately(struct document_output *o, const struct document *d, 
     }
     const err e = o->writer->finish(pdf, &o->content, o->why);
     o->writer->destroy(pdf);
-    TRY(e);
+    return e;
+}
+
+static err save_separately(struct document_output *o, const struct document *d, const char *stem)
+{
+    if (map_put(&o->stems, bytes_text(stem), o) != NULL) {
+        return err_fail(o->why, ERR_EXISTS, "two documents have the file name %s; use --pdf", stem);
+    }
+    TRY(put_pdf(o, d));
     if (o->paths.mail != NULL) {
         TRY(save_mail(o, d, stem));
     }
     if (o->paths.folder != NULL) {
         const char *path = arena_printf(d->locale.arena, "%s/%s.pdf", o->paths.folder, stem);
+        if (d->numbered) {
+            TRY(output_keep_previous(path, buf_bytes(&o->content), o->why));
+        }
         TRY(output_save(path, &o->content, NULL, o->why));
     }
     buf_clear(&o->content);
@@ -335,6 +391,7 @@ void output_free(struct document_output *o)
     json_decref(o->files);
     map_done(&o->stems);
     buf_done(&o->content);
+    buf_done(&o->only_pdf);
     buf_done(&o->message);
     arena_done(&o->arena);
     free(o);

@@ -50,6 +50,10 @@ const char *output_stem(struct arena *a, const char *name);
 /* Creates a folder unless it is NULL or exists. IO. */
 err output_make_folder(const char *path, struct errtext *reterr) ERR_MUST_USE;
 
+/* Renames a file with other content to PATH.old1 or the like, and warns: it may have been sent. IO. */
+err output_keep_previous(const char *path, struct bytes content,
+                         struct errtext *reterr) ERR_MUST_USE;
+
 /* Writes a whole file and clears the buffer. INVALID: the file is `input`. LIMIT, IO. */
 err output_save(const char *path, struct buf *content, const char *input,
                 struct errtext *reterr) ERR_MUST_USE;

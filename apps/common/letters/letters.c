@@ -1,8 +1,10 @@
 #include "apps/common/letters/letters.h"
 
+#include "apps/common/letters/details.h"
 #include "apps/common/letters/document_output.h"
 #include "apps/common/people/contacts.h"
 #include "clients/core/rows.h"
+#include "formats/bank/sepa.h"
 
 bool letters_wanted(const struct letters *l, const char *party)
 {
@@ -21,14 +23,116 @@ err letters_read(struct letters *l, struct table_scan scan)
     return rows_for_each(&l->session, &scan, l->local, &rows);
 }
 
-struct document *letters_begin(struct letters *l, const char *party)
+static bool is_addressed(const struct contact *c)
+{
+    return strcmp(c->name, c->party) != 0 && has_address(c);
+}
+
+static bool is_listed(const struct letters *l, const char *party)
+{
+    return l->issuing.list.found && people_find(&l->issuing.list.people, party) != NULL;
+}
+
+static struct contact listed_contact(struct letters *l, const char *party)
+{
+    const struct contact contact = contacts_find(&l->issuing.list.people, party, &l->arena);
+    return contact_clean(&l->arena, &contact);
+}
+
+/* Only the archived letter tells which third parties it names. */
+static void save_names(struct letters *l)
+{
+    json_t *archived = json_object_get(l->plan.archived.listed, "names");
+    const struct details names =
+        details_part((struct details){l->plan.details.listed, false}, "names");
+    for (void *at = json_object_iter(archived); at != NULL;
+         at = json_object_iter_next(archived, at)) {
+        const char *party = json_object_iter_key(at);
+        const char *name = is_listed(l, party) ? listed_contact(l, party).name
+                                               : json_string_value(json_object_iter_value(at));
+        details_text(names, party, &name);
+    }
+}
+
+/* Today's details. Whoever has left the list keeps her archived ones. */
+static void save_details(struct letters *l, const struct letter *letter)
+{
+    struct issuing_plan *plan = &l->plan;
+    const struct details listed = {plan->details.listed, false};
+    const struct details archived = {plan->archived.listed, true};
+    struct contact sender = listed_contact(l, l->issuing.issuer);
+    struct contact recipient = listed_contact(l, letter->id.who);
+    const char *state = letter->state;
+    int32_t date = l->date;
+    char iban[SEPA_ID_SIZE];
+    plan->follows_state = state != NULL;
+    details_text((struct details){plan->details.state, false}, "ledger", &state);
+    if (archived.object != NULL && !is_listed(l, letter->id.who)) {
+        details_contact(archived, "recipient", &recipient);
+        recipient = contact_clean(&l->arena, &recipient);
+    }
+    if (archived.object != NULL && !l->date_given &&
+        (!plan->follows_state || json_equal(plan->details.state, plan->archived.state))) {
+        details_day(archived, "date", &date);
+    }
+    details_contact(listed, "sender", &sender);
+    details_contact(listed, "recipient", &recipient);
+    details_day(listed, "date", &date);
+    save_names(l);
+    plan->payee = letter->asks_payment ? l->issuing.issuer : NULL;
+    plan->complete = is_addressed(&sender) && is_addressed(&recipient) &&
+                     (!letter->asks_payment || sepa_iban(sender.iban, iban) == NULL);
+}
+
+err letters_begin(struct letters *l, const struct letter *letter)
 {
     struct document *d = &l->document;
-    const struct contact sender = contacts_find(&l->people, l->sender, &l->arena);
-    const struct contact recipient = contacts_find(&l->people, party, &l->arena);
-    document_init(d, &l->locale, &sender, &recipient);
-    document_fact(d, locale_word(&d->locale, LABEL_DATE), locale_date(&d->locale, l->date));
-    return d;
+    struct issuing_plan *plan = &l->plan;
+    struct contact sender = {.party = l->issuing.issuer};
+    struct contact recipient = {.party = letter->id.who};
+    TRY(issuing_find(&l->issuing, &letter->id, plan));
+    if (l->issuing.request.originals && plan->entry.state != ARCHIVE_FOUND) {
+        return err_fail(&l->session.why, ERR_NOT_FOUND,
+                        "--original: the archive has no %s %s; select only issued letters",
+                        letter->id.kind, letter->id.number);
+    }
+    save_details(l, letter);
+    issuing_decide(&l->issuing, plan);
+    details_contact((struct details){plan->details.listed, true}, "sender", &sender);
+    details_contact((struct details){plan->details.listed, true}, "recipient", &recipient);
+    document_init(d, &(struct locale){plan->language, &l->arena}, &sender, &recipient);
+    if (plan->no_payment) {
+        document_withhold_payment(d);
+    }
+    document_fact(d, locale_word(&d->locale, LABEL_DATE), locale_date(&d->locale, letters_date(l)));
+    if (plan->replaced_on != 0) {
+        document_text(d, STYLE_NOTICE,
+                      SAID(&d->locale, LABEL_REISSUED, locale_day(&d->locale, plan->replaced_on)));
+    }
+    return err_ok();
+}
+
+int32_t letters_date(const struct letters *l)
+{
+    int32_t date = 0;
+    details_day((struct details){l->plan.details.listed, true}, "date", &date);
+    return date;
+}
+
+const char *letters_name(struct letters *l, const char *party)
+{
+    json_t *names = json_object_get(l->plan.details.listed, "names");
+    const char *name = listed_contact(l, party).name;
+    details_text((struct details){names, json_is_string(json_object_get(names, party))}, party,
+                 &name);
+    return name;
+}
+
+int32_t letters_keep_day(struct letters *l, const char *name, int32_t day)
+{
+    json_t *state = l->plan.details.state;
+    details_day((struct details){state, json_object_get(state, name) != NULL}, name, &day);
+    return day;
 }
 
 err letters_end(struct letters *l, const char *name)
@@ -39,7 +143,9 @@ err letters_end(struct letters *l, const char *name)
         snprintf(l->first_unaddressed, sizeof l->first_unaddressed, "%s", lacking->party);
     }
     document_text(d, STYLE_SMALL, d->sender.note);
+    TRY(issuing_complete(&l->issuing, &l->plan, d, &l->session.why));
     const err e = output_add(l->output, d, output_stem(&l->arena, name));
+    issuing_plan_done(&l->plan);
     arena_reset(&l->arena);
     return e;
 }

@@ -3,7 +3,7 @@
 #ifndef APPS_COMMON_LETTERS_LETTERS_H
 #define APPS_COMMON_LETTERS_LETTERS_H
 
-#include "apps/common/people/people.h"
+#include "apps/common/letters/issuing.h"
 #include "cli/common/law.h"
 #include "cli/common/option_values.h"
 #include "cli/common/session.h"
@@ -20,14 +20,16 @@ struct letters {
     int32_t date;            /* --date, or today in the contract's time zone */
     struct option_values to; /* the recipients; empty: all */
     bool local;              /* a follower may answer */
-    struct people people;
-    int64_t total_cents; /* a kind adds each letter's amount, for the summary */
+    bool date_given;
+    struct issuing issuing;   /* has the sender and the people list */
+    struct issuing_plan plan; /* of the current letter */
+    int64_t total_cents;      /* a kind adds each letter's amount, for the summary */
+    struct document document;
     /* Private. */
-    char sender[PEOPLE_CELL_MAX], first_unaddressed[PEOPLE_CELL_MAX];
+    char first_unaddressed[PEOPLE_CELL_MAX];
     size_t unaddressed;
     struct arena arena;
     struct locale locale;
-    struct document document;
     struct document_output *output;
 };
 
@@ -35,6 +37,7 @@ struct letter_kind {
     const char *name;   /* "tax-notice" */
     const char *sender; /* a role in the contract's header */
     err (*write)(struct letters *l);
+    bool names_others; /* than sender and recipient */
 };
 
 /* Whether --to is absent or names this party. */
@@ -43,8 +46,21 @@ bool letters_wanted(const struct letters *l, const char *party);
 /* Reads a table of the contract; scan.program is set here. */
 err letters_read(struct letters *l, struct table_scan scan) ERR_MUST_USE;
 
-/* Starts a letter with letterhead, address and date. It and its arena last until letters_end. */
-struct document *letters_begin(struct letters *l, const char *party);
+struct letter {
+    struct archive_id id;
+    /* What else it shows of the ledger, or NULL. Each change makes a new version of the letter. */
+    const char *state;
+    bool asks_payment;
+};
+
+/* Starts l->document with letterhead, address and date, which are the archived ones for a reprint.
+ * It and its arena last until letters_end. Fails like issuing_find. */
+err letters_begin(struct letters *l, const struct letter *letter) ERR_MUST_USE;
+
+/* As of the current letter's issue: its date, a third party's name, and a day that may change. */
+int32_t letters_date(const struct letters *l);
+const char *letters_name(struct letters *l, const char *party);
+int32_t letters_keep_day(struct letters *l, const char *name, int32_t day);
 
 /* Appends the sender's note and writes the letter. `name` is unique and names its files. */
 err letters_end(struct letters *l, const char *name) ERR_MUST_USE;

@@ -92,6 +92,10 @@ struct bill_document {
     struct bill_issue issue;
     enum bill_title title;
     struct bill_member *payer, *seller;
+    /* As the document names them: the members' own, or those of the archive. */
+    const struct bill_person *payer_details, *seller_details, *organiser_details;
+    int32_t replaced_on; /* the day of a reissue, or 0 */
+    bool newly_issued, no_payment;
     const struct bill_line *lines, *undone; /* undone: those of the revision before */
     size_t line_count, undone_count;
     int64_t energy, net, tax; /* of the lines less the undone ones; energy without that of fees */

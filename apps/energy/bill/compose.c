@@ -127,6 +127,9 @@ static void finish(struct bill_month *m, struct bill_document *d, const struct b
 {
     d->payer = bill_member(m, d->issue.key.payer);
     d->seller = bill_member(m, d->issue.key.seller);
+    d->payer_details = &d->payer->person;
+    d->seller_details = &d->seller->person;
+    d->organiser_details = m->organiser == NULL ? NULL : &m->organiser->person;
     if (before != NULL) {
         d->undone = before->lines;
         d->undone_count = before->line_count;

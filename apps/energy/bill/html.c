@@ -155,18 +155,23 @@ static void put_pre_notification(const struct markup *k, const struct bill_membe
     buf_put_text(k->out, "</p>\n");
 }
 
+/* Addresses and account are those of the member's latest invoice. */
 static void put_head(const struct markup *k, const struct bill_month *m,
                      const struct bill_member *one)
 {
     const struct locale *locale = &k->locale;
     const struct bill_member *office = m->organiser;
     const int64_t to_transfer = bill_owed(one) - one->asked;
+    const struct bill_document *last =
+        one->bought_count == 0 ? NULL : one->bought[one->bought_count - 1];
+    const struct bill_person *payee = NULL;
     buf_put_text(k->out, "<header><div>");
     if (office != NULL) {
-        html_address(k, office);
+        payee = last == NULL ? &office->person : last->organiser_details;
+        html_address(k, office, payee);
     }
     buf_put_text(k->out, "</div>\n");
-    html_address(k, one);
+    html_address(k, one, last == NULL ? &one->person : last->payer_details);
     PUT(k, "</header>\n<h1>@</h1>\n<p class=\"small\">@ · @</p>\n",
         SAID(locale, SAY_HEADING, locale_month(locale, m->period)),
         SAID(locale, SAY_REFERENCE, one->party),
@@ -175,10 +180,11 @@ static void put_head(const struct markup *k, const struct bill_month *m,
     if (one->asked > 0) {
         put_pre_notification(k, one, office);
     }
-    if (to_transfer > 0 && office != NULL && office != one && office->person.iban[0] != '\0') {
+    if (to_transfer > 0 && office != NULL && office != one && payee->iban[0] != '\0' &&
+        (last == NULL || !last->no_payment)) {
         PUT(k, "<p>@</p>\n",
-            SAID(locale, SAY_PAY_TO, locale_money(locale, to_transfer), bill_name(office),
-                 office->person.iban, SAID(locale, SAY_QUOTED, one->party)));
+            SAID(locale, SAY_PAY_TO, locale_money(locale, to_transfer), html_name(office, payee),
+                 payee->iban, SAID(locale, SAY_QUOTED, one->party)));
     }
     for (size_t i = 0; i < one->notice_count; i++) {
         PUT(k, "<p class=\"notice\">@</p>\n", bill_text_notice(locale, &one->notices[i]));

@@ -11,10 +11,15 @@ void html_table(const struct markup *k, size_t first_number,
     buf_put_text(k->out, "</tr></thead><tbody>\n");
 }
 
-void html_address(const struct markup *k, const struct bill_member *who)
+const char *html_name(const struct bill_member *who, const struct bill_person *p)
 {
-    const struct bill_person *p = &who->person;
-    PUT(k, "<address><b>@</b>", bill_name(who));
+    return p->name[0] != '\0' ? p->name : who->party;
+}
+
+void html_address(const struct markup *k, const struct bill_member *who,
+                  const struct bill_person *p)
+{
+    PUT(k, "<address><b>@</b>", html_name(who, p));
     if (p->address[0] != '\0') {
         PUT(k, "\n@@@", p->address, p->country[0] != '\0' ? ", " : "", p->country);
     }
@@ -22,12 +27,11 @@ void html_address(const struct markup *k, const struct bill_member *who)
 }
 
 static void put_party(const struct markup *k, const struct translation *role,
-                      const struct bill_member *who)
+                      const struct bill_member *who, const struct bill_person *p)
 {
     const struct locale *locale = &k->locale;
-    const struct bill_person *p = &who->person;
     PUT(k, "<div><small>@</small>", locale_word(locale, role));
-    html_address(k, who);
+    html_address(k, who, p);
     if (p->vat[0] != '\0') {
         PUT(k, "<small>@</small>",
             SAID(locale, LABEL_PAIR, locale_word(locale, LABEL_VAT_NUMBER), p->vat));
@@ -45,8 +49,8 @@ static void put_head(const struct markup *k, const struct bill_month *m,
     const struct locale *locale = &k->locale;
     const struct bill_issue *is = &d->issue;
     PUT(k, "<h2>@</h2>\n<div class=\"parties\">", bill_text_document(locale, d));
-    put_party(k, SAY_SELLER, d->seller);
-    put_party(k, SAY_BUYER, d->payer);
+    put_party(k, SAY_SELLER, d->seller, d->seller_details);
+    put_party(k, SAY_BUYER, d->payer, d->payer_details);
     PUT(k, "<dl><dt>@</dt><dd>@</dd><dt>@</dt><dd>@</dd>", locale_word(locale, SAY_ISSUED),
         locale_date(locale, is->issued), locale_word(locale, SAY_PERIOD),
         SAID(locale, SAY_SPAN, locale_date(locale, m->period),
@@ -149,13 +153,18 @@ void html_document(const struct markup *k, const struct bill_month *m,
     const struct locale *locale = &k->locale;
     buf_put_text(k->out, "<section class=\"document\">\n");
     put_head(k, m, d);
+    if (d->replaced_on != 0) {
+        PUT(k, "<p class=\"notice\">@</p>\n",
+            SAID(locale, LABEL_REISSUED, locale_day(locale, d->replaced_on)));
+    }
     put_amounts(k, m, d);
     put_why(k, m, d);
-    if (d->seller->person.note[0] != '\0') {
-        PUT(k, "<p class=\"small\">@</p>\n", d->seller->person.note);
+    if (d->seller_details->note[0] != '\0') {
+        PUT(k, "<p class=\"small\">@</p>\n", d->seller_details->note);
     }
     if (m->organiser != NULL && m->organiser != d->seller) {
-        PUT(k, "<p class=\"small\">@</p>\n", SAID(locale, SAY_ISSUED_FOR, bill_name(m->organiser)));
+        PUT(k, "<p class=\"small\">@</p>\n",
+            SAID(locale, SAY_ISSUED_FOR, html_name(m->organiser, d->organiser_details)));
     }
     if (d->wrong) {
         PUT(k, "<p class=\"notice\">@</p>\n", locale_word(locale, SAY_WRONG));

@@ -9,7 +9,11 @@ void html_document(const struct markup *k, const struct bill_month *m,
                    const struct bill_document *d);
 
 /* Name and address. */
-void html_address(const struct markup *k, const struct bill_member *who);
+void html_address(const struct markup *k, const struct bill_member *who,
+                  const struct bill_person *p);
+
+/* The name in these details, or else the party. */
+const char *html_name(const struct bill_member *who, const struct bill_person *p);
 
 /* Opens a table and its body. Columns from `first_number` on are numbers; NULL ends them. */
 void html_table(const struct markup *k, size_t first_number,

@@ -88,8 +88,8 @@ static void add_line(const struct locale *locale, const struct bill_month *m,
     SHEET_ROW(locale, s, date(m->period), sheet_text(d->seller->party),
               number_if(d->issue.number != 0, d->issue.number),
               sheet_text(bill_text_title(locale, d)), date(d->issue.issued),
-              sheet_text(d->seller->person.name), sheet_text(d->payer->party),
-              sheet_text(d->payer->person.name),
+              sheet_text(d->seller_details->name), sheet_text(d->payer->party),
+              sheet_text(d->payer_details->name),
               sheet_text(sign > 0 ? what : SAID(locale, SAY_UNDONE, what)),
               sheet_number(l->energy == FIGURE_UNKNOWN ? FIGURE_UNKNOWN : sign * l->energy),
               sheet_number(l->price), sheet_number(sign * l->net), number_if(!l->reverse, l->rate),
@@ -112,8 +112,8 @@ static void add_document(const struct locale *locale, const struct bill_month *m
     SHEET_ROW(locale, &all[SHEET_DOCUMENTS], date(m->period), sheet_text(d->seller->party),
               number_if(is->number != 0, is->number), sheet_text(bill_text_title(locale, d)),
               date(is->issued), date(is->due), number_if(is->cites != 0, is->cites),
-              sheet_text(d->seller->person.name), sheet_text(d->seller->person.vat),
-              sheet_text(d->payer->party), sheet_text(d->payer->person.name), sheet_number(d->net),
+              sheet_text(d->seller_details->name), sheet_text(d->seller_details->vat),
+              sheet_text(d->payer->party), sheet_text(d->payer_details->name), sheet_number(d->net),
               sheet_number(d->tax), sheet_number(d->net + d->tax), sheet_text(remarks));
     for (size_t i = 0; i < d->line_count + d->undone_count; i++) {
         add_line(locale, m, d, i, &all[SHEET_LINES]);

@@ -308,7 +308,7 @@ static err read_month(struct fetch *f)
         s, &(struct table_scan){s->newest, "bank_asked", NULL, ROWS_OPTIONAL, on_asked, m}));
     TRY(read_debits(s));
     TRY(read_members(f, named));
-    if (bill_options_need_invoices(f->options)) {
+    if (bill_options_write_files(f->options)) {
         /* After the balances, so that a month billed in between is not requested twice. */
         TRY(source_read(s, &(struct table_scan){s->newest, f->books->documents, NULL, ROWS_OPTIONAL,
                                                 on_charge, m}));

@@ -31,6 +31,16 @@ static struct markup markup_for(struct writing *w, const struct bill_member *one
                            &w->content};
 }
 
+static bool has_new_invoice(const struct bill_member *one)
+{
+    for (size_t i = 0; i < one->bought_count; i++) {
+        if (one->bought[i]->newly_issued) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* whose: NULL for all that are wanted. */
 static err write_page(struct writing *w, const struct bill_member *whose, const char *path)
 {
@@ -46,6 +56,10 @@ static err write_page(struct writing *w, const struct bill_member *whose, const 
         }
     }
     html_end(&page);
+    /* A bill changes with every payment. Only one from before the archive may be the sole copy. */
+    if (whose != NULL && path != w->options->html && has_new_invoice(whose)) {
+        TRY(output_keep_previous(path, buf_bytes(&w->content), w->why));
+    }
     return write_content(w, path);
 }
 

@@ -1,17 +1,10 @@
 #include "apps/energy/billing/bill_invoices.h"
 
 #include "apps/common/people/contacts.h"
+#include "apps/energy/billing/invoice_archive.h"
 #include "apps/energy/billing/invoice_files.h"
 #include "apps/energy/billing/seller.h"
 #include "base/require.h"
-
-struct conversion {
-    struct bill_month *month;
-    const struct people *people;
-    struct contact organiser;
-    struct invoice *invoices;
-    size_t count;
-};
 
 /* ---- documents ---- */
 
@@ -27,14 +20,15 @@ static bool is_itemized(const struct bill_document *d)
     return (d->missing & (1U << BILL_NUMBER | 1U << BILL_PRICES)) == 0 && d->issue.earlier == 0;
 }
 
-static struct contact contact_of(const struct conversion *c, const struct bill_member *member)
+static struct contact contact_of(const struct bill_invoices *c, const struct bill_member *member)
 {
-    struct contact contact = contacts_find(c->people, member->party, &c->month->arena);
+    struct contact contact =
+        contacts_find(&c->issuing->list.people, member->party, &c->month->arena);
     contact.party = member->party;
     return contact;
 }
 
-static struct invoice_line convert_line(const struct conversion *c, const struct bill_line *from)
+static struct invoice_line convert_line(const struct bill_invoices *c, const struct bill_line *from)
 {
     static const enum invoice_item ITEMS[] = {[BILL_LOCAL] = ITEM_ENERGY,
                                               [BILL_FEE] = ITEM_ENERGY_FEE,
@@ -55,7 +49,8 @@ static struct invoice_line convert_line(const struct conversion *c, const struct
     return line;
 }
 
-static void set_lines(const struct conversion *c, const struct bill_document *d, struct invoice *in)
+static void set_lines(const struct bill_invoices *c, const struct bill_document *d,
+                      struct invoice *in)
 {
     struct invoice_line *lines =
         arena_new(&c->month->arena, d->line_count + d->undone_count, sizeof *lines);
@@ -79,7 +74,7 @@ static const char *full_number(struct bill_month *month, const char *seller, int
     return arena_printf(&month->arena, "%s/%s/%lld", month->contract, seller, (long long)number);
 }
 
-static struct invoice convert_document(const struct conversion *c, const struct bill_document *d)
+static struct invoice convert_document(const struct bill_invoices *c, const struct bill_document *d)
 {
     struct bill_month *month = c->month;
     const struct bill_issue *issue = &d->issue;
@@ -161,7 +156,7 @@ static void order_by_issue(struct invoice *invoices, size_t count)
 }
 
 /* False if a document is not itemized. */
-static bool add_purchases(struct conversion *c, const struct bill_member *buyer)
+static bool add_purchases(struct bill_invoices *c, const struct bill_member *buyer)
 {
     struct invoice *invoices = c->invoices + c->count;
     size_t count = 0;
@@ -171,7 +166,9 @@ static bool add_purchases(struct conversion *c, const struct bill_member *buyer)
             return false;
         }
         if (d->line_count + d->undone_count > 0) {
-            invoices[count++] = convert_document(c, d);
+            invoices[count] = convert_document(c, d);
+            (void)map_put(&c->documents, bytes_text(invoices[count++].number),
+                          &c->month->documents[d - c->month->documents]);
             order_by_issue(invoices, count);
         }
     }
@@ -185,29 +182,101 @@ static bool add_purchases(struct conversion *c, const struct bill_member *buyer)
     return true;
 }
 
-int bill_invoices_write(const struct bill_options *options, struct bill_month *month,
-                        const struct people *people, const struct payments *payments)
+/* ---- the archive ---- */
+
+static const char *known(const char *text)
 {
-    const char *period =
-        seller_period_text(&month->arena, (struct seller_period){month->period, 1});
+    return text == NULL ? "" : text;
+}
+
+struct bill_person *bill_invoices_person(const struct contact *contact, struct arena *a)
+{
+    struct bill_person *person = arena_new(a, 1, sizeof *person);
+    const char *street = contact_join_lines(a, known(contact->street), "\n");
+    const char *lines =
+        arena_printf(a, "%s\n%s %s", street, known(contact->postcode), known(contact->city));
+    *person =
+        (struct bill_person){.name = known(contact->name),
+                             .address = street[0] == '\0' ? "" : contact_join_lines(a, lines, "\n"),
+                             .country = known(contact->country),
+                             .vat = known(contact->vat),
+                             .registration = known(contact->registration),
+                             .iban = known(contact->iban),
+                             .note = known(contact->note),
+                             .has_language = contact->has_language,
+                             .language = contact->language,
+                             .mandate = contact->mandate,
+                             .creditor = contact->creditor};
+    return person;
+}
+
+static void update_document(struct bill_invoices *c, size_t index)
+{
+    const struct invoice *in = &c->invoices[index];
+    struct bill_document *d = map_get(&c->documents, bytes_text(in->number));
+    require(d != NULL);
+    d->replaced_on = in->replaced_on;
+    d->no_payment = in->no_payment;
+    d->newly_issued = c->plans[index].action == ISSUING_ISSUE;
+    if (in->archived) {
+        d->payer_details = bill_invoices_person(&in->buyer, &c->month->arena);
+        d->seller_details = bill_invoices_person(&in->seller, &c->month->arena);
+        d->organiser_details = bill_invoices_person(in->agent, &c->month->arena);
+        d->missing = 0;
+    }
+}
+
+err bill_invoices_make(struct bill_month *month, struct issuing *issuing, struct bill_invoices *ret)
+{
+    *ret = (struct bill_invoices){
+        .month = month,
+        .issuing = issuing,
+        .invoices = arena_new(&month->arena, month->document_count + 1, sizeof(struct invoice)),
+        .itemized = true};
+    if (month->organiser == NULL) {
+        return err_ok();
+    }
+    ret->organiser = contact_of(ret, month->organiser);
+    for (size_t i = 0; i < month->member_count; i++) {
+        if (month->members[i]->wanted && !add_purchases(ret, month->members[i])) {
+            ret->itemized = false;
+        }
+    }
+    TRY(invoice_archive_plan(issuing, ret->invoices, ret->count, &month->arena, &ret->plans));
+    for (size_t i = 0; i < ret->count; i++) {
+        update_document(ret, i);
+    }
+    return err_ok();
+}
+
+int bill_invoices_write(const struct bill_invoices *c, const struct bill_options *options,
+                        const struct payments *payments)
+{
+    struct bill_month *month = c->month;
+    const struct invoice_run run = {
+        .period = seller_period_text(&month->arena, (struct seller_period){month->period, 1}),
+        .only_pdf_in_out = true,
+        .invoices = c->invoices,
+        .count = c->count,
+        .issuing = c->issuing,
+        .plans = c->plans,
+        .payments = payments->list,
+        .payment_count = payments->count};
+    if (!bill_options_need_invoices(options)) { /* an HTML bill contains its invoices */
+        struct errtext why;
+        const err e = invoice_files_issue(&run, &why);
+        return failed(e) ? complain_err(e, &why) : EXIT_DONE;
+    }
     if (month->organiser == NULL) {
         return complain(EXIT_USAGE,
                         "%s has no party `organiser` to issue invoices; use --html or --xlsx",
                         month->contract);
     }
-    struct conversion c = {
-        .month = month,
-        .people = people,
-
-        .invoices = arena_new(&month->arena, month->document_count + 1, sizeof(struct invoice))};
-    c.organiser = contact_of(&c, month->organiser);
-    for (size_t i = 0; i < month->member_count; i++) {
-        if (month->members[i]->wanted && !add_purchases(&c, month->members[i])) {
-            return complain(EXIT_USAGE,
-                            "the version of %s that first billed %s recorded no invoice numbers "
-                            "or VAT rates; use --html or --xlsx",
-                            month->contract, period);
-        }
+    if (!c->itemized) {
+        return complain(EXIT_USAGE,
+                        "the version of %s that first billed %s recorded no invoice numbers "
+                        "or VAT rates; use --html or --xlsx",
+                        month->contract, run.period);
     }
     /* bill_files.c writes the pages and tables of these contracts. */
     struct bill_options outputs = *options;
@@ -217,11 +286,11 @@ int bill_invoices_write(const struct bill_options *options, struct bill_month *m
     if (options->pdf == NULL) {
         outputs.out = NULL;
     }
-    const struct invoice_run run = {.period = period,
-                                    .only_pdf_in_out = true,
-                                    .invoices = c.invoices,
-                                    .count = c.count,
-                                    .payments = payments->list,
-                                    .payment_count = payments->count};
     return invoice_files_write(&outputs, &run);
+}
+
+void bill_invoices_done(struct bill_invoices *c)
+{
+    invoice_archive_done(c->plans, c->count);
+    map_done(&c->documents);
 }

@@ -5,11 +5,33 @@
 #ifndef APPS_ENERGY_BILLING_BILL_INVOICES_H
 #define APPS_ENERGY_BILLING_BILL_INVOICES_H
 
+#include "apps/common/letters/issuing.h"
 #include "apps/energy/billing/payments.h"
 
-/* Writes PDF, e-mails, e-invoices and journal for what the wanted members of a composed month have
- * bought. Returns the exit code. */
-int bill_invoices_write(const struct bill_options *options, struct bill_month *month,
-                        const struct people *people, const struct payments *payments);
+/* What the wanted members of a month have bought. Private. */
+struct bill_invoices {
+    struct bill_month *month;
+    struct issuing *issuing;
+    struct contact organiser;
+    struct invoice *invoices;
+    struct issuing_plan *plans;
+    size_t count;
+    struct map documents; /* the month's, by invoice number */
+    bool itemized;        /* all of them could be converted */
+};
+
+/* The details of a contact, in the arena. */
+struct bill_person *bill_invoices_person(const struct contact *contact, struct arena *a);
+
+/* Also gives the documents of the composed month their archived details. The caller frees *ret
+ * either way. Fails like issuing_find. */
+err bill_invoices_make(struct bill_month *month, struct issuing *issuing,
+                       struct bill_invoices *ret) ERR_MUST_USE;
+
+/* Archives the new ones, and writes PDF, e-mails, e-invoices and journal. Returns the exit code. */
+int bill_invoices_write(const struct bill_invoices *c, const struct bill_options *options,
+                        const struct payments *payments);
+
+void bill_invoices_done(struct bill_invoices *c);
 
 #endif

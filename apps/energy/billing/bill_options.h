@@ -24,6 +24,9 @@ bool bill_options_need_invoices(const struct bill_options *options);
 /* Whether an incomplete or wrong invoice prevents all output. */
 bool bill_options_for_sending(const struct bill_options *options);
 
+/* Whether anything is requested that a member may receive. */
+bool bill_options_write_documents(const struct bill_options *options);
+
 /* Whether any file is requested. */
 bool bill_options_write_files(const struct bill_options *options);
 

@@ -110,31 +110,61 @@ static void report(struct checks *c, uint32_t problem, struct invoice_problems *
     }
 }
 
+static void checks_init(struct checks *c)
+{
+    *c = (struct checks){0};
+    arena_init(&c->names, TEXT_BYTES_MAX);
+    arena_init(&c->scratch, TEXT_BYTES_MAX);
+    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
+        map_init(&c->with[problem].seen, 0, 0);
+    }
+}
+
+static void checks_done(struct checks *c)
+{
+    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
+        map_done(&c->with[problem].seen);
+    }
+    arena_done(&c->names);
+    arena_done(&c->scratch);
+}
+
+bool invoice_checks_pass(const struct invoice *in)
+{
+    struct checks c;
+    bool passes = true;
+    checks_init(&c);
+    check_invoice(&c, in, true);
+    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
+        passes = passes && (problem == NO_COUNTRY || c.with[problem].names.count == 0);
+    }
+    checks_done(&c);
+    return passes;
+}
+
 struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
                                               bool has_people)
 {
-    struct invoice_problems found = {.incomplete = count > 0 && !has_people};
-    struct checks c = {0};
-    arena_init(&c.names, TEXT_BYTES_MAX);
-    arena_init(&c.scratch, TEXT_BYTES_MAX);
-    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
-        map_init(&c.with[problem].seen, 0, 0);
-    }
-    if (found.incomplete) {
-        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");
-    }
+    struct invoice_problems found = {.draft = false};
+    bool nameless = false;
+    struct checks c;
+    checks_init(&c);
     for (size_t i = 0; i < count; i++) {
+        const bool named = has_people || all[i].archived;
+        nameless |= !named;
         found.draft |= all[i].draft;
-        check_invoice(&c, &all[i], has_people);
+        found.incomplete |= !named || all[i].no_payment;
+        check_invoice(&c, &all[i], named);
         arena_reset(&c.scratch);
+    }
+    if (nameless) {
+        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");
     }
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         if (c.with[problem].names.count > 0) {
             report(&c, problem, &found);
         }
-        map_done(&c.with[problem].seen);
     }
-    arena_done(&c.names);
-    arena_done(&c.scratch);
+    checks_done(&c);
     return found;
 }

@@ -16,6 +16,9 @@ struct invoice_problems {
 struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
                                               bool has_people);
 
+/* Whether it adds up and has all legal and bank details. Prints nothing. */
+bool invoice_checks_pass(const struct invoice *in);
+
 /* Prints that these parties lack a legal detail, and where to supply it. */
 void invoice_checks_print_missing(enum bill_mention mention, const char *parties);
 

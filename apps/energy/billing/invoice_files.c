@@ -66,14 +66,44 @@ static void announce(const struct writing *w, const char *path)
     }
 }
 
-static err write_invoice(struct writing *w, const struct invoice *in)
+static err compose(const struct invoice_run *run, size_t index, struct locale locale,
+                   struct document *ret, struct errtext *reterr)
 {
+    const struct invoice *in = &run->invoices[index];
+    if (run->issuing == NULL || in->draft) {
+        invoice_letter(in, &locale, ret);
+        return err_ok();
+    }
+    locale.language = run->plans[index].language;
+    invoice_letter(in, &locale, ret);
+    return issuing_complete(run->issuing, &run->plans[index], ret, reterr);
+}
+
+err invoice_files_issue(const struct invoice_run *run, struct errtext *reterr)
+{
+    struct arena arena;
+    struct document d;
+    err e = err_ok();
+    arena_init(&arena, FILE_BYTES_MAX);
+    for (size_t i = 0; i < run->count && !failed(e); i++) {
+        if (run->plans[i].action == ISSUING_ISSUE) {
+            e = compose(run, i, (struct locale){.arena = &arena}, &d, reterr);
+            arena_reset(&arena);
+        }
+    }
+    arena_done(&arena);
+    return e;
+}
+
+static err write_invoice(struct writing *w, size_t index)
+{
+    const struct invoice *in = &w->run->invoices[index];
     struct arena *a = w->locale.arena;
     const char *folder = w->options->out;
     const char *xml = w->options->xml;
     const char *stem = invoice_file_stem(a, w->run->period, in);
     struct document d;
-    invoice_letter(in, &w->locale, &d);
+    TRY(compose(w->run, index, w->locale, &d, &w->why));
     TRY(output_add(w->output, &d, stem));
     if (folder != NULL && !w->run->only_pdf_in_out) {
         document_html_begin(&d, &w->content);
@@ -82,8 +112,10 @@ static err write_invoice(struct writing *w, const struct invoice *in)
         TRY(save(w, arena_printf(a, "%s/%s.html", folder, stem)));
     }
     if (xml != NULL) {
+        const char *path = arena_printf(a, "%s/%s.xml", xml, stem);
+        TRY(output_keep_previous(path, d.factur_x, &w->why));
         buf_put_bytes(&w->content, d.factur_x);
-        TRY(save(w, arena_printf(a, "%s/%s.xml", xml, stem)));
+        TRY(save(w, path));
     }
     arena_reset(a);
     return err_ok();
@@ -148,7 +180,7 @@ static err write_all(struct writing *w)
     TRY(output_make_folder(options->xml, &w->why));
     for (size_t i = 0; i < w->run->count; i++) {
         if (w->run->invoices[i].issued >= first) {
-            TRY(write_invoice(w, &w->run->invoices[i]));
+            TRY(write_invoice(w, i));
         }
     }
     TRY(output_finish(w->output));

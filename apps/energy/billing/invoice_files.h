@@ -2,6 +2,7 @@
 #ifndef APPS_ENERGY_BILLING_INVOICE_FILES_H
 #define APPS_ENERGY_BILLING_INVOICE_FILES_H
 
+#include "apps/common/letters/issuing.h"
 #include "apps/energy/billing/bill_options.h"
 #include "apps/energy/invoice/journal.h"
 
@@ -10,12 +11,17 @@ struct invoice_run {
     bool only_pdf_in_out; /* the caller writes its own pages and tables there */
     const struct invoice *invoices;
     size_t count;
+    struct issuing *issuing;                /* NULL: no archive */
+    struct issuing_plan *plans;             /* with it, one for each invoice */
     const struct journal_payment *payments; /* of the period, for the journal */
     size_t payment_count;
 };
 
 /* The name of an invoice's files in --out and --mail, without the extension. */
 const char *invoice_file_stem(struct arena *a, const char *period, const struct invoice *in);
+
+/* Archives the new invoices without writing them. Fails like issuing_complete. */
+err invoice_files_issue(const struct invoice_run *run, struct errtext *reterr) ERR_MUST_USE;
 
 /* Reports missing legal details and wrong sums, applies --strict, and writes the files. Returns the
  * exit code. */

@@ -420,6 +420,23 @@ static bool has_gaps(const struct seller *s, const struct seller_meter *meter)
     return meter->whole_days < days;
 }
 
+err seller_read_energy(struct seller *s)
+{
+    for (int32_t n = 0; n < s->period.months; n++) {
+        TRY(read_rows(s, "daily", seller_month(s->period, n), on_daily));
+    }
+    for (size_t i = 0; i < s->member_count; i++) {
+        struct seller_member *member = s->members[i];
+        for (const struct seller_meter *meter = member->meters; meter != NULL;
+             meter = meter->next) {
+            if (has_gaps(s, meter)) {
+                member->gaps = true;
+            }
+        }
+    }
+    return err_ok();
+}
+
 err seller_read(struct seller *s)
 {
     TRY(read_rows(s, "closed", s->period.first, on_closed));
@@ -428,20 +445,13 @@ err seller_read(struct seller *s)
         TRY(read_rows(s, "closed", month, on_closed));
         TRY(read_rows(s, "document", month, on_document));
         TRY(read_rows(s, "line", month, on_line));
-        TRY(read_rows(s, "daily", month, on_daily));
     }
+    TRY(seller_read_energy(s));
     TRY(read_rows(s, "bank_batch", NO_DAY, on_batch));
     TRY(read_rows(s, "bank_item", NO_DAY, on_bank_item));
     TRY(read_rows(s, "bank_asked", NO_DAY, on_pending_debit));
     for (size_t i = 0; i < s->member_count; i++) {
-        struct seller_member *member = s->members[i];
-        TRY(read_balance(s, member));
-        for (const struct seller_meter *meter = member->meters; meter != NULL;
-             meter = meter->next) {
-            if (has_gaps(s, meter)) {
-                member->gaps = true;
-            }
-        }
+        TRY(read_balance(s, s->members[i]));
     }
     return draft_all(s);
 }

@@ -86,6 +86,9 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
  * part of a longer one, it becomes that one. */
 err seller_read(struct seller *s) ERR_MUST_USE;
 
+/* Reads only the energy, and sets each member's `gaps`. seller_read includes it. */
+err seller_read_energy(struct seller *s) ERR_MUST_USE;
+
 /* Adds the documents that closing a period would issue to the member, even if it is not over yet.
  * DENIED: the contract would reject it, or data is hidden. */
 err seller_draft(struct seller *s, struct seller_period period,

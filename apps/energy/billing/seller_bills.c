@@ -4,7 +4,9 @@
 
 #include "apps/common/people/contacts.h"
 #include "apps/energy/bill/text.h"
+#include "apps/energy/billing/invoice_archive.h"
 #include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/billing/seller_payment.h"
 #include "apps/energy/import/member_points.h"
 #include "base/require.h"
 #include "cli/common/show.h"
@@ -40,6 +42,7 @@ struct output {
     struct contact community;
     struct map numbers; /* the meter number of each pseudonym */
     struct invoice *invoices;
+    struct issuing_plan *plans; /* one for each invoice */
     struct statement *statements;
     size_t invoice_count, count;
 };
@@ -130,26 +133,6 @@ static void set_usage(const struct output *o, const struct seller_member *one, s
     in->usage_count = difference == 0 ? in->usage_count : 0;
 }
 
-/* Of an invoice and a credit note that were issued together, only one asks for a payment or
- * announces a transfer. */
-static void set_payment(const struct seller_member *one, const struct seller_document *d,
-                        struct invoice *in)
-{
-    const int64_t credited = (in->self_billed ? 1 : -1) * (in->net + in->tax);
-    const int64_t standing = d->payout > 0 ? d->payout : d->standing;
-    for (const struct seller_document *x = one->documents; x != NULL; x = x->next) {
-        if (x != d && x->invoice.first == in->first && x->revision == d->revision &&
-            in->self_billed != (standing >= 0)) {
-            in->settled_with = x->invoice.number;
-            return;
-        }
-    }
-    in->carried = standing - credited;
-    require(invoice_payable(in) == -standing);
-    in->keeps_credit = d->payout == 0;
-    in->debit_day = one->debit == -standing && one->debit_day >= in->issued ? one->debit_day : 0;
-}
-
 static void add_statement(struct output *o, const struct seller_member *one, struct contact contact)
 {
     struct statement st = {
@@ -171,7 +154,7 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         set_lines(o, d, in);
         set_usage(o, one, in);
         if (!in->draft) {
-            set_payment(one, d, in);
+            seller_payment_set(one, d, in);
         }
         st.count++;
         st.net[in->self_billed] += in->net;
@@ -233,22 +216,29 @@ static const char *kind_of(const struct invoice *in)
     return in->net + in->tax > 0 ? "debit_note" : "correction";
 }
 
+static json_t *archive_json(const struct issuing_plan *plan)
+{
+    const json_int_t revision = plan->entry.state == ARCHIVE_FOUND ? plan->entry.revision : 0;
+    return json_pack("{sI sb}", "revision", revision, "outdated", plan->outdated);
+}
+
 static json_t *documents_json(const struct output *o, const struct statement *st, bool sold)
 {
     json_t *all = json_array();
     for (const struct invoice *in = st->invoices; in < st->invoices + st->count; in++) {
         if (in->self_billed == sold) {
             json_array_append_new(
-                all, json_pack("{ss sb so so so so sI sI sI sI so so so}", "kind", kind_of(in),
-                               "draft", in->draft, "number", text_json(in->number), "cites",
-                               text_json(in->corrects), "issued", day_json(in->issued), "due",
-                               day_json(in->due), "net_cents", (json_int_t)in->net, "vat_cents",
-                               (json_int_t)in->tax, "gross_cents", (json_int_t)in->net + in->tax,
-                               "payable_cents",
-                               (json_int_t)(in->settled_with == NULL ? invoice_payable(in) : 0),
-                               "file", text_json(invoice_file_stem(o->arena, o->period, in)),
-                               "lines", lines_json(o->arena, in, false), "undone",
-                               lines_json(o->arena, in, true)));
+                all,
+                json_pack("{ss sb so so so so sI sI sI sI so so so so}", "kind", kind_of(in),
+                          "draft", in->draft, "number", text_json(in->number), "cites",
+                          text_json(in->corrects), "issued", day_json(in->issued), "due",
+                          day_json(in->due), "net_cents", (json_int_t)in->net, "vat_cents",
+                          (json_int_t)in->tax, "gross_cents", (json_int_t)in->net + in->tax,
+                          "payable_cents",
+                          (json_int_t)(in->settled_with == NULL ? invoice_payable(in) : 0), "file",
+                          text_json(invoice_file_stem(o->arena, o->period, in)), "lines",
+                          lines_json(o->arena, in, false), "undone", lines_json(o->arena, in, true),
+                          "archive", archive_json(&o->plans[in - o->invoices])));
         }
     }
     return all;
@@ -360,9 +350,27 @@ static int check(const struct output *o)
     return EXIT_DONE;
 }
 
-int seller_bills_show(const struct bill_options *options, struct seller *s,
-                      const struct people *people, const struct payments *payments)
+static int write_invoices(struct output *o, struct issuing *issuing,
+                          const struct payments *payments)
 {
+    const err e = invoice_archive_plan(issuing, o->invoices, o->invoice_count, o->arena, &o->plans);
+    if (failed(e)) {
+        return complain_err(e, &o->seller->law->session->why);
+    }
+    const struct invoice_run run = {.period = o->period,
+                                    .invoices = o->invoices,
+                                    .count = o->invoice_count,
+                                    .issuing = issuing,
+                                    .plans = o->plans,
+                                    .payments = payments->list,
+                                    .payment_count = payments->count};
+    return invoice_files_write(o->options, &run);
+}
+
+int seller_bills_show(const struct bill_options *options, struct seller *s, struct issuing *issuing,
+                      const struct payments *payments)
+{
+    const struct people *people = &issuing->list.people;
     struct arena *a = &s->month.arena;
     struct output o = {.options = options,
                        .seller = s,
@@ -376,18 +384,12 @@ int seller_bills_show(const struct bill_options *options, struct seller *s,
         add_statement(&o, s->members[i], contacts_find(people, s->members[i]->party, a));
     }
     map_done(&o.numbers);
-    const struct invoice_run run = {.period = o.period,
-
-                                    .invoices = o.invoices,
-                                    .count = o.invoice_count,
-                                    .payments = payments->list,
-                                    .payment_count = payments->count};
     if (!options->json) {
         show_plain_output();
     }
     int code = check(&o);
     if (code == EXIT_DONE) {
-        code = invoice_files_write(options, &run);
+        code = write_invoices(&o, issuing, payments);
     }
     for (size_t i = 0; code == EXIT_DONE && options->json && i < o.count; i++) {
         show_json_line(statement_json(&o, &o.statements[i]));
@@ -395,5 +397,6 @@ int seller_bills_show(const struct bill_options *options, struct seller *s,
     if (code == EXIT_DONE && !options->json && !bill_options_write_files(options)) {
         print_table(&o);
     }
+    invoice_archive_done(o.plans, o.invoice_count);
     return code;
 }

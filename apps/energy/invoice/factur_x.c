@@ -195,7 +195,7 @@ static int64_t amount_due(const struct invoice *in)
     const int64_t owed = invoice_payable(in) + in->carried;
     const int64_t offset = owed > 0 ? in->carried : -in->carried;
     const int64_t rest = llabs(owed) - (offset > 0 ? offset : 0);
-    return rest > 0 ? rest : 0;
+    return rest > 0 && in->settled_with == NULL ? rest : 0;
 }
 
 static bool member_pays(const struct writer *w)
@@ -209,8 +209,7 @@ enum means { MEANS_UNDEFINED = 1, MEANS_TRANSFER = 58, MEANS_DEBIT = 59, MEANS_C
 static enum means choose_means(const struct writer *w, const struct contact *payee)
 {
     char iban[SEPA_ID_SIZE];
-    if (w->in->settled_with != NULL || amount_due(w->in) == 0 ||
-        (!member_pays(w) && w->in->keeps_credit)) {
+    if (amount_due(w->in) == 0 || (!member_pays(w) && w->in->keeps_credit)) {
         return MEANS_CLEARING;
     }
     if (member_pays(w) && payment_has_mandate(w->document)) {
@@ -312,6 +311,7 @@ static void put_invoice(const struct writer *w)
     put(w, "TypeCode", type_code(in));
     put_date(w, "IssueDateTime", in->issued);
     put_in(w, "IncludedNote", "Content", w->seller->note);
+    put_in(w, "IncludedNote", "Content", invoice_reissue_mark(&w->xml.locale, in));
     put_raw(w, "</rsm:ExchangedDocument>\n<rsm:SupplyChainTradeTransaction>\n");
     for (size_t i = 0; i < in->line_count; i++) {
         put_line(w, i);
@@ -330,7 +330,7 @@ static void put_invoice(const struct writer *w)
 
 bool factur_x_possible(struct arena *a, const struct invoice *in)
 {
-    return !in->draft && in->line_count > 0 && invoice_adds_up(a, in) &&
+    return !in->draft && !in->no_payment && in->line_count > 0 && invoice_adds_up(a, in) &&
            invoice_missing(a, in) == 0 && invoice_country(a, in, &in->seller)[0] != '\0' &&
            invoice_country(a, in, &in->buyer)[0] != '\0';
 }

@@ -102,6 +102,12 @@ const char *invoice_exemption(const struct locale *locale, const struct invoice 
     return household ? locale_word(locale, SAY_NOT_REGISTERED) : seller.note;
 }
 
+const char *invoice_reissue_mark(const struct locale *locale, const struct invoice *in)
+{
+    return in->replaced_on == 0 ? ""
+                                : SAID(locale, LABEL_REISSUED, locale_day(locale, in->replaced_on));
+}
+
 /* A street alone is not an address, but one cell may hold all of it. */
 static bool has_address(const struct contact *c)
 {

@@ -59,9 +59,10 @@ struct invoice {
     int64_t net, tax;   /* as recorded; invoice_adds_up compares them with the lines */
     bool tax_by_line;   /* the contract rounds VAT per line, not per rate */
     bool miscalculated; /* a line is known not to match its quantity, price and rate */
-    /* The member's balance before this document, to be settled with it. Positive: her credit.
- * With an agent: the part of this document that is paid, offset or being debited. */
+    /* What the member's account offsets. Positive: her credit. With an agent: the part of this
+     * document that is paid, offset or being debited. */
     int64_t carried;
+    int64_t earlier; /* her remaining balance, which earlier documents request or announce */
     const char *settled_with; /* optional: the number of the document that asks for payment */
     bool keeps_credit;        /* a remaining credit is carried forward, not paid out */
     int32_t debit_day;        /* optional: of the direct debit; default: the due date */
@@ -69,6 +70,9 @@ struct invoice {
     const struct invoice_usage *usage;
     size_t usage_count;
     const char *contract; /* optional */
+    bool archived;        /* the details are those of its issue */
+    int32_t replaced_on;  /* optional: the day of a reissue */
+    bool no_payment;      /* a copy without payment instructions or e-invoice */
 };
 
 /* The community, and the member. */
@@ -113,5 +117,8 @@ uint32_t invoice_missing(struct arena *a, const struct invoice *in);
 const char *invoice_kind(const struct locale *locale, const struct invoice *in);
 const char *invoice_line_name(const struct locale *locale, const struct invoice_line *l);
 const char *invoice_exemption(const struct locale *locale, const struct invoice *in);
+
+/* The mark of a reissue, or "". */
+const char *invoice_reissue_mark(const struct locale *locale, const struct invoice *in);
 
 #endif

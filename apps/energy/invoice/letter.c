@@ -43,6 +43,7 @@ static void put_head(struct document *d, const struct invoice *in)
     document_fact(d, document_phrase(d, PHRASE_YOUR_VAT), d->recipient.vat);
     document_fact(d, word(d, LABEL_REGISTRATION), d->recipient.registration);
     document_text(d, STYLE_NOTICE, in->draft ? document_phrase(d, PHRASE_DRAFT) : "");
+    document_text(d, STYLE_NOTICE, invoice_reissue_mark(locale, in));
     document_text(d, STYLE_NOTICE, invoice_adds_up(locale->arena, in) ? "" : word(d, SAY_WRONG));
     document_text(d, STYLE_NOTICE, bill_text_missing(locale, invoice_missing(locale->arena, in)));
     const enum phrase lead = in->self_billed ? PHRASE_SELF_BILLED_LEAD : PHRASE_INVOICE_LEAD;
@@ -189,7 +190,7 @@ static void put_payment(struct document *d, const struct invoice *in)
     } else if (payable > 0) {
         const char *reference = invoice_reference(d->locale.arena, in);
         payment_put_transfer(d, &(struct payment){payable, in->due, reference});
-    } else if (in->agent != NULL) { /* she may still owe other sellers */
+    } else if (in->agent != NULL || in->earlier < 0) { /* she may owe on other invoices */
         sentence = SAID(&d->locale, payable < 0 ? SAY_CREDITED : SAY_NOTHING_LEFT,
                         locale_money(&d->locale, -payable));
     } else if (payable < 0 && !in->keeps_credit) {
@@ -202,6 +203,15 @@ static void put_payment(struct document *d, const struct invoice *in)
         document_panel(d, NULL, NULL);
         DOCUMENT_ROW(d, STYLE_STRONG, sentence);
     }
+}
+
+static void put_earlier(struct document *d, const struct invoice *in)
+{
+    const bool debited = payment_has_mandate(d) && !d->no_payment;
+    const enum phrase debt = debited ? PHRASE_EARLIER_DEBIT : PHRASE_EARLIER_DEBT;
+    document_text(d, STYLE_NORMAL,
+                  PHRASE_WITH(d, in->earlier > 0 ? PHRASE_EARLIER_CREDIT : debt,
+                              locale_money(&d->locale, llabs(in->earlier))));
 }
 
 static void put_usage(struct document *d, const struct invoice *in)
@@ -243,6 +253,9 @@ static void put_small_print(struct document *d, const struct invoice *in)
 void invoice_letter(const struct invoice *in, const struct locale *locale, struct document *ret)
 {
     document_init(ret, locale, invoice_issuer(in), invoice_recipient(in));
+    if (in->no_payment) {
+        document_withhold_payment(ret);
+    }
     put_head(ret, in);
     if (invoice_is_third_party(in)) {
         put_seller(ret, in);
@@ -251,6 +264,9 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     put_amounts(ret, in);
     if (!in->draft) {
         put_payment(ret, in);
+    }
+    if (in->earlier != 0) {
+        put_earlier(ret, in);
     }
     put_small_print(ret, in);
     if (in->usage_count > 1) {

@@ -1,0 +1,345 @@
+#include "apps/common/letters/issuing.h"
+
+#include <time.h>
+
+#include "apps/common/letters/details.h"
+#include "apps/common/people/contacts.h"
+#include "base/require.h"
+#include "cli/common/contract_zone.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/unsigned.h"
+#include "formats/document/pdf.h"
+#include "rules/host/lookup.h"
+
+enum { BYTES_MAX = 1 << 30 };
+
+static struct session *session_of(const struct issuing *run)
+{
+    return run->request.law->session;
+}
+
+/* ---- the run ---- */
+
+/* Not an upload, another party's list, or that of a predecessor who has been superseded. */
+static bool uses_stored_list(struct issuing *run)
+{
+    char path[PATH_MAX];
+    return (folder_find(&run->folder, arena_printf(&run->arena, "%s.csv", run->issuer), path) ||
+            folder_find(&run->folder, arena_printf(&run->arena, "%s.csv", run->list.owner),
+                        path)) &&
+           strcmp(path, run->list.path) == 0;
+}
+
+static err open_archive(struct issuing *run)
+{
+    const struct issuing_request *r = &run->request;
+    const struct civil_time now = {.seconds = time(NULL)};
+    struct archive_request request = {.law = r->law,
+                                      .folder = &run->folder,
+                                      .issuer = run->issuer,
+                                      .registered = run->list.registered,
+                                      .local = r->local,
+                                      .originals = r->originals};
+    if (civil_time_day(now, contract_zone(law_today(r->law)), &run->today) != NUM_OK) {
+        return err_fail(&session_of(run)->why, ERR_INVALID, "this machine's clock is out of range");
+    }
+    if (!run->list.found && run->issuer[0] != '\0') {
+        TRY(issuer_list_is_registered(r->law, run->issuer, &request.registered));
+    }
+    TRY(archive_begin(&request, &run->archive));
+    const bool as_issuer = run->archive.as_issuer;
+    /* A recipient's first download issues her document, or it could still change. */
+    run->archive.request.issuing = r->writes && !r->originals && run->list.found &&
+                                   (as_issuer || (run->folder.in_job && uses_stored_list(run)));
+    if (r->reissue && !(as_issuer && run->archive.request.issuing)) {
+        return err_fail(&session_of(run)->why, ERR_INVALID,
+                        "--reissue needs the profile of %s, its people list, and an output such as "
+                        "--out DIR",
+                        run->issuer);
+    }
+    if (as_issuer && r->writes) {
+        issuer_list_warn(&run->list);
+    }
+    return err_ok();
+}
+
+static int load_list(struct issuing *run)
+{
+    const struct issuing_request *r = &run->request;
+    struct findings findings = {0};
+    if (run->issuer[0] != '\0') {
+        const struct issuer_list_request request = {.law = r->law,
+                                                    .folder = &run->folder,
+                                                    .issuer = run->issuer,
+                                                    .path = r->people,
+                                                    .only = r->only,
+                                                    .dry_run = !r->writes};
+        const int code = issuer_list_load(&request, &run->list);
+        if (code != EXIT_DONE) {
+            return code;
+        }
+    } else if (r->people != NULL) { /* the oldest energy contracts name no issuer */
+        people_read(r->people, r->law->name, &run->list.people, &findings);
+        people_bind_roles(&run->list.people, law_today(r->law));
+    }
+    contacts_check(&run->list.people, &findings);
+    return findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;
+}
+
+int issuing_open(const struct issuing_request *request, struct issuing *ret)
+{
+    struct session *s = request->law->session;
+    *ret = (struct issuing){.request = *request};
+    arena_init(&ret->arena, BYTES_MAX);
+    buf_init(&ret->pdf, BYTES_MAX);
+    ret->issuer = arena_text(
+        &ret->arena, rules_party_in_role(law_today(request->law), bytes_text(request->role)));
+    err e = folder_open(request->directory, &s->profile, request->law->name, &ret->folder, &s->why);
+    const int code = failed(e) ? complain_err(e, &s->why) : load_list(ret);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    e = open_archive(ret);
+    return failed(e) ? complain_err(e, &s->why) : EXIT_DONE;
+}
+
+static void print_notices(struct issuing *run)
+{
+    static const char *const TEXTS[ISSUING_NOTICES] = {
+        [ISSUING_OUTDATED] = "issued earlier with other details, which are kept; to correct a "
+                             "mistake, add --reissue",
+        [ISSUING_REISSUED] = "issued in a new version; the earlier one stays in the archive",
+        [ISSUING_INCOMPLETE] = "incomplete, and therefore not archived",
+        [ISSUING_UNCONFIRMED] = "not issued, because the issuer's changed account is waiting or "
+                                "disputed; see `concordat directory waiting`",
+        [ISSUING_FOREIGN] = "not taken from the archive, which only the issuer and the recipient "
+                            "may use",
+    };
+    for (size_t i = 0; i < ISSUING_NOTICES; i++) {
+        if (run->notices[i].count > 0) {
+            complain(EXIT_DONE, "%s: %s", name_list_text(&run->notices[i], &run->arena), TEXTS[i]);
+        }
+    }
+    if (run->request.reissue && run->notices[ISSUING_REISSUED].count == 0) {
+        complain(EXIT_DONE, "nothing was reissued: the list has no other, complete details");
+    }
+}
+
+err issuing_finish(struct issuing *run)
+{
+    struct unsigned_requests unsent = {.count = 0};
+    const bool deferred = run->request.unsigned_seals;
+    err e = err_ok();
+    if (run->request.writes) {
+        print_notices(run);
+        e = archive_seal(&run->archive, deferred ? &unsent : NULL);
+    }
+    /* Callers of the released jobs expect only documents. */
+    if (!failed(e) && deferred && (run->archive.request.registered || !run->folder.in_job)) {
+        e = unsigned_write(&unsent, session_of(run));
+    }
+    unsigned_done(&unsent);
+    return e;
+}
+
+void issuing_done(struct issuing *run)
+{
+    archive_done(&run->archive);
+    issuer_list_done(&run->list);
+    folder_close(&run->folder);
+    buf_done(&run->pdf);
+    arena_done(&run->arena);
+}
+
+/* ---- one document ---- */
+
+static void note(struct issuing *run, enum issuing_notice notice, const struct issuing_plan *plan)
+{
+    if (run->archive.as_issuer || notice == ISSUING_FOREIGN) {
+        name_list_add(&run->notices[notice], locale_plain(&run->arena, plan->id.number),
+                      &run->arena);
+    }
+}
+
+/* The right to read a document's row is not enough: the row has no address. */
+static bool may_use_archive(const struct issuing *run, const struct archive_id *id)
+{
+    const char *reader = session_of(run)->profile.party;
+    return run->archive.as_issuer || (reader != NULL && strcmp(reader, id->who) == 0);
+}
+
+static bool is_lost(const struct issuing_plan *plan)
+{
+    return plan->entry.state != ARCHIVE_NEW && plan->entry.state != ARCHIVE_FOUND;
+}
+
+err issuing_find(struct issuing *run, const struct archive_id *id, struct issuing_plan *ret)
+{
+    struct errtext *why = &session_of(run)->why;
+    *ret = (struct issuing_plan){
+        .id = *id, .details = {json_object(), json_object()}, .language = run->request.language};
+    if (!may_use_archive(run, id)) {
+        note(run, ISSUING_FOREIGN, ret);
+        return err_ok();
+    }
+    TRY(archive_find(&run->archive, id, &ret->entry));
+    ret->archived = (struct issuing_details){json_object_get(ret->entry.details, "listed"),
+                                             json_object_get(ret->entry.details, "state")};
+    if (!is_lost(ret) || run->request.reissue) {
+        return err_ok();
+    }
+    const struct errtext cause = *why;
+    if (!run->archive.as_issuer) {
+        complain(EXIT_DONE, "%s: the original is not available here; ask %s for it",
+                 locale_plain(&run->arena, id->number), run->issuer);
+    } else if (run->request.writes) {
+        return err_fail(why, ERR_CONFLICT, "%s. To replace it by a marked version, add --reissue",
+                        cause.text);
+    } else {
+        complain(EXIT_DONE, "%s", cause.text);
+    }
+    return err_ok();
+}
+
+static void replace(json_t **object, json_t *by)
+{
+    json_decref(*object);
+    *object = json_incref(by);
+}
+
+/* Returns whether the archived version is the one to print. */
+static bool keep_archived(struct issuing *run, struct issuing_plan *plan, bool may_issue)
+{
+    const struct details archived = {plan->entry.details, true};
+    if (!run->request.translate || run->request.originals) {
+        details_language(archived, &plan->language);
+    }
+    if (plan->follows_state && !run->request.originals &&
+        !json_equal(plan->details.state, plan->archived.state)) {
+        return false;
+    }
+    replace(&plan->details.state, plan->archived.state);
+    const bool differs = plan->complete && !json_equal(plan->details.listed, plan->archived.listed);
+    if (differs && may_issue && run->request.reissue) {
+        return false;
+    }
+    plan->outdated = differs && !run->request.originals;
+    replace(&plan->details.listed, plan->archived.listed);
+    details_day(archived, "replaced_on", &plan->replaced_on);
+    return true;
+}
+
+void issuing_decide(struct issuing *run, struct issuing_plan *plan)
+{
+    const struct issuer_list *list = &run->list;
+    const bool unconfirmed = plan->payee != NULL && list->found &&
+                             issuer_list_account(list, plan->payee).state != ACCOUNT_PAYABLE;
+    const bool may_issue = run->archive.request.issuing && may_use_archive(run, &plan->id) &&
+                           plan->complete && !unconfirmed &&
+                           (!is_lost(plan) || run->request.reissue);
+    if (plan->entry.state == ARCHIVE_FOUND && keep_archived(run, plan, may_issue)) {
+        plan->action = ISSUING_REPRINT;
+        if (plan->outdated) {
+            note(run, unconfirmed && run->request.reissue ? ISSUING_UNCONFIRMED : ISSUING_OUTDATED,
+                 plan);
+        }
+        return;
+    }
+    plan->replaced_on = may_issue && plan->entry.revision > 0 ? run->today : 0;
+    if (may_issue && archive_lock(&run->archive)) {
+        plan->action = ISSUING_ISSUE;
+        return;
+    }
+    /* Without her row, nothing tells whether she pays by direct debit. */
+    plan->no_payment =
+        !list->found || unconfirmed || is_lost(plan) ||
+        (!run->archive.as_issuer && people_find(&list->people, plan->id.who) == NULL);
+    if (unconfirmed || (list->found && !plan->complete)) {
+        note(run, unconfirmed ? ISSUING_UNCONFIRMED : ISSUING_INCOMPLETE, plan);
+    }
+}
+
+static err render(struct issuing *run, const struct document *d, bool *legible)
+{
+    struct errtext *why = &session_of(run)->why;
+    const struct pdf_writer *writer = NULL;
+    TRY(pdf_load(&writer, why));
+    struct pdf *pdf = writer->create();
+    buf_clear(&run->pdf);
+    *legible = writer->add(pdf, d);
+    const err e = writer->finish(pdf, &run->pdf, why);
+    writer->destroy(pdf);
+    return e;
+}
+
+static err issue(struct issuing *run, struct issuing_plan *plan, struct document *d)
+{
+    bool legible = false;
+    require(!d->no_payment);
+    TRY(render(run, d, &legible));
+    if (!legible) { /* the output tells which font to install */
+        note(run, ISSUING_INCOMPLETE, plan);
+        return err_ok();
+    }
+    d->pdf = buf_bytes(&run->pdf);
+    const struct details all = {
+        json_pack("{sO sO}", "listed", plan->details.listed, "state", plan->details.state), false};
+    details_language(all, &d->locale.language);
+    details_day(all, "replaced_on", &plan->replaced_on);
+    const struct archive_file file = {"pdf", d->pdf, all.object};
+    plan->archived = (struct issuing_details){NULL, NULL};
+    const err e = archive_issue(&run->archive, &plan->id, &file, &plan->entry);
+    json_decref(all.object);
+    TRY(e);
+    run->issued++;
+    if (plan->entry.revision > 1) {
+        note(run, ISSUING_REISSUED, plan);
+    }
+    return err_ok();
+}
+
+static const char *current_email(const struct issuing *run, const char *party, struct arena *a)
+{
+    const struct contact contact = contacts_find(&run->list.people, party, a);
+    return contact_clean(a, &contact).email;
+}
+
+static err reprint(struct issuing *run, const struct issuing_plan *plan, struct document *d)
+{
+    enum rules_language original = d->locale.language;
+    details_language((struct details){plan->entry.details, true}, &original);
+    if (original == d->locale.language) {
+        TRY(archive_content(&run->archive, &plan->entry, &run->pdf));
+        d->pdf = buf_bytes(&run->pdf);
+    }
+    run->reprinted++;
+    return err_ok();
+}
+
+err issuing_complete(struct issuing *run, struct issuing_plan *plan, struct document *d,
+                     struct errtext *reterr)
+{
+    d->numbered = true;
+    if (plan->action == ISSUING_COPY || !run->request.writes) {
+        return err_ok();
+    }
+    const err e = plan->action == ISSUING_ISSUE ? issue(run, plan, d) : reprint(run, plan, d);
+    if (failed(e)) {
+        *reterr = session_of(run)->why;
+        return e;
+    }
+    const char *sender = current_email(run, run->issuer, d->locale.arena);
+    if (sender[0] != '\0') {
+        d->sender.email = sender;
+    }
+    d->recipient.email = current_email(run, plan->id.who, d->locale.arena);
+    return err_ok();
+}
+
+void issuing_plan_done(struct issuing_plan *plan)
+{
+    archive_entry_done(&plan->entry);
+    json_decref(plan->details.listed);
+    json_decref(plan->details.state);
+    *plan = (struct issuing_plan){.action = ISSUING_COPY};
+}

@@ -1,0 +1,105 @@
+/* Decides whether an invoice or letter is issued, reprinted from the archive, or only a copy.
+ *
+ *   issuing_open > for each: issuing_find > issuing_decide > compose it > issuing_complete
+ *                > issuing_finish > issuing_done
+ *
+ * Reasons of failures are in the session's `why`. */
+#ifndef APPS_COMMON_LETTERS_ISSUING_H
+#define APPS_COMMON_LETTERS_ISSUING_H
+
+#include "apps/common/archive/archive.h"
+#include "apps/common/directory/folder.h"
+#include "apps/common/directory/issuer_list.h"
+#include "formats/document/document.h"
+#include "formats/text/name_list.h"
+
+#define ISSUING_OPTIONS                                                                            \
+    {"reissue", NULL, "issue a marked new version where the list's details have changed", false},  \
+        {"unsigned", "FILE", "write the requests that seal new documents to this file", false},    \
+        DIRECTORY_OPTION
+
+struct issuing_request {
+    struct law *law;
+    const char *role;               /* of the issuer, in the contract's header */
+    const char *people, *directory; /* paths; NULL: the default */
+    const char *only;               /* the only recipient, if no third party is named; or NULL */
+    enum rules_language language;
+    bool translate; /* the language was requested, so it also applies to reprints */
+    bool writes;    /* documents are written. A preview issues nothing */
+    bool reissue, originals, local;
+    bool unsigned_seals; /* they go to the file of --unsigned */
+};
+
+enum issuing_notice {
+    ISSUING_OUTDATED,
+    ISSUING_REISSUED,
+    ISSUING_INCOMPLETE,
+    ISSUING_UNCONFIRMED,
+    ISSUING_FOREIGN,
+    ISSUING_NOTICES,
+};
+
+struct issuing {
+    struct issuing_request request;
+    const char *issuer; /* "" if the contract lacks the role */
+    struct issuer_list list;
+    int32_t today; /* in the contract's time zone */
+    size_t issued, reprinted;
+    struct name_list notices[ISSUING_NOTICES]; /* the documents' numbers */
+    /* Private. */
+    struct folder folder;
+    struct archive archive;
+    struct arena arena;
+    struct buf pdf;
+};
+
+enum issuing_action { ISSUING_COPY, ISSUING_ISSUE, ISSUING_REPRINT };
+
+/* A document's details (details.h), as objects. */
+struct issuing_details {
+    json_t *listed; /* from the people list or the options; --reissue replaces them */
+    json_t *state;  /* from rows of the ledger that may change */
+};
+
+struct issuing_plan {
+    struct archive_id id;
+    /* Set by issuing_find. */
+    struct archive_entry entry;
+    struct issuing_details archived; /* part of the entry; NULL unless found */
+    /* The caller then fills these in as of today. */
+    struct issuing_details details; /* owned; issuing_decide makes them those to print */
+    bool complete;
+    const char *payee;  /* whose account it gives for payments, or NULL */
+    bool follows_state; /* another state makes a new version */
+    /* Set by issuing_decide. */
+    enum issuing_action action;
+    enum rules_language language;
+    int32_t replaced_on; /* if it replaces an earlier version, else 0 */
+    bool outdated;       /* --reissue would change it */
+    bool no_payment;
+};
+
+/* Loads the list. Returns an exit code and prints the reason of a failure. *ret must not move, and
+ * the caller frees it either way. */
+int issuing_open(const struct issuing_request *request, struct issuing *ret);
+
+/* The id's texts outlive *ret, which the caller frees either way. CONFLICT: the issuer's archive
+ * cannot supply an issued document. DENIED, TIMEOUT. */
+err issuing_find(struct issuing *run, const struct archive_id *id,
+                 struct issuing_plan *ret) ERR_MUST_USE;
+
+void issuing_decide(struct issuing *run, struct issuing_plan *plan);
+
+/* Archives a new document. Sets d->pdf, which lasts until the next call, and today's e-mail
+ * addresses. CORRUPT, IO. */
+err issuing_complete(struct issuing *run, struct issuing_plan *plan, struct document *d,
+                     struct errtext *reterr) ERR_MUST_USE;
+
+/* Prints the notices, and seals what was written. Fails like archive_seal. */
+err issuing_finish(struct issuing *run) ERR_MUST_USE;
+
+/* Both accept an all-zero struct. */
+void issuing_plan_done(struct issuing_plan *plan);
+void issuing_done(struct issuing *run);
+
+#endif

@@ -1,0 +1,116 @@
+#include "apps/energy/billing/invoice_archive.h"
+
+#include <stdio.h>
+
+#include "apps/common/letters/details.h"
+#include "apps/energy/billing/invoice_checks.h"
+#include "rules/model/civil.h"
+
+static struct details item(struct details list, size_t index)
+{
+    char name[24];
+    snprintf(name, sizeof name, "%zu", index);
+    return details_part(list, name);
+}
+
+static void copy_listed(struct details d, struct invoice *in, struct arena *a)
+{
+    struct invoice_line *lines = arena_new(a, in->line_count + 1, sizeof *lines);
+    details_contact(d, "seller", &in->seller);
+    details_contact(d, "buyer", &in->buyer);
+    if (in->agent != NULL) {
+        struct contact *agent = arena_new(a, 1, sizeof *agent);
+        *agent = *in->agent;
+        details_contact(d, "agent", agent);
+        in->agent = agent;
+    }
+    for (size_t i = 0; i < in->line_count; i++) {
+        const struct details line = item(details_part(d, "lines"), i);
+        lines[i] = in->lines[i];
+        details_text(line, "meter", &lines[i].meter);
+        details_text(line, "producer", &lines[i].producer);
+    }
+    in->lines = lines;
+}
+
+static void copy_payment(struct details d, struct invoice *in)
+{
+    details_number(d, "carried", &in->carried);
+    details_day(d, "debit_day", &in->debit_day);
+}
+
+static void copy_usage(struct details d, struct invoice *in, struct arena *a)
+{
+    const struct details meters = details_part(d, "usage");
+    const size_t count = d.restoring ? json_object_size(meters.object) : in->usage_count;
+    struct invoice_usage *usage = arena_new(a, count + 1, sizeof *usage);
+    for (size_t i = 0; i < count; i++) {
+        const struct details meter = item(meters, i);
+        if (!d.restoring) {
+            usage[i] = in->usage[i];
+        }
+        details_text(meter, "meter", &usage[i].meter);
+        details_day(meter, "month", &usage[i].month);
+        details_number(meter, "total", &usage[i].total);
+        details_number(meter, "local", &usage[i].local);
+    }
+    in->usage = usage;
+    in->usage_count = count;
+}
+
+/* Archives store this text: a change would make all their invoices conflict. */
+static const char *facts(const struct invoice *in, struct arena *a)
+{
+    char issued[CIVIL_DATE_TEXT_MAX];
+    char first[CIVIL_DATE_TEXT_MAX];
+    char last[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(in->issued, issued);
+    civil_day_print(in->first, first);
+    civil_day_print(in->last, last);
+    return arena_printf(a, "issued=%s first=%s last=%s net=%lld tax=%lld lines=%zu", issued, first,
+                        last, (long long)in->net, (long long)in->tax, in->line_count);
+}
+
+static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a,
+                        struct issuing_plan *plan)
+{
+    const struct archive_id id = {"invoice",
+                                  in->short_number != NULL ? in->short_number : in->number,
+                                  invoice_recipient(in)->party, facts(in, a)};
+    TRY(issuing_find(run, &id, plan));
+    copy_listed((struct details){plan->details.listed, false}, in, a);
+    copy_payment((struct details){plan->details.state, false}, in);
+    plan->complete = invoice_checks_pass(in);
+    plan->payee = invoice_issuer(in)->party;
+    issuing_decide(run, plan);
+    in->archived = plan->action == ISSUING_REPRINT;
+    if (in->archived) {
+        copy_listed((struct details){plan->details.listed, true}, in, a);
+    } else { /* a reissue may correct a meter number */
+        json_object_del(plan->details.state, "usage");
+    }
+    copy_usage((struct details){plan->details.state, in->archived}, in, a);
+    copy_payment((struct details){plan->details.state, true}, in);
+    in->replaced_on = plan->replaced_on;
+    in->no_payment = plan->no_payment;
+    return err_ok();
+}
+
+err invoice_archive_plan(struct issuing *run, struct invoice *invoices, size_t count,
+                         struct arena *a, struct issuing_plan **ret)
+{
+    *ret = arena_new(a, count + 1, sizeof **ret);
+    for (size_t i = 0; i < count; i++) {
+        if (!invoices[i].draft) {
+            TRY(plan_invoice(run, &invoices[i], a, &(*ret)[i]));
+        }
+    }
+    return err_ok();
+}
+
+void invoice_archive_done(struct issuing_plan *plans, size_t count)
+{
+    for (size_t i = 0; plans != NULL && i < count; i++) {
+        issuing_plan_done(&plans[i]);
+    }
+}

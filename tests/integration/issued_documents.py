@@ -1,0 +1,219 @@
+#!/usr/bin/env python3
+"""An issued invoice never changes: by command, with seals on the ledger, and at a gateway."""
+import base64
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import harness
+import play_bank
+from gateways import Gateway, Headers
+from harness import check, equal
+from seller import Seller, documents, generated
+
+OCTOBER, NOVEMBER, DECEMBER = "2022-10", "2022-11", "2022-12"
+ACCOUNT, OTHER_ACCOUNT = play_bank.iban("FR", 99), play_bank.iban("FR", 77)
+Files = dict[str, bytes]
+
+
+def text_of(pdf: bytes) -> str:
+    text = subprocess.check_output(["pdftotext", "-raw", "-", "-"], input=pdf).decode()
+    return " ".join(text.split())
+
+
+def only_pdf(files: Files) -> bytes:
+    [pdf] = (content for name, content in files.items() if name.endswith(".pdf"))
+    return pdf
+
+
+class Office(Seller):
+    """Member 4 joins in November, and pays by direct debit."""
+
+    def __init__(self, bench: Any) -> None:
+        super().__init__(bench, "vale", generated())
+        self.set_up("operator")
+        self.load(self.readings)
+        self.member = self.party(4)
+        self.listed = self.list.read_text("utf-8")
+        self.directory = self.home / "directory"
+        self.issued = self.directory / self.contract / "issued"
+        self.messages = ""
+
+    def edit(self, pattern: str = "", replacement: str = "") -> None:
+        self.list.write_text(re.sub(pattern, replacement, self.listed), "utf-8")
+
+    def write(self, month: str, *more: object, code: int = 0) -> Files:
+        """Her files, from an empty folder."""
+        out = self.home / "out"
+        shutil.rmtree(out, ignore_errors=True)
+        self.messages = self.run("bill", self.contract, month, "--people", self.list, "--member",
+                                 self.member, "--out", out, *more, code=code).stderr
+        return {path.name: path.read_bytes() for path in out.glob("*")}
+
+    def seals(self) -> int:
+        return len(self.lines("rows", "registry.directory", "issued"))
+
+
+def closing(c: Office) -> None:
+    c.write(NOVEMBER, "--draft")
+    done = c.run("community", "close", c.contract, OCTOBER, "--json")
+    incomplete = json.loads(done.stdout)["incomplete"]
+    check(c.party(1) in incomplete and c.member not in incomplete
+          and "2022-10 is incomplete" in done.stderr, "closing names who lacks readings")
+    c.close(NOVEMBER)
+    c.close(DECEMBER)
+    c.bills(NOVEMBER, "--xlsx", c.home / "table.xlsx")
+    c.edit("Huber 4;Feldweg 1", "Huber 4;")
+    c.write(NOVEMBER)
+    check(not c.issued.exists(), "drafts, tables and incomplete invoices are not archived")
+    c.edit()
+    c.write(NOVEMBER, "--strict", "--directory", c.list / "folder")
+    check("not archived" in c.messages, "a folder that cannot be created causes only a warning")
+
+
+def amounts(c: Office) -> None:
+    out = c.home / "quarter"
+    c.edit(r"M-\d;15.09.2022", ";")
+    bills = c.bills("2022-Q4", "--out", out, "--xml", out, "--lang=en", "--directory", out)
+    c.edit()
+    equal({party: sum(d["payable_cents"] for d in bill["bought"] + bill["sold"])
+           for party, bill in bills.items()},
+          {party: bill["owed_cents"] - bill["credit_cents"] for party, bill in bills.items()},
+          "three months that are closed on one day request or announce each amount once")
+    for d in documents(bills):
+        amount = f"{abs(d['payable_cents']) / 100:.2f}"
+        text = text_of((out / f"{d['file']}.pdf").read_bytes())
+        assert f"DuePayableAmount>{amount}<" in (out / f"{d['file']}.xml").read_text("utf-8"), d
+        assert re.findall(r"transfer €(\d+\.\d\d)", text) == [amount] * (amount != "0.00"), text
+
+
+def reprints(c: Office) -> Files:
+    both = ("--strict", "--xml", c.home / "out")
+    sent = c.write(NOVEMBER, *both, "--lang=de")
+    c.export("collect")
+    for change in ("", ""), (ACCOUNT, OTHER_ACCOUNT), (r"\n4;.*", ""), ("Huber 4", "Gruber"):
+        c.edit(*change)
+        check(c.write(NOVEMBER, *both) == sent, f"PDF, HTML and XML survive a debit and {change}")
+    check("--reissue" in c.messages, "the manager is told that the list differs")
+    french = text_of(only_pdf(c.write(NOVEMBER, "--lang=fr", "--csv", c.home / "lines.csv")))
+    check("Facture" in french and "Huber 4" in french
+          and "Huber 4" in (c.home / "lines.csv").read_text("utf-8"),
+          "a translation and the tables have the archived name")
+    [path] = (c.home / "out").glob("*.pdf")
+    said = c.run("bill", c.contract, NOVEMBER, "--member", c.member, "--out", path.parent).stderr
+    check(path.read_bytes() == only_pdf(sent), "a reprint needs no list")
+    check(text_of(Path(f"{path}.old1").read_bytes()) == french and ".old1" in said,
+          "a different file of the same name is kept")
+    return sent
+
+
+def reissue(c: Office, sent: Files) -> None:
+    again = c.write(NOVEMBER, "--reissue")
+    text = text_of(only_pdf(again))
+    check("Gruber" in text and "Neu ausgestellt am" in text, "a reissue is marked")
+    check(c.write(NOVEMBER, "--reissue") == c.write(NOVEMBER) == again, "it is made once")
+    check({path.read_bytes() for path in c.issued.glob("*.pdf")}
+          == {only_pdf(sent), only_pdf(again)}, "the original stays")
+    for suffix in "pdf", "json":
+        [path] = c.issued.glob(f"*+2*.{suffix}")
+        intact = path.read_bytes()
+        path.write_bytes(intact.replace(b"1", b"2", 1))
+        check(not c.write(NOVEMBER, code=1) and "damaged" in c.messages,
+              f"one altered byte of the {suffix} file is noticed")
+        path.write_bytes(intact)
+
+
+def same_number(c: Office) -> None:
+    """Another contract numbers its invoices alike, as a recovered ledger would."""
+    other = Seller(c.bench, "glen", generated())
+    other.set_up("operator")
+    other.load(other.readings)
+    other.close(NOVEMBER)
+    shutil.copytree(c.home / "quarter" / c.contract / "issued",
+                    other.home / "directory" / other.contract / "issued")
+    said = other.run("bill", other.contract, NOVEMBER, "--people", other.list,
+                     "--out", other.home / "out", code=1).stderr
+    check("another recipient, date or amount" in said and not (other.home / "out").exists(),
+          "an archived number with other facts is not served")
+
+
+def sealed(c: Office) -> None:
+    c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+    c.run("directory", "store", c.list, "--contract", c.contract, "--register")
+    c.write(NOVEMBER, "--unsigned", c.home / "seals.jsonl")
+    [event] = json.loads((c.home / "seals.jsonl").read_text("utf-8"))["events"]
+    equal((len(event["args"]["documents"]), c.seals()), (2, 0), "--unsigned records nothing")
+    c.write(NOVEMBER)
+    equal(c.seals(), 2, "both versions are sealed once the list is registered")
+    c.run("directory", "verify", c.contract)
+    shutil.rmtree(c.issued)
+    check(not c.write(NOVEMBER, code=1) and "lacks it" in c.messages,
+          "a sealed invoice that is lost is not made again")
+    c.run("directory", "verify", c.contract, code=1)
+
+
+def sign_in(c: Office, gateway: Gateway, party: str) -> Headers:
+    key, signed = c.home / f"{party}.key", c.home / "challenge"
+    if not key.exists():
+        c.bench.run("keygen", "party", party, "--out", str(key))
+        c.bench.run("party", "add", party, "--key", f"{key}.pub", "--as", "ville.officer")
+    request = {"party": party, "node": "ville/ville",
+               "challenge": gateway.call("Persons/Challenge", {}).json()["challenge"]}
+    ledger = json.loads((c.home / "profile.json").read_bytes())["ledger_id"]
+    signed.write_text("\n".join(["concordat/session/v1", ledger, request["node"], party, "person",
+                                 request["challenge"], ""]))
+    for field, size, words in (("signature", 64, f"pkeyutl -sign -rawin -in {signed.name} -inkey"),
+                               ("publicKey", 32, "pkey -pubout -outform DER -in")):
+        raw = subprocess.check_output(["openssl", *words.split(), key.name], cwd=c.home)
+        request[field] = base64.b64encode(raw[-size:]).decode()
+    return {"concordat-session": gateway.call("Persons/Open", request).json()["session"]}
+
+
+def downloads(c: Office, gateway: Gateway) -> None:
+    def job(name: str, caller: Headers, month: str, **options: str) -> Files:
+        options = {key.replace("_", "-"): value for key, value in options.items()}
+        body = {"options": {"contract": c.contract, "month": month, "lang": "en", **options}}
+        reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
+                            json.dumps(body)).json()
+        assert reply.get("exit") == 0, reply
+        return {file["name"]: base64.b64decode(file["content"]) for file in reply["files"]}
+
+    member, manager = sign_in(c, gateway, c.member), sign_in(c, gateway, c.manager)
+    for what, files in (("a lost original", job("bill", member, NOVEMBER, list_of=c.manager)),
+                        ("no list", job("bill", member, DECEMBER))):
+        text = text_of(only_pdf(files))
+        check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
+              f"with {what}, her copy asks for no payment")
+    first = only_pdf(job("bill", member, DECEMBER, list_of=c.manager))
+    c.edit("Huber 4", "Moser")
+    c.run("directory", "store", c.list, "--contract", c.contract)
+    printed = job("invoices", manager, DECEMBER, member=c.member)
+    check("Gruber" in text_of(first) and only_pdf(printed) == first
+          and b'"seal"' in printed["requests.jsonl"],
+          "her first download issues the invoice, and the manager's run seals it")
+    check(only_pdf(job("bill", member, DECEMBER)) == first, "so later downloads are the same")
+    check(only_pdf(job("bills", gateway.bearer("office"), DECEMBER, member=c.member)) == first,
+          "also with a token that reads as the issuer")
+    text = text_of(only_pdf(job("invoices", manager, NOVEMBER, member=c.member, reissue="true")))
+    check("Reissued on" in text and "Moser" in text, "a lost invoice can be reissued")
+
+
+def main(bench: Any, _args: Any) -> None:
+    bench.up(3, election_ms=3000, parties=["vale.office"])
+    c = Office(bench)
+    closing(c)
+    amounts(c)
+    reissue(c, reprints(c))
+    same_number(c)
+    sealed(c)
+    with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
+                 directory=str(c.directory), managers=[c.manager],
+                 tokens={"office": "ville/client/client"}) as gateway:
+        downloads(c, gateway)
+
+
+if __name__ == "__main__":
+    harness.main(main)
