@@ -7,6 +7,7 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/seller.h"
 #include "cli/common/findings_report.h"
+#include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "formats/text/name_list.h"
@@ -26,6 +27,7 @@ struct closing {
     struct list_import parts;
     int64_t gross[BILL_SIDES];
     json_t *incomplete; /* the parties that lack readings */
+    json_t *recovery;   /* NULL unless there was one recently */
 };
 
 static err check(struct closing *c)
@@ -87,6 +89,9 @@ static err close_period(struct closing *c, struct session *session, struct selle
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check(c));
     TRY(report_gaps(c));
+    c->recovery =
+        recent_recovery_warn(session, "invoice numbers issued since then may be used again; "
+                                      "compare them with the invoices that were sent");
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
     for (size_t i = 0; i < c->seller.member_count; i++) {
@@ -109,12 +114,13 @@ static void report(struct closing *c, const struct given *g)
     const char *period = seller_period_text(a, c->seller.period);
     const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned");
     if (g->json) {
-        show_json_line(json_pack(
-            "{ss ss sI sI sI sI sI sb sO}", "contract", c->law.name, "period", period, "parties",
-            (json_int_t)c->parts.row_count, "documents", (json_int_t)c->seller.document_count,
-            "invoiced_cents", (json_int_t)c->gross[BILL_USED], "credited_cents",
-            (json_int_t)c->gross[BILL_MADE], "rejected", (json_int_t)c->parts.rejected, "dry_run",
-            dry, "incomplete", c->incomplete));
+        show_json_line(json_pack("{ss ss sI sI sI sI sI sb sO sO*}", "contract", c->law.name,
+                                 "period", period, "parties", (json_int_t)c->parts.row_count,
+                                 "documents", (json_int_t)c->seller.document_count,
+                                 "invoiced_cents", (json_int_t)c->gross[BILL_USED],
+                                 "credited_cents", (json_int_t)c->gross[BILL_MADE], "rejected",
+                                 (json_int_t)c->parts.rejected, "dry_run", dry, "incomplete",
+                                 c->incomplete, "recovery", c->recovery));
     } else if (c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
                c->parts.rejected);
@@ -148,6 +154,7 @@ static int run(const struct given *g)
     if (!failed(e)) {
         report(&c, g);
     }
+    json_decref(c.recovery);
     json_decref(c.incomplete);
     list_import_done(&c.parts);
     seller_done(&c.seller);

@@ -32,7 +32,7 @@ static const struct job JOBS[] = {
         {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
     {"bill", JOB_ANYBODY, "bill --json --out out", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"member", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},
@@ -87,50 +87,58 @@ static const struct job JOBS[] = {
         {"drop-pending", JOB_FLAG, 0},
         {"repair", JOB_FLAG, 0},
     }},
-    {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+    {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html "
+                            "--unsigned out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},
+        {"reissue", JOB_FLAG, 0},
     }},
     {"invoices", JOB_MANAGERS, "bill --json --pdf out/all.pdf --xlsx out/invoices.xlsx "
-                               "--csv out/lines.csv --journal out/journal.csv", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+                               "--csv out/lines.csv --journal out/journal.csv "
+                               "--unsigned out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
+        {"member", JOB_WORD, JOB_MANY},
+        {"reissue", JOB_FLAG, 0},
     }},
-    {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+    {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out "
+                                   "--unsigned out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"issued-since", JOB_WORD, 0},
         {"member", JOB_WORD, JOB_MANY},
     }},
-    {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf", {
+    {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf "
+                              "--unsigned out/requests.jsonl", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT},
         {"people", JOB_FILE, JOB_STORED},
         {"to", JOB_TEXT, JOB_MANY},
         {"lang", JOB_WORD, 0},
         {"date", JOB_WORD, 0},
+        {"reissue", JOB_FLAG, 0},
     }},
     {"tax-notice", JOB_ANYBODY, "letters tax-notice --json --out out", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
         {"to", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"remittance", JOB_ANYBODY, "letters remittance --json --out out", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
         {"to", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},

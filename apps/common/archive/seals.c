@@ -12,9 +12,9 @@
 #include "proto/methods.h"
 
 #define SEALS_CONTRACT "registry.directory"
-#define SEALS_EVENT "issue"
+#define SEALS_EVENT "seal"
 
-enum { SEALS_PER_REQUEST = 250, NUMBER_KEY = 2 };
+enum { SEALS_PER_REQUEST = 500, NUMBER_KEY = 2 };
 
 static err read_owner(struct archive *a, const char *owner, const char *key, json_t *seals)
 {
@@ -53,8 +53,8 @@ void archive_seals_queue(struct archive *a, const json_t *record)
     const char *key = archive_record_text(record, "key");
     if (a->request.registered && a->as_issuer) {
         json_object_set_new(a->unsealed, key,
-                            json_pack("{ss ss ss ss}", "contract", a->request.law->name, "number",
-                                      key, "who", archive_record_text(record, "who"), "seal",
+                            json_pack("{ss ss ss}", "number", key, "who",
+                                      archive_record_text(record, "who"), "seal",
                                       archive_record_text(record, "seal")));
     }
 }
@@ -66,38 +66,42 @@ struct sealing {
     struct arena arena;
     void *next; /* iterates over the unsealed documents */
     struct body body;
-    struct event events[SEALS_PER_REQUEST];
-    const char *keys[SEALS_PER_REQUEST];
+    struct event event;
 };
+
+static struct bytes next_arguments(struct sealing *s)
+{
+    json_t *documents = json_array();
+    while (s->next != NULL && json_array_size(documents) < SEALS_PER_REQUEST) {
+        json_array_append(documents, json_object_iter_value(s->next));
+        s->next = json_object_iter_next(s->archive->unsealed, s->next);
+    }
+    json_t *args =
+        json_pack("{ss so}", "list_of", s->archive->request.law->name, "documents", documents);
+    char *text = json_dumps(args, JSON_COMPACT);
+    require(text != NULL);
+    const struct bytes json = arena_copy(&s->arena, bytes_text(text));
+    free(text);
+    json_decref(args);
+    return json;
+}
 
 static err fill_request(struct sealing *s)
 {
-    struct request_fill fill = {0};
     struct body *body = &s->body;
-    *body = (struct body){.events = s->events, .on_behalf = bytes_text(s->archive->request.issuer)};
+    arena_reset(&s->arena);
+    struct law_event typed = {.action = bytes_text(SEALS_EVENT), .json = next_arguments(s)};
+    TRY(law_type_event(&s->directory, &typed, &s->arena));
+    s->event = (struct event){.contract = bytes_text(SEALS_CONTRACT),
+                              .action = typed.action,
+                              .args = typed.args,
+                              .has_legal_date = typed.has_legal,
+                              .legal_date = typed.legal};
+    *body = (struct body){
+        .events = &s->event, .event_count = 1, .on_behalf = bytes_text(s->archive->request.issuer)};
     memcpy(body->ledger_id, s->directory.session->profile.ledger_id, sizeof body->ledger_id);
     random_bytes(body->request_id, sizeof body->request_id);
     random_bytes(body->salt, sizeof body->salt);
-    arena_reset(&s->arena);
-    while (s->next != NULL && body->event_count < SEALS_PER_REQUEST) {
-        char *args = json_dumps(json_object_iter_value(s->next), JSON_COMPACT);
-        struct law_event typed = {.action = bytes_text(SEALS_EVENT),
-                                  .json = arena_copy(&s->arena, session_text(args))};
-        free(args);
-        TRY(law_type_event(&s->directory, &typed, &s->arena));
-        const struct event event = {.contract = bytes_text(SEALS_CONTRACT),
-                                    .action = typed.action,
-                                    .args = typed.args,
-                                    .has_legal_date = typed.has_legal,
-                                    .legal_date = typed.legal};
-        if (!request_fill_add(&fill, &event, &typed.bound)) {
-            break;
-        }
-        s->keys[body->event_count] = json_object_iter_key(s->next);
-        s->events[body->event_count++] = event;
-        s->next = json_object_iter_next(s->archive->unsealed, s->next);
-    }
-    require(body->event_count > 0);
     return err_ok();
 }
 
@@ -113,13 +117,13 @@ static err submit(struct sealing *s)
                           &session->request);
     TRY(session_ask_into(session, METHOD_SUBMIT, &s->arena, &answer));
     TRY(submit_reply_decode(answer, &s->arena, &reply, &session->why));
-    for (size_t i = 0; i < reply->outcome_count && i < s->body.event_count; i++) {
+    for (size_t i = 0; i < reply->outcome_count; i++) {
         const struct event_outcome *o = &reply->outcomes[i];
         if (o->end != END_ACCEPTED) {
             return err_fail(&session->why, ERR_CONFLICT,
-                            "the ledger rejects the seal of %s: %s; run `concordat directory "
-                            "verify` before you send it",
-                            s->keys[i],
+                            "the ledger rejects the documents' seals: %s; run `concordat directory "
+                            "verify` before you send them",
+
                             arena_text(&s->arena, o->text.size > 0 ? o->text : o->kind));
         }
     }
