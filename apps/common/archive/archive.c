@@ -10,14 +10,14 @@
 #include "cli/common/command.h"
 #include "crypto/cert.h"
 
-static bool certificate_names(const char *path, const char *party)
+static bool certificate_names(const char *path, const char *party, bool if_none)
 {
     struct cert *cert = NULL;
-    bool named = false;
     if (path == NULL || failed(cert_read(path, &cert, NULL))) {
         return false;
     }
     const struct identity_parties parties = cert_read_parties(cert);
+    bool named = parties.count == 0 && if_none;
     for (size_t i = 0; i < parties.count; i++) {
         named = named || bytes_equal(parties.names[i], bytes_text(party));
     }
@@ -26,7 +26,7 @@ static bool certificate_names(const char *path, const char *party)
     return named;
 }
 
-/* Outside a gateway, file permissions decide what an institution's profile may do. */
+/* A certificate without parties reads for a whole institution: enough on its own machine. */
 static bool acts_for_issuer(const struct archive_request *request)
 {
     const struct profile *profile = &request->law->session->profile;
@@ -36,7 +36,7 @@ static bool acts_for_issuer(const struct archive_request *request)
     if (profile->party != NULL) {
         return strcmp(profile->party, request->issuer) == 0;
     }
-    return !request->folder->in_job || certificate_names(profile->cert, request->issuer);
+    return certificate_names(profile->cert, request->issuer, !request->folder->in_job);
 }
 
 err archive_begin(const struct archive_request *request, struct archive *ret)
