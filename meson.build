@@ -63,6 +63,7 @@ protobuf_c_dep = dependency('libprotobuf-c', version: '>= 1.4')
 yaml_dep = dependency('yaml-0.1')
 jansson_dep = dependency('jansson', version: '>= 2.14')
 expat_dep = dependency('expat', version: '>= 2.5')
+sqlite_dep = dependency('sqlite3', version: '>= 3.40')
 zip_dep = dependency('libzip', version: '>= 1.7')
 # Without cmocka (deploy/setup --runtime) only the product is built.
 cmocka_dep = dependency('cmocka', required: false)

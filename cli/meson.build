@@ -11,6 +11,7 @@ cli_lib = static_library(
     'commands/cmd_backup_verify.c', 'commands/cmd_balances.c', 'commands/cmd_certify.c',
     'commands/cmd_completion.c', 'commands/cmd_contract.c', 'commands/cmd_contract_new.c',
     'commands/cmd_contract_schema.c', 'commands/cmd_contract_show.c', 'commands/cmd_decide.c',
+    'commands/cmd_directory_verify.c',
     'commands/cmd_erase.c', 'commands/cmd_found.c', 'commands/cmd_found_check.c',
     'commands/cmd_genesis.c', 'commands/cmd_institution.c', 'commands/cmd_keygen.c',
     'commands/cmd_keygen_cert.c', 'commands/cmd_letters.c', 'commands/cmd_node.c',

@@ -1,4 +1,4 @@
-office_deps = [cli_governance_dep, document_dep]
+office_deps = [cli_governance_dep, document_dep, sqlite_dep]
 office_dep = declare_dependency(
   link_with: static_library(
     'office',
@@ -16,8 +16,13 @@ office_dep = declare_dependency(
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/letters.c', 'lists/list_import.c', 'lists/list_import_options.c',
       'lists/list_replaced.c', 'lists/list_submit.c',
-      'directory/issuer_list.c',
-      'people/cmd_directory.c',
+      'directory/cmd_directory_accounts.c', 'directory/cmd_directory_check.c',
+      'directory/cmd_directory_forget.c', 'directory/cmd_directory_names.c',
+      'directory/cmd_directory_store.c', 'directory/commitment.c', 'directory/directory_command.c',
+      'directory/issuer_list.c', 'directory/list_changes.c', 'directory/list_in_force.c',
+      'directory/list_index.c', 'directory/list_store.c', 'directory/list_verify.c',
+      'directory/personal_files.c', 'directory/registry.c', 'directory/registry_writer.c',
+      'directory/stored_list.c', 'people/row_copy.c',
       'people/contacts.c', 'people/counterparties.c', 'people/people.c', 'people/people_parts.c',
     ),
     dependencies: office_deps,

@@ -1,11 +1,15 @@
 /* concordat import members, import list: the rows of a list as events of a contract. */
 #include "apps/energy/commands.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "apps/common/bank/bank_holders.h"
+#include "apps/common/directory/folder.h"
+#include "apps/common/directory/issuer_list.h"
+#include "apps/common/directory/list_store.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
 #include "cli/common/findings_report.h"
@@ -14,7 +18,13 @@
 
 enum { PREVIEW_ROWS = 10 };
 
+/* `import list` takes all but these first ones. */
+enum { MEMBERS_ONLY_OPTIONS = 3 };
+
 static const struct option OPTIONS[] = {
+    REGISTER_OPTION,
+    CHECKER_OPTION,
+    DIRECTORY_OPTION,
     {"contract", "NAME", "contract that receives the events", false},
     {"event", "NAME", "event of each row; for members, default: the one that fits", false},
     {"as", "PARTY", "signing party; default: the one that the contract names", true},
@@ -78,7 +88,73 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
     points_done(&points);
 }
 
-static err import(struct list_import *m, json_t *names, int *ret_code)
+/* The member list as the signer's stored people list. */
+struct storing {
+    bool wanted, done;
+    struct folder folder;
+    struct unsigned_requests unsent;
+    struct list_store store;
+};
+
+/* Otherwise the file only admits parties, and must not replace the people list. */
+static bool has_personal_details(const struct list_import *m)
+{
+    struct people people = {0};
+    struct findings unused = {0};
+    struct stat file;
+    if (stat(m->path, &file) == 0 && S_ISREG(file.st_mode)) {
+        people_read(m->path, m->law->name, &people, &unused);
+    }
+    const bool has = people.count > 0 && (people.has[PEOPLE_IBAN] || people.has[PEOPLE_NAME] ||
+                                          people.list[0].cells[PEOPLE_NAME][0] != '\0');
+    people_done(&people);
+    findings_done(&unused);
+    return has;
+}
+
+/* The web UI runs this command as a preview, and stores the list with another job. */
+static err prepare_storing(struct list_import *m, struct storing *s)
+{
+    const struct given *g = m->session->given;
+    const char *owner =
+        m->facts->signer_count > 0 ? arena_text(&m->arena, m->facts->signers[0]) : "";
+    TRY(folder_open(given_value(g, "directory"), &m->session->profile, m->law->name, &s->folder,
+                    &m->session->why));
+    s->wanted = given_has(g, "register") || given_has(g, "checker");
+    if (!s->wanted && !s->folder.in_job && owner[0] != '\0' && has_personal_details(m)) {
+        TRY(issuer_list_is_registered(m->law, owner, &s->wanted));
+    }
+    const struct list_store_request request = {.law = m->law,
+                                               .folder = &s->folder,
+                                               .path = m->path,
+                                               .owner = owner,
+                                               .checker = given_value(g, "checker"),
+                                               .unsent =
+                                                   m->options.write_unsigned ? &s->unsent : NULL,
+                                               .registers = given_has(g, "register"),
+                                               .check = m->options.check};
+    return s->wanted ? list_store_prepare(&request, &s->store) : err_ok();
+}
+
+/* Unsigned requests follow those of the admissions. */
+static err finish_storing(struct session *session, struct storing *s)
+{
+    TRY(list_store_commit(&s->store));
+    s->done = true;
+    if (s->unsent.count == 0) {
+        return err_ok();
+    }
+    const char *path = given_value(session->given, "unsigned");
+    FILE *file = fopen(path, "ae");
+    const bool written =
+        file != NULL && fwrite(s->unsent.lines.data, s->unsent.lines.size, 1, file) == 1;
+    if (file == NULL || fclose(file) != 0 || !written) {
+        return err_fail(&session->why, ERR_IO, "cannot write %s: %s", path, strerror(errno));
+    }
+    return err_ok();
+}
+
+static err import(struct list_import *m, json_t *names, struct storing *storing, int *ret_code)
 {
     const struct given *g = m->session->given;
     *ret_code = EXIT_USAGE;
@@ -89,6 +165,13 @@ static err import(struct list_import *m, json_t *names, int *ret_code)
         TRY(member_list_compare(m));
     }
     if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    if (g->command == &IMPORT_MEMBERS) {
+        TRY(prepare_storing(m, storing));
+    }
+    if (storing->store.findings.fault_count > 0) {
+        findings_write(&storing->store.findings);
         return err_ok();
     }
     if (!m->by_state) {
@@ -108,7 +191,7 @@ static err import(struct list_import *m, json_t *names, int *ret_code)
         TRY(list_import_simulate(m));
     }
     *ret_code = m->rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
-    return err_ok();
+    return storing->wanted ? finish_storing(m->session, storing) : err_ok();
 }
 
 static json_t *skipped_json(const struct list_import *m)
@@ -145,14 +228,19 @@ static void print_skipped(const struct list_import *m)
     }
 }
 
-static void report_members(const struct list_import *m, json_t *names, bool check)
+static void report_members(const struct list_import *m, json_t *names,
+                           const struct storing *storing, bool check)
 {
+    if (storing->done && !m->session->given->json) {
+        list_store_print(&storing->store);
+    }
     if (m->session->given->json) {
         show_json_line(json_pack(
-            "{sI sI sI sI sO sO sO so}", "members", (json_int_t)m->row_count, "there",
+            "{sI sI sI sI sO sO sO so so*}", "members", (json_int_t)m->row_count, "there",
             (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
             (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
-            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m)));
+            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m),
+            "directory", storing->done ? list_store_json(&storing->store) : NULL));
     } else if (check) {
         printf("%zu would be admitted, %zu are there already\n",
                m->row_count - m->there - m->rejected, m->there);
@@ -187,6 +275,7 @@ static int run(const struct given *g)
     struct session s;
     struct law law = {0};
     struct list_import m = {0};
+    struct storing storing = {0};
     const bool members = g->command == &IMPORT_MEMBERS;
     const bool check = given_has(g, "unsigned") || given_has(g, "check");
     if (!given_has(g, "contract")) {
@@ -200,14 +289,14 @@ static int run(const struct given *g)
     err e = law_load(&s, given_value(g, "contract"), &law);
     const struct list_import_options options = list_import_options_of(g);
     e = failed(e) ? e : list_import_read(&law, &options, members, &m);
-    e = failed(e) ? e : import(&m, names, &code);
+    e = failed(e) ? e : import(&m, names, &storing, &code);
     (void)findings_report(&m.findings);
     if (!failed(e) && code != EXIT_USAGE && (g->json || json_array_size(m.taken) == 0)) {
         if (!g->json) {
             print_skipped(&m);
         }
         if (members) {
-            report_members(&m, names, check);
+            report_members(&m, names, &storing, check);
         } else {
             report_list(&m, check);
         }
@@ -215,6 +304,9 @@ static int run(const struct given *g)
         show_json_line(json_pack("{sO}", "mapping", m.mapping));
     }
     json_decref(names);
+    list_store_done(&storing.store);
+    unsigned_done(&storing.unsent);
+    folder_close(&storing.folder);
     list_import_done(&m);
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
@@ -237,7 +329,7 @@ const struct command IMPORT_LIST = {
     "guessing.\n\n"
     "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"
     "one, the argument's unit is assumed and printed.",
-    OPTIONS,
+    OPTIONS + MEMBERS_ONLY_OPTIONS,
     "  concordat import list roll.csv --contract city.tax --event assess --check \\\n"
     "      --column 'base=Taxable value' --arg kind=land\n"
     "  concordat import list voters.xlsx --contract city.vote --event enrol \\\n"
@@ -256,9 +348,11 @@ const struct command IMPORT_MEMBERS = {
     "as `meter,price`. Other columns are not sent. Existing members are skipped. All\n"
     "rows are validated before anything is submitted.\n\n"
     "Party names are global. If a name belongs to another contract or institution,\n"
-    "nothing is submitted (exit code 1) until --same-person confirms it.",
+    "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
+    "With --register, and in every later import, FILE also replaces the stored people\n"
+    "list, as with `directory store`. It must then list all members.",
     OPTIONS,
-    "  concordat import members members.csv --contract solar.roquefort\n"
+    "  concordat import members members.csv --contract solar.roquefort --register\n"
     "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"
     "  concordat import members members.xlsx --contract solar.keys --check\n",
     run};

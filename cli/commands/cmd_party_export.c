@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "apps/common/directory/folder.h"
+#include "apps/common/directory/personal_files.h"
 #include "cli/commands/personal_data.h"
 #include "clients/core/rows.h"
 #include "crypto/keyfile.h"
@@ -20,7 +22,8 @@ static const struct {
     {"unlinked", "Other parties' requests without an effect that refers to you, such as rejected "
                  "ones, even if you co-signed them."},
     {"explanations", "The reasoning of each decision: see `concordat explain POSITION`."},
-    {"off_ledger", "What institutions keep outside the ledger, such as names and addresses."},
+    {"off_ledger", "What institutions keep outside the ledger and this directory, such as names "
+                   "and addresses at other gateways."},
 };
 
 struct exporting {
@@ -282,6 +285,28 @@ static void put_access_log(struct exporting *x)
     json_decref(nodes);
 }
 
+/* Takes the reference to the array. */
+static void put_lines(struct exporting *x, const char *type, json_t *lines)
+{
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        put_line(x, type, json_incref(json_array_get(lines, i)));
+    }
+    json_decref(lines);
+}
+
+static void put_directory(struct exporting *x)
+{
+    const struct personal_files files =
+        personal_files_collect(x->s, given_value(x->s->given, "directory"));
+    put_lines(x, "list_row", files.rows);
+    put_lines(x, "document", files.documents);
+    if (files.incomplete) {
+        put_omission(x, "directory",
+                     "Some stored lists or documents, which are unreadable or too large. Ask the "
+                     "institution.");
+    }
+}
+
 /* ---- the command ---- */
 
 static err write_export(struct exporting *x, const char *path)
@@ -297,6 +322,7 @@ static err write_export(struct exporting *x, const char *path)
     TRY(put_records(x));
     TRY(put_each(x, x->tables, put_table));
     TRY(put_each(x, x->accounts, put_account));
+    put_directory(x);
     put_access_log(x);
     for (size_t i = 0; i < sizeof OMISSIONS / sizeof *OMISSIONS; i++) {
         put_omission(x, OMISSIONS[i].what, OMISSIONS[i].text);
@@ -317,8 +343,8 @@ static err write_export(struct exporting *x, const char *path)
 
 static void print_summary(const struct exporting *x, const char *path)
 {
-    static const char *const TYPES[] = {"record", "row",   "account",   "posting",
-                                        "key",    "grant", "access_log"};
+    static const char *const TYPES[] = {"record", "row",      "account",  "posting",   "key",
+                                        "grant",  "list_row", "document", "access_log"};
     if (x->s->given->json) {
         show_json_line(json_pack("{so sO sO}", "file", show_text(bytes_text(path)), "lines",
                                  x->counts, "not_included", x->omissions));
@@ -369,6 +395,7 @@ static int run(const struct given *g)
 static const struct option OPTIONS[] = {
     {"out", "FILE", "file to create, readable only by you; default: PARTY.jsonl", false},
     {"no-access-log", NULL, "omit the access log, which needs every node", false},
+    DIRECTORY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -382,7 +409,8 @@ const struct command PARTY_EXPORT = {
     "Writes your records with their requests, rows, accounts, postings, keys and\n"
     "grants as JSON lines, and lists what it could not include. Requires a person's\n"
     "profile (`concordat party profile`). If a node does not return its access log,\n"
-    "the file is still written and the exit code is 3.",
+    "the file is still written and the exit code is 3. With a directory, it adds your\n"
+    "rows of people lists and the documents issued to you.",
     OPTIONS,
     "  concordat party export --profile lea/profile.json\n"
     "  concordat party export --out my-data.jsonl\n",

@@ -42,4 +42,6 @@ extern const struct command RULES_CHECK, RULES_TEST, RULES_RUN;
 extern const struct command RULES_FMT, RULES_MUTATE, RULES_EXPLAIN, RULES_TRY;
 extern const struct command COMPLETION;
 
+extern const struct command DIRECTORY_VERIFY;
+
 #endif

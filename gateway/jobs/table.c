@@ -19,10 +19,24 @@ static const struct job JOBS[] = {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED},
         {"contract", JOB_WORD, 0},
     }},
-    {"directory-store", JOB_MANAGERS, "directory check --json", {
-        {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORES},
+    {"directory-store", JOB_MANAGERS, "directory store --json --unsigned out/requests.jsonl", {
+        {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED | JOB_WRITES},
         {"owner", JOB_PARTY, JOB_NEEDED},
+        {"register", JOB_FLAG, 0},
+        {"checker", JOB_WORD, 0},
+        {"check", JOB_FLAG, 0},
+        {"remove-missing", JOB_FLAG, 0},
+        {"lost", JOB_FLAG, 0},
+    }},
+    {"directory-forget", JOB_MANAGERS, "directory forget --json --unsigned out/requests.jsonl", {
+        {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_NEEDED | JOB_WRITES},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+    }},
+    {"directory-waiting", JOB_ANYBODY, "directory waiting --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"reader", JOB_PARTY, JOB_NEEDED},
     }},
     {"directory-get", JOB_MANAGERS, "directory check", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
@@ -40,7 +54,7 @@ static const struct job JOBS[] = {
         {"draft", JOB_FLAG, 0},
     }},
     {"party-export", JOB_ANYBODY, "party export --json --no-access-log --out out/export.jsonl", {
-        {NULL, JOB_WORD, 0},
+        {"directory", JOB_LISTS, 0},
     }},
     {"import-readings", JOB_MANAGERS, "import readings --json --unsigned out/requests.jsonl", {
         {"meter", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},

@@ -73,6 +73,8 @@ foreach name, call : {
   'community_year': [files('community_year.py'), []],
   'contract_tutorial': [files('contract_tutorial.py'), []],
   'cosigners': [files('cosigners.py'), []],
+  'directory_lists': [files('directory_lists.py'), []],
+  'directory_signed': [files('directory_signed.py'), []],
   'directory_backup': [files('directory_backup.py'), []],
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],

@@ -2,35 +2,399 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
 
+#include "apps/common/directory/list_changes.h"
+#include "apps/common/directory/list_in_force.h"
+#include "base/mem.h"
+#include "base/name.h"
 #include "cli/common/command.h"
 #include "cli/common/findings_report.h"
+#include "cli/common/show.h"
+
+enum { CHANGES_DAYS = 35, NAMED_MAX = 50 }; /* a monthly run sees each change; lines of a message */
+
+struct loading {
+    const struct issuer_list_request *request;
+    struct errtext *why;
+    struct list_in_force list;
+    bool is_external; /* --people names a file that is not a stored list */
+    struct findings findings;
+    struct issuer_list *result;
+};
+
+/* ---- which file ---- */
+
+static bool stat_stored(const struct folder *folder, const char *owner, struct stat *ret)
+{
+    char name[NAME_MAX + 1];
+    char path[PATH_MAX];
+    snprintf(name, sizeof name, "%s.csv", owner);
+    return folder_find(folder, name, path) && stat(path, ret) == 0;
+}
+
+/* Whose stored list a path is, or "". */
+static void find_path_owner(const struct folder *folder, const char *path, char ret[PARTY_SIZE])
+{
+    struct stat given;
+    struct stat stored;
+    json_t *owners = stored_list_owners(folder);
+    ret[0] = '\0';
+    for (size_t i = 0; i < json_array_size(owners) && stat(path, &given) == 0; i++) {
+        const char *owner = json_string_value(json_array_get(owners, i));
+        if (stat_stored(folder, owner, &stored) && stored.st_dev == given.st_dev &&
+            stored.st_ino == given.st_ino) {
+            snprintf(ret, PARTY_SIZE, "%s", owner);
+        }
+    }
+    json_decref(owners);
+}
+
+/* A job gets its list from the gateway, which cannot tell a resident's job about a handover. */
+static bool may_use_stored(const struct loading *l)
+{
+    const struct issuer_list_request *r = l->request;
+    const char *caller = r->law->session->profile.party;
+    if (r->path != NULL || !r->folder->in_job) {
+        return true;
+    }
+    return caller != NULL &&
+           (strcmp(caller, r->issuer) == 0 || (r->only != NULL && in_force_is_inherited(&l->list)));
+}
+
+/* At a gateway, only the issuer may read and extend her list's versions. */
+static bool has_history(const struct loading *l)
+{
+    const struct issuer_list_request *r = l->request;
+    const struct profile *profile = &r->law->session->profile;
+    if (!r->folder->in_job) {
+        return true;
+    }
+    return profile->party != NULL ? strcmp(profile->party, r->issuer) == 0
+                                  : profile_key_path(profile, r->issuer) != NULL;
+}
+
+static err choose_file(struct loading *l)
+{
+    const struct issuer_list_request *r = l->request;
+    if (r->path != NULL) {
+        char owner[PARTY_SIZE];
+        find_path_owner(r->folder, r->path, owner);
+        l->is_external = owner[0] == '\0';
+        if (!l->is_external && !succession_has(&l->list.line, owner)) {
+            return err_fail(l->why, ERR_DENIED,
+                            "this is the people list of %s; documents of %s need her own list",
+                            owner, r->issuer);
+        }
+    }
+    l->result->found = l->is_external ||
+                       (may_use_stored(l) && stored_list_exists(r->folder, l->list.stored.owner));
+    return err_ok();
+}
+
+static bool parse(struct loading *l, struct people *ret)
+{
+    people_done(ret);
+    stored_list_parse(&l->list.stored, l->result->path, ret, &l->findings);
+    return l->findings.fault_count == 0;
+}
+
+/* Rows from the index stand for those of the stored file. */
+static void describe_as_file(struct loading *l)
+{
+    struct people *people = &l->result->people;
+    const uint64_t columns = (uint64_t)index_source(l->list.stored.index).columns;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        people->has[c] |= ((columns >> c) & 1) != 0;
+    }
+    for (size_t i = 0; i < people->count; i++) {
+        people->list[i].at.file = l->result->path;
+    }
+}
+
+/* ---- unregistered lists ---- */
+
+static err load_two(struct loading *l)
+{
+    const char *const parties[] = {l->request->only, l->request->issuer};
+    TRY(stored_list_refresh(&l->list.stored));
+    for (size_t i = 0; i < sizeof parties / sizeof *parties; i++) {
+        const struct index_row *row =
+            index_listed(index_versions(l->list.stored.index, parties[i]));
+        if (row != NULL) {
+            people_add(&l->result->people, &row->person);
+        }
+    }
+    describe_as_file(l);
+    return stored_list_status(&l->list.stored);
+}
+
+static err add_version(struct loading *l)
+{
+    const err e = stored_list_refresh(&l->list.stored);
+    TRY(err_is(e, ERR_INVALID) ? err_ok() : e); /* another file is in use */
+    index_add(l->list.stored.index, &l->result->people, NULL);
+    return stored_list_status(&l->list.stored);
+}
+
+/* Most runs change nothing, and should not keep other writers waiting. */
+static err keep_version(struct loading *l)
+{
+    const struct issuer_list_request *r = l->request;
+    if (!has_history(l)) {
+        return err_ok();
+    }
+    TRY(add_version(l));
+    if (r->dry_run || !folder_is_writable(r->folder) || !index_is_changed(l->list.stored.index)) {
+        return err_ok();
+    }
+    TRY(folder_lock(r->folder, l->why));
+    TRY(stored_list_open(&l->list.stored));
+    TRY(add_version(l));
+    return stored_list_save(&l->list.stored);
+}
+
+/* The file alone decides, so a failure of the index stops nothing. */
+static void load_unregistered(struct loading *l)
+{
+    const bool wants_all = l->request->only == NULL;
+    if (!wants_all && !l->is_external && l->list.stored.is_indexed && !failed(load_two(l))) {
+        return;
+    }
+    if (parse(l, &l->result->people) && wants_all && failed(keep_version(l))) {
+        complain(EXIT_DONE, "changed accounts may go unnoticed, as no version is kept: %s",
+                 l->why->text);
+    }
+}
+
+/* ---- registered lists ---- */
+
+/* An owner who returns to office must not pay from the list of her earlier term. */
+static err check_interim(const struct loading *l)
+{
+    const struct registration *r = &l->list.registration;
+    struct stat own;
+    struct stat interim;
+    if (stat_stored(l->request->folder, r->interim, &interim) &&
+        stat_stored(l->request->folder, r->owner, &own) && interim.st_mtime > own.st_mtime) {
+        return err_fail(l->why, ERR_CONFLICT,
+                        "%s has kept the people list since %s last stored it; store the current "
+                        "one with `concordat directory store`",
+                        r->interim, r->owner);
+    }
+    return err_ok();
+}
+
+static err read_entries(struct loading *l)
+{
+    const struct issuer_list_request *r = l->request;
+    const struct registration *registration = &l->list.registration;
+    if (r->only != NULL) {
+        if (name_party_valid(bytes_text(r->only))) {
+            TRY(in_force_read_entries(&l->list, r->only));
+        }
+        TRY(in_force_read_entries(&l->list, r->issuer));
+        return in_force_read_entries(&l->list, registration->owner);
+    }
+    TRY(check_interim(l));
+    if (registration->loading) {
+        return err_fail(l->why, ERR_CONFLICT,
+                        "the people list of %s is only partly signed; store it again",
+                        registration->owner);
+    }
+    TRY(in_force_read_entries(&l->list, NULL));
+    return in_force_check_readable(&l->list);
+}
+
+/* Drops the rows that are not compared. */
+static void keep_rows_with_entries(struct loading *l)
+{
+    struct people all = l->result->people;
+    people_init(&l->result->people);
+    for (size_t i = 0; i < l->list.entries.count; i++) {
+        const struct person *p = people_find(&all, l->list.entries.list[i]->party);
+        if (p != NULL) {
+            people_add(&l->result->people, p);
+        }
+    }
+    people_done(&all);
+}
+
+static json_t *load_signed_rows(struct loading *l)
+{
+    if (!l->is_external && l->list.stored.is_indexed) {
+        json_t *missing = json_array();
+        people_done(&l->result->people);
+        in_force_people(&l->list, &l->result->people, missing);
+        describe_as_file(l);
+        return missing;
+    }
+    if (!parse(l, &l->result->people)) {
+        return json_array();
+    }
+    if (l->request->only != NULL) {
+        keep_rows_with_entries(l);
+    }
+    return in_force_differences(&l->list, &l->result->people);
+}
+
+static err refuse_differences(const struct loading *l, const json_t *parties)
+{
+    const size_t count = json_array_size(parties);
+    TRY(stored_list_status(&l->list.stored));
+    for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
+        complain(EXIT_DONE, "the details of %s differ from those signed on the ledger",
+                 json_string_value(json_array_get(parties, i)));
+    }
+    return count == 0 ? err_ok()
+                      : err_fail(l->why, ERR_CONFLICT,
+                                 "the people list is outdated or was edited (people who differ: "
+                                 "%zu); use the current list, or check and sign this one with "
+                                 "`concordat directory store`",
+                                 count);
+}
+
+/* The row of a role, such as "organiser", passes to the successor with its state. */
+static void take_accounts(struct loading *l)
+{
+    struct people *people = &l->result->people;
+    const char *owner = l->list.registration.owner;
+    const struct person *role = people_find(people, owner);
+    const size_t signed_count = people->count;
+    if (role != NULL && role->is_role) {
+        struct person successor = *role;
+        successor.cells[PEOPLE_PARTY] = l->request->issuer;
+        people_add(people, &successor);
+    }
+    l->result->accounts = mem_new(people->count + 1, sizeof *l->result->accounts);
+    for (size_t i = 0; i < people->count; i++) {
+        const char *party = i < signed_count ? people->list[i].cells[PEOPLE_PARTY] : owner;
+        l->result->accounts[i] = registry_entries_find(&l->list.entries, party)->status;
+    }
+}
+
+static err load_registered(struct loading *l)
+{
+    if (!l->list.stored.has_index) {
+        return err_fail(l->why, ERR_CONFLICT,
+                        "the people list of %s is registered, but its salts are not in '%s'; "
+                        "restore that folder, or name the right one with --directory",
+                        l->list.stored.owner, l->request->folder->path);
+    }
+    TRY(read_entries(l));
+    json_t *differing = load_signed_rows(l);
+    const err e = refuse_differences(l, differing);
+    json_decref(differing);
+    return e;
+}
+
+/* ---- the result ---- */
+
+static void note_changed_account(struct loading *l, const struct person *p, int32_t since)
+{
+    char ibans[2][COMMITTED_VALUE_SIZE];
+    char day[CIVIL_DATE_TEXT_MAX];
+    int64_t changed_s = 0;
+    const char *party = p->cells[PEOPLE_PARTY];
+    const struct index_versions versions = index_versions(l->list.stored.index, party);
+    if (versions.count < 2) {
+        return;
+    }
+    const struct index_row *row =
+        l->result->registered ? in_force_row(&l->list, versions) : versions.rows;
+    if (row == NULL || !committed_value_equal(&row->person, p, PEOPLE_IBAN)) {
+        return;
+    }
+    const struct index_row *old = index_previous_account(versions, row, &changed_s);
+    const int32_t changed = registry_day(l->request->law, changed_s);
+    if (old != NULL && changed >= since) {
+        civil_day_print(changed, day);
+        json_array_append_new(l->result->changed,
+                              json_pack("{ss so ss ss ss}", "party", party, "name",
+                                        show_text(bytes_text(p->cells[PEOPLE_NAME])), "old",
+                                        committed_value(&old->person, PEOPLE_IBAN, ibans[0]), "new",
+                                        committed_value(p, PEOPLE_IBAN, ibans[1]), "day", day));
+    }
+}
+
+static void note_accounts(struct loading *l)
+{
+    const struct people *people = &l->result->people;
+    int32_t since = l->request->changes_since;
+    if (since == 0) {
+        since = registry_day(l->request->law, time(NULL)) - CHANGES_DAYS;
+    }
+    for (size_t i = 0; i < people->count && has_history(l); i++) {
+        if (people->list[i].cells[PEOPLE_IBAN][0] != '\0') {
+            note_changed_account(l, &people->list[i], since);
+        }
+    }
+    json_decref(l->result->shared);
+    l->result->shared = shared_accounts_find(people);
+}
+
+static err load(struct loading *l)
+{
+    const struct issuer_list_request *r = l->request;
+    struct issuer_list *result = l->result;
+    TRY(in_force_find(r->law, r->folder, r->issuer, &l->list));
+    result->registered = l->list.registration.registered;
+    snprintf(result->owner, sizeof result->owner, "%s", l->list.stored.owner);
+    TRY(choose_file(l));
+    if (!result->found) {
+        return err_ok();
+    }
+    l->list.stored.quick = r->only != NULL;
+    const err opened = stored_list_open(&l->list.stored);
+    snprintf(result->path, PATH_MAX, "%s", l->is_external ? r->path : l->list.stored.path);
+    if (result->registered) {
+        TRY(opened);
+        TRY(load_registered(l));
+    } else {
+        load_unregistered(l);
+    }
+    if (l->findings.fault_count > 0) {
+        return err_ok();
+    }
+    if (r->only == NULL) {
+        note_accounts(l);
+    }
+    if (result->registered) {
+        take_accounts(l);
+    }
+    return err_ok();
+}
 
 int issuer_list_load(const struct issuer_list_request *request, struct issuer_list *ret)
 {
-    char name[PATH_MAX];
-    struct findings findings = {0};
-    *ret = (struct issuer_list){
-        .owner = request->issuer, .changed = json_array(), .shared = json_array()};
-    snprintf(name, sizeof name, "%s.csv", request->issuer);
-    if (request->path != NULL) {
-        snprintf(ret->path, sizeof ret->path, "%s", request->path);
-    } else if (request->folder->in_job || !folder_find(request->folder, name, ret->path)) {
-        return EXIT_DONE;
-    }
-    ret->found = true;
-    people_read(ret->path, request->law->name, &ret->people, &findings);
-    people_bind_roles(&ret->people, request->law->programs[0]);
-    return findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;
+    struct loading l = {.request = request, .why = &request->law->session->why, .result = ret};
+    *ret = (struct issuer_list){.changed = json_array(), .shared = json_array()};
+    people_init(&ret->people);
+    const err e = load(&l);
+    const int code = findings_report(&l.findings) ? EXIT_DONE : EXIT_USAGE;
+    in_force_done(&l.list);
+    return failed(e) ? complain_err(e, l.why) : code;
 }
 
 struct account_status issuer_list_account(const struct issuer_list *list, const char *party)
 {
-    return (struct account_status){.state = ACCOUNT_PAYABLE};
+    const struct person *p = list->accounts == NULL ? NULL : people_find(&list->people, party);
+    return p == NULL ? (struct account_status){.state = ACCOUNT_PAYABLE}
+                     : list->accounts[p - list->people.list];
 }
 
 void issuer_list_warn(const struct issuer_list *list)
 {
+    for (size_t i = 0; i < json_array_size(list->changed); i++) {
+        const json_t *change = json_array_get(list->changed, i);
+        complain(EXIT_DONE, "the account of %s changed on %s from %s to %s",
+                 json_string_value(json_object_get(change, "party")),
+                 json_string_value(json_object_get(change, "day")),
+                 json_string_value(json_object_get(change, "old")),
+                 json_string_value(json_object_get(change, "new")));
+    }
+    shared_accounts_warn(list->shared);
 }
 
 void issuer_list_done(struct issuer_list *list)
@@ -44,6 +408,10 @@ void issuer_list_done(struct issuer_list *list)
 
 err issuer_list_is_registered(struct law *law, const char *issuer, bool *ret)
 {
-    *ret = false;
+    struct succession line;
+    struct registration registration;
+    TRY(succession_find(law, issuer, &line));
+    TRY(registration_find(law, &line, &registration));
+    *ret = registration.registered;
     return err_ok();
 }

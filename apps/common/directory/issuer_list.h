@@ -5,8 +5,8 @@
 
 #include <jansson.h>
 
+#include "apps/common/directory/registry.h"
 #include "apps/common/people/people.h"
-#include "clients/core/contract_fetch.h"
 #include "storage/folder.h"
 
 struct issuer_list_request {
@@ -19,24 +19,12 @@ struct issuer_list_request {
     bool dry_run;          /* keeps no version */
 };
 
-enum account_state {
-    ACCOUNT_PAYABLE, /* also: any account of an unregistered list, and a party without one */
-    ACCOUNT_WAITING,
-    ACCOUNT_DISPUTED,
-};
-
-struct account_status {
-    enum account_state state;
-    int32_t payable_from; /* the day, if waiting */
-    int64_t changed_s;    /* Unix time at which the ledger got this account; 0: unregistered */
-};
-
 struct issuer_list {
     struct people people; /* with roles bound; empty unless found */
     bool found;           /* false: no path, and no stored list */
     bool registered;
     char path[PATH_MAX];             /* of the file, for messages */
-    const char *owner;               /* the issuer, or the predecessor whose list this is */
+    char owner[PARTY_SIZE];          /* the issuer, or the predecessor whose list this is */
     struct account_status *accounts; /* owned; one for each person, or NULL */
     json_t *changed;                 /* [{party, name, old, new, day}]; empty with `only` */
     json_t *shared;                  /* [{iban, parties: []}]; empty with `only` */

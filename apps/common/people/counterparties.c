@@ -1,7 +1,5 @@
 #include "apps/common/people/counterparties.h"
 
-#include <jansson.h>
-
 #include "clients/core/rows.h"
 #include "proto/methods.h"
 #include "proto/service.h"
@@ -11,6 +9,33 @@ struct bytes counterparties_declared(const struct law *law, size_t index)
 {
     const struct rules_program *p = law_today(law);
     return index < p->party_count ? p->parties[index]->text : bytes_text("");
+}
+
+void counterparties_hash_roles(const struct rules_program *header, struct sha256 *hash)
+{
+    for (size_t i = 0; i < header->party_count; i++) {
+        sha256_add_bytes(hash, header->parties[i]->name);
+        sha256_add(hash, "=", 1);
+        sha256_add_bytes(hash, header->parties[i]->text);
+        sha256_add(hash, "\n", 1);
+    }
+}
+
+json_t *counterparties_of_header(const struct law *law)
+{
+    const struct rules_program *p = law_today(law);
+    json_t *parties = json_array();
+    for (size_t i = 0; i < p->party_count; i++) {
+        const struct bytes party = p->parties[i]->text;
+        size_t first = 0;
+        while (!bytes_equal(p->parties[first]->text, party)) {
+            first++;
+        }
+        if (first == i) {
+            json_array_append_new(parties, json_stringn((const char *)party.data, party.size));
+        }
+    }
+    return parties;
 }
 
 /* Only the type counts: anybody can write another's party name into a text. */

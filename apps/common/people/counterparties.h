@@ -2,10 +2,19 @@
 #ifndef APPS_COMMON_PEOPLE_COUNTERPARTIES_H
 #define APPS_COMMON_PEOPLE_COUNTERPARTIES_H
 
-#include "clients/core/contract_fetch.h"
+#include <jansson.h>
 
-/* In the header's order; empty after the last. */
+#include "clients/core/contract_fetch.h"
+#include "crypto/sha256.h"
+
+/* In the order of today's header; empty after the last. */
 struct bytes counterparties_declared(const struct law *law, size_t index);
+
+/* Changes whenever a role gets another holder. */
+void counterparties_hash_roles(const struct rules_program *header, struct sha256 *hash);
+
+/* Those of today's header, as a new array. A party with several roles appears once. */
+json_t *counterparties_of_header(const struct law *law);
 
 struct counterparties_search {
     /* Called for each party in a row. True if it is one of those missing. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "apps/common/people/people_parts.h"
+#include "apps/common/people/row_copy.h"
 #include "base/mem.h"
 #include "formats/list/members.h"
 #include "formats/list/values.h"
@@ -55,6 +56,8 @@ struct reading {
     uint32_t columns[PEOPLE_COLUMNS];
     struct people_parts parts;
     bool numbered, foreign;
+    struct buf *copy; /* see people_copy_without; otherwise NULL */
+    const struct map *omitted;
 };
 
 static uint32_t find_column(struct reading *r, const struct row *row, enum people_column c)
@@ -137,6 +140,9 @@ static const char *cell_text(struct reading *r, const struct row *row, enum peop
         list_date(&r->list, &row->cells[r->columns[c]], r->dates, day)) {
         text = bytes_text(day);
     }
+    if (text.size == 0) {
+        return "";
+    }
     char *copy = arena_text(&r->people->arena, text);
     for (char *letter = copy; c == PEOPLE_PARTY && *letter != '\0'; letter++) {
         *letter = (char)tolower((unsigned char)*letter);
@@ -157,11 +163,15 @@ static void merge(struct findings *f, struct person *first, const struct person 
     }
 }
 
-static void add_person(struct reading *r, const struct person *one)
+static void add_person(struct reading *r, const struct row *row, const struct person *one)
 {
     struct people *p = r->people;
     const struct bytes party = bytes_text(one->cells[PEOPLE_PARTY]);
     struct person *first = map_get(&p->by_party, party);
+    const uint64_t line = (first == NULL ? one : first)->at.line;
+    if (r->copy != NULL && map_get(r->omitted, bytes_of(&line, sizeof line)) == NULL) {
+        row_copy(&r->list, row, r->columns[PEOPLE_SIGNED], r->dates, r->copy);
+    }
     if (first == NULL) {
         p->list[p->count] = *one;
         p->has_roles |= one->is_role;
@@ -192,12 +202,30 @@ static void take_row(struct reading *r, const struct row *row)
                        "this row names no party");
         }
     } else if (!r->numbered) {
-        add_person(r, &one);
+        add_person(r, row, &one);
     } else if (member_name_read(&r->list, row, r->members.number, r->contract, &name)) {
         one.cells[PEOPLE_PARTY] = arena_text(a, bytes_text(name.text));
         one.is_role = name.is_role;
-        add_person(r, &one);
+        add_person(r, row, &one);
     }
+}
+
+static void reserve(struct people *p, size_t capacity)
+{
+    p->capacity = capacity;
+    p->list = mem_resize(p->list, capacity, sizeof *p->list);
+    for (size_t i = 0; i < p->count; i++) {
+        (void)map_put(&p->by_party, bytes_text(p->list[i].cells[PEOPLE_PARTY]), &p->list[i]);
+    }
+}
+
+static bool ends_short(const struct list *l)
+{
+    size_t full = 0;
+    while (full < l->count && l->rows[full].count >= l->header.count) {
+        full++;
+    }
+    return !l->workbook && full + 1 == l->count;
 }
 
 static void take_rows(struct reading *r)
@@ -218,26 +246,76 @@ static void take_rows(struct reading *r)
     }
     list_notation_infer(l, r->columns[PEOPLE_SIGNED], r->foreign, &notation);
     r->dates = notation.dates;
-    r->people->list = mem_new(l->count + 1, sizeof *r->people->list);
+    reserve(r->people, l->count + 1);
+    r->people->ends_short = ends_short(l);
+    if (r->copy != NULL) {
+        row_copy_heading(l, r->copy);
+    }
     for (size_t i = 0; i < l->count; i++) {
         take_row(r, &l->rows[i]);
     }
 }
 
-void people_read(const char *path, const char *contract, struct people *ret, struct findings *f)
+static void read_file(struct reading *r, const char *path)
 {
-    struct reading r = {.people = ret, .findings = f, .contract = contract};
-    *ret = (struct people){0};
-    arena_init(&ret->arena, PEOPLE_ARENA);
-    map_init(&ret->by_party, 0, 0);
-    const bool readable = list_read(path, f, &r.list);
-    if (readable && list_find_header(&r.list, score_header, &r)) {
-        take_rows(&r);
+    people_init(r->people);
+    const bool readable = list_read(path, r->findings, &r->list);
+    if (readable && list_find_header(&r->list, score_header, r)) {
+        take_rows(r);
     } else if (readable) {
-        find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0),
+        find_fault(r->findings, &(struct place){.file = path}, bytes_of(NULL, 0),
                    "no row has the headings of a list of people, as: party,name,iban");
     }
-    list_done(&r.list);
+    list_done(&r->list);
+}
+
+void people_read(const char *path, const char *contract, struct people *ret, struct findings *f)
+{
+    read_file(&(struct reading){.people = ret, .findings = f, .contract = contract}, path);
+}
+
+void people_copy_without(const char *path, const char *contract, const struct map *omitted,
+                         struct buf *out, struct findings *f)
+{
+    struct people people;
+    struct reading r = {
+        .people = &people, .findings = f, .contract = contract, .copy = out, .omitted = omitted};
+    read_file(&r, path);
+    people_done(&people);
+}
+
+void people_init(struct people *p)
+{
+    *p = (struct people){0};
+    arena_init(&p->arena, PEOPLE_ARENA);
+    map_init(&p->by_party, 0, 0);
+}
+
+void people_add(struct people *p, const struct person *person)
+{
+    if (people_find(p, person->cells[PEOPLE_PARTY]) != NULL) {
+        return;
+    }
+    if (p->count == p->capacity) {
+        reserve(p, (2 * p->count) + 1);
+    }
+    struct person *copy = &p->list[p->count++];
+    *copy = *person;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        const bool blank = person->cells[c][0] == '\0';
+        copy->cells[c] = blank ? "" : arena_text(&p->arena, bytes_text(person->cells[c]));
+        p->has[c] |= !blank;
+    }
+    (void)map_put(&p->by_party, bytes_text(copy->cells[PEOPLE_PARTY]), copy);
+}
+
+const char *people_column_name(enum people_column column)
+{
+    static const char *const NAMES[PEOPLE_COLUMNS] = {
+        "party", "name",     "address",  "street",   "postcode", "city",  "country",
+        "vat",   "register", "language", "note",     "visible",  "email", "iban",
+        "bic",   "mandate",  "signed",   "creditor", "holder"};
+    return NAMES[column];
 }
 
 void people_bind_roles(struct people *p, const struct rules_program *program)

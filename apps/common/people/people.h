@@ -43,9 +43,10 @@ struct person {
 
 struct people {
     struct person *list; /* owned; in the order of the file */
-    size_t count;
+    size_t count, capacity;
     bool has[PEOPLE_COLUMNS]; /* the file has this column */
     bool has_roles;
+    bool ends_short; /* the last row, and no other, has fewer cells than the heading */
     struct map by_party;
     struct arena arena;
 };
@@ -53,6 +54,19 @@ struct people {
 /* Reads a list; what is wrong with it goes to the findings. The caller frees *ret either way.
  * A member list (formats/list/members.h) needs its contract, which may otherwise be NULL. */
 void people_read(const char *path, const char *contract, struct people *ret, struct findings *f);
+
+/* Appends a valid list as CSV, with all its columns, but without the rows of some people.
+ * `omitted` has the line of each one's first row, as a uint64_t. */
+void people_copy_without(const char *path, const char *contract, const struct map *omitted,
+                         struct buf *out, struct findings *f);
+
+void people_init(struct people *p);
+
+/* Copies a person, unless the list has her. Pointers into the list become invalid. */
+void people_add(struct people *p, const struct person *person);
+
+/* "iban", "postcode": for JSON and messages. */
+const char *people_column_name(enum people_column column);
 
 struct rules_program;
 

@@ -25,6 +25,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         sample_events(path, bytes_text((data[0] & 1) != 0 ? "plan" : "admit"), &options, &f));
     struct people people;
     people_read(path, (data[0] & 1) != 0 ? NULL : "solar", &people, &f);
+    struct buf copy;
+    buf_init(&copy, LIST_BYTES_MAX);
+    people_copy_without(path, "solar", &(struct map){0}, &copy, &f);
+    buf_done(&copy);
     people_done(&people);
     findings_done(&f);
     (void)close(fd);

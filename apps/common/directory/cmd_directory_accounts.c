@@ -1,0 +1,269 @@
+/* concordat directory waiting, confirm, dispute: the payee's and the checker's commands. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+
+#include "apps/common/directory/directory_command.h"
+#include "apps/common/directory/list_in_force.h"
+#include "apps/common/directory/registry_writer.h"
+#include "cli/common/show.h"
+#include "formats/bank/sepa.h"
+
+static const char *text_of(const json_t *account, const char *key)
+{
+    const char *text = json_string_value(json_object_get(account, key));
+    return text == NULL ? "" : text;
+}
+
+static void print_account(const json_t *account)
+{
+    printf("%s: %s", text_of(account, "party"), text_of(account, "state"));
+    if (json_object_get(account, "payable") != NULL) {
+        printf(" until %s", text_of(account, "payable"));
+    }
+    if (json_object_get(account, "proof") == NULL) {
+        puts("; this directory does not have the account");
+        return;
+    }
+    printf("; %s, holder ", text_of(account, "iban"));
+    json_dumpf(json_object_get(account, "holder"), stdout, JSON_ENCODE_ANY);
+    if (json_object_get(account, "old_iban") != NULL) {
+        printf("; previously %s", text_of(account, "old_iban"));
+    }
+    putchar('\n');
+}
+
+struct search {
+    const char *who;    /* NULL: everybody who is not payable */
+    const char *owner;  /* NULL: any */
+    const char *reader; /* not NULL: only her own account, unless she owns or checks the list */
+    json_t *accounts;
+    size_t lists;
+    json_t *owners; /* of the lists so far, as keys; two parties may inherit the same one */
+};
+
+static err search_list(void *context, struct list_in_force *list)
+{
+    struct search *s = context;
+    if (!list->registration.registered || json_object_get(s->owners, list->stored.owner) != NULL ||
+        (s->owner != NULL && !succession_has(&list->line, s->owner))) {
+        return err_ok();
+    }
+    const bool sees_all = s->reader == NULL || strcmp(s->reader, list->line.parties[0]) == 0 ||
+                          strcmp(s->reader, list->registration.checker) == 0;
+    json_object_set_new(s->owners, list->stored.owner, json_true());
+    list->stored.quick = true;
+    TRY(stored_list_open(&list->stored));
+    TRY(in_force_read_entries(list, sees_all ? s->who : s->reader));
+    for (size_t i = 0; i < list->entries.count; i++) {
+        const struct registry_entry *entry = list->entries.list[i];
+        if (!entry->erased && (s->who != NULL || entry->status.state != ACCOUNT_PAYABLE)) {
+            json_array_append_new(s->accounts, in_force_account(list, entry));
+        }
+    }
+    return stored_list_status(&list->stored);
+}
+
+static err search_lists(struct directory_command *c, struct search *s)
+{
+    s->owners = json_object();
+    const err e = in_force_each(&c->law, &c->folder, search_list, s);
+    s->lists = json_object_size(s->owners);
+    json_decref(s->owners);
+    return e;
+}
+
+/* ---- waiting ---- */
+
+static err list_waiting(struct directory_command *c)
+{
+    struct search s = {.reader = given_value(c->given, "reader"), .accounts = json_array()};
+    const err e = search_lists(c, &s);
+    if (!failed(e) && c->given->json) {
+        show_json_line(json_pack("{sO}", "accounts", s.accounts));
+    } else if (!failed(e) && s.lists == 0) {
+        printf("%s has no registered list\n", c->law.name);
+    } else if (!failed(e)) {
+        show_plain_output();
+        for (size_t i = 0; i < json_array_size(s.accounts); i++) {
+            print_account(json_array_get(s.accounts, i));
+        }
+        printf("waiting or disputed accounts that this profile may see: %zu\n",
+               json_array_size(s.accounts));
+    }
+    json_decref(s.accounts);
+    return e;
+}
+
+static int run_waiting(const struct given *g)
+{
+    return directory_command_run(g, g->arguments[0], list_waiting);
+}
+
+static const struct option WAITING_OPTIONS[] = {
+    {"reader", "PARTY", "only her account, and those of lists that she owns or checks", false},
+    DIRECTORY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+const struct command DIRECTORY_WAITING = {
+    "directory waiting",
+    "CONTRACT",
+    1,
+    1,
+    "List the accounts that wait for confirmation or are disputed\n\n"
+    "A list's owner and checker see all of them; a payee sees her own.",
+    WAITING_OPTIONS,
+    "  concordat directory waiting city.care\n",
+    run_waiting};
+
+/* ---- confirm and dispute ---- */
+
+/* Leaves the one account that the arguments name in the array. */
+static err find_account(struct directory_command *c, json_t *accounts)
+{
+    struct search s = {.who = c->given->arguments[1],
+                       .owner = given_value(c->given, "owner"),
+                       .accounts = accounts};
+    json_array_clear(accounts);
+    TRY(directory_command_check_party(c, s.who));
+    TRY(search_lists(c, &s));
+    if (json_array_size(accounts) > 1) {
+        return err_fail(&c->session.why, ERR_INVALID, "%s is in several lists; give --owner",
+                        s.who);
+    }
+    if (json_array_size(accounts) == 0) {
+        return err_fail(&c->session.why, ERR_DENIED,
+                        "%s is in no registered list of %s, or this profile may not see her entry",
+                        s.who, c->law.name);
+    }
+    return err_ok();
+}
+
+static err check_iban(struct directory_command *c, const json_t *account)
+{
+    char iban[SEPA_ID_SIZE];
+    const char *problem = sepa_iban(given_value(c->given, "iban"), iban);
+    if (problem != NULL) {
+        return err_fail(&c->session.why, ERR_INVALID, "--iban: %s", problem);
+    }
+    if (json_object_get(account, "proof") == NULL) {
+        return err_fail(&c->session.why, ERR_CONFLICT,
+                        "'%s' does not have the signed account; confirm it in the web UI, or give "
+                        "a current copy of the folder with --directory",
+                        c->folder.path);
+    }
+    if (strcmp(iban, text_of(account, "iban")) != 0) {
+        return err_fail(&c->session.why, ERR_CONFLICT,
+                        "the list has another account for %s: '%s'; if that is wrong, run "
+                        "`concordat directory dispute`",
+                        text_of(account, "party"), text_of(account, "iban"));
+    }
+    return err_ok();
+}
+
+static err find_signer(struct directory_command *c, const json_t *account, const char **ret)
+{
+    const struct profile *profile = &c->session.profile;
+    const char *const candidates[] = {text_of(account, "party"), text_of(account, "checker")};
+    *ret = given_value(c->given, "as");
+    for (size_t i = 0; *ret == NULL && i < sizeof candidates / sizeof *candidates; i++) {
+        if (profile_key_path(profile, candidates[i]) != NULL &&
+            strcmp(candidates[i], text_of(account, "owner")) != 0) {
+            *ret = candidates[i];
+        }
+    }
+    return *ret != NULL ? err_ok()
+                        : err_fail(&c->session.why, ERR_DENIED,
+                                   "this needs the key of the payee or of the list's checker; the "
+                                   "list's owner cannot do it");
+}
+
+static err respond_with(struct directory_command *c, json_t *accounts, struct registry_writer *w)
+{
+    const bool confirms = c->given->command == &DIRECTORY_CONFIRM;
+    const char *objection = given_has(c->given, "withdraw") ? "withdraw" : "dispute";
+    const char *signer = NULL;
+    TRY(find_account(c, accounts));
+    const json_t *account = json_array_get(accounts, 0);
+    if (confirms) {
+        TRY(check_iban(c, account));
+    }
+    TRY(find_signer(c, account, &signer));
+    TRY(registry_writer_open(&c->session, signer, NULL, w));
+    TRY(registry_writer_add(w, confirms ? "confirm" : objection,
+                            json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"),
+                                      "list_of", c->law.name, "who", text_of(account, "party"),
+                                      "iban", confirms ? text_of(account, "commitment") : NULL)));
+    TRY(registry_writer_flush(w));
+    return find_account(c, accounts);
+}
+
+static err respond(struct directory_command *c)
+{
+    struct registry_writer writer = {0};
+    json_t *accounts = json_array();
+    const err e = respond_with(c, accounts, &writer);
+    if (!failed(e) && c->given->json) {
+        show_json_line(json_incref(json_array_get(accounts, 0)));
+    } else if (!failed(e)) {
+        show_plain_output();
+        print_account(json_array_get(accounts, 0));
+    }
+    registry_writer_done(&writer);
+    json_decref(accounts);
+    return e;
+}
+
+static int run_response(const struct given *g)
+{
+    if (g->command == &DIRECTORY_CONFIRM && !given_has(g, "iban")) {
+        return complain(EXIT_USAGE, "directory confirm needs --iban, as the payee has stated it");
+    }
+    return directory_command_run(g, g->arguments[0], respond);
+}
+
+#define SIGNER_OPTION {"as", "PARTY", "signing party; default: the payee, or the checker", false}
+#define LIST_OPTION {"owner", "PARTY", "whose list, if she is in several", false}
+
+static const struct option CONFIRM_OPTIONS[] = {
+    {"iban", "IBAN", "the account that you know to be hers", false},
+    SIGNER_OPTION,
+    LIST_OPTION,
+    DIRECTORY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static const struct option DISPUTE_OPTIONS[] = {
+    {"withdraw", NULL, "end your dispute without confirming the account", false},
+    SIGNER_OPTION,
+    LIST_OPTION,
+    DIRECTORY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+const struct command DIRECTORY_CONFIRM = {
+    "directory confirm",
+    "CONTRACT PAYEE",
+    2,
+    2,
+    "Confirm a new or changed account, as its payee or the list's checker\n\n"
+    "Fails unless --iban is the signed account, which takes the list's folder to check.\n"
+    "It also ends your own dispute.",
+    CONFIRM_OPTIONS,
+    "  concordat directory confirm city.care els --iban 'NL91 ABNA 0417 1643 00'\n",
+    run_response};
+
+const struct command DIRECTORY_DISPUTE = {
+    "directory dispute",
+    "CONTRACT PAYEE",
+    2,
+    2,
+    "Stop payments to an account, as its payee or the list's checker\n\n"
+    "The dispute outlasts changes to the list, until you confirm or withdraw.",
+    DISPUTE_OPTIONS,
+    "  concordat directory dispute city.care els\n",
+    run_response};

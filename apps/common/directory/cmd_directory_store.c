@@ -1,0 +1,94 @@
+/* concordat directory store */
+#include "apps/common/commands.h"
+
+#include "apps/common/directory/directory_command.h"
+#include "apps/common/directory/list_store.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/show.h"
+
+static const struct option OPTIONS[] = {
+    {"contract", "NAME", "contract of the list", false},
+    OWNER_OPTION,
+    REGISTER_OPTION,
+    CHECKER_OPTION,
+    {"check", NULL, "show the changes without storing them", false},
+    {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
+    {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
+    UNSIGNED_OPTION,
+    DIRECTORY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static err store_and_report(struct directory_command *c, const struct list_store_request *request,
+                            struct list_store *store)
+{
+    const err prepared = list_store_prepare(request, store);
+    const bool valid = findings_report(&store->findings);
+    if (c->given->json && (store->needs_lost || store->needs_remove_missing)) {
+        show_json_line(list_store_json(store));
+    }
+    TRY(prepared);
+    if (!valid) {
+        c->code = EXIT_USAGE;
+        return err_ok();
+    }
+    TRY(list_store_commit(store));
+    if (request->unsent != NULL && (request->unsent->count > 0 || !c->folder.in_job)) {
+        TRY(unsigned_write(request->unsent, &c->session));
+    }
+    if (c->given->json) {
+        show_json_line(list_store_json(store));
+    } else {
+        list_store_print(store);
+    }
+    return err_ok();
+}
+
+static err store_list(struct directory_command *c)
+{
+    const struct given *g = c->given;
+    char owner[PARTY_SIZE];
+    struct unsigned_requests unsent = {0};
+    TRY(directory_command_owner(c, owner));
+    const struct list_store_request request = {
+        .law = &c->law,
+        .folder = &c->folder,
+        .path = g->arguments[0],
+        .owner = owner,
+        .checker = given_value(g, "checker"),
+        .unsent = given_has(g, "unsigned") ? &unsent : NULL,
+        .names_max = g->json ? LIST_NAMES_SHOWN_MAX : 0,
+        .registers = given_has(g, "register"),
+        .check = given_has(g, "check"),
+        .remove_missing = given_has(g, "remove-missing"),
+        .lost = given_has(g, "lost"),
+        /* The job of release 0.3.0 accepts such lists; the web UI checks first. */
+        .lenient = c->folder.in_job && !given_has(g, "check"),
+    };
+    struct list_store store;
+    const err e = store_and_report(c, &request, &store);
+    list_store_done(&store);
+    unsigned_done(&unsent);
+    return e;
+}
+
+static int run(const struct given *g)
+{
+    return directory_command_run(g, given_value(g, "contract"), store_list);
+}
+
+const struct command DIRECTORY_STORE = {
+    "directory store",
+    "FILE",
+    1,
+    1,
+    "Store a people list and show what it changes\n\n"
+    "FILE replaces the owner's whole list; earlier rows are kept as versions. Once a list\n"
+    "is registered, each change is signed, and a new or changed account is paid only after\n"
+    "its confirmation or seven undisputed days. The first load does not wait.\n\n"
+    "A damaged or partial file changes nothing. After an interruption, run it again.",
+    OPTIONS,
+    "  concordat directory store people.csv --contract city.care --register --checker city.audit\n"
+    "  concordat directory store people.xlsx --contract city.care --check\n",
+    run};

@@ -1,0 +1,184 @@
+#include "apps/common/directory/list_changes.h"
+
+#include <stdio.h>
+
+#include "apps/common/directory/commitment.h"
+#include "cli/common/command.h"
+#include "cli/common/show.h"
+
+enum { WARNINGS_MAX = 50, WARNING_PARTIES_MAX = 5, WARNING_BYTES_MAX = 4096 };
+
+/* In the order of the report, so that many harmless changes cannot hide a changed account. */
+enum rank { RANK_CHANGED_ACCOUNT, RANK_NEW_ACCOUNT, RANK_OTHER, RANKS };
+
+static bool has_account(const struct person *p)
+{
+    return p != NULL && p->cells[PEOPLE_IBAN][0] != '\0';
+}
+
+static const char *shown_value(const struct person *p, enum people_column column,
+                               char ret[COMMITTED_VALUE_SIZE])
+{
+    return p == NULL || p->cells[column][0] == '\0' ? "" : committed_value(p, column, ret);
+}
+
+static json_t *changed_fields(const struct person *before, const struct person *after)
+{
+    char texts[2][COMMITTED_VALUE_SIZE];
+    json_t *fields = json_array();
+    for (enum people_column c = PEOPLE_NAME; c < PEOPLE_COLUMNS; c++) {
+        const char *was = shown_value(before, c, texts[0]);
+        const char *is = shown_value(after, c, texts[1]);
+        if (strcmp(was, is) != 0) {
+            json_array_append_new(fields, json_pack("{ss so so}", "field", people_column_name(c),
+                                                    "old", show_text(bytes_text(was)), "new",
+                                                    show_text(bytes_text(is))));
+        }
+    }
+    return fields;
+}
+
+/* `p` is one of the two rows; the other may be NULL. */
+static void add_item(json_t *ranked[RANKS], const char *kind, const struct person *p,
+                     const struct person *before, const struct person *after)
+{
+    enum rank rank = RANK_OTHER;
+    if (has_account(after) && !has_account(before)) {
+        rank = RANK_NEW_ACCOUNT;
+    } else if (has_account(after) && !committed_account_equal(before, after)) {
+        rank = RANK_CHANGED_ACCOUNT;
+    }
+    if (json_array_size(ranked[rank]) < LIST_CHANGES_SHOWN_MAX) {
+        json_array_append_new(ranked[rank],
+                              json_pack("{ss so ss sb so}", "party", p->cells[PEOPLE_PARTY], "name",
+                                        show_text(bytes_text(p->cells[PEOPLE_NAME])), "kind", kind,
+                                        "account", rank != RANK_OTHER, "fields",
+                                        changed_fields(before, after)));
+    }
+}
+
+/* Frees the parts. */
+static json_t *concatenate(json_t *ranked[RANKS])
+{
+    json_t *items = json_array();
+    for (enum rank rank = 0; rank < RANKS; rank++) {
+        const size_t room = LIST_CHANGES_SHOWN_MAX - json_array_size(items);
+        for (size_t i = 0; i < json_array_size(ranked[rank]) && i < room; i++) {
+            json_array_append(items, json_array_get(ranked[rank], i));
+        }
+        json_decref(ranked[rank]);
+    }
+    return items;
+}
+
+struct list_changes list_changes_find(const struct people *before, const struct people *after)
+{
+    if (before->count == 0) {
+        return (struct list_changes){.added = after->count, .items = json_array()};
+    }
+    struct list_changes changes = {0};
+    json_t *ranked[RANKS] = {json_array(), json_array(), json_array()};
+    for (size_t i = 0; i < before->count; i++) {
+        const struct person *was = &before->list[i];
+        const struct person *is = people_find(after, was->cells[PEOPLE_PARTY]);
+        changes.accounts_before += has_account(was);
+        changes.accounts_lost += has_account(was) && !has_account(is);
+        if (is == NULL) {
+            changes.removed++;
+            add_item(ranked, "removed", was, was, NULL);
+        } else if (!committed_row_equal(was, is)) {
+            changes.changed++;
+            add_item(ranked, "changed", is, was, is);
+        }
+    }
+    for (size_t i = 0; i < after->count; i++) {
+        const struct person *is = &after->list[i];
+        if (people_find(before, is->cells[PEOPLE_PARTY]) == NULL) {
+            changes.added++;
+            add_item(ranked, "added", is, NULL, is);
+        }
+    }
+    changes.items = concatenate(ranked);
+    return changes;
+}
+
+/* Quoted and on one line, so that a cell cannot imitate the report. */
+static void print_quoted(const json_t *object, const char *key, const char *after)
+{
+    json_dumpf(json_object_get(object, key), stdout, JSON_ENCODE_ANY);
+    fputs(after, stdout);
+}
+
+static const char *text_of(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+void list_changes_print(const json_t *items)
+{
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
+        const json_t *fields = json_object_get(item, "fields");
+        const bool account = json_is_true(json_object_get(item, "account"));
+        printf("%s %s ", text_of(item, "kind"), text_of(item, "party"));
+        print_quoted(item, "name", account ? ": new bank details\n" : "\n");
+        for (size_t k = 0; k < json_array_size(fields); k++) {
+            const json_t *field = json_array_get(fields, k);
+            printf("  %-9s", text_of(field, "field"));
+            print_quoted(field, "old", " -> ");
+            print_quoted(field, "new", "\n");
+        }
+    }
+}
+
+/* ---- shared accounts ---- */
+
+json_t *shared_accounts_find(const struct people *people)
+{
+    char iban[COMMITTED_VALUE_SIZE];
+    json_t *shared = json_array();
+    struct map last_holder;
+    struct map groups;
+    map_init(&last_holder, 0, 0);
+    map_init(&groups, 0, 0);
+    for (size_t i = 0; i < people->count; i++) {
+        struct person *p = &people->list[i];
+        const struct bytes key = bytes_text(committed_value(p, PEOPLE_IBAN, iban));
+        const struct person *other = key.size == 0 ? NULL : map_put(&last_holder, key, p);
+        json_t *parties = other == NULL ? NULL : map_get(&groups, key);
+        if (other != NULL && parties == NULL) {
+            parties = json_array();
+            json_array_append_new(parties, json_string(other->cells[PEOPLE_PARTY]));
+            json_array_append_new(shared, json_pack("{ss so}", "iban", iban, "parties", parties));
+            (void)map_put(&groups, key, parties);
+        }
+        if (parties != NULL) {
+            json_array_append_new(parties, json_string(p->cells[PEOPLE_PARTY]));
+        }
+    }
+    map_done(&last_holder);
+    map_done(&groups);
+    return shared;
+}
+
+void shared_accounts_warn(const json_t *shared)
+{
+    const size_t count = json_array_size(shared);
+    for (size_t i = 0; i < count && i < WARNINGS_MAX; i++) {
+        const json_t *group = json_array_get(shared, i);
+        const json_t *parties = json_object_get(group, "parties");
+        struct buf names;
+        buf_init(&names, WARNING_BYTES_MAX);
+        for (size_t k = 0; k < json_array_size(parties) && k <= WARNING_PARTIES_MAX; k++) {
+            const char *party = json_string_value(json_array_get(parties, k));
+            buf_printf(&names, "%s%s", k == 0 ? "" : ", ", k < WARNING_PARTIES_MAX ? party : "...");
+        }
+        complain(EXIT_DONE, "%zu people share the account %s: %.*s", json_array_size(parties),
+                 text_of(group, "iban"), (int)names.size, (const char *)names.data);
+        buf_done(&names);
+    }
+    if (count > WARNINGS_MAX) {
+        complain(EXIT_DONE, "%zu more accounts are shared; --json lists them",
+                 count - WARNINGS_MAX);
+    }
+}

@@ -1,0 +1,28 @@
+/* What a new people list changes, and which accounts it gives to several people. */
+#ifndef APPS_COMMON_DIRECTORY_LIST_CHANGES_H
+#define APPS_COMMON_DIRECTORY_LIST_CHANGES_H
+
+#include <jansson.h>
+
+#include "apps/common/people/people.h"
+
+enum { LIST_CHANGES_SHOWN_MAX = 10000 }; /* a job's response holds them; the counts are complete */
+
+struct list_changes {
+    size_t added, changed, removed;
+    size_t accounts_before, accounts_lost;
+    /* Owned. [{party, name, kind, account, fields: [{field, old, new}]}], changed accounts first.
+     * Empty if there was nobody before. */
+    json_t *items;
+};
+
+struct list_changes list_changes_find(const struct people *before, const struct people *after);
+
+void list_changes_print(const json_t *items);
+
+/* A new array: [{iban, parties}]. */
+json_t *shared_accounts_find(const struct people *people);
+
+void shared_accounts_warn(const json_t *shared);
+
+#endif

@@ -1,0 +1,62 @@
+/* The list that counts for a party: her own, or the one that she inherits. Of a registered list,
+ * the ledger's entries select each person's row among her versions in the index. Reasons of
+ * failures are in the session's `why`. */
+#ifndef APPS_COMMON_DIRECTORY_LIST_IN_FORCE_H
+#define APPS_COMMON_DIRECTORY_LIST_IN_FORCE_H
+
+#include "apps/common/directory/registry.h"
+#include "apps/common/directory/stored_list.h"
+
+/* It points into itself, so it cannot be copied. */
+struct list_in_force {
+    struct succession line;
+    struct registration registration;
+    struct stored_list stored;
+    struct registry_entries entries;
+};
+
+/* Finds the owner. The caller then opens `stored`, and frees *ret either way. */
+err in_force_find(struct law *law, struct folder *folder, const char *party,
+                  struct list_in_force *ret) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void in_force_done(struct list_in_force *list);
+
+bool in_force_is_inherited(const struct list_in_force *list);
+
+/* Reads one person's entry, or all if `who` is NULL. Does nothing for an unregistered list. */
+err in_force_read_entries(struct list_in_force *list, const char *who) ERR_MUST_USE;
+
+/* After reading all entries: DENIED if some may be missing only because the profile cannot see
+ * them. */
+err in_force_check_readable(const struct list_in_force *list) ERR_MUST_USE;
+
+/* Her row among her versions. NULL if she is not in the list, or her signed row is missing. */
+const struct index_row *in_force_row(const struct list_in_force *list,
+                                     struct index_versions versions);
+
+/* All rows, or for a registered list those of the entries that were read. Appends the parties whose
+ * signed row is missing to an array. The caller frees *ret. */
+void in_force_people(const struct list_in_force *list, struct people *ret, json_t *missing);
+
+/* Whether a row, with her salt, has the commitment of her entry. */
+bool in_force_is_signed(const struct list_in_force *list, const struct person *p);
+
+/* A new array of the parties in which a file differs from the entries that were read. */
+json_t *in_force_differences(const struct list_in_force *list, const struct people *file);
+
+/* An entry's state and account, as a new object, with the proof of its commitment. */
+json_t *in_force_account(const struct list_in_force *list, const struct registry_entry *entry);
+
+/* Deletes an array of parties from the files of the whole succession. Needs the folder's lock.
+ * `stored` must be opened again afterwards. */
+err in_force_forget(const struct list_in_force *list, const json_t *parties,
+                    size_t *ret_versions) ERR_MUST_USE;
+
+typedef err in_force_visitor(void *context, struct list_in_force *list);
+
+/* Visits the stored or registered list of each party that the contract names today. */
+err in_force_each(struct law *law, struct folder *folder, in_force_visitor *visit,
+                  void *context) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,436 @@
+#include "apps/common/directory/list_store.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+#include "apps/common/people/contacts.h"
+#include "base/name.h"
+#include "base/require.h"
+#include "cli/common/show.h"
+#include "crypto/keyfile.h"
+#include "formats/bank/sepa.h"
+#include "rules/host/lookup.h"
+
+enum { PROGRESS_PEOPLE = 100000 };
+
+static struct errtext *why(const struct list_store *s)
+{
+    return &s->request.law->session->why;
+}
+
+/* ---- the file ---- */
+
+err list_check_owner(const struct law *law, const char *owner)
+{
+    if (rules_declares_party(law_today(law), bytes_text(owner))) {
+        return err_ok();
+    }
+    return err_fail(&law->session->why, ERR_DENIED,
+                    "only a party that %s names can store a list for it", law->name);
+}
+
+static const char *iban_problem(const struct person *p)
+{
+    char compact[SEPA_ID_SIZE];
+    return p->cells[PEOPLE_IBAN][0] == '\0' ? NULL : sepa_iban(p->cells[PEOPLE_IBAN], compact);
+}
+
+void list_check_people(const struct people *people, bool signs, struct findings *f)
+{
+    for (size_t i = 0; i < people->count; i++) {
+        const struct person *p = &people->list[i];
+        const struct bytes party = bytes_text(p->cells[PEOPLE_PARTY]);
+        const char *problem = iban_problem(p);
+        if (!name_party_valid(party)) {
+            find_fault(f, &p->at, party,
+                       "no name of a party, which has a-z 0-9 . _ : - and no blank");
+        }
+        if (problem != NULL && signs) {
+            find_fault(f, &p->at, bytes_text(p->cells[PEOPLE_IBAN]), "%s", problem);
+        } else if (problem != NULL) { /* the names are usable; bank commands refuse the account */
+            find_notice(f, &p->at, bytes_text(p->cells[PEOPLE_IBAN]), "%s", problem);
+        }
+    }
+    contacts_check(people, f);
+}
+
+json_t *list_people_json(const struct people *people, size_t most)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < people->count && i < most; i++) {
+        const struct person *p = &people->list[i];
+        json_array_append_new(all, json_pack("{ss ss sb}", "party", p->cells[PEOPLE_PARTY], "name",
+                                             p->cells[PEOPLE_NAME], "role", p->is_role));
+    }
+    return all;
+}
+
+static err read_file(struct list_store *s)
+{
+    const char *path = s->request.path;
+    struct stat file;
+    if (stat(path, &file) != 0) {
+        return err_fail(why(s), ERR_NOT_FOUND, "%s: %s", path, strerror(errno));
+    }
+    if (!S_ISREG(file.st_mode)) {
+        return err_fail(why(s), ERR_INVALID, "%s is not a regular file", path);
+    }
+    if (file.st_size > STORED_LIST_BYTES_MAX) {
+        return err_fail(why(s), ERR_LIMIT,
+                        "%s is too large: a people list has at most %d MiB; remove unused columns",
+                        path, STORED_LIST_BYTES_MAX >> 20);
+    }
+    people_read(path, s->request.law->name, &s->people, &s->findings);
+    return keyfile_read_public(path, &s->content, why(s));
+}
+
+/* ---- partial files ---- */
+
+static bool is_lenient(const struct list_store *s)
+{
+    return s->request.lenient && !s->signs;
+}
+
+/* In UTF-16, a zero byte may follow the line feed. A workbook has checksums instead. */
+static bool ends_within_line(struct bytes content)
+{
+    require(content.size >= 2);
+    const uint8_t *last = &content.data[content.size - 1];
+    last -= *last == '\0';
+    return *last != '\n' && *last != '\r' && !bytes_has_prefix(content, bytes_text("PK\3\4"));
+}
+
+static bool has_shortened_cell(const struct person *was, const struct person *is)
+{
+    for (enum people_column c = 0; was != NULL && c < PEOPLE_COLUMNS; c++) {
+        const struct bytes before = bytes_text(was->cells[c]);
+        const struct bytes after = bytes_text(is->cells[c]);
+        if (after.size < before.size && bytes_has_prefix(before, after)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Complete files may lack the final line break too, so it takes more signs than that. */
+static void check_not_cut_off(struct list_store *s, const struct people *before)
+{
+    if (s->people.count == 0 || !ends_within_line(buf_bytes(&s->content))) {
+        return;
+    }
+    const struct person *last = &s->people.list[s->people.count - 1];
+    const bool shortened = has_shortened_cell(people_find(before, last->cells[PEOPLE_PARTY]), last);
+    const bool malformed = s->people.ends_short || iban_problem(last) != NULL;
+    const bool loses_people = s->changes.removed > 0;
+    if (shortened + malformed + loses_people >= 2 || (s->people.ends_short && !is_lenient(s))) {
+        find_fault(&s->findings, &last->at, bytes_of(NULL, 0),
+                   "the file seems to be cut off in this row; save it again, or, if it is "
+                   "complete, end it with a line break");
+    }
+}
+
+static bool is_most(size_t part, size_t whole)
+{
+    return part > 1 && part > whole / 2;
+}
+
+static err check_losses(struct list_store *s, size_t people_before)
+{
+    const struct list_changes *c = &s->changes;
+    if (s->request.remove_missing ||
+        !(is_most(c->removed, people_before) || is_most(c->accounts_lost, c->accounts_before))) {
+        return err_ok();
+    }
+    if (is_lenient(s)) {
+        find_notice(&s->findings, NULL, bytes_of(NULL, 0),
+                    "most people or accounts of the previous list are missing from this one");
+        return err_ok();
+    }
+    s->needs_remove_missing = true;
+    return err_fail(why(s), ERR_CONFLICT,
+                    "this list lacks %zu of %zu people and %zu of %zu accounts, so nothing was "
+                    "stored; use the complete list, or `directory store --remove-missing`",
+                    c->removed, people_before, c->accounts_lost, c->accounts_before);
+}
+
+/* ---- the comparison ---- */
+
+/* After a restore, the ledger has entries whose rows the folder lacks. The file may supply them;
+ * otherwise their values are unknown. Returns how many those are. */
+static size_t add_missing(const struct list_store *s, const json_t *missing, struct people *before)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        const char *party = json_string_value(json_array_get(missing, i));
+        const struct person *p = people_find(&s->people, party);
+        struct person unknown = {0};
+        for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+            unknown.cells[c] = c == PEOPLE_PARTY ? party : "";
+        }
+        const bool supplied = p != NULL && in_force_is_signed(&s->list, p);
+        people_add(before, supplied ? p : &unknown);
+        count += !supplied;
+    }
+    return count;
+}
+
+static err compare(struct list_store *s, struct people *before, json_t *missing)
+{
+    in_force_people(&s->list, before, missing);
+    const size_t unknown = add_missing(s, missing, before);
+    TRY(stored_list_status(&s->list.stored));
+    s->first = before->count == 0;
+    s->changes = list_changes_find(before, &s->people);
+    s->shared = shared_accounts_find(&s->people);
+    check_not_cut_off(s, before);
+    list_check_people(&s->people, s->signs, &s->findings);
+    if (s->findings.fault_count > 0) {
+        return err_ok();
+    }
+    if (unknown > before->count / 2 && !s->request.lost) {
+        s->needs_lost = true;
+        return err_fail(why(s), ERR_CONFLICT,
+                        "'%s' lacks the signed rows of %zu people; restore that folder, or name "
+                        "the right one with --directory. If it is lost, use `directory store "
+                        "--lost`: their accounts then wait like new ones",
+                        s->request.folder->path, unknown);
+    }
+    return check_losses(s, before->count);
+}
+
+static err check_checker(const struct list_store *s)
+{
+    const char *checker = s->request.checker;
+    const struct registration *r = &s->list.registration;
+    if (checker == NULL) {
+        return err_ok();
+    }
+    if (!s->signs) {
+        return err_fail(why(s), ERR_INVALID, "--checker needs --register");
+    }
+    if (!name_party_valid(bytes_text(checker)) || strcmp(checker, s->request.owner) == 0) {
+        return err_fail(why(s), ERR_INVALID, "--checker must be a party other than the owner");
+    }
+    if (r->registered && strcmp(checker, r->checker) != 0) {
+        return err_fail(why(s), ERR_DENIED,
+                        "the list is already registered; only its checker or the trustee can name "
+                        "another checker, with the event `appoint` of " REGISTRY_CONTRACT);
+    }
+    return err_ok();
+}
+
+static err open_current(struct list_store *s)
+{
+    const struct list_store_request *r = &s->request;
+    if (!r->check) {
+        TRY(folder_lock(r->folder, why(s)));
+    }
+    TRY(in_force_find(r->law, r->folder, r->owner, &s->list));
+    s->signs = r->registers || s->list.registration.registered;
+    TRY(check_checker(s));
+    if (s->signs && !r->check) {
+        TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &s->writer));
+    }
+    TRY(stored_list_open(&s->list.stored));
+    if (s->list.registration.registered) {
+        return in_force_read_entries(&s->list, NULL);
+    }
+    const err e = stored_list_refresh(&s->list.stored);
+    return err_is(e, ERR_INVALID) ? err_ok() : e; /* a file with errors can be replaced */
+}
+
+err list_store_prepare(const struct list_store_request *request, struct list_store *ret)
+{
+    *ret = (struct list_store){.request = *request};
+    buf_init(&ret->content, (size_t)2 * STORED_LIST_BYTES_MAX);
+    TRY(list_check_owner(request->law, request->owner));
+    TRY(read_file(ret));
+    if (ret->findings.fault_count > 0) {
+        list_check_people(&ret->people, false, &ret->findings);
+        return err_ok();
+    }
+    ret->as_written = list_people_json(&ret->people, request->names_max);
+    people_bind_roles(&ret->people, law_today(request->law));
+    TRY(open_current(ret));
+    struct people before;
+    json_t *missing = json_array();
+    const err e = compare(ret, &before, missing);
+    json_decref(missing);
+    people_done(&before);
+    return e;
+}
+
+/* ---- storing and signing ---- */
+
+/* Marks uploads that were never signed, and drops erased people that a restore brought back. */
+static void align_with_ledger(const struct list_in_force *list)
+{
+    for (size_t i = 0; i < list->entries.count; i++) {
+        const char *party = list->entries.list[i]->party;
+        const struct index_versions versions = index_versions(list->stored.index, party);
+        const struct commitment *signed_as = &list->entries.list[i]->commitment;
+        const struct index_row *row = versions.count < 2 ? NULL : in_force_row(list, versions);
+        if (list->entries.list[i]->erased && versions.count > 0 &&
+            commitment_erases(signed_as, versions.rows[0].salt)) {
+            index_forget(list->stored.index, party);
+        } else if (row != NULL && row != versions.rows) {
+            index_abandon_after(list->stored.index, party, row->version);
+        }
+    }
+}
+
+static err send_opening(struct list_store *s, const char *code)
+{
+    const struct registration *inherited = &s->list.registration;
+    json_t *args = json_pack("{ss ss}", "list_of", s->request.law->name, "code", code);
+    if (inherited->registered) {
+        json_object_set_new(args, "predecessor", json_string(inherited->owner));
+    } else if (s->request.checker != NULL) {
+        json_object_set_new(args, "checker", json_string(s->request.checker));
+    }
+    return registry_writer_add(&s->writer, "open", args);
+}
+
+/* Sends the items as one event and clears them, if there are at least `least`. */
+static err send_items(struct list_store *s, const char *action, const char *argument, json_t *items,
+                      size_t least)
+{
+    if (json_array_size(items) >= least) {
+        TRY(registry_writer_add(
+            &s->writer, action,
+            json_pack("{ss sO}", "list_of", s->request.law->name, argument, items)));
+        json_array_clear(items);
+    }
+    return err_ok();
+}
+
+static err send_entries(struct list_store *s, json_t *items)
+{
+    for (size_t i = 0; i < s->people.count; i++) {
+        const struct person *p = &s->people.list[i];
+        const char *party = p->cells[PEOPLE_PARTY];
+        const struct index_versions versions = index_versions(s->list.stored.index, party);
+        TRY(stored_list_status(&s->list.stored));
+        require(versions.count > 0);
+        const struct commitment c = commitment_of(s->request.law->name, p, versions.rows[0].salt);
+        const struct registry_entry *entry = registry_entries_find(&s->list.entries, party);
+        if (entry == NULL || !commitment_equal(&c, &entry->commitment)) {
+            json_array_append_new(items, registry_item(party, entry, &c));
+        }
+        TRY(send_items(s, "store", "entries", items, REGISTRY_ITEMS_MAX));
+        if ((i + 1) % PROGRESS_PEOPLE == 0 && s->request.unsent == NULL) {
+            complain(EXIT_DONE, "signing: %zu of %zu people", i + 1, s->people.count);
+        }
+    }
+    return send_items(s, "store", "entries", items, 1);
+}
+
+static err send_removals(struct list_store *s, json_t *parties)
+{
+    for (size_t i = 0; i < s->list.entries.count; i++) {
+        const struct registry_entry *entry = s->list.entries.list[i];
+        if (!entry->erased && people_find(&s->people, entry->party) == NULL) {
+            json_array_append_new(parties, json_string(entry->party));
+        }
+        TRY(send_items(s, "forget", "people", parties, REGISTRY_ITEMS_MAX));
+    }
+    return send_items(s, "forget", "people", parties, 1);
+}
+
+static err sign(struct list_store *s, bool opens, const char *code, json_t *items)
+{
+    if (opens) {
+        registry_entries_done(&s->list.entries); /* they were the predecessor's */
+        TRY(send_opening(s, code));
+    }
+    TRY(send_entries(s, items));
+    TRY(send_removals(s, items));
+    if (opens || s->list.registration.loading) {
+        TRY(registry_writer_add(&s->writer, "finish",
+                                json_pack("{ss}", "list_of", s->request.law->name)));
+    }
+    return registry_writer_flush(&s->writer);
+}
+
+err list_store_commit(struct list_store *store)
+{
+    char code[COMMITMENT_TEXT_SIZE] = "";
+    struct list_in_force *list = &store->list;
+    const bool opens = store->signs && strcmp(list->registration.owner, store->request.owner) != 0;
+    require(store->findings.fault_count == 0);
+    if (store->request.check) {
+        return err_ok();
+    }
+    if (opens) {
+        TRY(registration_code(store->request.law, &list->registration, code));
+    }
+    align_with_ledger(list);
+    list->stored.owner = store->request.owner; /* a successor continues the inherited index */
+    list->stored.header = law_today(store->request.law);
+    TRY(stored_list_replace(&list->stored, buf_bytes(&store->content), &store->people));
+    json_t *items = json_array();
+    const err e = store->signs ? sign(store, opens, code, items) : err_ok();
+    json_decref(items);
+    return failed(e)
+               ? err_wrapf(why(store), e, "not all changes are signed; it is safe to run again")
+               : e;
+}
+
+/* ---- the report ---- */
+
+json_t *list_store_json(const struct list_store *store)
+{
+    const struct list_changes *c = &store->changes;
+    return json_pack(
+        "{sO* sI sb sb sI sI sI sI sO sO so* so*}", "people",
+        store->request.names_max > 0 ? store->as_written : NULL, "count",
+        (json_int_t)store->people.count, "registered", store->signs, "first", store->first, "added",
+        (json_int_t)c->added, "changed", (json_int_t)c->changed, "removed", (json_int_t)c->removed,
+        "requests", (json_int_t)store->writer.requests, "changes", c->items, "shared",
+        store->shared, "needs_remove_missing", store->needs_remove_missing ? json_true() : NULL,
+        "needs_lost", store->needs_lost ? json_true() : NULL);
+}
+
+static const char *outcome_text(const struct list_store *s)
+{
+    if (s->request.check) {
+        return "nothing was stored";
+    }
+    if (!s->signs) {
+        return "stored, not registered";
+    }
+    return s->request.unsent != NULL && s->writer.requests > 0 ? "stored; now sign the requests"
+                                                               : "stored and signed";
+}
+
+void list_store_print(const struct list_store *store)
+{
+    const struct list_changes *c = &store->changes;
+    const size_t hidden = c->added + c->changed + c->removed - json_array_size(c->items);
+    show_plain_output();
+    list_changes_print(c->items);
+    if (hidden > 0 && !store->first) {
+        printf("and %zu more\n", hidden);
+    }
+    shared_accounts_warn(store->shared);
+    printf("people: %zu (%zu added, %zu changed, %zu removed); %s\n", store->people.count, c->added,
+           c->changed, c->removed, outcome_text(store));
+    if (store->list.registration.registered && !store->list.registration.loading &&
+        json_is_true(json_object_get(json_array_get(c->items, 0), "account"))) {
+        printf("New bank details wait for confirmation: see `concordat directory waiting %s`.\n",
+               store->request.law->name);
+    }
+}
+
+void list_store_done(struct list_store *store)
+{
+    people_done(&store->people);
+    findings_done(&store->findings);
+    buf_done(&store->content);
+    in_force_done(&store->list);
+    registry_writer_done(&store->writer);
+    json_decref(store->changes.items);
+    json_decref(store->shared);
+    json_decref(store->as_written);
+}

@@ -1,0 +1,70 @@
+/* Replaces an owner's stored people list, and signs the changes of a registered one.
+ *
+ * Rows and salts are durable before any event is sent, and events depend only on the ledger's
+ * entries. So a run that was killed can be repeated. */
+#ifndef APPS_COMMON_DIRECTORY_LIST_STORE_H
+#define APPS_COMMON_DIRECTORY_LIST_STORE_H
+
+#include "apps/common/directory/list_changes.h"
+#include "apps/common/directory/list_in_force.h"
+#include "apps/common/directory/registry_writer.h"
+
+/* For option tables. */
+#define REGISTER_OPTION                                                                            \
+    {"register", NULL, "sign the people list on the ledger, now and from now on", false}
+#define CHECKER_OPTION                                                                             \
+    {"checker", "PARTY", "with --register: who else may confirm or dispute accounts", false}
+
+enum { LIST_NAMES_SHOWN_MAX = 200000 }; /* a job's response holds them */
+
+struct list_store_request {
+    struct law *law;
+    struct folder *folder;
+    const char *path, *owner;
+    const char *checker;              /* or NULL */
+    struct unsigned_requests *unsent; /* NULL: sign and submit */
+    size_t names_max;                 /* in the JSON report */
+    bool registers, check;
+    bool remove_missing; /* accept a list without most people or accounts */
+    bool lost;           /* accept a folder without most salts */
+    bool lenient;        /* an unregistered list that may be partial only gets a warning */
+};
+
+struct list_store {
+    struct people people;
+    struct findings findings; /* the caller reports them; with an error, nothing may be stored */
+    bool needs_remove_missing, needs_lost; /* why list_store_prepare failed */
+    /* Private. */
+    struct list_store_request request;
+    struct buf content;
+    struct list_in_force list;
+    struct list_changes changes;
+    struct registry_writer writer;
+    json_t *shared;
+    json_t *as_written; /* the people, before roles are bound */
+    bool signs, first;
+};
+
+/* DENIED unless the contract version in force names her. */
+err list_check_owner(const struct law *law, const char *owner) ERR_MUST_USE;
+
+/* An invalid IBAN is an error if the list is to be signed, and otherwise a notice. */
+void list_check_people(const struct people *people, bool signs, struct findings *f);
+
+/* A new array with the first people: [{party, name, role}]. */
+json_t *list_people_json(const struct people *people, size_t most);
+
+/* Checks the file and compares it with the list in force. Free *ret either way. */
+err list_store_prepare(const struct list_store_request *request,
+                       struct list_store *ret) ERR_MUST_USE;
+
+/* Does nothing for a `check`. */
+err list_store_commit(struct list_store *store) ERR_MUST_USE;
+
+json_t *list_store_json(const struct list_store *store);
+void list_store_print(const struct list_store *store);
+
+/* Accepts an all-zero struct. */
+void list_store_done(struct list_store *store);
+
+#endif

@@ -1,0 +1,242 @@
+#include "apps/common/directory/registry.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/hex.h"
+#include "base/mem.h"
+#include "cli/common/contract_zone.h"
+#include "clients/core/rows.h"
+#include "crypto/random.h"
+#include "proto/service.h"
+
+enum { LIST_KEYS = 2, IRREGULAR_WAIT_S = 7 * 86400 };
+
+err succession_find(struct law *law, const char *party, struct succession *ret)
+{
+    struct law_parties earlier;
+    TRY(law_predecessors(law, bytes_text(party), &earlier));
+    snprintf(ret->parties[0], PARTY_SIZE, "%s", party);
+    for (size_t i = 0; i < earlier.count; i++) {
+        const struct bytes name = earlier.names[i];
+        snprintf(ret->parties[i + 1], PARTY_SIZE, "%.*s", (int)name.size, (const char *)name.data);
+    }
+    ret->count = earlier.count + 1;
+    return err_ok();
+}
+
+bool succession_has(const struct succession *line, const char *party)
+{
+    for (size_t i = 0; i < line->count; i++) {
+        if (strcmp(line->parties[i], party) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int32_t registry_day(const struct law *law, int64_t seconds)
+{
+    int32_t day = 0;
+    const struct civil_time time = {.seconds = seconds};
+    const bool valid = civil_time_valid(time) &&
+                       civil_time_day(time, contract_zone(law_today(law)), &day) == NUM_OK;
+    return valid ? day : 0;
+}
+
+/* 0 if it is absent. */
+static int64_t field_seconds(struct table_row *row, const char *name)
+{
+    struct civil_time time = {0};
+    if (field_has(row, name) &&
+        civil_time_parse(bytes_text(field_text(row, name)), &time) != NUM_OK) {
+        field_reject(row, name);
+    }
+    return time.seconds;
+}
+
+static void copy_party(struct table_row *row, const char *name, char ret[PARTY_SIZE])
+{
+    snprintf(ret, PARTY_SIZE, "%s", field_has(row, name) ? field_text(row, name) : "");
+}
+
+static struct rows_query query_of(const char *table, const struct bytes *keys, size_t key_count)
+{
+    return (struct rows_query){.request = {.contract = bytes_text(REGISTRY_CONTRACT),
+                                           .place = bytes_text(table),
+                                           .keys = keys,
+                                           .key_count = key_count,
+                                           .page_size = PAGE_SIZE_MAX},
+                               .view = ROWS_OPTIONAL};
+}
+
+/* ---- registrations ---- */
+
+/* Nodes of the first release give no reason. */
+static bool lacks_contract(const struct session *s, err e)
+{
+    return session_is_not_found(s, e) || (err_is(e, ERR_DENIED) && s->refusal.reason == 0);
+}
+
+static err read_registration(const struct law *law, const char *owner, struct registration *ret)
+{
+    const struct bytes keys[] = {bytes_text(owner), bytes_text(law->name)};
+    const struct rows_query query = query_of("register", keys, LIST_KEYS);
+    struct rows rows;
+    *ret = (struct registration){0};
+    rows_open(&rows, law->session, &query);
+    while (rows_next(&rows)) {
+        ret->registered = true;
+        ret->opened_s = field_seconds(&rows.row, "opened");
+        ret->loading = field_true(&rows.row, "loading");
+        snprintf(ret->owner, sizeof ret->owner, "%s", owner);
+        copy_party(&rows.row, "checker", ret->checker);
+        copy_party(&rows.row, "predecessor", ret->predecessor);
+    }
+    const err e = rows_close(&rows);
+    return lacks_contract(law->session, e) ? err_ok() : e;
+}
+
+err registration_find(struct law *law, const struct succession *line, struct registration *ret)
+{
+    struct registration earlier = {0};
+    size_t at = 0;
+    do {
+        TRY(read_registration(law, line->parties[at++], ret));
+    } while (!ret->registered && at < line->count);
+    while (!earlier.registered && at < line->count) {
+        TRY(read_registration(law, line->parties[at++], &earlier));
+    }
+    if (!earlier.registered || strcmp(ret->predecessor, earlier.owner) == 0) {
+        return err_ok();
+    }
+    if (earlier.opened_s <= ret->opened_s) {
+        ret->irregular = true;
+    } else {
+        memcpy(ret->interim, earlier.owner, PARTY_SIZE);
+    }
+    return err_ok();
+}
+
+err registration_code(const struct law *law, const struct registration *r,
+                      char ret[COMMITMENT_TEXT_SIZE])
+{
+    uint8_t code[SALT_BYTES];
+    random_bytes(code, sizeof code);
+    hex_encode(bytes_of(code, sizeof code), ret);
+    if (!r->registered) {
+        return err_ok();
+    }
+    const struct bytes keys[] = {bytes_text(r->owner), bytes_text(law->name)};
+    const struct rows_query query = query_of("handover", keys, LIST_KEYS);
+    struct rows rows;
+    rows_open(&rows, law->session, &query);
+    const bool found = rows_next(&rows);
+    if (found) {
+        snprintf(ret, COMMITMENT_TEXT_SIZE, "%s", field_text(&rows.row, "code"));
+    }
+    TRY(rows_close(&rows));
+    return found ? err_ok()
+                 : err_fail(&law->session->why, ERR_DENIED,
+                            "this profile cannot read the people list of %s; use her successor's",
+                            r->owner);
+}
+
+/* ---- entries ---- */
+
+static err node_clock(struct session *s, uint64_t *ret_ns)
+{
+    struct status_reply *reply = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &reply, &s->why));
+    *ret_ns = reply->clock_ns;
+    return err_ok();
+}
+
+static struct account_status read_status(const struct law *law, const struct registration *r,
+                                         struct rows *rows, uint64_t now_ns)
+{
+    struct account_status status = {.changed_s = field_seconds(&rows->row, "changed")};
+    const int64_t payable_s =
+        r->irregular ? status.changed_s + IRREGULAR_WAIT_S : field_seconds(&rows->row, "payable");
+    if (field_true(&rows->row, "disputed")) {
+        status.state = ACCOUNT_DISPUTED;
+    } else if (field_text(&rows->row, "iban")[0] != '\0' &&
+               payable_s > (int64_t)(now_ns / NS_PER_S)) {
+        status.state = ACCOUNT_WAITING;
+        status.payable_s = payable_s;
+        status.payable_from = registry_day(law, payable_s);
+    }
+    return status;
+}
+
+static void add_entry(struct registry_entries *entries, struct table_row *row,
+                      struct account_status status)
+{
+    const char *party = json_string_value(json_array_get(row->keys, LIST_KEYS));
+    if (party == NULL) {
+        field_reject(row, "who");
+        return;
+    }
+    struct registry_entry *entry = mem_new(1, sizeof *entry);
+    snprintf(entry->party, PARTY_SIZE, "%s", party);
+    snprintf(entry->commitment.details, COMMITMENT_TEXT_SIZE, "%s", field_text(row, "details"));
+    snprintf(entry->commitment.account, COMMITMENT_TEXT_SIZE, "%s", field_text(row, "iban"));
+    entry->no = field_int(row, "no");
+    entry->status = status;
+    entry->erased = commitment_is_erasure(&entry->commitment);
+    if (entry->no == INT64_MAX) {
+        field_reject(row, "no");
+    }
+    if (entries->count == entries->capacity) {
+        entries->capacity = (2 * entries->count) + 1;
+        entries->list = (struct registry_entry **)mem_resize(
+            (void *)entries->list, entries->capacity, sizeof(struct registry_entry *));
+    }
+    entries->list[entries->count++] = entry;
+    (void)map_put(&entries->by_party, bytes_text(entry->party), entry);
+}
+
+err registry_entries_read(struct law *law, const struct registration *r, const char *who,
+                          struct registry_entries *entries)
+{
+    const struct bytes keys[] = {bytes_text(r->owner), bytes_text(law->name), session_text(who)};
+    const struct rows_query query = query_of("entry", keys, LIST_KEYS + (who != NULL));
+    struct rows rows;
+    if (!r->registered || (who != NULL && registry_entries_find(entries, who) != NULL)) {
+        return err_ok();
+    }
+    uint64_t now_ns = 0; /* the last block may be days old */
+    TRY(node_clock(law->session, &now_ns));
+    rows_open(&rows, law->session, &query);
+    while (rows_next(&rows)) {
+        add_entry(entries, &rows.row, read_status(law, r, &rows, now_ns));
+    }
+    entries->partial |= rows.partial || rows.time_ns == 0;
+    return rows_close(&rows);
+}
+
+const struct registry_entry *registry_entries_find(const struct registry_entries *entries,
+                                                   const char *party)
+{
+    return map_get(&entries->by_party, bytes_text(party));
+}
+
+const struct registry_entry *registry_entries_listed(const struct registry_entries *entries,
+                                                     const char *party)
+{
+    const struct registry_entry *entry = registry_entries_find(entries, party);
+    return entry == NULL || entry->erased ? NULL : entry;
+}
+
+void registry_entries_done(struct registry_entries *entries)
+{
+    for (size_t i = 0; i < entries->count; i++) {
+        free(entries->list[i]);
+    }
+    free((void *)entries->list);
+    map_done(&entries->by_party);
+    *entries = (struct registry_entries){0};
+}

@@ -1,0 +1,149 @@
+#!/usr/bin/python3
+"""Unregistered people lists on a ledger without registry.directory."""
+import base64
+import datetime
+import json
+import os
+import shutil
+from pathlib import Path
+from typing import Any
+
+import openpyxl  # type: ignore[import]
+
+import harness
+from bank import OWN, SOLAR
+from directory_office import MEMBERS, Office
+from harness import check, equal
+
+
+def without_index(office: Office) -> None:
+    office.stored.parent.mkdir(parents=True)
+    shutil.copy(office.file, office.stored)
+    seen = office.names("home")
+    equal((seen["owners"], sorted(seen["names"]), sorted(seen["own"])),
+          ([OWN], ["home", OWN, "roof"], ["address", "iban", "name"]),
+          "a list of 0.3.0 names her, the organiser and her supplier")
+    equal(sorted(office.paid()), MEMBERS, "and accounts")
+    old, new = office.move_account("roof", 1)
+    shown = office.store("--check")["changes"]
+    equal([(c["party"], c["account"], c["fields"]) for c in shown],
+          [("roof", True, [{"field": "iban", "old": old, "new": new}])], "a change is shown")
+    equal(list(office.files()), [office.stored], "lookups and previews write nothing")
+    equal(office.store()["changes"], shown, "storing shows the same")
+    equal(office.stored.read_bytes(), office.file.read_bytes(), "the file is stored unchanged")
+    equal(office.paid()["roof"], new, "an unregistered account does not wait")
+    preview = office.export("--dry-run")
+    check(old in preview.stdout + preview.stderr, "but the bank preview names the old one")
+    check("deploy" in office.refusal(office.file, "--register", code=1), "registering is explained")
+
+
+def replaced_by_operator(office: Office) -> None:
+    office.edit("Holder roof", "Rosa Dachs1")
+    shutil.copy(office.file, office.stored)
+    equal(office.names("roof")["own"]["name"], "Rosa Dachs1", "a file of the same size is noticed")
+    equal(office.verify()["people"], 4, "verify indexes it")
+    intact = office.files()
+    os.truncate(office.stored.with_suffix(".db"), 5000)
+    equal(sorted(office.paid()), MEMBERS, "a damaged index stops no payment")
+    equal([p["problem"] for p in office.verify(code=1)["problems"]], ["damaged"], "verify finds it")
+    office.restore(intact)
+
+
+def saved_again(office: Office) -> None:
+    heading, *rows = office.file.read_text("utf-8").splitlines()
+    text = "\n".join([heading, *reversed(rows)]).replace(",", ";").replace(" ", "\u00a0 ")
+    iban = office.desk.ibans["home"]
+    text = text.replace(iban, f"{iban[:4].lower()} {iban[4:]}")
+    equal(office.store("--check", file=office.variant(text.encode("utf-16")))["changes"], [],
+          "order, encoding, separators and spacing are no changes")
+    twice = office.file.read_bytes().replace(office.desk.ibans["bakery"].encode(), iban.encode())
+    equal(office.store("--check", file=office.variant(twice))["shared"],
+          [{"iban": iban, "parties": ["bakery", "home"]}], "a shared account is named")
+
+
+def bad_files(office: Office) -> None:
+    whole = office.file.read_bytes()
+    cases = [("cut off", 2, whole[:-25]),
+             ("cut off", 2, whole[:whole.index(b"roof,") + 2]),
+             ("cut off", 2, whole[:whole.index(b"roof,")] + bytes(20)),
+             ("lacks 3 of 4 people", 1, whole[:whole.index(b"bakery,")]),
+             ("4 of 4 accounts", 1, whole.replace(b"iban", b"bank")),
+             ("never ends", 2, whole + b'x,"open'),
+             ("twice", 2, whole + b"roof,Again\n"),
+             ("headings", 2, b""),
+             ("more than 1000000 people", 2, b"party\n" + b"a\n" * 1_000_001)]
+    for cause, code, content in cases:
+        check(cause in office.refusal(office.variant(content), code=code), f"refused: {cause}")
+    os.truncate(huge := office.variant(whole), 513 << 20)
+    check("512 MiB" in office.refusal(huge, code=2), "refused: too large")
+    few = office.variant(whole[:whole.index(b"bakery,")])
+    equal(office.store("--check", "--remove-missing", file=few)["removed"], 3, "unless it is meant")
+
+
+def foreign_list(office: Office) -> None:
+    office.store("--owner", "enedis")
+    foreign = office.stored.with_name("enedis.csv")
+    check("list of enedis" in office.export("--people", foreign, code=1).stderr,
+          "another party's list supplies no bank file")
+    foreign.unlink()
+    foreign.with_suffix(".db").unlink()
+    check("only a party" in office.refusal(office.file, "--owner", "roof", code=1),
+          "a member stores no list")
+
+
+def personal_export(office: Office) -> None:
+    before = office.files()
+    lines = office.file.read_text("utf-8").splitlines()
+    complete = [lines[0] + ",street,postcode,city,country,vat,register",
+                *(line + ",1 rue Haute,12250,Roquefort,FR,FR40303265045,303265045"
+                  for line in lines[1:])]
+    office.store(file=office.variant("\n".join(complete).encode()))
+    bills, out = Path(office.desk.path("bills")), Path(office.desk.path("export.jsonl"))
+    office.run("bill", SOLAR, "2026-07", "--out", bills)
+    office.run("party", "export", "--no-access-log", "--out", out, by="roof")
+    exported = [json.loads(line) for line in out.read_bytes().splitlines()]
+    equal([line["details"]["name"] for line in exported if line["type"] == "list_row"],
+          ["Rosa Dachs1"] * 2 + ["Holder roof"] * 2, "her export has each version of her row")
+    document, = (base64.b64decode(one["content"]) for one in exported if one["type"] == "document")
+    check(document in [path.read_bytes() for path in bills.glob("*.pdf")], "and her document")
+    found = office.json("directory", "verify", SOLAR, "--file", office.variant(document))
+    equal(found["who"], "roof", "verify identifies that file")
+    office.run("directory", "verify", SOLAR, "--file", office.variant(document + b" "), code=1)
+    archived = next(path for path, content in office.files().items() if content == document)
+    archived.write_bytes(document[:-1] + b"x")
+    equal([p["problem"] for p in office.verify(code=1)["problems"]], ["damaged"],
+          "one altered byte in the archive fails verify")
+    office.restore(before)
+
+
+def erased_from_workbook(office: Office) -> None:
+    book = openpyxl.Workbook()
+    for row in (["Member number", "Name", "Meter", "Signed", "VAT rate"],
+                [1, "Erika Weg", "AT001"], [1, None, "AT002"],
+                [2, '+Max "Bleibt"; Sohn', "AT003", datetime.date(2024, 3, 4), 0.055]):
+        book.active.append(row)
+    book.active["E4"].number_format = "0.0%"
+    book.save(path := Path(office.desk.path("members.xlsx")))
+    office.store("--remove-missing", file=path)
+    office.run("directory", "forget", f"{SOLAR}.m1", "--contract", SOLAR)
+    equal(office.stored.read_text("utf-8-sig").splitlines()[1:],
+          ['"2";="+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%'], "the other rows remain")
+    equal([c["kind"] for c in office.store("--check", file=path)["changes"]], ["added"],
+          "and read the same")
+    check(office.holds(b"Holder home"), "whoever is only left out keeps her versions")
+    office.run("directory", "forget", "home", "--contract", SOLAR)
+    check(not office.holds(b"Erika", b"AT002", b"Holder home"), "forget leaves no trace")
+    office.run("directory", "forget", "mistyped", "--contract", SOLAR, code=1)
+
+
+def main(bench: Any, _args: object) -> None:
+    bench.up(3, 3000)
+    office = Office(bench)
+    office.enrol("roof", "home")
+    for part in (without_index, replaced_by_operator, saved_again, bad_files, foreign_list,
+                 personal_export, erased_from_workbook):
+        part(office)
+
+
+if __name__ == "__main__":
+    harness.main(main)
