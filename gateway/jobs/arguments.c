@@ -250,9 +250,6 @@ static err take_file(struct reading *r)
     if (u->name == NULL || u->role == NULL || !u->has_content) {
         return json_scan_fail(&r->scan, "give all three", "a file has name, role and content");
     }
-    if ((u->role->flags & JOB_STORES) != 0 && r->order->directory != NULL) {
-        buf_put(&r->order->directory->upload, u->content.data, u->content.size);
-    }
     const err e =
         job_arguments_write_file(r->order->folder, u->name, buf_bytes(&u->content), r->reterr);
     if (err_is(e, ERR_EXISTS)) {

@@ -158,15 +158,6 @@ err directory_commit(struct directory_use *d, const char *caller, struct errtext
     if (d->writable == NULL) {
         return err_ok();
     }
-    if (d->upload.size > 0) {
-        struct folder f = {.locked = false};
-        snprintf(f.path, sizeof f.path, "%s", join(d, d->root, d->writable));
-        TRY(folder_lock(&f, reterr));
-        const err e =
-            folder_put(&f, arena_printf(d->arena, "%s.csv", caller), buf_bytes(&d->upload), reterr);
-        folder_close(&f);
-        return e;
-    }
     const char *contract = d->writable;
     const char *staging = work_path(d, DIRECTORY_STAGING, contract);
     if (!folder_has_staged(staging)) {

@@ -4,7 +4,6 @@
 #define GATEWAY_JOBS_DIRECTORY_H
 
 #include "base/arena.h"
-#include "base/buf.h"
 #include "storage/folder.h"
 
 /* In a job's working directory. No upload can have these names. */
@@ -34,7 +33,6 @@ struct directory_use {
     const char *writable; /* a contract, or NULL */
     const char *prefix;   /* of the names that it may write there */
     int lock;             /* that folder, which the job inherits as FOLDER_JOB_FD */
-    struct buf upload;    /* stored if the job succeeds; empty: nothing */
 };
 
 /* Creates the root if necessary, and checks that it is writable. IO. */

@@ -389,9 +389,6 @@ static err work_in(struct job_process *w, struct place *p, struct buf *ret, stru
     }
     TRY(e);
     TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &p->exit_code, reterr));
-    if (p->exit_code != 0) {
-        buf_clear(&p->directory.upload);
-    }
     TRY(directory_commit(&p->directory, w->order.party, reterr));
     return put_answer(w->order.job, p, p->exit_code, ret, reterr);
 }
@@ -418,11 +415,9 @@ err job_process_run(struct job_process *w, struct buf *ret, struct errtext *rete
                                          .arena = &p.arena,
                                          .read_rights = read_rights,
                                          .ctx = &p};
-    buf_init(&p.directory.upload, DESK_BODY_BYTES_MAX);
     w->order.directory = &p.directory;
     const err e = work_in(w, &p, ret, reterr);
     w->order.directory = NULL;
-    buf_done(&p.directory.upload);
     directory_detach(&p.directory);
     arena_done(&p.arena);
     if (p.work >= 0) {

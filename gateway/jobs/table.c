@@ -223,11 +223,8 @@ const struct job *job_table_find(struct bytes name)
 
 bool job_needs_directory(const struct job *job)
 {
-    const struct job_input *in = job->inputs;
-    while (in->name != NULL && (in->flags & (JOB_STORES | JOB_RETURNED)) == 0) {
-        in++;
-    }
-    return in->name != NULL || (job_takes(job, JOB_LISTS) && job_has_input(job, "contract"));
+    return bytes_has_prefix(bytes_text(job->name), bytes_text("directory-")) &&
+           strcmp(job->name, "directory-check") != 0;
 }
 
 bool job_has_input(const struct job *job, const char *name)

@@ -32,12 +32,11 @@ enum {
     /* For a JOB_FILE, in a job with an input "contract" (gateway/jobs/directory.h): */
     JOB_STORED = 8,    /* without an upload, the caller's stored list */
     JOB_RETURNED = 16, /* that list is also part of the response */
-    JOB_STORES = 32,   /* becomes the caller's stored list if the command succeeds */
     /* For a JOB_WORD that names a contract: what the command may do in that contract's folder of
      * the directory. A job writes to at most one folder. */
-    JOB_READS = 64,   /* implied for "contract" if the job takes a stored list */
-    JOB_ISSUES = 128, /* also add to the archive */
-    JOB_WRITES = 256, /* also replace lists */
+    JOB_READS = 32,   /* implied for "contract" if the job takes a stored list */
+    JOB_ISSUES = 64,  /* also add to the archive */
+    JOB_WRITES = 128, /* also replace lists */
 };
 
 enum { JOB_INPUTS_MAX = 24 };
@@ -61,6 +60,7 @@ const struct job *job_table_at(size_t index);
 /* NULL: there is none. */
 const struct job *job_table_find(struct bytes name);
 
+/* The jobs named directory-*, except the check of an upload. */
 bool job_needs_directory(const struct job *job);
 
 bool job_has_input(const struct job *job, const char *name);
