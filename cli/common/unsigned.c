@@ -25,7 +25,8 @@ static bool put_args(const struct law *law, const struct event *e, struct buf *o
     return fits;
 }
 
-err unsigned_add(struct unsigned_requests *u, const struct law *law, const struct body *body)
+static err add(struct unsigned_requests *u, const struct law *const *laws, bool mixed,
+               const struct body *body)
 {
     char id[2 * REQUEST_ID_SIZE + 1];
     json_t *party = show_text(body->on_behalf);
@@ -40,6 +41,7 @@ err unsigned_add(struct unsigned_requests *u, const struct law *law, const struc
     json_decref(party);
     for (uint32_t i = 0; i < body->event_count; i++) {
         const struct event *e = &body->events[i];
+        const struct law *law = laws[mixed ? i : 0];
         buf_printf(&u->lines,
                    "%s{\"contract\":\"%.*s\",\"action\":\"%.*s\",\"args\":", i == 0 ? "" : ",",
                    NAME(e->contract), NAME(e->action));
@@ -52,6 +54,17 @@ err unsigned_add(struct unsigned_requests *u, const struct law *law, const struc
     }
     buf_put_text(&u->lines, "]}\n");
     return err_ok();
+}
+
+err unsigned_add(struct unsigned_requests *u, const struct law *law, const struct body *body)
+{
+    return add(u, &law, false, body);
+}
+
+err unsigned_add_mixed(struct unsigned_requests *u, const struct law *const *laws,
+                       const struct body *body)
+{
+    return add(u, laws, true, body);
 }
 
 err unsigned_write(const struct unsigned_requests *u, struct session *s)

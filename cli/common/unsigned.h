@@ -25,6 +25,10 @@ struct unsigned_requests {
 err unsigned_add(struct unsigned_requests *u, const struct law *law,
                  const struct body *body) ERR_MUST_USE;
 
+/* The same for events of several contracts, with one law for each event. */
+err unsigned_add_mixed(struct unsigned_requests *u, const struct law *const *laws,
+                       const struct body *body) ERR_MUST_USE;
+
 /* Writes the file of --unsigned, also an empty one; nothing without that option. LIMIT, IO. */
 err unsigned_write(const struct unsigned_requests *u, struct session *s) ERR_MUST_USE;
 

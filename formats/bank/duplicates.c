@@ -98,11 +98,10 @@ static const char *payer_of(struct match *m, const struct camt_entry *e)
 {
     const struct camt_payment *p = &m->camt->payments[e->first];
     const struct match_order *o = map_get(&m->by_id, bytes_text(p->end_to_end));
-    const char *why = NULL;
     if (e->count > 1 || p->fee) {
         return NULL;
     }
-    return o != NULL ? o->who : match_payer(m, p, &why);
+    return o != NULL ? o->who : match_payer(m, p).who;
 }
 
 static struct bytes stem_of(const struct camt_entry *e)

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "formats/bank/match_doubles.h"
 #include "formats/bank/match_payer.h"
 #include "formats/bank/match_steps.h"
 #include "formats/bank/match_twins.h"
@@ -20,6 +21,7 @@ static struct bytes entry_ref(const char *ref)
 
 static void index_books(struct match *m)
 {
+    match_doubles_index(m);
     for (size_t i = 0; i < m->order_count; i++) {
         struct match_order *o = &m->orders[i];
         map_put(&m->by_id, bytes_text(o->id), o);
@@ -61,9 +63,7 @@ static const struct match_word *word_on(const struct match *m, const char *ref)
 
 static void leave(struct match *m, const struct line *l, const char *cause)
 {
-    const char *why = arena_printf(
-        &m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not", cause, l->ref, l->ref);
-    match_leave(m, l, why)->cause = arena_text(&m->arena, bytes_text(cause));
+    match_ask(m, l, cause, NULL);
 }
 
 /* An order that was withdrawn and carried out all the same is money like any other. */
@@ -102,7 +102,8 @@ static void take_fee(struct match *m, const struct line *l)
     } else if (m->skips_fees) {
         m->skipped_cents += l->cents;
     } else {
-        leave(m, l, "a fee of the bank (for all of them: --fees WHO, or --skip fees)");
+        match_ask(m, l, "a fee of the bank (for all of them: --fees WHO, or --skip fees)",
+                  m->fee_hint);
     }
 }
 
@@ -168,7 +169,7 @@ static void ask_return(struct match *m, const struct line *l, const struct match
     match_leave(m, l, why)->return_of = o->id;
 }
 
-static void take_return(struct match *m, const struct line *l, const struct match_order *o)
+static void take_return(struct match *m, const struct line *l, struct match_order *o)
 {
     struct match_booking *b = match_booked(m, o->ref);
     if (o->state == MATCH_OPEN) {
@@ -189,7 +190,8 @@ static void take_return(struct match *m, const struct line *l, const struct matc
         ask_return(m, l, o);
     } else {
         int64_t returned = -b->cents;
-        match_undo(m, *l, b);
+        o->return_code = return_code_of(l->payment);
+        match_undo(m, *l, b)->booking.return_code = o->return_code;
         take_rest(m, *l, returned, NULL);
     }
 }
@@ -390,11 +392,13 @@ static struct match_order *find_batch(const struct match *m, const struct line *
 
 static void take_receipt(struct match *m, const struct line *l)
 {
-    const char *why = NULL;
-    const char *who = match_payer(m, l->payment, &why);
+    const struct payer payer = match_payer_now(m, l->payment);
+    const char *who = payer.who;
     const struct match_order *o = who != NULL && l->payment->untyped ? find_open(m, l, who) : NULL;
     if (who == NULL) {
-        leave(m, l, why);
+        struct match_left *left =
+            match_ask(m, l, payer.why, payer.choices[0] == NULL ? m->own_hint : NULL);
+        memcpy(left->choices, payer.choices, sizeof left->choices);
     } else if (o != NULL && l->day >= o->due && l->day <= o->due + LATE_DAYS) {
         const char *question =
             arena_printf(&m->arena,
@@ -435,7 +439,7 @@ static void take_unnamed(struct match *m, const struct line *l)
     } else if (l->cents > 0 && !ordered) {
         take_receipt(m, l);
     } else {
-        leave(m, l, "no open order of this contract fits it");
+        match_ask(m, l, "no open order of this contract fits it", m->own_hint);
     }
 }
 
@@ -559,10 +563,9 @@ static void take_booked(struct match *m, const struct line *l, const struct matc
 /* If the money was left because it seemed to be booked, the person says that it is. */
 static void take_skipped(struct match *m, const struct line *l)
 {
-    const char *why;
     const bool fee = l->payment->fee;
     const char *twin =
-        match_claim_twin(m, l, fee ? m->fees : match_payer(m, l->payment, &why), !fee);
+        match_claim_twin(m, l, fee ? m->fees : match_payer_now(m, l->payment).who, !fee);
     struct movement *same = twin != NULL ? duplicates_find(m, twin) : l->movement->doubt;
     if (same == NULL) {
         m->skipped_cents += l->cents;
@@ -596,7 +599,10 @@ static void take_line(struct match *m, struct line *l)
     const struct movement *doubt = l->movement->doubt;
     l->distinct = w != NULL && w->distinct;
     w = l->distinct && w->to == NULL && w->share_count == 0 ? NULL : w;
-    if (take_split(m, l, w)) {
+    if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL) {
+        o->return_code = p->reason; /* also if an earlier import has booked the return */
+    }
+    if (match_doubles_take(m, l, w, o) || take_split(m, l, w)) {
         return;
     }
     if (l->whole || match_booked(m, l->ref) != NULL) {
@@ -651,8 +657,8 @@ static bool is_return(const struct match *m, const struct line *l)
 void match_run(struct match *m)
 {
     const struct camt *c = m->camt;
-    struct map *const maps[] = {&m->by_id, &m->by_batch, &m->by_ref,  &m->movements,
-                                &m->twins, &m->by_name,  &m->by_party};
+    struct map *const maps[] = {&m->by_id, &m->by_batch,   &m->by_ref,   &m->movements,
+                                &m->twins, &m->by_payment, &m->credited, &m->reused};
     struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
     size_t count = 0;
     arena_init(&m->arena, MATCH_ARENA);
@@ -676,22 +682,24 @@ void match_run(struct match *m)
             }
         }
     }
+    match_doubles_list(m);
     free(lines);
 }
 
-bool match_explains(const struct match *m, const char *ref)
+bool match_explains(const struct match *m, const struct match_booking *b)
 {
-    const struct movement *v = duplicates_find(m, ref);
+    const struct movement *v = duplicates_find(m, match_doubles_ref(m, b->who, b->ref));
     return v != NULL && v->explained;
 }
 
 void match_done(struct match *m)
 {
-    struct map *const maps[] = {&m->by_id, &m->by_batch, &m->by_ref,  &m->movements,
-                                &m->twins, &m->by_name,  &m->by_party};
+    struct map *const maps[] = {&m->by_id, &m->by_batch,   &m->by_ref,   &m->movements,
+                                &m->twins, &m->by_payment, &m->credited, &m->reused};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_done(maps[i]);
     }
+    match_payer_done(m);
     free(m->steps);
     free(m->left);
     arena_done(&m->arena);

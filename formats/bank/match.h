@@ -6,12 +6,17 @@
  * under REF#s1 (undone: REF#v1). So the same entry gives the same references whenever it is read,
  * and what is there makes no step.
  *
+ * If several contracts share the bank account, every `who` outside a struct match_contract is
+ * CONTRACT/WHO. A booking that repeats another contract's is undone under REF#d.
+ *
  * What is in doubt makes no step either: it is left, with the remedy. */
 #ifndef FORMATS_BANK_MATCH_H
 #define FORMATS_BANK_MATCH_H
 
 #include "base/map.h"
 #include "formats/bank/camt.h"
+
+enum { MATCH_CONTRACTS_MAX = 16 }; /* one hex digit */
 
 enum match_state { MATCH_OPEN, MATCH_BOOKED, MATCH_WITHDRAWN };
 
@@ -43,6 +48,7 @@ struct match_step {
     const char *part;  /* with `batch`: the name that the contract has for it */
     const char *of;    /* the booking that it undoes; NULL: none */
     bool with_next;    /* both steps or none */
+    bool surplus;      /* `of` repeats the booking of another contract */
     const struct camt_payment *payment;
 };
 
@@ -54,6 +60,14 @@ struct match_left {
     const char *debit_of; /* the direct debit order that it may carry out, or NULL */
     const char *duplicate_of; /* the reference that it may repeat, or NULL */
     const char *return_of;    /* the order or batch that it may return, or NULL */
+    const char *booked_in;    /* a contract outside this import that has it, or NULL */
+    const char *choices[2];   /* two that it fits, or NULL */
+};
+
+/* A payment of other statements that two contracts have booked. */
+struct match_double {
+    struct match_booking booking;
+    const char *other; /* CONTRACT/WHO */
 };
 
 enum { MATCH_SHARES_MAX = 20 }; /* of one split, which is one request */
@@ -75,38 +89,71 @@ struct match_word {
     bool used;         /* set: the statements have this reference */
 };
 
+/* An invoice, a bill or another demand for payment. */
+struct match_document {
+    const char *number, *who;
+    const char *holder; /* of an unpaid bill: the party that owes it; else NULL */
+    int64_t cents;
+    bool needs_amount; /* anybody's text may resemble the number */
+};
+
+/* What identifies the payers of one contract. */
+struct match_contract {
+    const char *name;
+    const struct sepa_holder *holders;
+    const char *const *known; /* those for whom money may come in */
+    const struct match_document *documents;
+    const char *const *offices; /* their payments may be funding */
+    size_t holder_count, known_count, document_count, office_count;
+    const struct map *recorded; /* all whom its tables name; NULL: not known */
+    bool holders_pay;           /* `who` is a party, so an IBAN tells it; not so of a bill */
+
+    /* Private. */
+    struct map by_name, by_party, by_number, bill_by_iban;
+};
+
 struct match {
-    /* Set by the caller; all outlive it. Orders change as the steps will change them. */
+    /* Set by the caller; all outlive it. Orders change as the steps will change them, and
+     * `bookings` may be replaced. */
     const struct camt *camt;
     struct match_order *orders;
     const struct match_booking *bookings;
-    const struct sepa_holder *holders;
-    const char *const *known; /* those for whom money may come in */
+    const struct match_booking *elsewhere; /* of the signer's other contracts; who: CONTRACT/WHO */
+    struct match_contract *contracts;      /* at least one */
     struct match_word *words;
-    size_t order_count, booking_count, holder_count, known_count, word_count;
-    bool holders_pay; /* `who` is a party, so an IBAN tells it; not so of a bill */
-    const char *fees; /* who pays the bank's fees; NULL: they are left */
-    bool skips_fees;  /* they are not the contract's money */
+    size_t order_count, booking_count, elsewhere_count, contract_count, word_count;
+    const char *own_hint; /* how to book the office's own money; may be NULL */
+    const char *fee_hint; /* the same for fees */
+    const char *fees;     /* who pays the bank's fees; NULL: they are left */
+    bool skips_fees;      /* they are not the contract's money */
 
     /* Results; owned. */
     struct match_step *steps;
     struct match_left *left;
     const char **assumed; /* references that count once, but may stand for two equal payments */
-    size_t step_count, left_count, assumed_count;
+    struct match_double *doubles;
+    size_t step_count, left_count, assumed_count, double_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */
     int64_t skipped_cents;
 
     /* Private. */
     struct arena arena;
-    struct map by_id, by_batch, by_ref, movements, twins, by_name, by_party;
+    struct map by_id, by_batch, by_ref, movements, twins, by_payment, credited, reused;
 };
 
 /* Finds the steps. */
 void match_run(struct match *m);
 
 /* Whether a booking is of an entry of the statements. After match_run. */
-bool match_explains(const struct match *m, const char *ref);
+bool match_explains(const struct match *m, const struct match_booking *b);
+
+/* The index of the contract of a `who`, and the name that this contract has for it. */
+size_t match_contract_of(const struct match *m, const char *who);
+const char *match_bare(const struct match *m, const char *who);
+
+/* The reference that a step's `ref` or `of` has in its contract. */
+const char *match_ledger_ref(const struct match *m, const char *ref);
 
 /* Accepts a struct on which match_run was not called. */
 void match_done(struct match *m);

@@ -3,11 +3,21 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "formats/bank/match_documents.h"
+
 enum { NAME_SIZE = 72 };
 
-/* Who is meant by a name, in small letters. */
-struct named {
-    const char *who;
+/* What points to a payer, from weak to strong. */
+enum evidence { NO_EVIDENCE, BY_ACCOUNT, BY_NAME, BY_NUMBER };
+
+/* The payer according to one contract. */
+struct verdict {
+    const char *who, *why;
+    enum evidence evidence;
+};
+
+struct unpaid {
+    const struct match_document *bill;
     bool several;
 };
 
@@ -20,43 +30,83 @@ static struct bytes small(struct bytes text, char ret[NAME_SIZE])
     return bytes_of(ret, size);
 }
 
-static void add_name(struct match *m, const char *name, const char *who)
+static void add_name(struct match_contract *c, const char *name, const char *who, struct arena *a)
 {
     char folded[NAME_SIZE];
     struct bytes key = small(bytes_text(name), folded);
-    struct named *n = map_get(&m->by_name, key);
-    if (n == NULL && key.size > 0) {
-        n = arena_new(&m->arena, 1, sizeof *n);
-        n->who = who;
-        map_put(&m->by_name, key, n);
-    } else if (n != NULL) {
-        n->several |= strcmp(n->who, who) != 0;
+    struct named *n = map_get(&c->by_name, key);
+    if (key.size == 0) {
+        return;
+    }
+    if (n == NULL) {
+        n = arena_new(a, 1, sizeof *n);
+        map_put(&c->by_name, key, n);
+    }
+    named_add(n, who);
+}
+
+static void index_names(struct match_contract *c, struct arena *a)
+{
+    for (size_t i = 0; i < c->known_count; i++) {
+        char reference[SEPA_ID_SIZE];
+        add_name(c, c->known[i], c->known[i], a);
+        if (sepa_reference(c->known[i], reference)) {
+            add_name(c, reference, c->known[i], a);
+        }
+    }
+    for (size_t i = 0; i < c->holder_count; i++) {
+        const struct sepa_holder *h = &c->holders[i];
+        map_put(&c->by_party, bytes_text(h->party), (void *)(uintptr_t)h);
+        if (c->holders_pay) {
+            add_name(c, h->mandate, h->party, a);
+            add_name(c, h->iban, h->party, a);
+        }
+    }
+}
+
+static void index_unpaid(struct match_contract *c, struct arena *a)
+{
+    for (size_t i = 0; i < c->document_count; i++) {
+        const struct match_document *d = &c->documents[i];
+        const struct sepa_holder *h =
+            d->holder == NULL ? NULL : map_get(&c->by_party, bytes_text(d->holder));
+        if (h != NULL && h->iban[0] != '\0') {
+            struct unpaid *u = arena_new(a, 1, sizeof *u);
+            u->bill = d;
+            u->several = map_put(&c->bill_by_iban, bytes_text(h->iban), u) != NULL;
+        }
     }
 }
 
 void match_payer_index(struct match *m)
 {
-    for (size_t i = 0; i < m->known_count; i++) {
-        char reference[SEPA_ID_SIZE];
-        add_name(m, m->known[i], m->known[i]);
-        if (sepa_reference(m->known[i], reference)) {
-            add_name(m, reference, m->known[i]);
-        }
+    for (size_t i = 0; i < m->contract_count; i++) {
+        struct match_contract *c = &m->contracts[i];
+        map_init(&c->by_name, 0, 0);
+        map_init(&c->by_party, 0, 0);
+        map_init(&c->by_number, 0, 0);
+        map_init(&c->bill_by_iban, 0, 0);
+        index_names(c, &m->arena);
+        index_unpaid(c, &m->arena);
+        match_documents_index(c, &m->arena);
     }
-    for (size_t i = 0; i < m->holder_count; i++) {
-        const struct sepa_holder *h = &m->holders[i];
-        map_put(&m->by_party, bytes_text(h->party), (void *)(uintptr_t)h);
-        if (m->holders_pay) {
-            add_name(m, h->mandate, h->party);
-            add_name(m, h->iban, h->party);
-        }
+}
+
+void match_payer_done(struct match *m)
+{
+    for (size_t i = 0; i < m->contract_count; i++) {
+        map_done(&m->contracts[i].by_name);
+        map_done(&m->contracts[i].by_party);
+        map_done(&m->contracts[i].by_number);
+        map_done(&m->contracts[i].bill_by_iban);
     }
 }
 
 bool match_payer_holds(const struct match *m, const struct camt_payment *p,
                        const struct match_order *o)
 {
-    const struct sepa_holder *h = map_get(&m->by_party, bytes_text(o->holder));
+    const struct match_contract *c = &m->contracts[match_contract_of(m, o->who)];
+    const struct sepa_holder *h = map_get(&c->by_party, bytes_text(o->holder));
     if (h == NULL) {
         return false;
     }
@@ -76,10 +126,10 @@ static bool is_telling(struct bytes word)
     return letters > 0 ? digits > 0 || memchr(word.data, '.', word.size) != NULL : digits >= 7;
 }
 
-static bool has_account(const struct match *m, const char *who, const char *iban)
+static bool has_account(const struct match_contract *c, const char *who, const char *iban)
 {
-    const struct sepa_holder *h = map_get(&m->by_party, bytes_text(who));
-    return m->holders_pay && h != NULL && iban[0] != '\0' && strcmp(h->iban, iban) == 0;
+    const struct sepa_holder *h = map_get(&c->by_party, bytes_text(who));
+    return c->holders_pay && h != NULL && iban[0] != '\0' && strcmp(h->iban, iban) == 0;
 }
 
 static bool starts_reference(const char *text)
@@ -89,7 +139,7 @@ static bool starts_reference(const char *text)
 
 /* The longest known creditor reference at the start of a text, which may have it in groups.
  * Sets *ret_end only if there is one. */
-static const struct named *find_reference(const struct match *m, const char *text,
+static const struct named *find_reference(const struct match_contract *c, const char *text,
                                           const char **ret_end)
 {
     const struct named *found = NULL;
@@ -101,7 +151,7 @@ static const struct named *find_reference(const struct match *m, const char *tex
         }
         compact[size++] = (char)tolower((uint8_t)*text);
         const struct named *n =
-            isalnum((uint8_t)text[1]) ? NULL : map_get(&m->by_name, bytes_of(compact, size));
+            isalnum((uint8_t)text[1]) ? NULL : map_get(&c->by_name, bytes_of(compact, size));
         if (n != NULL) {
             found = n;
             *ret_end = text + 1;
@@ -110,7 +160,7 @@ static const struct named *find_reference(const struct match *m, const char *tex
     return found;
 }
 
-static struct named named_in_text(const struct match *m, const struct camt_payment *p)
+static struct named named_in_text(const struct match_contract *c, const struct camt_payment *p)
 {
     struct named found = {0};
     char folded[NAME_SIZE];
@@ -120,15 +170,15 @@ static struct named named_in_text(const struct match *m, const struct camt_payme
         while (word.size > 0 && !isalnum(word.data[word.size - 1])) {
             word.size--;
         }
-        const struct named *n = map_get(&m->by_name, small(word, folded));
+        const struct named *n = map_get(&c->by_name, small(word, folded));
         if (n == NULL && starts_reference((const char *)word.data)) {
-            n = find_reference(m, (const char *)word.data, &at);
-            if (n == NULL && !m->holders_pay) {
+            n = find_reference(c, (const char *)word.data, &at);
+            if (n == NULL && !c->holders_pay) {
                 break; /* it is mistyped, and its groups may be the number of another bill */
             }
         }
         bool alone = word.data == (const uint8_t *)p->text && *at == '\0';
-        if (n != NULL && (alone || is_telling(word) || has_account(m, n->who, p->iban))) {
+        if (n != NULL && (alone || is_telling(word) || has_account(c, n->who, p->iban))) {
             found.several |= n->several || (found.who != NULL && strcmp(found.who, n->who) != 0);
             found.who = n->who;
         }
@@ -136,25 +186,130 @@ static struct named named_in_text(const struct match *m, const struct camt_payme
     return found;
 }
 
-const char *match_payer(struct match *m, const struct camt_payment *p, const char **ret_why)
+static const char *qualified(struct match *m, const struct match_contract *c, const char *who)
+{
+    return m->contract_count == 1 ? who : arena_printf(&m->arena, "%s/%s", c->name, who);
+}
+
+static struct verdict by_text(struct match *m, const struct match_contract *c,
+                              const struct camt_payment *p, const struct named *account)
+{
+    struct named text = named_in_text(c, p);
+    struct verdict v = {.evidence = c->holders_pay ? BY_NAME : BY_NUMBER};
+    const struct named quoted = match_documents_find(c, p);
+    if (quoted.who != NULL && (c->holders_pay || text.who == NULL)) {
+        named_add(&text, quoted.who);
+        text.several |= quoted.several;
+        v.evidence = BY_NUMBER;
+    }
+    if (text.who == NULL) {
+        v.evidence = NO_EVIDENCE;
+    } else if (text.several) {
+        v.why = "its text names several";
+    } else if (account != NULL && !has_account(c, text.who, p->iban)) {
+        v.why = arena_printf(&m->arena, "its text names %s, but the account is that of %s",
+                             text.who, account->who);
+    } else {
+        v.who = text.who;
+    }
+    return v;
+}
+
+static struct verdict by_amount(struct match *m, const struct match_contract *c,
+                                const struct camt_payment *p, const struct unpaid *u)
+{
+    struct verdict v = {.evidence = BY_ACCOUNT};
+    char amount[SEPA_AMOUNT_SIZE];
+    if (u->several) {
+        v.why = "its account has several unpaid bills, and its text names none of them";
+    } else if (map_get(&m->credited, bytes_text(qualified(m, c, u->bill->who))) != NULL) {
+        v.why = arena_printf(&m->arena, "these statements have another payment for the bill %s",
+                             u->bill->who);
+    } else if (u->bill->cents != p->cents) {
+        v.why = arena_printf(&m->arena, "the only unpaid bill of its account, %s, is for %s",
+                             u->bill->who, sepa_amount(u->bill->cents, amount));
+    } else {
+        v.who = u->bill->who;
+    }
+    return v;
+}
+
+static struct verdict judge(struct match *m, const struct match_contract *c,
+                            const struct camt_payment *p, bool now)
 {
     char folded[NAME_SIZE];
-    struct named text = named_in_text(m, p);
-    const struct named *account = map_get(&m->by_name, small(bytes_text(p->iban), folded));
-    if (text.several) {
-        *ret_why = "its text names several";
-    } else if (text.who != NULL && account != NULL && !has_account(m, text.who, p->iban)) {
-        *ret_why = arena_printf(&m->arena, "its text names %s, but the account is that of %s",
-                                text.who, account->who);
-    } else if (text.who != NULL) {
-        return text.who;
-    } else if (account != NULL && account->several) {
-        *ret_why = "several in the list have this account, and its text names none of them";
-    } else if (account != NULL) {
-        return account->who;
-    } else {
-        *ret_why = m->holders_pay ? "its account is not in the list, and its text names nobody"
-                                  : "its text names nothing that the contract knows";
+    const struct named *account = map_get(&c->by_name, small(bytes_text(p->iban), folded));
+    const struct unpaid *unpaid = now ? map_get(&c->bill_by_iban, bytes_text(p->iban)) : NULL;
+    const struct verdict text = by_text(m, c, p, account);
+    if (text.evidence != NO_EVIDENCE) {
+        return text;
     }
-    return NULL;
+    if (account != NULL && account->several) {
+        return (struct verdict){
+            .why = "several in the list have this account, and its text names none of them",
+            .evidence = BY_ACCOUNT};
+    }
+    if (account != NULL) {
+        return (struct verdict){.who = account->who, .evidence = BY_ACCOUNT};
+    }
+    if (unpaid != NULL) {
+        return by_amount(m, c, p, unpaid);
+    }
+    return (struct verdict){.why = c->holders_pay
+                                       ? "its account is not in the list, and its text names nobody"
+                                       : "its text names nothing that the contract knows"};
+}
+
+/* Contracts may share a people list, so being in it says less than being in the tables. */
+static int rank(const struct match_contract *c, struct verdict v)
+{
+    const bool stranger =
+        v.who != NULL && c->recorded != NULL && map_get(c->recorded, bytes_text(v.who)) == NULL;
+    return v.evidence == NO_EVIDENCE || stranger ? (int)v.evidence : (int)v.evidence + BY_NUMBER;
+}
+
+static bool is_office(const struct match_contract *c, const char *who)
+{
+    for (size_t i = 0; i < c->office_count; i++) {
+        if (strcmp(c->offices[i], who) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct payer find_payer(struct match *m, const struct camt_payment *p, bool now)
+{
+    struct payer best = {0};
+    int best_rank = -1;
+    for (size_t i = 0; i < m->contract_count; i++) {
+        const struct match_contract *c = &m->contracts[i];
+        const struct verdict v = judge(m, c, p, now);
+        struct payer one = {.why = v.why};
+        if (v.who != NULL && is_office(c, v.who)) {
+            one.why = arena_printf(&m->arena, "it comes from %s, and may be funding", v.who);
+        } else if (v.who != NULL) {
+            one.who = qualified(m, c, v.who);
+        }
+        const bool tie = rank(c, v) == best_rank && best.who != NULL;
+        if (tie && one.who != NULL) {
+            best = (struct payer){
+                .why = arena_printf(&m->arena, "it fits both %s and %s", best.who, one.who),
+                .choices = {best.who, one.who}};
+        } else if (tie || rank(c, v) > best_rank) {
+            best = one;
+            best_rank = rank(c, v);
+        }
+    }
+    return best;
+}
+
+struct payer match_payer(struct match *m, const struct camt_payment *p)
+{
+    return find_payer(m, p, false);
+}
+
+struct payer match_payer_now(struct match *m, const struct camt_payment *p)
+{
+    return find_payer(m, p, true);
 }

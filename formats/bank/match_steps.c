@@ -17,6 +17,23 @@ const char *match_ref(struct match *m, const char *ref, const char *mark, uint32
                         no);
 }
 
+size_t match_contract_of(const struct match *m, const char *who)
+{
+    const struct bytes name = bytes_of(who, strcspn(who, "/"));
+    size_t i = 0;
+    while (m->contract_count > 1 && !bytes_equal(name, bytes_text(m->contracts[i].name))) {
+        i++;
+        require(i < m->contract_count);
+    }
+    return i;
+}
+
+const char *match_bare(const struct match *m, const char *who)
+{
+    const char *slash = m->contract_count > 1 ? strchr(who, '/') : NULL;
+    return slash == NULL ? who : slash + 1;
+}
+
 struct match_order *match_find_id(const struct map *in, struct bytes id)
 {
     char capitals[SEPA_ID_SIZE];
@@ -49,6 +66,7 @@ struct match_step *match_book(struct match *m, const struct line *l, const char 
         .booking = {.ref = l->ref, .who = who, .cents = l->cents, .day = l->day},
         .payment = l->payment};
     match_remember(m, &s->booking);
+    map_put(&m->credited, bytes_text(who), m);
     return s;
 }
 
@@ -62,6 +80,17 @@ struct match_left *match_leave(struct match *m, const struct line *l, const char
                             .payment = l->payment,
                             .why = why};
     return &m->left[m->left_count - 1];
+}
+
+struct match_left *match_ask(struct match *m, const struct line *l, const char *cause,
+                             const char *hint)
+{
+    const char *why =
+        arena_printf(&m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not%s%s", cause,
+                     l->ref, l->ref, hint == NULL ? "" : "; ", hint == NULL ? "" : hint);
+    struct match_left *left = match_leave(m, l, why);
+    left->cause = arena_text(&m->arena, bytes_text(cause));
+    return left;
 }
 
 struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b)

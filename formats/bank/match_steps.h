@@ -31,6 +31,10 @@ struct match_step *match_book(struct match *m, const struct line *l, const char 
 struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b);
 struct match_left *match_leave(struct match *m, const struct line *l, const char *why);
 
+/* Leaves a payment with the general remedy. `hint` may be NULL. */
+struct match_left *match_ask(struct match *m, const struct line *l, const char *cause,
+                             const char *hint);
+
 /* The booking of a reference after all its corrections, or NULL. */
 const struct match_booking *match_current(struct match *m, const char *ref);
 

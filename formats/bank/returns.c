@@ -34,3 +34,9 @@ bool return_is_proven(const struct camt_payment *payment, int64_t order_cents)
     }
     return !payment->fee && lost_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
 }
+
+const char *return_code_of(const struct camt_payment *payment)
+{
+    const size_t length = strspn(payment->reason, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+    return length == RETURN_CODE_LENGTH && payment->reason[length] == '\0' ? payment->reason : NULL;
+}

@@ -14,6 +14,11 @@ enum { RETURN_UNSTATED_CHARGES_CENTS_MAX = 1500 };
 /* Whether the bank or the remittance text calls the payment a return. */
 bool return_is_claimed(const struct camt_payment *payment);
 
+enum { RETURN_CODE_LENGTH = 4 };
+
+/* The ISO 20022 reason, such as "MD07"; NULL if the payment has none. */
+const char *return_code_of(const struct camt_payment *payment);
+
 /* The order and the payment must have opposite signs. */
 bool return_is_proven(const struct camt_payment *payment, int64_t order_cents);
 

@@ -175,10 +175,11 @@ static const struct job JOBS[] = {
         {"text", JOB_TEXT, 0},
     }},
     {"bank-import", JOB_MANAGERS, "bank import --json --unsigned out/requests.jsonl", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"statement", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
-        {"fees", JOB_WORD, 0},
+        {"with", JOB_WORD, JOB_READS | JOB_MANY},
+        {"fees", JOB_TEXT, 0},
         {"assign", JOB_TEXT, JOB_MANY},
         {"skip", JOB_TEXT, JOB_MANY},
         {"split", JOB_TEXT, JOB_MANY},

@@ -60,6 +60,19 @@ def settle(desk: Desk, due: dict[str, int], account: str) -> None:
           f"{desk.contract}: nothing is left, and the bank's balance is the ledger's")
 
 
+def own_money(desk: Desk, account: str) -> None:
+    before = desk.balance(account)
+    funding = desk.bank.receive(desk.next_day(), 50000, play_bank.iban("NL", 8)).ref
+    surplus = desk.bank.pay(desk.day, 20000, play_bank.iban("NL", 8)).ref
+    desk.bank.charge(desk.day, 700)
+    statement = desk.statement()
+    for purpose in ("@fees", "@treasury"):
+        desk.book(statement, "--fees", desk.own, f"--assign={funding}=@funding",
+                  f"--assign={surplus}={purpose}")
+    equal((before - desk.balance(account), desk.balance("office_money[fees]")), (29300, -700),
+          f"{desk.contract} books and corrects the office's own money")
+
+
 def market(bench: Any) -> None:
     desk = Desk(bench, "market.quartier", "market.quartier", ["ann"])
     desk.submit(desk.own, ("admit", {"who": "ann"}))
@@ -67,6 +80,7 @@ def market(bench: Any) -> None:
     check(not desk.export()["batches"], "what is paid in advance is not paid out unasked")
     desk.submit(desk.own, ("leave", {"who": "ann"}))
     settle(desk, {"ann": -5000}, "outside")
+    own_money(desk, "outside")
 
 
 def trigger(bench: Any) -> None:
@@ -77,7 +91,9 @@ def trigger(bench: Any) -> None:
                 *(("count", {"id": "s1", "seq": n, "t": now, "value": 60}) for n in (1, 2, 3)))
     equal([(x["who"], x["why"]) for x in desk.export()["left"]], [("bus", "no IBAN in the list")],
           "a contractor who is not in the list is named")
-    settle(Desk(bench, desk.contract, CITY, ["bus"]), {"bus": -12000}, "at_bank")
+    desk = Desk(bench, desk.contract, CITY, ["bus"])
+    settle(desk, {"bus": -12000}, "at_bank")
+    own_money(desk, "at_bank")
 
 
 def local(bench: Any) -> None:
@@ -104,6 +120,23 @@ def care(bench: Any) -> None:
     desk.submit(CITY, ("late_decision", {"ref": "d1", "holder": "anna", "last_day": "2026-06-01",
                                          "notice": "2026-06-02", "decided": "2026-06-18"}))
     settle(desk, {"anna": -4600}, "bank")
+    own_money(desk, "bank")
+
+
+def only_bill(desk: Desk, since: str) -> None:
+    desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
+                                            "base_day": since, "base": "400 EUR", "object": name})
+                                for name, payer in {"X-1": "ann", "X-2": "bob", "X-3": "bob"}.items()))
+    desk.next_day()
+    for who, cents, text in (("ann", 3999, ""), ("ann", 4000, ""), ("ann", 4000, ""),
+                             ("bob", 4000, ""), ("bob", 4000, "aanslag x 3")):
+        desk.bank.receive(desk.day, cents, desk.ibans[who], text)
+    report = desk.book(desk.statement(), code=1)
+    equal([one["who"] for one in report["booked"]], ["X-1", "X-3"],
+          "an account pays its only bill with the exact amount")
+    for left, cause in zip(report["left"], ("is for 40.00", "another payment", "several unpaid"),
+                           strict=True):
+        check(cause in left["cause"], f"otherwise the import asks: {cause}")
 
 
 def tax(bench: Any, clock: Any) -> None:
@@ -134,6 +167,8 @@ def tax(bench: Any, clock: Any) -> None:
         done = bench.json("bank", "withdraw", desk.contract, batch["batch"], *whom)
         check(done["withdrawn"] == count, f"{count} withdrawn by the name of the file")
     settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in")
+    own_money(desk, "bank_in")
+    only_bill(desk, since)
     desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
     left = desk.book(desk.statement(), code=1)["left"][0]
     check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),

@@ -35,6 +35,7 @@ foreach name, call : {
   'backup': [files('backup.py'), []],
   'bank': [files('bank.py'), []],
   'bank_contracts': [files('bank_contracts.py'), []],
+  'bank_account': [files('bank_account.py'), []],
   'bank_dates': [files('bank_dates.py'), []],
   'bank_issued': [files('bank_issued.py'), []],
   'tax_year': [files('tax_year.py'), []],

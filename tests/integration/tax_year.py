@@ -138,8 +138,9 @@ def summer(city, reference):
     day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
     city.bank.receive(day, 10000, account, f"taxe {reference[:4].lower()} tf10 01 merci")
     city.bank.receive(day, 1111, account, f"{reference[:4]} TF10 02")
+    city.bank.charge(day, 450)
     city.bank.write(str(city.work / "statement.xml"))
-    says(city.guide("bank import", code=1), "names nothing")  # neither TF10 nor TF-1002
+    says(city.guide("bank import", code=1), "@fees", "names nothing")  # not TF10 or TF-1002
     city.go("06-06")
     city.guide("letters tax-reminder")
     [reminder] = city.pages("reminders.pdf")

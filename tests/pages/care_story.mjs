@@ -305,6 +305,7 @@ async function pay(bram, mother) {
   await payer.press("community.book");
   await payer.sees("community.recorded");
   await step(stage, payer, "care-22-statement");
+  await sharedAccount(payer, /<IBAN>(\w+)/.exec(xml)[1]);
   await payer.context().close();
   for (const page of [mother, bram]) {
     await home(page);
@@ -330,6 +331,41 @@ function statementOf(xml) {
   const [iban, total] = [/<IBAN>(\w+)/, /<CtrlSum>([\d.]+)/].map((it) => it.exec(xml)[1]);
   const head = [":20:1", `:25:${iban}`, ":28C:1", `:60F:C${day}EUR${total.replace(".", ",")}`];
   return stage.scratch("afschrift.sta", [...head, ...entries, `:62F:C${day}EUR0,00`, "-"].join("\n"));
+}
+
+/** Funding, a fee and a repaid recovery on the account that care and recoveries share. */
+async function sharedAccount(payer, iban) {
+  const day = new Date().toISOString().slice(2, 10).replaceAll("-", "");
+  const [debtor] = /p-[0-9a-f]{6}/.exec(await stage.run("rows", RECOVERY, "recovery", as(PAYER)));
+  const lines = [":20:2", `:25:${iban}`, ":28C:2", `:60F:C${day}EUR0,00`];
+  lines.push(`:61:${day}C9000,00NTRFNONREF//F0000001`, ":86:voorschot");
+  lines.push(`:61:${day}C5,00NTRFNONREF//F0000002`, `:86:${debtor}`);
+  lines.push(`:61:${day}D7,00NCHGNONREF//F0000003`, `:62F:C${day}EUR8998,00`, "-");
+  const entry = (value) => payer.getByRole("combobox", { name: euros(value) });
+  async function book() {
+    await payer.press("community.check_again");
+    await payer.sees("community.equal");
+    await payer.press("community.book");
+    await payer.sees("community.recorded");
+  }
+  await payer.upload("community.statement", stage.scratch("gedeeld.sta", lines.join("\n")));
+  await payer.press(payer.getByRole("checkbox", { name: RECOVERY }));
+  await expect(entry(5)).toContainText(payer.t("community.own.treasury"));
+  await payer.choose(entry(5), `${RECOVERY}/${debtor}`);
+  await payer.choose(entry(9000), "@treasury");
+  await book();
+  await look(payer, "22-shared-account");
+  await payer.upload("community.statement", stage.scratch("opnieuw.sta", lines.join("\n")));
+  await payer.choose("community.rebook.which", "F0000001");
+  await payer.press("community.rebook");
+  await expect(entry(9000)).toContainText(payer.t("community.own.funding"));
+  await payer.choose(entry(9000), "@funding");
+  await book();
+  const balance = (account) => stage.run("balance", account, as(PAYER));
+  assert.match(await balance(`${CARE}/office_money[funding]`), /9000\.00 EUR/);
+  assert.match(await balance(`${CARE}/office_money[fees]`), /-7\.00 EUR/);
+  assert.match(await balance(`${RECOVERY}/bank`), /-5\.00 EUR/);
+  stage.ok("one statement serves care and recoveries; funding is booked and corrected");
 }
 
 async function budgets(office, parents) {

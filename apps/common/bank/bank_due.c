@@ -60,6 +60,7 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
 {
     int64_t balance = 0;
     int64_t ordered = 0;
+    bool has_funding = false;
     if (!b->schema.receives) {
         return err_ok(); /* the account is funded outside the contract */
     }
@@ -69,6 +70,10 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
     }
     for (size_t i = 0; i < b->booking_count; i++) {
         balance += b->bookings[i].cents;
+        has_funding |= !b->bookings[i].undone && strcmp(b->bookings[i].who, "@funding") == 0;
+    }
+    if (b->schema.is_funded && (!has_funding || balance < 0)) {
+        return err_ok(); /* funding is not booked, or only in part, so the balance is unknown */
     }
     for (size_t i = 0; i < b->order_count; i++) {
         ordered -=

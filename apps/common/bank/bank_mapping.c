@@ -42,19 +42,19 @@ static err take_column(struct bank_tables *b, const char *text, const char *valu
                     "--column %s: expected FIELD=HEADING; the fields are:%s", text, names);
 }
 
-err bank_mapping_load(struct bank_tables *b, struct columns *ret)
+err bank_mapping_load(struct bank_tables *b, const struct bank_mapping *mapping,
+                      struct columns *ret)
 {
-    const struct given *g = b->session.given;
     const char *values[BANK_FIELDS + 1] = {NULL};
-    const char *text = given_value(g, "mapping");
+    const char *text = mapping->path;
     TRY(text == NULL ? err_ok() : load_file(b, text, values));
-    for (size_t i = 0; (text = given_each(g, "column", i)) != NULL; i++) {
+    for (size_t i = 0; (text = mapping->columns[i]) != NULL; i++) {
         TRY(take_column(b, text, values));
     }
     for (size_t f = 0; f < BANK_FIELDS; f++) {
         ret->given[f] = values[f] != NULL && strcmp(values[f], "0") == 0 ? "" : values[f];
     }
-    text = given_has(g, "dates") ? given_value(g, "dates") : values[BANK_FIELDS];
+    text = mapping->dates != NULL ? mapping->dates : values[BANK_FIELDS];
     if (text == NULL) {
         return err_ok();
     }
@@ -64,9 +64,9 @@ err bank_mapping_load(struct bank_tables *b, struct columns *ret)
                : err_fail(&b->session.why, ERR_INVALID, "--dates %s: dmy or mdy is expected", text);
 }
 
-static bool is_confirmed(const struct given *g)
+static bool is_confirmed(const struct bank_mapping *mapping)
 {
-    return given_has(g, "mapping") || given_has(g, "save-mapping") || given_has(g, "column");
+    return mapping->path != NULL || mapping->save_path != NULL || mapping->columns[0] != NULL;
 }
 
 /* NULL if the field is neither found nor given. */
@@ -96,10 +96,10 @@ static const char *as_yaml(struct bank_tables *b, const struct columns *c, const
                : arena_printf(&b->arena, "%s%sdates: %s", text, between, DATES[c->dates_found]);
 }
 
-err bank_mapping_confirm(struct bank_tables *b, const struct columns *c, bool required)
+err bank_mapping_confirm(struct bank_tables *b, const struct bank_mapping *mapping,
+                         const struct columns *c, bool required)
 {
-    const struct given *g = b->session.given;
-    const char *path = given_value(g, "save-mapping");
+    const char *path = mapping->save_path;
     if (c->heading_count == 0) {
         return path == NULL ? err_ok()
                             : err_fail(&b->session.why, ERR_INVALID,
@@ -117,17 +117,17 @@ err bank_mapping_confirm(struct bank_tables *b, const struct columns *c, bool re
                                         as_yaml(b, c, "\n"));
         TRY(proofs_write(path, bytes_text(text), &b->session.why));
     }
-    if (!g->json && !given_has(g, "mapping")) {
+    if (!b->settings.json && mapping->path == NULL) {
         complain(EXIT_DONE, "columns: %s", as_yaml(b, c, ", "));
     }
-    return is_confirmed(g) || !required
+    return is_confirmed(mapping) || !required
                ? err_ok()
                : err_fail(&b->session.why, ERR_INVALID,
                           "nothing was booked: check the columns with --dry-run, confirm them with "
                           "--save-mapping FILE, and give --mapping FILE next time");
 }
 
-json_t *bank_mapping_json(struct bank_tables *b, const struct columns *c)
+json_t *bank_mapping_json(const struct bank_mapping *mapping, const struct columns *c)
 {
     if (c->heading_count == 0) {
         return NULL;
@@ -144,5 +144,5 @@ json_t *bank_mapping_json(struct bank_tables *b, const struct columns *c)
         }
     }
     return json_pack("{s:o,s:o,s:s?,s:b}", "headings", headings, "columns", columns, "dates",
-                     DATES[c->dates_found], "confirmed", is_confirmed(b->session.given));
+                     DATES[c->dates_found], "confirmed", is_confirmed(mapping));
 }

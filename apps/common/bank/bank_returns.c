@@ -3,8 +3,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
-
-enum { CODE_LENGTH = 4 };
+#include "formats/bank/returns.h"
 
 static const char *file_name(struct bank_tables *b, const char *order)
 {
@@ -14,7 +13,7 @@ static const char *file_name(struct bank_tables *b, const char *order)
 static err read_stored(struct bank_tables *b, struct match_order *o)
 {
     char path[PATH_MAX];
-    char code[CODE_LENGTH + 1];
+    char code[RETURN_CODE_LENGTH + 1];
     if (!folder_find(&b->folder, file_name(b, o->id), path)) {
         return err_ok();
     }
@@ -24,9 +23,9 @@ static err read_stored(struct bank_tables *b, struct match_order *o)
         size = fread(code, 1, sizeof code, file);
         (void)fclose(file);
     }
-    if (size != CODE_LENGTH) {
+    if (size != RETURN_CODE_LENGTH) {
         return err_fail(&b->session.why, ERR_IO,
-                        "%s is unreadable or damaged; delete it and import the statement with the "
+                        "%s is unreadable or damaged; import the statement with the "
                         "return again",
                         path);
     }
@@ -56,13 +55,26 @@ err bank_returns_read(struct bank_tables *b)
     return e;
 }
 
-err bank_returns_store(struct bank_tables *b, const char *order, const char *code)
+/* An earlier version of the contract may have booked the return without its code. */
+static bool is_on_ledger(const struct bank_tables *b, const struct match_order *o)
 {
-    char path[PATH_MAX];
-    require(strlen(code) == CODE_LENGTH);
-    if (folder_find(&b->folder, file_name(b, order), path)) {
+    if (!bank_schema_records_returns(law_today(&b->law))) {
+        return false;
+    }
+    for (size_t i = 0; i < b->booking_count; i++) {
+        if (b->bookings[i].undone && strcmp(b->bookings[i].ref, o->ref) == 0) {
+            return b->bookings[i].return_code != NULL;
+        }
+    }
+    return true;
+}
+
+err bank_returns_store(struct bank_tables *b, const struct match_order *o)
+{
+    require(strlen(o->return_code) == RETURN_CODE_LENGTH);
+    if (is_on_ledger(b, o)) {
         return err_ok();
     }
     TRY(folder_lock(&b->folder, &b->session.why));
-    return folder_put(&b->folder, file_name(b, order), bytes_text(code), &b->session.why);
+    return folder_put(&b->folder, file_name(b, o->id), bytes_text(o->return_code), &b->session.why);
 }

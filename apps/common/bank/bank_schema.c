@@ -40,6 +40,16 @@ static bool has_word(const struct type *t, const char *word)
     return false;
 }
 
+bool bank_schema_books_own(const struct rules_program *p)
+{
+    return argument_type(p, "bank_own", "purpose") != NULL;
+}
+
+bool bank_schema_records_returns(const struct rules_program *p)
+{
+    return argument_type(p, "bank_returned", "return_code") != NULL;
+}
+
 struct bank_schema bank_schema_of(const struct rules_program *p)
 {
     const struct type *way = argument_type(p, "bank_order", "way");
@@ -49,6 +59,8 @@ struct bank_schema bank_schema_of(const struct rules_program *p)
         .collects = has_word(way, "collect"),
         .pays = has_word(way, "pay"),
         .receives = argument_type(p, "bank_received", "amount") != NULL,
+        .is_funded = program_family(p, bytes_text("expense")) != NULL ||
+                     program_family(p, bytes_text("fund")) != NULL,
         .orders_max = whom != NULL && whom->kind == TYPE_LIST ? whom->list_max : 0,
     };
     for (size_t i = 0; i < BANK_EVENT_COUNT && s.who == NULL; i++) {

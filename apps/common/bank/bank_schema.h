@@ -16,10 +16,15 @@ struct bank_schema {
     bool who_is_party;      /* otherwise an identifier, such as that of a tax bill */
     bool collects, pays;    /* the ways that bank_order accepts */
     bool receives;          /* bank_received takes an amount */
+    bool is_funded;         /* it pays from a budget, the account `expense` or `fund` */
     size_t orders_max;      /* in one bank_order; 0: there is no such event */
 };
 
 struct bank_schema bank_schema_of(const struct rules_program *p);
+
+/* Whether this version has the event bank_own, and whether its bank_returned takes a code. */
+bool bank_schema_books_own(const struct rules_program *p);
+bool bank_schema_records_returns(const struct rules_program *p);
 
 /* The columns of a table that can name a `who`. */
 enum { BANK_NAME_KEYS_MAX = 3 };

@@ -72,16 +72,13 @@ static bool has_table(const struct bank_tables *b, const char *name)
     return false;
 }
 
-err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
-                         void *ctx)
+static err scan(struct bank_tables *b, const char *contract, const char *table,
+                bank_tables_on_row *take, void *ctx)
 {
-    struct rows_query query = {.request = {.contract = bytes_text(b->law.name),
+    struct rows_query query = {.request = {.contract = bytes_text(contract),
                                            .place = bytes_text(table),
                                            .page_size = PAGE_SIZE_MAX},
                                .view = ROWS_VISIBLE};
-    if (!has_table(b, table)) {
-        return err_ok();
-    }
     if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
         query.view = ROWS_ALL; /* a file or a match from some of the orders would look complete */
         query.remedy = "use one of the party that signs the bank events, or of its institution";
@@ -95,6 +92,12 @@ err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_o
     TRY(rows_close(&rows));
     b->sifted = b->sifted || rows.partial;
     return e;
+}
+
+err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
+                         void *ctx)
+{
+    return has_table(b, table) ? scan(b, b->law.name, table, take, ctx) : err_ok();
 }
 
 static void *grown(void *array, size_t count, size_t size)
@@ -218,17 +221,26 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
         !rules_day_parse(text_in(json_object_get(row, "booked")), &one.day)) {
         return misfit(b, "bank_entry");
     }
-    const struct bytes reason = text_in(json_object_get(row, "reason"));
+    const struct bytes reason = text_in(json_object_get(row, "return_code"));
     one.return_code = reason.size == 0 ? NULL : arena_text(&b->arena, reason);
+    const char *purpose = json_string_value(json_object_get(row, "purpose"));
+    if (purpose != NULL && bank_schema_books_own(b->schema.program)) {
+        one.who = arena_printf(&b->arena, "@%s", purpose);
+    }
     b->bookings = grown(b->bookings, b->booking_count, sizeof one);
     b->bookings[b->booking_count++] = one;
     return err_ok();
 }
 
-err bank_tables_read_bookings(struct bank_tables *b)
+err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract)
 {
     b->booking_count = 0;
-    return bank_tables_each_row(b, "bank_entry", take_booking, NULL);
+    return scan(b, contract, "bank_entry", take_booking, NULL);
+}
+
+err bank_tables_read_bookings(struct bank_tables *b)
+{
+    return bank_tables_read_bookings_of(b, b->law.name);
 }
 
 /* ---- who is known ---- */
@@ -246,16 +258,22 @@ static void add_known(struct bank_tables *b, struct search *s, struct bytes who)
     }
 }
 
+static void add_recorded(struct bank_tables *b, struct search *s, struct bytes who)
+{
+    map_put(&b->recorded, who, b);
+    add_known(b, s, who);
+}
+
 static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct search *s = ctx;
     for (size_t i = 0; i < BANK_NAME_KEYS_MAX; i++) {
         if (s->columns.keys[i]) {
-            add_known(b, s, text_in(json_array_get(key, i)));
+            add_recorded(b, s, text_in(json_array_get(key, i)));
         }
     }
     for (size_t i = 0; i < s->columns.field_count; i++) {
-        add_known(b, s, text_in(json_object_get(row, s->columns.fields[i])));
+        add_recorded(b, s, text_in(json_object_get(row, s->columns.fields[i])));
     }
     return err_ok();
 }
@@ -270,10 +288,10 @@ static bool find_names(struct bank_tables *b, const struct rules_table_facts *t,
 }
 
 /* Those of the people list, and those with a role in the contract. */
-static void add_parties(struct bank_tables *b, struct search *s)
+static void add_parties(struct bank_tables *b, const struct holders *holders, struct search *s)
 {
-    for (size_t i = 0; i < b->holders.source.people.count; i++) {
-        add_known(b, s, bytes_text(b->holders.list[i].party));
+    for (size_t i = 0; i < holders->source.people.count; i++) {
+        add_known(b, s, bytes_text(holders->list[i].party));
     }
     for (size_t i = 0; counterparties_declared(&b->law, i).size > 0; i++) {
         add_known(b, s, counterparties_declared(&b->law, i));
@@ -287,13 +305,18 @@ static int by_text(const void *a, const void *b)
 
 err bank_tables_read_known(struct bank_tables *b)
 {
+    return bank_tables_read_known_with(b, &b->holders);
+}
+
+err bank_tables_read_known_with(struct bank_tables *b, const struct holders *holders)
+{
     const struct rules_program *p = b->law.programs[0];
     struct search s;
     err e = err_ok();
     map_init(&s.found, 0, 0);
     b->known_count = 0;
     if (b->schema.who_is_party) {
-        add_parties(b, &s);
+        add_parties(b, holders, &s);
     }
     /* Other text keys of a tax contract, such as the taxed object, are not bills. */
     const bool only_bills =
@@ -302,6 +325,7 @@ err bank_tables_read_known(struct bank_tables *b)
         const struct rules_table_facts *t = rules_program_table(p, i);
         if ((!only_bills || bytes_equal(t->name, bytes_text("bill"))) && find_names(b, t, &s)) {
             e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
+            b->has_closed_table |= err_is(e, ERR_DENIED);
             e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
         }
     }
@@ -352,6 +376,7 @@ static err find_key(struct bank_tables *b, const char *party, struct signers *re
 struct parcel {
     struct event events[REQUEST_EVENTS];
     struct bank_tables_event *of[REQUEST_EVENTS];
+    const struct law *laws[REQUEST_EVENTS];
     struct request_fill fill;
     bool atomic;
 };
@@ -378,7 +403,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
         return err_ok();
     }
     p->fill = (struct request_fill){0};
-    const char *party = bank_tables_signer(b, p->of[0]->action);
+    const char *party = bank_tables_signer(p->of[0]->contract, p->of[0]->action);
     if (party == NULL) {
         return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
     }
@@ -387,7 +412,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
     if (b->settings.writes_unsigned) {
-        return unsigned_add(&b->unsent, &b->law, &body);
+        return unsigned_add_mixed(&b->unsent, p->laws, &body);
     }
     TRY(find_key(b, party, &signer));
     buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
@@ -409,10 +434,10 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
     return err_ok();
 }
 
-static bool same_signer(struct bank_tables *b, const char *action, const char *other)
+static bool same_signer(const struct bank_tables_event *a, const struct bank_tables_event *b)
 {
-    return bytes_equal(session_text(bank_tables_signer(b, action)),
-                       session_text(bank_tables_signer(b, other)));
+    return bytes_equal(session_text(bank_tables_signer(a->contract, a->action)),
+                       session_text(bank_tables_signer(b->contract, b->action)));
 }
 
 /* One event, or several that stand and fall together. */
@@ -423,8 +448,18 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
     struct event *ready = arena_new(&b->arena, count, sizeof *ready);
     struct request_fill alone = {0};
     for (size_t i = 0; i < count; i++) {
-        err e = bank_tables_type(b, events[i].action, events[i].args, &typed[i]);
-        ready[i] = (struct event){.contract = bytes_text(b->law.name),
+        struct bank_tables *contract = events[i].contract == NULL ? b : events[i].contract;
+        events[i].contract = contract;
+        err e = bank_tables_type(contract, events[i].action, events[i].args, &typed[i]);
+        if (failed(e) && contract != b) {
+            b->session.why = contract->session.why;
+        }
+        if (!failed(e) && contract != events->contract && !same_signer(&events[i], events)) {
+            e = err_fail(&b->session.why, ERR_INVALID,
+                         "%s and %s have different signers, so one request cannot change both",
+                         events->contract->law.name, contract->law.name);
+        }
+        ready[i] = (struct event){.contract = bytes_text(contract->law.name),
                                   .action = typed[i].action,
                                   .args = typed[i].args,
                                   .has_legal_date = typed[i].has_legal,
@@ -442,7 +477,7 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
         TRY(e);
     }
     if (p->fill.events > 0 && (p->atomic || count > 1 || p->fill.events == REQUEST_EVENTS ||
-                               !same_signer(b, events->action, p->of[0]->action))) {
+                               !same_signer(events, p->of[0]))) {
         TRY(send_parcel(b, p));
     }
     p->atomic = count > 1;
@@ -453,6 +488,7 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
         }
         p->events[p->fill.events - 1] = ready[i];
         p->of[p->fill.events - 1] = &events[i];
+        p->laws[p->fill.events - 1] = &events[i].contract->law;
     }
     return err_ok();
 }
@@ -495,11 +531,12 @@ static err find_own(struct bank_tables *b)
         party = party == NULL ? signer : party;
         b->own = b->own != NULL || signer == NULL ? b->own : holders_find(&b->holders, signer);
     }
-    return b->own != NULL ? err_ok()
-                          : err_fail(&b->session.why, ERR_INVALID,
-                                     "%s: which account is the contract's? Add a row for %s with "
-                                     "name and IBAN, or name another row: --own PARTY",
-                                     b->holders.source.path, party == NULL ? "who signs" : party);
+    return b->own != NULL || b->settings.shares_account
+               ? err_ok()
+               : err_fail(&b->session.why, ERR_INVALID,
+                          "%s: which account is the contract's? Add a row for %s with "
+                          "name and IBAN, or name another row: --own PARTY",
+                          b->holders.source.path, party == NULL ? "who signs" : party);
 }
 
 static err fit(struct bank_tables *b)
@@ -554,6 +591,9 @@ static err load_people(struct bank_tables *b)
         return err_fail(why, code == EXIT_USAGE ? ERR_INVALID : refusal, "nothing was recorded");
     }
     if (!b->holders.source.found) {
+        if (b->settings.shares_account) {
+            return err_ok();
+        }
         return err_fail(why, ERR_INVALID,
                         "%s has no stored list here, so this command needs --people FILE, the list "
                         "with names and IBANs",
@@ -578,6 +618,7 @@ int bank_tables_close(struct bank_tables *b, err e, int code)
     free(b->orders);
     free(b->bookings);
     free(b->known);
+    map_done(&b->recorded);
     folder_close(&b->folder);
     holders_done(&b->holders);
     signers_done(&b->keys);

@@ -42,6 +42,7 @@ struct bank_settings {
     const char *own;       /* whose row has the contract's account; default: the signer */
     const char *signer;    /* default: the party that the contract names */
     bool needs_people;
+    bool shares_account;  /* with another contract, so its list and `own` may be missing */
     bool for_orders;      /* only the list of the party that signs orders will do */
     bool keeps_version;   /* of the list, in the directory */
     bool writes_unsigned; /* requests go to a file instead of the ledger */
@@ -66,10 +67,13 @@ struct bank_tables {
     struct match_booking *bookings;
     const char **known;
     size_t batch_count, order_count, booking_count, known_count;
-    bool sifted; /* `known` may lack names from rows that the profile may not read */
+    bool sifted;           /* `known` may lack names from rows that the profile may not read */
+    bool has_closed_table; /* or from a whole table */
+    struct map recorded;   /* those of `known` whom the tables name */
 };
 
 struct bank_tables_event {
+    struct bank_tables *contract; /* NULL: the one that sends it */
     const char *action;
     json_t *args;        /* bank_tables_send takes the reference */
     bool with_next;      /* both or none */
@@ -96,6 +100,10 @@ err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_o
 err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_known(struct bank_tables *b) ERR_MUST_USE;
+
+/* The same with another contract's bookings, or with another contract's people list. */
+err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract) ERR_MUST_USE;
+err bank_tables_read_known_with(struct bank_tables *b, const struct holders *holders) ERR_MUST_USE;
 
 /* Who, holder and amount, without its sign, of a row of bank_item. INVALID: it is none. */
 err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,

@@ -38,7 +38,13 @@ export function Bank({ scope, action }: ActionProps) {
         />
       )}
       {people && action.job === "bank-import" && (
-        <Statements of={of} people={people} payers={payers} onDone={() => undefined} />
+        <Statements
+          of={of}
+          people={people}
+          payers={payers}
+          booksOwn={typeOf("bank_own", "purpose") !== undefined}
+          onDone={() => undefined}
+        />
       )}
     </>
   );

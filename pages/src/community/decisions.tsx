@@ -19,8 +19,12 @@ export interface Unmatched {
   duplicate_of?: string | null;
   /** The order or batch that the entry may return. */
   return_of?: string;
+  /** Two parties, of different contracts, that the entry fits. */
+  choices?: string[];
   /** By a decision, so `why` no longer applies. */
   isSettled?: boolean;
+  /** It was reopened for a correction, so it cannot be skipped. */
+  isBooked?: boolean;
 }
 
 /** A party, an order, a batch, SKIP, DISTINCT, or SPLIT with a line "PARTY AMOUNT" for each share. */
@@ -29,7 +33,18 @@ type Decision = string;
 export type Decisions = Record<string, Decision>;
 type Share = { who: string; amount: string };
 
-const [SKIP, DISTINCT, SPLIT] = [" ", " distinct", " split"];
+export const [SKIP, DISTINCT, SPLIT] = [" ", " distinct", " split"];
+
+const PURPOSES = ["funding", "treasury", "fees"] as const;
+export const OWN_MONEY = PURPOSES.map((purpose) => `@${purpose}`);
+
+/** Names WHO or CONTRACT/WHO, where WHO may be one of OWN_MONEY. */
+export function labelOf(who: string, contracts: string[]): string {
+  const contract = contracts.find((name) => who.startsWith(`${name}/`));
+  if (contract) return `${labelOf(who.slice(contract.length + 1), [])} · ${contract}`;
+  const purpose = PURPOSES.find((one) => who === `@${one}`);
+  return purpose ? t(`community.own.${purpose}`) : withName(who);
+}
 
 function sharesOf(decision: Decision): Share[] {
   return [...decision.matchAll(/\n(\S*) (.*)/g)].map(([, who = "", amount = ""]) => ({
@@ -47,33 +62,34 @@ function splitOptions(ref: string, decision: Decision): string[] {
     });
 }
 
-/** Throws UserError. */
-export function optionsOf(decisions: Decisions): Record<string, string> {
+/** `distinct`: entries that were declared second payments and then assigned. Throws UserError. */
+export function optionsOf(decisions: Decisions, distinct: string[]): Record<string, string> {
   const all = Object.entries(decisions);
   const refs = (decision: Decision) => all.flatMap(([ref, to]) => (to === decision ? ref : []));
   return {
     assign: all.flatMap(([ref, to]) => (/^\S/.test(to) ? `${ref}=${to}` : [])).join("\n"),
     split: all.flatMap(([ref, to]) => splitOptions(ref, to)).join("\n"),
     skip: refs(SKIP).join("\n"),
-    distinct: refs(DISTINCT).join("\n"),
+    distinct: [...refs(DISTINCT), ...distinct.filter((ref) => decisions[ref]?.trim())].join("\n"),
   };
 }
 
 interface Props {
   parties: string[];
+  contracts: string[];
   value: Decision;
   onValue(decision: Decision): void;
 }
 
 /** There is always an empty row for one more share. */
-function Shares({ parties, value, onValue }: Props) {
+function Shares({ parties, contracts, value, onValue }: Props) {
   const shares = sharesOf(value);
   while (shares.length < 2 || shares.at(-1)?.who) shares.push({ who: "", amount: "" });
   function edit(index: number, change: Partial<Share>): void {
     const edited = shares.map((share, at) => (at === index ? { ...share, ...change } : share));
     onValue([SPLIT, ...edited.map(({ who, amount }) => `${who} ${amount}`)].join("\n"));
   }
-  const names = parties.map((party) => [party, withName(party)] as const);
+  const names = parties.map((party) => [party, labelOf(party, contracts)] as const);
   return (
     <>
       {shares.map((share, index) => (
@@ -100,7 +116,7 @@ export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
   const { ref, day, amount, name, iban, text, why, cause, duplicate_of: twin } = props.entry;
   const order = props.entry.return_of;
   const [choice = ""] = props.value.split("\n");
-  const suggested = props.entry.debit_of ? [props.entry.debit_of] : [];
+  const suggested = props.entry.debit_of ? [props.entry.debit_of] : (props.entry.choices ?? []);
   const batches = props.batches.filter((batch) => batch !== order);
   const choices = [
     ["", t("community.decide.later")],
@@ -109,7 +125,7 @@ export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
     ...(order ? [[order, t("community.decide.return", { name: order })] as const] : []),
     [SPLIT, t("community.decide.split")],
     ...[...new Set([...suggested, ...props.parties, ...batches])].map(
-      (one) => [one, t("community.decide.for", { name: withName(one) })] as const,
+      (one) => [one, t("community.decide.for", { name: labelOf(one, props.contracts) })] as const,
     ),
   ] as const;
   return (
@@ -117,7 +133,7 @@ export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
       <Choice
         label={`${shortDay(day)}, ${money(amount)}`}
         hint={[name, iban, text, ref].filter(Boolean).join(" · ")}
-        options={choices}
+        options={choices.filter(([one]) => !(props.entry.isBooked && one === SKIP))}
         value={choice}
         onValue={props.onValue}
       />

@@ -52,7 +52,7 @@ export function insist(holds: boolean, what: string): void {
 
 /** Options without a value are left out. */
 export async function runJob<Report, Args>(
-  job: { name: string; actions: string[]; of: Community; as: Actor },
+  job: { name: string; actions: string[]; of: Community; others?: string[]; as: Actor },
   order: Order,
 ): Promise<Job<Report, Args>> {
   const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
@@ -65,7 +65,10 @@ export async function runJob<Report, Args>(
     insist(as === job.as.party && /^[0-9a-f]{32}$/.test(id), `a request ${id} of ${as}`);
   }
   for (const { contract, action } of events) {
-    insist(contract === job.of.name && job.actions.includes(action), `${contract} ${action}`);
+    insist(
+      [job.of.name, ...(job.others ?? [])].includes(contract) && job.actions.includes(action),
+      `${contract} ${action}`,
+    );
   }
   const { mapping, ...report } = JSON.parse(work.output.trim() || "{}");
   return {

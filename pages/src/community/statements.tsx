@@ -1,19 +1,29 @@
 /** The bank's statements: what would be booked, what wants a decision, and whether the sums agree. */
 import { Amount } from "concordat";
-import { useLayoutEffect, useState } from "preact/hooks";
-import { Files, Form } from "../shell/controls";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { Action, Choice, Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { knownPeople } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { type Community, membersOf, ownersOf, rowsOf } from "./contract";
-import { Decide, type Decisions, optionsOf, type Unmatched } from "./decisions";
+import {
+  Decide,
+  type Decisions,
+  DISTINCT,
+  labelOf,
+  OWN_MONEY,
+  optionsOf,
+  type Unmatched,
+} from "./decisions";
 import { filesOf, insist, type Job, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
-import { money, Said, shortDay, withName } from "./parts";
+import { money, Said, shortDay } from "./parts";
 import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
+import { Sharing, useSharing } from "./sharing";
 
 interface Entry {
   ref: string;
@@ -31,26 +41,34 @@ interface Report {
   booked: Booked[];
   left: Unmatched[];
   ledger_only: Entry[];
+  correctable: Entry[];
+  other_contracts: string[];
   bank: { net: string };
   ledger: { net: string };
   skipped: string;
   equal: boolean;
 }
 
-type Booking = Job<Report, { ref: string; who?: string; amount?: string; booked: string }>;
+type Args = { ref: string; booked: string } & Partial<
+  Record<"who" | "amount" | "purpose" | "way", string>
+>;
+type Booking = Job<Report, Args>;
 
-const ACTIONS = ["bank_received", "bank_paid", "bank_returned"];
+const ACTIONS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
 
-function checkBookings({ report, events }: Booking): void {
+function checkBookings({ report, events }: Booking, isShared: boolean): void {
   const booked = report?.booked ?? [];
   insist(events.length === booked.length, "other bookings than those shown");
-  for (const [index, { action, args }] of events.entries()) {
-    const { ref, day, who, amount, what } = booked[index] as Booked;
-    const signed = args.amount && `${action === "bank_paid" ? "-" : ""}${args.amount}`;
+  for (const [index, { contract, action, args }] of events.entries()) {
+    const { ref, day, who = "", amount, what } = booked[index] as Booked;
+    const isOut = action === "bank_paid" || args.way === "out";
+    const signed = args.amount && `${isOut ? "-" : ""}${args.amount}`;
+    const prefix = isShared ? `${contract}/` : "";
+    const name = action === "bank_own" ? `@${args.purpose}` : args.who;
     const same =
       signed === undefined
-        ? what === "returned" || what === "undone"
-        : who === args.who && new Amount(amount).equals(signed);
+        ? who.startsWith(prefix) && (what === "returned" || what === "undone")
+        : who === prefix + name && new Amount(amount).equals(signed);
     insist(same && ref === args.ref && day === args.booked, `the booking ${args.ref}`);
   }
 }
@@ -70,7 +88,17 @@ async function candidatesOf(of: Community, payers: Props["payers"]) {
   return { parties: [...new Set(parties)], batches: batches.map(({ batch }) => batch) };
 }
 
-function Entries({ title, rows }: { title: string; rows: (Entry & Partial<Booked>)[] }) {
+/** As CONTRACT/WHO. A contract without a people list of its own uses that of the first. */
+async function sharedParties(contract: string, parties: string[], others: string[]) {
+  const lists = others.map(async (other) => {
+    const own = (await knownPeople(other)).map(({ party }) => party);
+    return (own.length > 0 ? own : parties).map((party) => `${other}/${party}`);
+  });
+  return [parties.map((party) => `${contract}/${party}`), ...(await Promise.all(lists))].flat();
+}
+
+function Entries(props: { title: string; rows: (Entry & Partial<Booked>)[]; contracts: string[] }) {
+  const { title, rows, contracts } = props;
   if (rows.length === 0) return null;
   return (
     <>
@@ -79,7 +107,7 @@ function Entries({ title, rows }: { title: string; rows: (Entry & Partial<Booked
         caption={title}
         rows={rows}
         columns={[
-          { head: t("arg.name"), cell: (one) => withName(one.who ?? "") },
+          { head: t("arg.name"), cell: (one) => labelOf(one.who ?? "", contracts) },
           { head: t("community.day"), cell: (one) => shortDay(one.day) },
           {
             head: t("community.what"),
@@ -105,37 +133,86 @@ function Sums({ report }: { report: Report }) {
   );
 }
 
-/** `payers` is for other contracts than a community's, which do not book the bank's fees. */
-type Props = { of: Community; people: File; payers?(): Promise<string[]>; onDone(): void };
+/** Reopens the decision on an entry that is booked already. */
+function Correct(props: { entries: Entry[]; contracts: string[]; onEntry(one: Unmatched): void }) {
+  const [chosen, setChosen] = useState("");
+  const nameOf = ({ who = "" }: Entry) => labelOf(who, props.contracts);
+  const options = props.entries.map(
+    (one) => [one.ref, `${shortDay(one.day)}, ${money(one.amount)}, ${nameOf(one)}`] as const,
+  );
+  async function reopen(): Promise<void> {
+    const entry = props.entries.find(({ ref }) => ref === chosen);
+    if (entry)
+      props.onEntry({ ...entry, name: nameOf(entry), iban: "", text: "", why: "", isBooked: true });
+    setChosen("");
+  }
+  if (options.length === 0) return null;
+  return (
+    <>
+      <Choice
+        label={t("community.rebook.which")}
+        options={[["", t("community.choose")], ...options]}
+        value={chosen}
+        onValue={setChosen}
+      />
+      {chosen && <Action label={t("community.rebook")} run={reopen} />}
+    </>
+  );
+}
 
-function Check({ of, people, files, payers, onDone }: Props & { files: File[] }) {
+interface Props {
+  of: Community;
+  people: File;
+  /** For other contracts than a community's, whose organiser pays the bank's fees. */
+  payers?(): Promise<string[]>;
+  /** The contract books the office's own money. */
+  booksOwn?: boolean;
+  onDone(): void;
+}
+
+interface CheckProps extends Props {
+  files: File[];
+  /** The other contracts that use the account. */
+  others: string[];
+  onOffer(contracts: string[]): void;
+}
+
+function Check({ of, people, files, payers, booksOwn, others, onOffer, onDone }: CheckProps) {
+  const contracts = others.length > 0 ? [of.name, ...others] : [];
+  const [distinct, setDistinct] = useState<string[]>([]);
   const [open, setOpen] = useState<Unmatched[]>([]);
-  const draft = useDraft<Decisions>(["statements", of.name, namesOf(files)]);
+  const draft = useDraft<Decisions>(["statements", of.name, namesOf(files), ...others]);
   const decisions = draft.edits as Decisions;
   const [given, setGiven] = useState<Decisions>({});
   const isChecked = open.every(({ ref }) => decisions[ref] === given[ref]);
-  const candidates = useLoad(() => candidatesOf(of, payers), [of.name]).value ?? {
+  const candidates = useLoad(async () => {
+    const { parties, batches } = await candidatesOf(of, payers);
+    const all = others.length > 0 ? await sharedParties(of.name, parties, others) : parties;
+    return { parties: [...(booksOwn ? OWN_MONEY : []), ...all], batches };
+  }, [of.name]).value ?? {
     parties: [],
     batches: [],
   };
   const columns = useMapping("statements", of.name);
   const [answers, setAnswers] = useState<Record<string, string>>({});
-  const options = { ...columns.options, ...answers, fees: payers ? "" : of.organiser };
+  const options = { ...columns.options, ...answers, fees: payers && !booksOwn ? "" : of.organiser };
   // Other columns or dates give the entries other references.
   useLayoutEffect(() => {
     if (open.length === 0) return;
     setOpen([]);
     setGiven({});
+    setDistinct([]);
   }, [answers, columns.confirmed]);
   const load = useLoad(async () => {
     const job: Booking = await runJob(
-      { name: "bank-import", actions: ACTIONS, of, as: visit() },
+      { name: "bank-import", actions: ACTIONS, of, others, as: visit() },
       {
-        options: { ...options, ...optionsOf(given) },
+        options: { ...options, ...optionsOf(given, distinct), with: others.join("\n") },
         files: [...filesOf("statement", files), ...filesOf("people", [people])],
       },
     );
-    checkBookings(job);
+    checkBookings(job, others.length > 0);
+    if (job.report) onOffer([...job.report.other_contracts, ...others]);
     await columns.offer(job);
     if (job.mapping?.confirmed === false) return job;
     const settled = (one: Unmatched) => ({ ...one, isSettled: job.report !== undefined });
@@ -145,6 +222,7 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
   }, [given, people, answers, columns.confirmed]);
   async function again(): Promise<void> {
     const asked = Object.entries(decisions).filter(([ref]) => open.some((one) => one.ref === ref));
+    setDistinct([...distinct, ...asked.flatMap(([ref, to]) => (to === DISTINCT ? ref : []))]);
     setGiven(Object.fromEntries(asked));
   }
   function done(): void {
@@ -169,6 +247,7 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
               key={entry.ref}
               entry={entry}
               {...candidates}
+              contracts={contracts}
               value={decisions[entry.ref] ?? ""}
               onValue={(to) => draft.edit({ [entry.ref]: to })}
             />
@@ -182,9 +261,20 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
               {findings.length > 0 && (
                 <Said tone="warn" title={t("community.warnings")} lines={findings} />
               )}
-              <Entries title={t("community.to_book")} rows={report.booked} />
-              <Entries title={t("community.ledger_only")} rows={report.ledger_only} />
+              <Entries title={t("community.to_book")} rows={report.booked} contracts={contracts} />
+              <Entries
+                title={t("community.ledger_only")}
+                rows={report.ledger_only}
+                contracts={contracts}
+              />
               <Sums report={report} />
+              <Correct
+                entries={report.correctable.filter(
+                  ({ ref }) => !open.some((one) => one.ref === ref),
+                )}
+                contracts={contracts}
+                onEntry={(entry) => setOpen([...open, entry])}
+              />
               {requests.length > 0 && isChecked && (
                 <Recording
                   as={visit()}
@@ -205,6 +295,9 @@ function Check({ of, people, files, payers, onDone }: Props & { files: File[] })
 
 export function Statements(props: Props) {
   const [files, setFiles] = useState<File[]>([]);
+  const [others, setOthers] = useSharing(props.of.name);
+  const [offered, setOffered] = useState<string[]>([]);
+  const key = useMemo(() => ({}), [files, others]);
   return (
     <Card title={t("community.statements")}>
       <Files
@@ -215,7 +308,10 @@ export function Statements(props: Props) {
         }
         onFiles={setFiles}
       />
-      {files.length > 0 && <Check key={files} {...props} files={files} />}
+      <Sharing offered={offered} value={others ?? []} onValue={setOthers} />
+      {files.length > 0 && others && (
+        <Check key={key} {...props} files={files} others={others} onOffer={setOffered} />
+      )}
     </Card>
   );
 }

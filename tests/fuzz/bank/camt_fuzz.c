@@ -9,18 +9,23 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void reconcile(const struct camt *c)
 {
     struct match_order orders[] = {
-        {"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL, NULL},
-        {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL, NULL}};
+        {"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL, NULL, NULL},
+        {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL, NULL, NULL}};
     const struct sepa_holder holder = {.party = "c01", .iban = ANN, .mandate = "M-1"};
     const char *const known[] = {"c01", "539007547034"}; /* RF18 5390 0754 7034 */
-    struct match m = {.camt = c,
+    const struct match_document invoice = {.number = "RE-2027-0005", .who = "c02", .cents = 100};
+    struct match_contract contract = {.holders = &holder,
+                                      .holder_count = 1,
+                                      .known = known,
+                                      .known_count = 2,
+                                      .holders_pay = true,
+                                      .documents = &invoice,
+                                      .document_count = 1};
+    struct match m = {.contracts = &contract,
+                      .contract_count = 1,
+                      .camt = c,
                       .orders = orders,
                       .order_count = 2,
-                      .holders = &holder,
-                      .holder_count = 1,
-                      .known = known,
-                      .known_count = 2,
-                      .holders_pay = true,
                       .fees = "c01"};
     int64_t cents = 0;
     match_run(&m);

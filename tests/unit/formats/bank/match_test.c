@@ -23,6 +23,11 @@ static const struct sepa_holder HOLDERS[] = {{.party = "c01", .iban = ANN, .mand
                                              {.party = "c02", .iban = BOB, .mandate = "M-2"},
                                              {.party = "p02", .iban = BOB},
                                              {.party = "home"}};
+static const struct match_document INVOICES[] = {
+    {.number = "RE-2027-0005", .who = "c02", .cents = 1000},
+    {.number = "RE-2027-0006", .who = "c02", .cents = 700},
+    {.number = "RE-2027-0105", .who = "c03", .cents = 700},
+    {.number = "solar.au/roof/12", .who = "c03", .cents = 700}};
 static const char *const KNOWN[] = {"c01", "c02", "c03", "home", "p02"};
 
 static struct {
@@ -37,9 +42,9 @@ static struct {
 static int begin(void **state)
 {
     const struct match_order orders[ORDERS] = {
-        {"CT1", "CT1-1", "p02", "p02", 1, -700, AUGUST_17, MATCH_OPEN, NULL, NULL},
-        {"DD1", "DD1-1", "c01", "c01", 1, 1000, AUGUST_17, MATCH_OPEN, NULL, NULL},
-        {"DD1", "DD1-2", "c02", "c02", 2, 2000, AUGUST_17, MATCH_OPEN, NULL, NULL}};
+        {"CT1", "CT1-1", "p02", "p02", 1, -700, AUGUST_17, MATCH_OPEN, NULL, NULL, NULL},
+        {"DD1", "DD1-1", "c01", "c01", 1, 1000, AUGUST_17, MATCH_OPEN, NULL, NULL, NULL},
+        {"DD1", "DD1-2", "c02", "c02", 2, 2000, AUGUST_17, MATCH_OPEN, NULL, NULL, NULL}};
     arena_done(&books.arena);
     memset(&books, 0, sizeof books);
     memcpy(books.orders, orders, sizeof orders);
@@ -74,18 +79,22 @@ static const char *import_once(const char *xml)
     struct findings f = {0};
     struct camt c;
     struct buf out;
-    struct match m = {.camt = &c,
+    struct match_contract contract = {.holders = HOLDERS,
+                                      .holder_count = sizeof HOLDERS / sizeof *HOLDERS,
+                                      .known = KNOWN,
+                                      .known_count = sizeof KNOWN / sizeof *KNOWN,
+                                      .holders_pay = true,
+                                      .documents = INVOICES,
+                                      .document_count = sizeof INVOICES / sizeof *INVOICES};
+    struct match m = {.contracts = &contract,
+                      .contract_count = 1,
+                      .camt = &c,
                       .orders = books.orders,
                       .order_count = ORDERS,
                       .bookings = books.bookings,
                       .booking_count = books.count,
-                      .holders = HOLDERS,
-                      .holder_count = sizeof HOLDERS / sizeof *HOLDERS,
-                      .known = KNOWN,
-                      .known_count = sizeof KNOWN / sizeof *KNOWN,
                       .words = &books.word,
                       .word_count = books.word.ref != NULL,
-                      .holders_pay = true,
                       .fees = books.fees};
     camt_init(&c, OWN, &f);
     for (const char *at = xml; *at != '\0'; at += *at != '\0') {
@@ -192,7 +201,7 @@ static void a_smaller_batch_waits_for_the_withdrawal(void **state)
 static void an_interrupted_batch_goes_on(void **state)
 {
     books.bookings[books.count++] =
-        (struct match_booking){"BATCH001#1", "c01", 1000, AUGUST_17, false};
+        (struct match_booking){"BATCH001#1", "c01", 1000, AUGUST_17, false, NULL};
     books.orders[1].state = MATCH_BOOKED;
     books.orders[1].ref = "BATCH001#1";
     import(DEBITS, "BATCH001#2 c02 2000 DD1;");
@@ -438,6 +447,23 @@ static void transfers_of_members_are_not_guessed(void **state)
         {FROM(DEBTOR(BOB) TEXT("P02, July")), "CREDIT01 p02 1000;"},
         {FROM(DEBTOR(ZOE) TEXT("for c03.")), "CREDIT01 c03 1000;"},
         {FROM(DEBTOR(ZOE) TEXT("mandate m-2")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("RE-2027-0006")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("Rechnung Nr.re 2027/0006, danke")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("RE20270006")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("RE-2027-0005+RE-2027-0006")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("2027-0005")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("RE 2027-5")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("RE-2027-00 05")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(BOB) TEXT("RE-2027-0006")), "CREDIT01 c02 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("solar.au/roof/12")), "CREDIT01 c03 1000;"},
+        {FROM(DEBTOR(ZOE) TEXT("2027-0006")), "left CREDIT01: its account is not"},
+        {FROM(DEBTOR(ZOE) TEXT("RE 2027-01-05")), "left CREDIT01: its account is not"},
+        {FROM(DEBTOR(ZOE) TEXT("RE-2027-00051")), "left CREDIT01: its account is not"},
+        {FROM(DEBTOR(ZOE) TEXT("PRE-2027-0006")), "left CREDIT01: its account is not"},
+        {FROM(DEBTOR(ZOE) TEXT("solar.au/roof/1")), "left CREDIT01: its account is not"},
+        {FROM(DEBTOR(ZOE) TEXT("RE-2027-0005 RE-2027-0105")),
+         "left CREDIT01: its text names several"},
+        {FROM(DEBTOR(ANN) TEXT("RE-2027-0005")), "left CREDIT01: its text names c02, but"},
         {FROM(DEBTOR(ZOE) TEXT("HOME")), "CREDIT01 home 1000;"},
         {FROM(DEBTOR(ZOE) TEXT("home insurance")), "left CREDIT01: its account is not in the list"},
         {FROM(DEBTOR(ZOE) TEXT("c01 and c02")), "left CREDIT01: its text names several"},
@@ -488,8 +514,8 @@ static void references_that_are_missing_or_used_again(void **state)
 
 static void what_was_entered_by_hand_counts_once(void **state)
 {
-    books.bookings[0] = (struct match_booking){"CREDIT01", "c01", 100, AUGUST_17 + 3, false};
-    books.bookings[1] = (struct match_booking){"typed", "c01", 200, AUGUST_17 + 3, false};
+    books.bookings[0] = (struct match_booking){"CREDIT01", "c01", 100, AUGUST_17 + 3, false, NULL};
+    books.bookings[1] = (struct match_booking){"typed", "c01", 200, AUGUST_17 + 3, false, NULL};
     books.count = 2;
     import(FILE_OF(IN("3"), ANNS("1", "17", "CREDIT01") ANNS("2", "17", "CREDIT02")),
            "left CREDIT02: the same amount of c01 is booked already, as typed");

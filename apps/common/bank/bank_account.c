@@ -1,0 +1,341 @@
+#include "apps/common/bank/bank_account.h"
+
+#include <stdlib.h>
+
+#include "apps/common/bank/bank_returns.h"
+#include "apps/common/people/counterparties.h"
+#include "base/limits.h"
+#include "base/mem.h"
+#include "base/require.h"
+#include "proto/service.h"
+
+#define UPGRADE_HINT "`concordat propose upgrades --contract %s`"
+
+/* ---- reading ---- */
+
+static const char *qualified(struct bank_account *a, size_t contract, const char *who)
+{
+    return a->count == 1
+               ? who
+               : arena_printf(&a->tables->arena, "%s/%s", a->tables[contract].law.name, who);
+}
+
+/* Passes on the reason of a failure in another contract's session. */
+static err forward(struct bank_account *a, size_t contract, err e)
+{
+    if (failed(e) && contract > 0) {
+        a->tables->session.why = a->tables[contract].session.why;
+    }
+    return e;
+}
+
+/* `contract`, unless NULL, qualifies each `who`. */
+static void append_bookings(struct bank_bookings *all, struct bank_tables *from,
+                            const char *contract)
+{
+    all->list = mem_resize(all->list, all->count + from->booking_count + 1, sizeof *all->list);
+    for (size_t i = 0; i < from->booking_count; i++) {
+        struct match_booking *k = &all->list[all->count++];
+        *k = from->bookings[i];
+        k->who = contract == NULL ? k->who : arena_printf(&from->arena, "%s/%s", contract, k->who);
+    }
+}
+
+err bank_account_read_bookings(struct bank_account *a)
+{
+    a->bookings.count = 0;
+    for (size_t i = 0; i < a->count; i++) {
+        struct bank_tables *b = &a->tables[i];
+        TRY(forward(a, i, bank_tables_read_bookings(b)));
+        append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
+    }
+    return err_ok();
+}
+
+static bool signs_bookings(const struct law *law, const char *party)
+{
+    const struct rules_event_facts *e =
+        rules_program_event_find(law_today(law), bytes_text("bank_received"));
+    return e != NULL && e->signer_count == 1 && bytes_equal(e->signers[0], session_text(party));
+}
+
+static err read_other(struct bank_account *a, const char *contract)
+{
+    struct bank_tables *b = a->tables;
+    struct law law;
+    TRY(law_load(&b->session, contract, &law));
+    const bool same_signer = signs_bookings(&law, bank_tables_signer(b, "bank_received"));
+    law_done(&law);
+    if (same_signer) {
+        TRY(bank_tables_read_bookings_of(b, contract));
+        append_bookings(&a->elsewhere, b, contract);
+        json_array_append_new(a->others, json_string(contract));
+    }
+    return err_ok();
+}
+
+/* The names become the keys of `ret`. */
+static err list_contracts(struct session *s, json_t *ret)
+{
+    buf_clear(&s->token);
+    for (bool more = true; more;) {
+        const struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX,
+                                                 .page_token = buf_bytes(&s->token)};
+        struct list_contracts_reply *r = NULL;
+        struct bytes answer;
+        list_contracts_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
+        TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
+        for (size_t i = 0; i < r->contract_count; i++) {
+            json_object_set_new(ret, arena_text(&s->arena, r->contracts[i].name), json_null());
+        }
+        more = session_next_page(s, r->next_page_token);
+    }
+    return err_ok();
+}
+
+/* A contract that this profile cannot read cannot be imported into with it either. */
+static err read_elsewhere(struct bank_account *a)
+{
+    json_t *names = json_object();
+    err e = list_contracts(&a->tables->session, names);
+    a->others = json_array();
+    for (size_t i = 0; i < a->count; i++) {
+        json_object_del(names, a->tables[i].law.name);
+    }
+    for (void *at = json_object_iter(names); at != NULL && !failed(e);
+         at = json_object_iter_next(names, at)) {
+        e = read_other(a, json_object_iter_key(at));
+        e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
+    }
+    json_decref(names);
+    return e;
+}
+
+static void find_offices(struct bank_tables *b, struct match_contract *c)
+{
+    while (counterparties_declared(&b->law, c->office_count).size > 0) {
+        c->office_count++;
+    }
+    const char **offices =
+        (const char **)arena_new(&b->arena, c->office_count + 1, sizeof *offices);
+    for (size_t i = 0; i < c->office_count; i++) {
+        offices[i] = arena_text(&b->arena, counterparties_declared(&b->law, i));
+    }
+    c->offices = offices;
+}
+
+static err read_contract(struct bank_account *a, size_t index)
+{
+    struct bank_tables *b = &a->tables[index];
+    const struct holders *holders = b->holders.source.found ? &b->holders : &a->tables->holders;
+    if (b->own != NULL && strcmp(b->own->iban, a->tables->own->iban) != 0) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "%s has the bank account %s, not %s; import its statements separately",
+                        b->law.name, b->own->iban, a->tables->own->iban);
+    }
+    TRY(bank_tables_read_orders(b));
+    TRY(bank_tables_read_known_with(b, holders));
+    TRY(bank_documents_read(b, &a->documents[index]));
+    a->contracts[index] =
+        (struct match_contract){.name = b->law.name,
+                                .holders = holders->list,
+                                .holder_count = holders->source.people.count,
+                                .known = b->known,
+                                .known_count = b->known_count,
+                                .documents = a->documents[index].list,
+                                .document_count = a->documents[index].count,
+                                .recorded = b->sifted || b->has_closed_table ? NULL : &b->recorded,
+                                .holders_pay = b->schema.who_is_party};
+    if (bank_schema_books_own(law_today(&b->law)) && b->schema.who_is_party) {
+        find_offices(b, &a->contracts[index]);
+    }
+    return err_ok();
+}
+
+/* a->count if no contract books the office's own money. */
+static size_t own_money_contract(const struct bank_account *a)
+{
+    size_t i = 0;
+    while (i < a->count && !bank_schema_books_own(law_today(&a->tables[i].law))) {
+        i++;
+    }
+    return i;
+}
+
+static void set_hints(struct bank_account *a, struct match *m)
+{
+    struct bank_tables *b = a->tables;
+    if (own_money_contract(a) < a->count) {
+        m->own_hint = "for the office's own money, WHO is @funding, @treasury or @fees";
+        m->fee_hint = "--fees @fees books them as the office's cost";
+    } else if (b->schema.is_funded || !b->schema.who_is_party) {
+        m->own_hint = m->fee_hint = arena_printf(&b->arena,
+                                                 "to book funding, transfers to the treasury and "
+                                                 "fees, upgrade the contract: " UPGRADE_HINT,
+                                                 b->law.name);
+    }
+}
+
+err bank_account_read(struct bank_account *a, struct match *m)
+{
+    size_t order_count = 0;
+    require(a->count > 0 && a->count <= MATCH_CONTRACTS_MAX);
+    for (size_t i = 0; i < a->count; i++) {
+        TRY(forward(a, i, read_contract(a, i)));
+        order_count += a->tables[i].order_count;
+    }
+    TRY(read_elsewhere(a));
+    TRY(bank_account_read_bookings(a));
+    m->orders = arena_new(&a->tables->arena, order_count + 1, sizeof *m->orders);
+    for (size_t i = 0; i < a->count; i++) {
+        for (size_t k = 0; k < a->tables[i].order_count; k++) {
+            struct match_order *o = &m->orders[m->order_count++];
+            *o = a->tables[i].orders[k];
+            o->who = qualified(a, i, o->who);
+        }
+    }
+    m->bookings = a->bookings.list;
+    m->booking_count = a->bookings.count;
+    m->elsewhere = a->elsewhere.list;
+    m->elsewhere_count = a->elsewhere.count;
+    m->contracts = a->contracts;
+    m->contract_count = a->count;
+    set_hints(a, m);
+    return err_ok();
+}
+
+/* ---- names ---- */
+
+static bool is_purpose(const char *who)
+{
+    return strcmp(who, "@funding") == 0 || strcmp(who, "@treasury") == 0 ||
+           strcmp(who, "@fees") == 0;
+}
+
+static bool knows(const struct bank_tables *b, const char *who)
+{
+    bool known = is_purpose(who) && bank_schema_books_own(law_today(&b->law));
+    for (size_t i = 0; i < b->known_count && !known; i++) {
+        known = strcmp(b->known[i], who) == 0;
+    }
+    return known;
+}
+
+/* Removes the prefix CONTRACT/ and returns that contract; a->count if there is none. */
+static size_t cut_contract(const struct bank_account *a, const char **who)
+{
+    const struct bytes prefix = bytes_of(*who, strcspn(*who, "/"));
+    for (size_t i = 0; i < a->count && (*who)[prefix.size] == '/'; i++) {
+        if (bytes_equal(prefix, bytes_text(a->tables[i].law.name)) && !knows(&a->tables[i], *who)) {
+            *who += prefix.size + 1;
+            return i;
+        }
+    }
+    return a->count;
+}
+
+static err resolve(struct bank_account *a, const char **who, bool takes_first)
+{
+    struct errtext *why = &a->tables->session.why;
+    const char *name = *who;
+    const char *found = NULL;
+    const size_t named = cut_contract(a, &name);
+    for (size_t i = 0; i < a->count; i++) {
+        if ((named < a->count && named != i) || !knows(&a->tables[i], name)) {
+            continue;
+        }
+        if (found == NULL) {
+            found = qualified(a, i, name);
+        } else if (!takes_first && !is_purpose(name)) {
+            return err_fail(why, ERR_INVALID,
+                            "'%s' is ambiguous: write %s or %s; nothing was booked", name, found,
+                            qualified(a, i, name));
+        }
+    }
+    if (found == NULL && is_purpose(name)) {
+        const char *contract = a->tables[named < a->count ? named : 0].law.name;
+        return err_fail(why, ERR_INVALID,
+                        "%s cannot book %s: its version in force lacks the event bank_own; name a "
+                        "party, or upgrade it: " UPGRADE_HINT,
+                        contract, name, contract);
+    }
+    if (found == NULL) {
+        return err_fail(why, ERR_INVALID,
+                        "neither the list nor the contract knows '%s'; nothing was booked", *who);
+    }
+    *who = found;
+    return err_ok();
+}
+
+err bank_account_resolve(struct bank_account *a, const char **who)
+{
+    return resolve(a, who, false);
+}
+
+err bank_account_resolve_fees(struct bank_account *a, const char **who)
+{
+    struct bank_tables *b = a->tables;
+    const bool is_office =
+        strcmp(*who, b->own->party) == 0 ||
+        bytes_equal(bytes_text(*who), session_text(bank_tables_signer(b, "bank_paid")));
+    if (is_office && (own_money_contract(a) < a->count || !b->schema.who_is_party)) {
+        *who = "@fees";
+    }
+    return resolve(a, who, true);
+}
+
+/* ---- booking ---- */
+
+struct bank_tables_event bank_account_event(struct bank_account *a, const struct match *m,
+                                            const struct match_step *step)
+{
+    const struct match_booking *k = &step->booking;
+    struct bank_tables *b = &a->tables[match_contract_of(m, k->who)];
+    const struct rules_program *program = law_today(&b->law);
+    const char *who = match_bare(m, k->who);
+    const char *ref = match_ledger_ref(m, k->ref);
+    const char *day = bank_tables_day(b, k->day);
+    const char *amount = bank_tables_amount(b, llabs(k->cents));
+    struct bank_tables_event e = {.with_next = step->with_next, .contract = b};
+    if (step->of != NULL) {
+        e.action = "bank_returned";
+        e.args = json_pack("{s:s,s:s,s:s,s:s*}", "ref", ref, "of", match_ledger_ref(m, step->of),
+                           "booked", day, "return_code",
+                           bank_schema_records_returns(program) ? k->return_code : NULL);
+    } else if (is_purpose(who) && bank_schema_books_own(program)) {
+        e.action = "bank_own";
+        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", ref, "purpose", who + 1, "way",
+                           k->cents > 0 ? "in" : "out", "amount", amount, "booked", day);
+    } else {
+        e.action = k->cents > 0 ? "bank_received" : "bank_paid";
+        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*}", "ref", ref, "who", who, "amount", amount,
+                           "booked", day, "batch", step->part);
+    }
+    return e;
+}
+
+void bank_account_store_returns(struct bank_account *a, const struct match *m)
+{
+    for (size_t i = 0; i < m->order_count; i++) {
+        const struct match_order *o = &m->orders[i];
+        struct bank_tables *b = &a->tables[match_contract_of(m, o->who)];
+        if (o->return_code != NULL && failed(bank_returns_store(b, o))) {
+            complain(
+                EXIT_DONE,
+                "warning: the order %s of %s was returned with the code %s, which could not be "
+                "stored; check the account before the next export: %s",
+                o->id, o->who, o->return_code, b->session.why.text);
+        }
+    }
+}
+
+void bank_account_done(struct bank_account *a)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        free(a->documents[i].list);
+    }
+    free(a->bookings.list);
+    free(a->elsewhere.list);
+    json_decref(a->others);
+}

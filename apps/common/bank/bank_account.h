@@ -1,0 +1,46 @@
+/* The contracts that share one bank account, as one input for formats/bank/match.h. */
+#ifndef APPS_COMMON_BANK_BANK_ACCOUNT_H
+#define APPS_COMMON_BANK_BANK_ACCOUNT_H
+
+#include "apps/common/bank/bank_documents.h"
+
+struct bank_bookings {
+    struct match_booking *list; /* owned */
+    size_t count;
+};
+
+struct bank_account {
+    /* The caller opens and closes them. The first has the session, the arena and the failure's
+     * reason for all. A contract without a people list uses that of the first. */
+    struct bank_tables *tables;
+    size_t count;
+
+    struct bank_bookings bookings;  /* of all these contracts */
+    struct bank_bookings elsewhere; /* of the signer's other contracts */
+    json_t *others;                 /* the names of those */
+    struct match_contract contracts[MATCH_CONTRACTS_MAX];
+    struct bank_documents documents[MATCH_CONTRACTS_MAX];
+};
+
+/* Reads the ledger and sets the orders, bookings, contracts and hints of `m`. */
+err bank_account_read(struct bank_account *a, struct match *m) ERR_MUST_USE;
+
+/* Reads `bookings` again. */
+err bank_account_read_bookings(struct bank_account *a) ERR_MUST_USE;
+
+/* Converts WHO or CONTRACT/WHO, as typed, to the matcher's name. A contract may take money for any
+ * name, so a mistyped one is stopped here. INVALID: unknown or ambiguous. */
+err bank_account_resolve(struct bank_account *a, const char **who) ERR_MUST_USE;
+
+/* The same for who pays the fees. The office's own name means its own money. */
+err bank_account_resolve_fees(struct bank_account *a, const char **who) ERR_MUST_USE;
+
+struct bank_tables_event bank_account_event(struct bank_account *a, const struct match *m,
+                                            const struct match_step *step);
+
+/* Stores the return codes that the contracts do not record; warns if it cannot. */
+void bank_account_store_returns(struct bank_account *a, const struct match *m);
+
+void bank_account_done(struct bank_account *a);
+
+#endif

@@ -1,0 +1,16 @@
+/* The invoices, unpaid bills and recoveries whose numbers a payer may quote. */
+#ifndef APPS_COMMON_BANK_BANK_DOCUMENTS_H
+#define APPS_COMMON_BANK_BANK_DOCUMENTS_H
+
+#include "apps/common/bank/bank_tables.h"
+
+/* The texts are in the arena of the tables. */
+struct bank_documents {
+    struct match_document *list; /* owned */
+    size_t count;
+};
+
+/* Reads those that the profile may see. The caller frees the list either way. */
+err bank_documents_read(struct bank_tables *b, struct bank_documents *ret) ERR_MUST_USE;
+
+#endif

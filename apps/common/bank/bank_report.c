@@ -1,0 +1,307 @@
+#include "apps/common/bank/bank_report.h"
+
+#include <stdio.h>
+
+#include "base/require.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/show.h"
+
+enum { CORRECTABLE_MAX = 2000 }; /* a page offers them in one list */
+
+struct report {
+    struct bank_outcome of;
+    struct bank_tables *books;
+    const struct camt_statement *last; /* the latest, preferably with balances */
+    json_t *booked, *left, *strays;
+    int64_t ledger_cents;   /* booked on the days of the statements */
+    int64_t ledger_balance; /* booked up to their last day */
+};
+
+/* ---- the sums ---- */
+
+static json_t *booking_json(struct bank_tables *b, const struct match_booking *k)
+{
+    return json_pack("{s:s,s:s,s:s,s:s*}", "ref", k->ref, "day", bank_tables_day(b, k->day),
+                     "amount", bank_tables_amount(b, k->cents), "who", k->who);
+}
+
+static json_t *tell_left(struct report *u, const struct match_booking *k,
+                         const struct camt_payment *p, const char *why)
+{
+    json_t *j = booking_json(u->books, k);
+    json_object_set_new(j, "name", show_text(bytes_text(p->name)));
+    json_object_set_new(j, "iban", show_text(bytes_text(p->iban)));
+    json_object_set_new(j, "text", show_text(bytes_text(p->text)));
+    json_object_set_new(j, "why", show_text(bytes_text(why)));
+    json_array_append_new(u->left, j);
+    return j;
+}
+
+static void tell_question(struct report *u, const struct match_left *left)
+{
+    json_t *choices =
+        left->choices[0] == NULL ? NULL : json_pack("[s,s]", left->choices[0], left->choices[1]);
+    json_object_update_new(tell_left(u, &left->booking, left->payment, left->why),
+                           json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "duplicate_of",
+                                     left->duplicate_of, "cause", left->cause, "debit_of",
+                                     left->debit_of, "return_of", left->return_of, "booked_in",
+                                     left->booked_in, "choices", choices));
+}
+
+static void tell_refusal(struct report *u, const struct match_step *s, const char *why)
+{
+    const char *hint = u->of.match->own_hint;
+    if (hint != NULL && s->booking.cents < 0 && s->batch == NULL && s->of == NULL) {
+        why = arena_printf(&u->books->arena, "%s; %s", why, hint);
+    }
+    tell_left(u, &s->booking, s->payment, why);
+}
+
+static json_t *report_doubles(struct report *u)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < u->of.match->double_count; i++) {
+        const struct match_double *d = &u->of.match->doubles[i];
+        json_t *j = booking_json(u->books, &d->booking);
+        json_object_set_new(j, "also_for", json_string(d->other));
+        json_array_append_new(all, j);
+        complain(EXIT_DONE,
+                 "warning: the entry %s of %s is booked for both %s and %s; if it is one payment, "
+                 "import its statement again for both contracts",
+                 d->booking.ref, bank_tables_day(u->books, d->booking.day), d->booking.who,
+                 d->other);
+    }
+    return all;
+}
+
+/* Entries of these statements that were booked earlier as one payment, and not as an order. */
+static json_t *report_correctable(struct report *u)
+{
+    const struct match *m = u->of.match;
+    const struct bank_bookings *bookings = &u->of.account->bookings;
+    json_t *all = json_array();
+    struct map ordered;
+    map_init(&ordered, 0, 0);
+    for (size_t i = 0; i < m->order_count; i++) {
+        map_put(&ordered, bytes_text(m->orders[i].ref), u);
+    }
+    for (size_t i = 0; i < bookings->count && json_array_size(all) < CORRECTABLE_MAX; i++) {
+        struct match_booking k = bookings->list[i];
+        const size_t size = strcspn(k.ref, "#");
+        const bool whole = k.ref[size] == '\0' || k.ref[size + 1] == 'r';
+        if (whole && !k.undone && match_explains(m, &k) &&
+            map_get(&ordered, bytes_text(k.ref)) == NULL) {
+            k.ref = arena_text(&u->books->arena, bytes_of(k.ref, size));
+            json_array_append_new(all, booking_json(u->books, &k));
+        }
+    }
+    map_done(&ordered);
+    return all;
+}
+
+static void tell_step(struct report *u, const struct match_step *s)
+{
+    const char *what = (s->with_next || s->surplus) && s->of != NULL ? "undone"
+                       : s->of != NULL                               ? "returned"
+                       : s->batch != NULL     ? s->booking.cents > 0 ? "collected" : "paid"
+                       : s->booking.cents > 0 ? "received"
+                                              : "charged";
+    json_t *j = booking_json(u->books, &s->booking);
+    json_object_set_new(j, "ref", json_string(match_ledger_ref(u->of.match, s->booking.ref)));
+    json_object_set_new(j, "what", json_string(what));
+    if (s->batch != NULL) {
+        json_object_set_new(j, "batch", json_string(s->batch));
+    }
+    if (s->of != NULL && s->payment->reason[0] != '\0') {
+        json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
+    }
+    json_array_append_new(u->booked, j);
+}
+
+static bool is_covered(const struct camt *c, int32_t day)
+{
+    for (size_t at = 0; at < c->statement_count; at++) {
+        if (camt_covers(c, &c->statements[at], day)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void count_booking(struct report *u, const struct match_booking *k)
+{
+    const struct camt *c = u->of.match->camt;
+    bool explained = match_explains(u->of.match, k);
+    if (explained || k->day <= u->last->closing_day) {
+        u->ledger_balance += k->cents;
+    }
+    if (explained || is_covered(c, k->day)) {
+        u->ledger_cents += k->cents;
+    }
+    if (!explained && !k->undone && is_covered(c, k->day)) {
+        json_array_append_new(u->strays, booking_json(u->books, k));
+    }
+}
+
+/* `balanced`: the ledger has the bank's closing balance, so no payment is missing. */
+static json_t *report_assumed(const struct match *m, bool balanced)
+{
+    struct findings findings = {0};
+    json_t *refs = json_array();
+    for (size_t i = 0; i < m->assumed_count && !balanced; i++) {
+        json_array_append_new(refs, json_string(m->assumed[i]));
+        find_notice(&findings, NULL, bytes_text(m->assumed[i]),
+                    "counted once; if the file is filtered or covers part of a day, these may be "
+                    "further payments: import the whole day at once");
+    }
+    (void)findings_report(&findings);
+    return refs;
+}
+
+static json_t *make_report(struct report *u)
+{
+    struct bank_tables *b = u->books;
+    const struct match *m = u->of.match;
+    const struct camt_statement *last = u->last;
+    bool partial = true; /* notifications have no totals to compare */
+    size_t pending = 0;
+    for (size_t i = 0; i < m->camt->statement_count; i++) {
+        pending += m->camt->statements[i].pending;
+        partial &= m->camt->statements[i].partial;
+    }
+    for (size_t i = 0; i < m->left_count; i++) {
+        tell_question(u, &m->left[i]);
+    }
+    for (size_t i = 0; i < m->step_count; i++) {
+        if (u->of.events[i].refusal != NULL) {
+            tell_refusal(u, &m->steps[i], u->of.events[i].refusal);
+        } else {
+            tell_step(u, &m->steps[i]);
+        }
+        if (u->of.dry) {
+            count_booking(u, &m->steps[i].booking);
+        }
+    }
+    for (size_t i = 0; i < u->of.account->bookings.count; i++) {
+        count_booking(u, &u->of.account->bookings.list[i]);
+    }
+    /* If all that was ever booked is the balance, other statements of these days had the rest. */
+    int64_t bank = m->in_cents + m->out_cents;
+    bool whole = last->has_balances && u->ledger_balance + m->skipped_cents == last->closing;
+    bool equal = json_array_size(u->left) == 0 &&
+                 (u->ledger_cents + m->skipped_cents == bank || whole || partial);
+    if (equal) {
+        json_array_clear(u->strays);
+    }
+    return json_pack(
+        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s},s:s,s:b,s:O*,s:o}",
+        "dry_run", u->of.dry, "statements", (json_int_t)m->camt->statement_count, "there",
+        (json_int_t)m->there, "pending", (json_int_t)pending, "booked", u->booked, "left", u->left,
+        "ledger_only", u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
+        bank_tables_amount(b, -m->out_cents), "net", bank_tables_amount(b, bank), "balance",
+        last->has_balances ? bank_tables_amount(b, last->closing) : NULL, "day",
+        last->has_balances || last->count > 0 ? bank_tables_day(b, last->closing_day) : NULL,
+        "ledger", "net", bank_tables_amount(b, u->ledger_cents), "balance",
+        bank_tables_amount(b, u->ledger_balance), "skipped",
+        bank_tables_amount(b, m->skipped_cents), "equal", equal, "mapping", u->of.mapping,
+        "assumed_duplicates", report_assumed(m, whole));
+}
+
+/* ---- for people ---- */
+
+static const char *field(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+static void print_lines(const struct report *u)
+{
+    size_t i;
+    json_t *one;
+    json_array_foreach(u->booked, i, one)
+    {
+        printf("%s %16s  %-9s %-20s %s%s%s\n", field(one, "day"), field(one, "amount"),
+               field(one, "what"), field(one, "who"), field(one, "ref"),
+               field(one, "reason")[0] == '\0' ? "" : ", reason ", field(one, "reason"));
+    }
+    json_array_foreach(u->left, i, one)
+    {
+        printf("%s %16s  NOT BOOKED  %s", field(one, "day"), field(one, "amount"),
+               field(one, "ref"));
+        const char *const SAID[] = {field(one, "name"), field(one, "iban"), field(one, "text")};
+        for (size_t k = 0; k < sizeof SAID / sizeof *SAID; k++) {
+            printf("%s%s", SAID[k][0] == '\0' ? "" : ", ", SAID[k]);
+        }
+        printf("\n    %s\n", field(one, "why"));
+    }
+    json_array_foreach(u->strays, i, one)
+    {
+        printf("%s %16s  ONLY IN THE LEDGER  %s, %s\n"
+               "    if the bank never had it, the event bank_returned undoes it\n",
+               field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "who"));
+    }
+}
+
+static void print_report(const struct report *u, const json_t *r)
+{
+    const json_t *bank = json_object_get(r, "bank");
+    const json_t *ledger = json_object_get(r, "ledger");
+    json_int_t pending = json_integer_value(json_object_get(r, "pending"));
+    print_lines(u);
+    printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
+           u->of.dry ? "would be booked" : "booked", u->of.match->there, json_array_size(u->left));
+    if (pending > 0) {
+        printf(", %lld pending at the bank", (long long)pending);
+    }
+    printf("\n%-8s %18s %18s\n", "", "MOVED", field(bank, "day"));
+    printf("%-8s %18s %18s\n", "bank", field(bank, "net"), field(bank, "balance"));
+    printf("%-8s %18s %18s\n", "ledger", field(ledger, "net"), field(ledger, "balance"));
+    if (u->of.match->skipped_cents != 0) {
+        printf("%-8s %18s\n", "skipped", field(r, "skipped"));
+    }
+    printf("the bank's sums %s%s the ledger's\n", u->of.dry ? "would" : "are",
+           json_is_true(json_object_get(r, "equal")) ? u->of.dry ? " be" : ""
+           : u->of.dry                               ? " NOT be"
+                                                     : " NOT");
+}
+
+static const struct camt_statement *last_statement(const struct camt *c)
+{
+    require(c->statement_count > 0);
+    const struct camt_statement *last = c->statements;
+    for (size_t i = 1; i < c->statement_count; i++) {
+        const struct camt_statement *s = &c->statements[i];
+        if (s->has_balances || s->closing_day > last->closing_day) {
+            last = s;
+        }
+    }
+    return last;
+}
+
+bool bank_report_print(const struct bank_outcome *outcome)
+{
+    struct report u = {.of = *outcome,
+                       .books = outcome->account->tables,
+                       .last = last_statement(outcome->match->camt),
+                       .booked = json_array(),
+                       .left = json_array(),
+                       .strays = json_array()};
+    json_t *report = make_report(&u);
+    const bool equal = json_is_true(json_object_get(report, "equal"));
+    json_object_set_new(report, "double_bookings", report_doubles(&u));
+    json_object_set(report, "other_contracts", outcome->account->others);
+    if (outcome->dry) {
+        json_object_set_new(report, "correctable", report_correctable(&u));
+    }
+    if (u.books->settings.json) {
+        show_json_line(json_incref(report));
+    } else {
+        print_report(&u, report);
+    }
+    json_decref(report);
+    json_decref(u.booked);
+    json_decref(u.left);
+    json_decref(u.strays);
+    return equal;
+}

@@ -1,0 +1,22 @@
+/* Finds the numbers of invoices and other documents in a remittance text, as people type them. */
+#ifndef FORMATS_BANK_MATCH_DOCUMENTS_H
+#define FORMATS_BANK_MATCH_DOCUMENTS_H
+
+#include "formats/bank/match.h"
+
+/* Whom a name, an account or a text means. */
+struct named {
+    const char *who; /* NULL: nobody */
+    bool several;
+};
+
+void named_add(struct named *n, const char *who);
+
+/* Fills c->by_number. */
+void match_documents_index(struct match_contract *c, struct arena *a);
+
+/* Who owes the documents that the payment quotes. Letter case and separators do not matter. A
+ * spelling that could be something else, such as a date, also needs the document's amount. */
+struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p);
+
+#endif

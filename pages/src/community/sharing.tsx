@@ -1,0 +1,38 @@
+/** The other contracts that use a contract's bank account: chosen once, then kept in this browser. */
+import { useState } from "preact/hooks";
+import { useLoad } from "../shell/load";
+import { keep, recall } from "../shell/store";
+import { t } from "../shell/words";
+
+/** The list is undefined until it is loaded. */
+export function useSharing(contract: string) {
+  const key = `bank-account/${contract}`;
+  const saved = useLoad(async () => (await recall<string[]>(key).catch(() => [])) ?? [], [key]);
+  const [chosen, setChosen] = useState<string[]>();
+  function choose(contracts: string[]): void {
+    setChosen(contracts);
+    void keep(key, contracts);
+  }
+  return [chosen ?? saved.value, choose] as const;
+}
+
+interface Props {
+  offered: string[];
+  value: string[];
+  onValue(contracts: string[]): void;
+}
+
+export function Sharing({ offered, value, onValue }: Props) {
+  const toggle = (name: string) =>
+    onValue(value.includes(name) ? value.filter((one) => one !== name) : [...value, name]);
+  return (
+    <>
+      {[...new Set([...offered, ...value])].sort().map((name) => (
+        <label key={name} class="community-check">
+          <input type="checkbox" checked={value.includes(name)} onChange={() => toggle(name)} />
+          {t("community.shares_account", { name })}
+        </label>
+      ))}
+    </>
+  );
+}
