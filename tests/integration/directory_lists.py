@@ -93,21 +93,19 @@ def foreign_list(office: Office) -> None:
 
 def personal_export(office: Office) -> None:
     before = office.files()
-    lines = office.file.read_text("utf-8").splitlines()
-    complete = [lines[0] + ",street,postcode,city,country,vat,register",
-                *(line + ",1 rue Haute,12250,Roquefort,FR,FR40303265045,303265045"
-                  for line in lines[1:])]
-    office.store(file=office.variant("\n".join(complete).encode()))
+    office.store(file=office.with_addresses())
     bills, out = Path(office.desk.path("bills")), Path(office.desk.path("export.jsonl"))
-    office.run("bill", SOLAR, "2026-07", "--out", bills)
-    office.run("party", "export", "--no-access-log", "--out", out, by="roof")
+    office.run("bill", SOLAR, "2026-07", "--out", bills, "--pdf", office.desk.path("all.pdf"))
+    office.run("party", "export", "--no-access-log", "--out", out, by="home")
     exported = [json.loads(line) for line in out.read_bytes().splitlines()]
-    equal([line["details"]["name"] for line in exported if line["type"] == "list_row"],
-          ["Rosa Dachs1"] * 2 + ["Holder roof"] * 2, "her export has each version of her row")
-    document, = (base64.b64decode(one["content"]) for one in exported if one["type"] == "document")
-    check(document in [path.read_bytes() for path in bills.glob("*.pdf")], "and her document")
+    equal([line["details"].get("city") for line in exported if line["type"] == "list_row"],
+          ["Roquefort", None], "her export has each version of her row")
+    documents = [line for line in exported if line["type"] == "document"]
+    equal({line["who"] for line in documents}, {"home"}, "and only her documents")
+    document = base64.b64decode(documents[0]["content"])
+    check(document in [path.read_bytes() for path in bills.glob("*.pdf")], "as issued")
     found = office.json("directory", "verify", SOLAR, "--file", office.variant(document))
-    equal(found["who"], "roof", "verify identifies that file")
+    equal(found["who"], "home", "verify identifies that file")
     office.run("directory", "verify", SOLAR, "--file", office.variant(document + b" "), code=1)
     archived = next(path for path, content in office.files().items() if content == document)
     archived.write_bytes(document[:-1] + b"x")

@@ -83,6 +83,12 @@ class Office:
         lines = self.file.read_bytes().splitlines(keepends=True)
         return b"".join(line for line in lines if not line.startswith(f"{party},".encode()))
 
+    def with_addresses(self) -> Path:
+        heading, *rows = self.file.read_text("utf-8").splitlines()
+        lines = [heading + ",street,postcode,city,country,vat,register",
+                 *(row + ",1 rue Haute,12250,Roquefort,FR,FR40303265045,303265045" for row in rows)]
+        return self.variant("\n".join(lines).encode())
+
     def with_residents(self, count: int) -> Path:
         rows = "".join(f"r{n:07},Resident {n},{play_bank.iban('AT', n)},R-{n},2020-01-15,\r\n"
                        for n in range(count))

@@ -71,6 +71,22 @@ def commitments(office: Office) -> None:
           "the ledger has the documented commitments")
 
 
+def seen_by_others(office: Office) -> None:
+    """The home cannot read the entry of the roof, whose name is on her bill."""
+    def seller() -> tuple[str, set[str]]:
+        page = Path(office.desk.path("bill.html"))
+        office.run("bill", SOLAR, "2026-07", "--member", "home", "--html", page, by="home")
+        printed = re.findall("Holder roof|Rosa Dach", page.read_text("utf-8"))
+        return office.names("home")["names"]["roof"], set(printed)
+
+    office.edit("Holder roof", "Rosa Dach")
+    requests = unsigned(office, "directory", "store", office.file)
+    equal(seller(), ("Holder roof", {"Holder roof"}), "others do not see an unsigned name")
+    sign(office, requests)
+    equal(seller(), ("Rosa Dach", {"Rosa Dach"}), "but they see a signed one")
+    confirm(office, "roof", CHECKER)
+
+
 def changed_account(office: Office) -> None:
     outdated = office.variant(office.file.read_bytes())
     old, _ = office.move_account("roof", 1)
@@ -81,7 +97,7 @@ def changed_account(office: Office) -> None:
     _, new = office.move_account("roof", 2)
     requests = unsigned(office, "directory", "store", office.file)
     salt = office.names("roof")["own"]["proof"]["salt"]
-    check(not re.search(f"Holder|{new}|{salt}", requests[0].decode()), "requests have only hashes")
+    check(not re.search(f"Holder|Rosa|{new}|{salt}", requests[0].decode()), "requests have only hashes")
     sign(office, requests)
     equal(sorted(office.paid()), ["bakery", "home"], "once signed she waits, and others are paid")
     for reader, expected in ((CHECKER, [(old, new)]), ("roof", [(old, new)]), ("home", [])):
@@ -142,8 +158,8 @@ def restored(office: Office) -> None:
           ([("bakery", "outdated")], ["r0000000"], False),
           "after an older backup, verify names the later change and repeats the erasure")
     check("of bakery differ" in office.export(code=1).stderr, "nobody is paid from the stale row")
-    equal((office.store()["requests"], sorted(office.paid())), (0, MEMBERS),
-          "the current list repairs it without a new wait")
+    office.store()
+    equal(sorted(office.paid()), MEMBERS, "the current list repairs it without a new wait")
     requests = unsigned(office, "directory", "store", office.with_residents(1))
     equal(office.verify()["erased"], [], "a person who returns is not erased again")
     sign(office, requests)
@@ -228,6 +244,7 @@ def main(bench: Any, _args: object) -> None:
     office.desk.next_day()
     first_load(office)
     commitments(office)
+    seen_by_others(office)
     changed_account(office)
     seven_days(office, clock)
     restored(office)

@@ -53,7 +53,7 @@ static err record_erasure(struct directory_command *c, struct erasure *x)
                              given_has(c->given, "unsigned") ? &x->unsent : NULL, &x->writer));
     TRY(registry_writer_add(&x->writer, "store",
                             json_pack("{ss s[o]}", "list_of", c->law.name, "entries",
-                                      registry_item(x->who, entry, &mark))));
+                                      registry_item(x->who, registry_next_number(entry), &mark))));
     return registry_writer_flush(&x->writer);
 }
 

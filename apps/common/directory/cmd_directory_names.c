@@ -21,12 +21,17 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
+struct open_list {
+    struct list_index *index;
+    int64_t edition;
+};
+
 struct lookup {
     struct law *law;
     const char *reader; /* "": a certificate */
     size_t names_max;
-    struct list_index **indexes; /* owned; in the order of the header */
-    size_t index_count;
+    struct open_list *lists; /* owned; in the order of the header */
+    size_t list_count;
     size_t hidden; /* at most so many names are not visible yet */
     json_t *owners, *registered, *own;
     int own_urgency;
@@ -55,7 +60,8 @@ static void take_name(void *context, const char *party)
     if (s->is_readers || json_object_get(s->lookup->names, party) == NULL) {
         const struct index_versions versions = index_versions(s->list->stored.index, party);
         const struct index_row *row = in_force_row(s->list, versions);
-        (void)set_name(s->lookup, row != NULL ? row : index_listed(versions));
+        (void)set_name(s->lookup,
+                       row != NULL ? row : index_as_of(versions, in_force_edition(s->list)));
     }
 }
 
@@ -140,15 +146,15 @@ static err take_list(void *context, struct list_in_force *list)
     if (list->registration.registered) {
         json_array_append_new(l->registered, json_string(list->stored.owner));
     }
+    TRY(in_force_read_entries(list, list->stored.owner));
     if (name_party_valid(bytes_text(l->reader))) {
         TRY(in_force_read_entries(list, l->reader));
         take_own_entry(l, list);
     }
     take_names(l, list);
     TRY(stored_list_status(&list->stored));
-    l->indexes = (struct list_index **)mem_resize((void *)l->indexes, l->index_count + 1,
-                                                  sizeof(struct list_index *));
-    l->indexes[l->index_count++] = list->stored.index;
+    l->lists = mem_resize(l->lists, l->list_count + 1, sizeof *l->lists);
+    l->lists[l->list_count++] = (struct open_list){list->stored.index, in_force_edition(list)};
     list->stored.index = NULL;
     return err_ok();
 }
@@ -156,8 +162,9 @@ static err take_list(void *context, struct list_in_force *list)
 static bool reveal(void *context, const char *party)
 {
     struct lookup *l = context;
-    for (size_t i = 0; i < l->index_count && json_object_get(l->names, party) == NULL; i++) {
-        if (set_name(l, index_listed(index_versions(l->indexes[i], party)))) {
+    for (size_t i = 0; i < l->list_count && json_object_get(l->names, party) == NULL; i++) {
+        if (set_name(l,
+                     index_as_of(index_versions(l->lists[i].index, party), l->lists[i].edition))) {
             return true;
         }
     }
@@ -208,10 +215,10 @@ static err list_names(struct directory_command *c)
     if (!failed(e)) {
         show_names(&l, c->given->json);
     }
-    for (size_t i = 0; i < l.index_count; i++) {
-        index_close(l.indexes[i]);
+    for (size_t i = 0; i < l.list_count; i++) {
+        index_close(l.lists[i].index);
     }
-    free((void *)l.indexes);
+    free(l.lists);
     json_decref(l.owners);
     json_decref(l.registered);
     json_decref(l.own);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "apps/common/directory/list_changes.h"
 #include "apps/common/directory/list_in_force.h"
@@ -12,6 +13,7 @@
 #include "cli/common/command.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
+#include "rules/host/lookup.h"
 
 enum { CHANGES_DAYS = 35, NAMED_MAX = 50 }; /* a monthly run sees each change; lines of a message */
 
@@ -19,7 +21,8 @@ struct loading {
     const struct issuer_list_request *request;
     struct errtext *why;
     struct list_in_force list;
-    bool is_external; /* --people names a file that is not a stored list */
+    bool is_external;      /* --people names a file that is not a stored list */
+    const char *recipient; /* only her entry and the issuer's are read; NULL: all */
     struct findings findings;
     struct issuer_list *result;
 };
@@ -57,22 +60,26 @@ static bool may_use_stored(const struct loading *l)
     const struct issuer_list_request *r = l->request;
     const char *caller = r->law->session->profile.party;
     if (r->path != NULL || !r->folder->in_job) {
-        return true;
+        return access(r->folder->path, X_OK) == 0;
     }
-    return caller != NULL &&
-           (strcmp(caller, r->issuer) == 0 || (r->only != NULL && in_force_is_inherited(&l->list)));
+    if (caller == NULL) {
+        return false;
+    }
+    const bool is_resident = !rules_declares_party(law_today(r->law), bytes_text(caller));
+    return strcmp(caller, r->issuer) == 0 || (is_resident && in_force_is_inherited(&l->list));
+}
+
+static bool acts_as(const struct loading *l, const char *party)
+{
+    const struct profile *profile = &l->request->law->session->profile;
+    return profile->party != NULL ? strcmp(profile->party, party) == 0
+                                  : profile_key_path(profile, party) != NULL;
 }
 
 /* At a gateway, only the issuer may read and extend her list's versions. */
 static bool has_history(const struct loading *l)
 {
-    const struct issuer_list_request *r = l->request;
-    const struct profile *profile = &r->law->session->profile;
-    if (!r->folder->in_job) {
-        return true;
-    }
-    return profile->party != NULL ? strcmp(profile->party, r->issuer) == 0
-                                  : profile_key_path(profile, r->issuer) != NULL;
+    return !l->request->folder->in_job || acts_as(l, l->request->issuer);
 }
 
 static err choose_file(struct loading *l)
@@ -190,9 +197,13 @@ static err read_entries(struct loading *l)
 {
     const struct issuer_list_request *r = l->request;
     const struct registration *registration = &l->list.registration;
-    if (r->only != NULL) {
-        if (name_party_valid(bytes_text(r->only))) {
-            TRY(in_force_read_entries(&l->list, r->only));
+    const char *caller = r->law->session->profile.party;
+    const bool reads_all = caller == NULL || strcmp(caller, r->issuer) == 0 ||
+                           strcmp(caller, registration->checker) == 0;
+    l->recipient = r->only != NULL || reads_all ? r->only : caller;
+    if (l->recipient != NULL) {
+        if (name_party_valid(bytes_text(l->recipient))) {
+            TRY(in_force_read_entries(&l->list, l->recipient));
         }
         TRY(in_force_read_entries(&l->list, r->issuer));
         return in_force_read_entries(&l->list, registration->owner);
@@ -221,19 +232,43 @@ static void keep_rows_with_entries(struct loading *l)
     people_done(&all);
 }
 
+static void add_unverified(void *context, const char *party)
+{
+    struct loading *l = context;
+    const struct index_row *row =
+        index_as_of(index_versions(l->list.stored.index, party), in_force_edition(&l->list));
+    if (row != NULL && registry_entries_find(&l->list.entries, party) == NULL) {
+        people_add(&l->result->people, &row->person);
+    }
+}
+
+/* A recipient's documents may name people whose entries she cannot read, such as a seller. */
+static void add_unreadable_rows(struct loading *l)
+{
+    if (l->recipient == NULL) {
+        return;
+    }
+    if (l->request->only == NULL) {
+        index_each_listed(l->list.stored.index, add_unverified, l);
+    } else if (!acts_as(l, l->request->issuer) && !acts_as(l, l->recipient)) {
+        add_unverified(l, l->recipient);
+    }
+}
+
 static json_t *load_signed_rows(struct loading *l)
 {
     if (!l->is_external && l->list.stored.is_indexed) {
         json_t *missing = json_array();
         people_done(&l->result->people);
         in_force_people(&l->list, &l->result->people, missing);
+        add_unreadable_rows(l);
         describe_as_file(l);
         return missing;
     }
     if (!parse(l, &l->result->people)) {
         return json_array();
     }
-    if (l->request->only != NULL) {
+    if (l->recipient != NULL) {
         keep_rows_with_entries(l);
     }
     return in_force_differences(&l->list, &l->result->people);
@@ -270,7 +305,9 @@ static void take_accounts(struct loading *l)
     l->result->accounts = mem_new(people->count + 1, sizeof *l->result->accounts);
     for (size_t i = 0; i < people->count; i++) {
         const char *party = i < signed_count ? people->list[i].cells[PEOPLE_PARTY] : owner;
-        l->result->accounts[i] = registry_entries_find(&l->list.entries, party)->status;
+        const struct registry_entry *entry = registry_entries_find(&l->list.entries, party);
+        const struct account_status unverified = {.state = ACCOUNT_WAITING};
+        l->result->accounts[i] = entry != NULL ? entry->status : unverified;
     }
 }
 
@@ -357,7 +394,7 @@ static err load(struct loading *l)
     if (l->findings.fault_count > 0) {
         return err_ok();
     }
-    if (r->only == NULL) {
+    if (r->only == NULL && l->recipient == NULL) {
         note_accounts(l);
     }
     if (result->registered) {

@@ -80,6 +80,13 @@ const struct index_row *in_force_row(const struct list_in_force *list,
                          : index_committed(versions, list->stored.law->name, &entry->commitment);
 }
 
+int64_t in_force_edition(const struct list_in_force *list)
+{
+    const struct registry_entry *own =
+        registry_entries_listed(&list->entries, list->registration.owner);
+    return own == NULL ? INT64_MAX : own->no;
+}
+
 struct collecting {
     const struct list_in_force *list;
     struct people *people;

@@ -35,6 +35,11 @@ err in_force_check_readable(const struct list_in_force *list) ERR_MUST_USE;
 const struct index_row *in_force_row(const struct list_in_force *list,
                                      struct index_versions versions);
 
+/* The last store that was signed. Each ends by giving the owner's entry, which is public, its
+ * number. That selects rows for a reader who may not see their entries. INT64_MAX if the list is
+ * unregistered or lacks its owner. */
+int64_t in_force_edition(const struct list_in_force *list);
+
 /* All rows, or for a registered list those of the entries that were read. Appends the parties whose
  * signed row is missing to an array. The caller frees *ret. */
 void in_force_people(const struct list_in_force *list, struct people *ret, json_t *missing);

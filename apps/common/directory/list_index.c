@@ -16,11 +16,12 @@ enum { FORMAT = 1, VERSIONS_ARENA_MAX = 1 << 30 };
 #define ROW_COLUMNS                                                                                \
     "party, name, address, street, postcode, city, country, vat, register, language, note, "       \
     "visible, email, iban, bic, mandate, signed, creditor, holder, "                               \
-    "salt, version, kept, is_role, line, abandoned"
+    "salt, version, edition, kept, is_role, line, abandoned"
 
 enum row_column {
     ROW_SALT = PEOPLE_COLUMNS,
     ROW_VERSION,
+    ROW_EDITION,
     ROW_KEPT,
     ROW_IS_ROLE,
     ROW_LINE, /* in the stored file; 0: not listed */
@@ -31,7 +32,7 @@ static const char SCHEMA[] =
     "PRAGMA user_version = 1;"
     "CREATE TABLE person (" ROW_COLUMNS ", PRIMARY KEY (party, version)) WITHOUT ROWID;"
     "CREATE TABLE disclosure (reader, party, PRIMARY KEY (reader, party)) WITHOUT ROWID;"
-    "CREATE TABLE source (size, modified, sha256, header, people, columns);";
+    "CREATE TABLE source (size, modified, sha256, header, people, columns, edition);";
 
 enum statement {
     GET_FORMAT,
@@ -55,12 +56,13 @@ enum statement {
 static const char *const SQL[STATEMENTS] = {
     [GET_FORMAT] = "PRAGMA user_version",
     [GET_DAMAGE] = "SELECT 1 FROM pragma_quick_check WHERE quick_check <> 'ok'",
-    [GET_SOURCE] = "SELECT size, modified, sha256, header, people, columns FROM source",
+    [GET_SOURCE] = "SELECT size, modified, sha256, header, people, columns, edition FROM source",
     [GET_VERSIONS] = ("SELECT " ROW_COLUMNS " FROM person WHERE party = ? ORDER BY version DESC"),
     [GET_LISTED] = "SELECT party FROM person WHERE line > 0 ORDER BY line",
     [GET_DISCLOSED] = "SELECT party FROM disclosure WHERE reader IN ('', ?)",
-    [ADD_SOURCE] = "INSERT INTO source VALUES (?,?,?,?,?,?)",
-    [ADD_VERSION] = "INSERT INTO person VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,0)",
+    [ADD_SOURCE] = "INSERT INTO source VALUES (?,?,?,?,?,?,?)",
+    [ADD_VERSION] =
+        "INSERT INTO person VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,0)",
     [ADD_DISCLOSURE] = "INSERT OR IGNORE INTO disclosure VALUES (lower(?), ?)",
     [SET_LINE] = "UPDATE person SET line = ?, is_role = ? WHERE party = ? AND version = ?",
     [SET_ABANDONED] = "UPDATE person SET abandoned = 1 WHERE party = ? AND version > ?",
@@ -273,6 +275,7 @@ struct index_source index_source(struct list_index *index)
         snprintf(source.header, sizeof source.header, "%s", column_text(query, 3));
         source.people = sqlite3_column_int64(query, 4);
         source.columns = sqlite3_column_int64(query, 5);
+        source.edition = sqlite3_column_int(query, 6);
     }
     return source;
 }
@@ -280,6 +283,7 @@ struct index_source index_source(struct list_index *index)
 static struct index_row read_row(struct list_index *index, sqlite3_stmt *query)
 {
     struct index_row row = {.version = sqlite3_column_int(query, ROW_VERSION),
+                            .edition = sqlite3_column_int64(query, ROW_EDITION),
                             .kept_s = sqlite3_column_int64(query, ROW_KEPT),
                             .abandoned = sqlite3_column_int(query, ROW_ABANDONED) != 0};
     row.person.is_role = sqlite3_column_int(query, ROW_IS_ROLE) != 0;
@@ -326,6 +330,15 @@ const struct index_row *index_listed(struct index_versions versions)
         }
     }
     return NULL;
+}
+
+const struct index_row *index_as_of(struct index_versions versions, int64_t edition)
+{
+    const struct index_row *row = index_listed(versions);
+    while (row != NULL && (row->edition > edition || row->abandoned)) {
+        row = row + 1 < versions.rows + versions.count ? row + 1 : NULL;
+    }
+    return row;
 }
 
 const struct index_row *index_committed(struct index_versions versions, const char *contract,
@@ -405,7 +418,7 @@ static void add_disclosures(struct list_index *index, const struct person *p)
 }
 
 static void add_version(struct list_index *index, const struct person *p,
-                        const struct index_row *newest, int64_t line)
+                        const struct index_row *newest, const struct index_source *source)
 {
     uint8_t salt[SALT_BYTES];
     if (newest == NULL) {
@@ -422,19 +435,21 @@ static void add_version(struct list_index *index, const struct person *p,
     sqlite3_bind_int64(insert, ROW_VERSION + 1, newest == NULL ? 1 : newest->version + 1);
     sqlite3_bind_int64(insert, ROW_KEPT + 1, time(NULL));
     sqlite3_bind_int(insert, ROW_IS_ROLE + 1, p->is_role);
-    sqlite3_bind_int64(insert, ROW_LINE + 1, line);
+    sqlite3_bind_int64(insert, ROW_LINE + 1, source == NULL ? 0 : (int64_t)p->at.line);
+    sqlite3_bind_int64(insert, ROW_EDITION + 1, source == NULL ? 0 : source->edition);
     run(index, insert);
 }
 
-static void add_person(struct list_index *index, const struct person *p, int64_t line)
+static void add_person(struct list_index *index, const struct person *p,
+                       const struct index_source *source)
 {
     const struct index_versions versions = index_versions(index, p->cells[PEOPLE_PARTY]);
     const struct index_row *newest = versions.count == 0 ? NULL : &versions.rows[0];
     if (newest == NULL || newest->abandoned || !committed_row_equal(&newest->person, p)) {
-        add_version(index, p, newest, line);
-    } else if (line > 0) {
+        add_version(index, p, newest, source);
+    } else if (source != NULL) {
         sqlite3_stmt *update = prepare(index, SET_LINE);
-        sqlite3_bind_int64(update, 1, line);
+        sqlite3_bind_int64(update, 1, (int64_t)p->at.line);
         sqlite3_bind_int(update, 2, p->is_role);
         bind_text(update, 3, p->cells[PEOPLE_PARTY]);
         sqlite3_bind_int64(update, 4, newest->version);
@@ -454,6 +469,7 @@ static void replace_source(struct list_index *index, const struct index_source *
     bind_text(insert, 4, source->header);
     sqlite3_bind_int64(insert, 5, source->people);
     sqlite3_bind_int64(insert, 6, source->columns);
+    sqlite3_bind_int64(insert, 7, source->edition);
     run(index, insert);
 }
 
@@ -465,7 +481,7 @@ void index_add(struct list_index *index, const struct people *people,
     }
     for (size_t i = 0; i < people->count; i++) {
         const struct person *p = &people->list[i];
-        add_person(index, p, source == NULL ? 0 : (int64_t)p->at.line);
+        add_person(index, p, source);
         if (source != NULL) {
             add_disclosures(index, p);
         }

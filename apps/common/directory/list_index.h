@@ -15,6 +15,7 @@ struct index_row {
     struct person person;
     uint8_t salt[SALT_BYTES];
     int64_t version; /* of this person's row, from 1 */
+    int64_t edition; /* of the store that added it */
     int64_t kept_s;  /* Unix time */
     bool listed;     /* it is the row of the stored file */
     bool abandoned;  /* it was replaced without having been signed */
@@ -31,6 +32,7 @@ struct index_source {
     int64_t size, modified_ns;
     char sha256[COMMITMENT_TEXT_SIZE];
     char header[COMMITMENT_TEXT_SIZE]; /* hash of the parties that roles stood for; "": no roles */
+    int64_t edition;                   /* see in_force_edition; 0: not registered */
     int64_t people;
     int64_t columns; /* a bit for each people_column that it has */
 };
@@ -53,6 +55,9 @@ struct index_versions index_versions(struct list_index *index, const char *party
 
 /* NULL if the stored file does not have her. */
 const struct index_row *index_listed(struct index_versions versions);
+
+/* The row that a listed person had in that edition, or NULL. */
+const struct index_row *index_as_of(struct index_versions versions, int64_t edition);
 
 /* The newest version with that commitment, or NULL. */
 const struct index_row *index_committed(struct index_versions versions, const char *contract,

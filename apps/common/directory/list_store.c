@@ -305,23 +305,43 @@ static err send_items(struct list_store *s, const char *action, const char *argu
     return err_ok();
 }
 
+/* Appends her entry if the ledger has another. The owner's also when any row is newer than it. */
+static err add_entry(struct list_store *s, const struct person *p, int64_t *newest, json_t *items)
+{
+    const char *party = p->cells[PEOPLE_PARTY];
+    const bool is_owner = strcmp(party, s->request.owner) == 0;
+    const struct index_versions versions = index_versions(s->list.stored.index, party);
+    TRY(stored_list_status(&s->list.stored));
+    require(versions.count > 0);
+    if (versions.rows[0].edition > *newest) {
+        *newest = versions.rows[0].edition;
+    }
+    const struct commitment c = commitment_of(s->request.law->name, p, versions.rows[0].salt);
+    const struct registry_entry *entry = registry_entries_find(&s->list.entries, party);
+    if (entry == NULL || !commitment_equal(&c, &entry->commitment) ||
+        (is_owner && entry->no < *newest)) {
+        const int64_t no = is_owner ? s->list.stored.edition : registry_next_number(entry);
+        json_array_append_new(items, registry_item(party, no, &c));
+    }
+    return err_ok();
+}
+
+/* The owner's entry comes last; see in_force_edition. */
 static err send_entries(struct list_store *s, json_t *items)
 {
+    const struct person *owner = people_find(&s->people, s->request.owner);
+    int64_t newest = 0;
     for (size_t i = 0; i < s->people.count; i++) {
-        const struct person *p = &s->people.list[i];
-        const char *party = p->cells[PEOPLE_PARTY];
-        const struct index_versions versions = index_versions(s->list.stored.index, party);
-        TRY(stored_list_status(&s->list.stored));
-        require(versions.count > 0);
-        const struct commitment c = commitment_of(s->request.law->name, p, versions.rows[0].salt);
-        const struct registry_entry *entry = registry_entries_find(&s->list.entries, party);
-        if (entry == NULL || !commitment_equal(&c, &entry->commitment)) {
-            json_array_append_new(items, registry_item(party, entry, &c));
+        if (&s->people.list[i] != owner) {
+            TRY(add_entry(s, &s->people.list[i], &newest, items));
         }
         TRY(send_items(s, "store", "entries", items, REGISTRY_ITEMS_MAX));
         if ((i + 1) % PROGRESS_PEOPLE == 0 && s->request.unsent == NULL) {
             complain(EXIT_DONE, "signing: %zu of %zu people", i + 1, s->people.count);
         }
+    }
+    if (owner != NULL) {
+        TRY(add_entry(s, owner, &newest, items));
     }
     return send_items(s, "store", "entries", items, 1);
 }
@@ -365,7 +385,12 @@ err list_store_commit(struct list_store *store)
     if (opens) {
         TRY(registration_code(store->request.law, &list->registration, code));
     }
-    align_with_ledger(list);
+    if (store->signs) {
+        const int64_t least =
+            registry_next_number(registry_entries_find(&list->entries, store->request.owner));
+        list->stored.edition = list->stored.edition < least ? least : list->stored.edition + 1;
+        align_with_ledger(list);
+    }
     list->stored.owner = store->request.owner; /* a successor continues the inherited index */
     list->stored.header = law_today(store->request.law);
     TRY(stored_list_replace(&list->stored, buf_bytes(&store->content), &store->people));

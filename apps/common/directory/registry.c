@@ -187,7 +187,7 @@ static void add_entry(struct registry_entries *entries, struct table_row *row,
     entry->no = field_int(row, "no");
     entry->status = status;
     entry->erased = commitment_is_erasure(&entry->commitment);
-    if (entry->no == INT64_MAX) {
+    if (entry->no >= INT32_MAX) {
         field_reject(row, "no");
     }
     if (entries->count == entries->capacity) {

@@ -109,10 +109,13 @@ void registry_writer_done(struct registry_writer *w)
     law_done(&w->law);
 }
 
-json_t *registry_item(const char *party, const struct registry_entry *current,
-                      const struct commitment *commitment)
+int64_t registry_next_number(const struct registry_entry *current)
 {
-    return json_pack("{ss sI ss ss}", "who", party, "no",
-                     (json_int_t)(current == NULL ? 1 : current->no + 1), "details",
+    return current == NULL ? 1 : current->no + 1;
+}
+
+json_t *registry_item(const char *party, int64_t no, const struct commitment *commitment)
+{
+    return json_pack("{ss sI ss ss}", "who", party, "no", (json_int_t)no, "details",
                      commitment->details, "iban", commitment->account);
 }

@@ -33,8 +33,10 @@ err registry_writer_flush(struct registry_writer *w) ERR_MUST_USE;
 /* Accepts an all-zero struct. */
 void registry_writer_done(struct registry_writer *w);
 
-/* An item of the event `store`, which follows `current` if that is not NULL. */
-json_t *registry_item(const char *party, const struct registry_entry *current,
-                      const struct commitment *commitment);
+/* Accepts NULL for a new person. */
+int64_t registry_next_number(const struct registry_entry *current);
+
+/* An item of the event `store`. */
+json_t *registry_item(const char *party, int64_t no, const struct commitment *commitment);
 
 #endif

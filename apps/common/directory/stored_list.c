@@ -143,6 +143,7 @@ err stored_list_open(struct stored_list *list)
     list->has_file = find(list->folder, list->owner, FILE_SUFFIX, list->path);
     list->has_index = find(list->folder, list->owner, INDEX_SUFFIX, path);
     list->index = index_open(list->has_index ? path : NULL);
+    list->edition = index_source(list->index).edition;
     list->is_indexed = false;
     if (list->has_file && list->has_index) {
         TRY(compare_with_index(list));
@@ -190,7 +191,7 @@ static err parse_quietly(const struct stored_list *list, const char *path, struc
 
 static err index_people(struct stored_list *list, const char *path, const struct people *people)
 {
-    struct index_source source = {.people = (int64_t)people->count};
+    struct index_source source = {.edition = list->edition, .people = (int64_t)people->count};
     TRY(hash_file(path, &source, why(list)));
     if (people->has_roles) {
         hash_header(list->header, source.header);

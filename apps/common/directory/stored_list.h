@@ -18,6 +18,7 @@ struct stored_list {
     bool quick; /* recognize the file by its size and time, without reading it */
 
     char path[PATH_MAX];
+    int64_t edition; /* of the indexed file, or of the one that will replace it */
     bool has_file, has_index;
     bool is_indexed;          /* the index lists the rows of this very file */
     struct list_index *index; /* empty without a file of its own */
