@@ -278,6 +278,7 @@ static struct plan_options plan_options_of(const struct given *g)
         .used = given_value(g, "used"),
         .meter = given_value(g, "meter"),
         .energy = given_value(g, "energy"),
+        .signer = given_value(g, "as"),
         .shares = given_value(g, "shares"),
         .arguments = given_all(g, "arg"),
         .left_out = given_all(g, "leave-out"),

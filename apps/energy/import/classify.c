@@ -279,7 +279,7 @@ static void count_request(struct import *im, const struct slot_event *e,
 
 void import_note_signers(struct import *im, const struct law_event *e)
 {
-    const char *as = given_value(im->session->given, "as");
+    const char *as = im->plan->options.signer;
     bool signs = as == NULL || e->facts->signer_count == 0;
     for (size_t i = 0; !signs && i < e->facts->signer_count; i++) {
         signs = bytes_equal(e->facts->signers[i], bytes_text(as));

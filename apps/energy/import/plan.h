@@ -19,10 +19,11 @@ enum { PLAN_INTAKES_MAX = 8, PLAN_TOLD_MAX = 1 << 20 };
 /* What the user chooses. A text is NULL if it was not given. The struct does not own its texts. */
 struct plan_options {
     const char *event, *start, *made, *used, *meter, *energy; /* override the contract's names */
-    const char *shares;                                       /* ledger or operator */
-    struct option_values arguments;                           /* NAME=VALUE, for every event */
-    struct option_values left_out;                            /* meters to ignore */
-    struct option_values without; /* members confirmed to have no readings */
+    const char *signer;
+    const char *shares;             /* ledger or operator */
+    struct option_values arguments; /* NAME=VALUE, for every event */
+    struct option_values left_out;  /* meters to ignore */
+    struct option_values without;   /* members confirmed to have no readings */
     bool ignore_allocation;
     struct list_import_options days; /* for submitting the grid operator's shares */
 };
