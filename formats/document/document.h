@@ -81,7 +81,7 @@ struct document {
 void document_init(struct document *d, const struct locale *locale, const struct contact *sender,
                    const struct contact *recipient);
 
-/* For a copy without reliable bank details: payment.h then adds a notice instead of instructions. */
+/* For a copy without reliable bank details: a notice replaces the payment instructions. */
 void document_withhold_payment(struct document *d);
 
 /* Also the subject of an e-mail. */

@@ -39,6 +39,7 @@ foreach name, call : {
   'bank_dates': [files('bank_dates.py'), []],
   'bank_issued': [files('bank_issued.py'), []],
   'tax_year': [files('tax_year.py'), []],
+  'issued_documents': [files('issued_documents.py'), []],
   'bills': [files('bills.py'), []],
   'books': [files('books.py'), ['--gateway']],
   'bad_input': [files('bad_input.py'), []],

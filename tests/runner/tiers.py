@@ -77,6 +77,7 @@ APPLICATIONS = [
     "import_files", "list_import", "manager_input", "own_community", "residents", "seller",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
+    "issued_documents",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",

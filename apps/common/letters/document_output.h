@@ -50,7 +50,7 @@ const char *output_stem(struct arena *a, const char *name);
 /* Creates a folder unless it is NULL or exists. IO. */
 err output_make_folder(const char *path, struct errtext *reterr) ERR_MUST_USE;
 
-/* Renames a file with other content to PATH.old1 or the like, and warns: it may have been sent. IO. */
+/* Renames a file with other content to PATH.oldN, and warns: it may have been sent. IO. */
 err output_keep_previous(const char *path, struct bytes content,
                          struct errtext *reterr) ERR_MUST_USE;
 

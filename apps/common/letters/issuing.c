@@ -43,9 +43,6 @@ static err open_archive(struct issuing *run)
     if (civil_time_day(now, contract_zone(law_today(r->law)), &run->today) != NUM_OK) {
         return err_fail(&session_of(run)->why, ERR_INVALID, "this machine's clock is out of range");
     }
-    if (!run->list.found && run->issuer[0] != '\0') {
-        TRY(issuer_list_is_registered(r->law, run->issuer, &request.registered));
-    }
     TRY(archive_begin(&request, &run->archive));
     const bool as_issuer = run->archive.as_issuer;
     /* A recipient's first download issues her document, or it could still change. */
