@@ -202,7 +202,7 @@ def downloads(c: Office, gateway: Gateway) -> None:
 
 
 def main(bench: Any, _args: Any) -> None:
-    bench.up(3, election_ms=3000, options=["--gateway"], parties=["vale.office"])
+    bench.up(3, election_ms=3000, options=["--gateways", "--no-pages"], parties=["vale.office"])
     c = Office(bench)
     closing(c)
     amounts(c)
