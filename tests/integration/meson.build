@@ -38,6 +38,7 @@ foreach name, call : {
   'bank_account': [files('bank_account.py'), []],
   'bank_dates': [files('bank_dates.py'), []],
   'bank_issued': [files('bank_issued.py'), []],
+  'bank_registered': [files('bank_registered.py'), []],
   'tax_year': [files('tax_year.py'), []],
   'issued_documents': [files('issued_documents.py'), []],
   'bills': [files('bills.py'), []],

@@ -244,6 +244,7 @@ static err name_batch(struct bank_export *x, struct bank_tables_batch *batch,
             return restore_name(x, lost, batch, orders);
         }
     }
+    TRY(check_day(x, batch->collects));
     while (!bank_plans_add(&x->plans, x->tables, batch, orders)) {
         batch->name = next_name(x, batch->collects);
     }
@@ -279,7 +280,6 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
     TRY(find_owed(x, &batch));
     if (x->owed_count > 0) {
         TRY(bank_check_creditor(x->tables, &batch));
-        TRY(check_day(x, collects));
         if (collects) {
             bank_warn_early(x->tables, &x->invoices, x->owed, x->owed_count, x->options->due);
         } else {

@@ -1,0 +1,132 @@
+#!/usr/bin/python3
+"""Bank files with a registered list: edits on disk, waiting accounts, and a successor."""
+import os
+import pathlib
+import shutil
+import time
+from typing import Any
+
+import harness
+import play_bank
+from bank import OWN, SOLAR, Desk, ordered, wallets
+from bank_issued import (blocked, edit, files, left, move_account, open_desk, sign, sources,
+                         withdraw_all)
+from harness import check, equal
+
+CHECKER = "enedis"
+
+
+def store(desk: Desk, *options: str) -> None:
+    desk.bench.run("directory", "store", desk.people, "--contract", SOLAR, "--owner", OWN, *options)
+
+
+def answer(desk: Desk, verb: str, party: str) -> None:
+    desk.bench.run("directory", verb, SOLAR, party, "--owner", OWN,
+                   *(["--iban", desk.ibans[party]] if verb == "confirm" else []),
+                   profile=desk.bench.role(CHECKER))
+
+
+def copy_directory(desk: Desk, name: str) -> str:
+    return str(shutil.copytree(os.environ["CONCORDAT_DIRECTORY"], desk.path(name)))
+
+
+def refused(desk: Desk, what: str, *options: str) -> None:
+    before = desk.records()
+    done = desk.bench.run("bank", "export", SOLAR, "--due", str(desk.day), "--out",
+                          desk.path("refused"), *options, code=1)
+    check("roof" in done.stderr and desk.records() == before
+          and not os.path.exists(desk.path("refused")), f"{what} is refused: {done.stderr.strip()}")
+
+
+def unsigned_changes(desk: Desk) -> None:
+    equal(set(ordered(desk.bench.json("bank", "export", SOLAR, "--due", str(desk.day), "--dry-run"))),
+          {"bakery", "home", "roof"}, "the stored list needs no --people, and its first load no wait")
+    edited = copy_directory(desk, "edited")
+    edit(os.path.join(edited, SOLAR, OWN + ".csv"), desk.ibans["roof"], play_bank.iban("NL", 1))
+    refused(desk, "an IBAN edited on disk", "--directory", edited)
+    old_list = shutil.copy(desk.people, desk.path("old.csv"))
+    old_directory = copy_directory(desk, "old")
+    move_account(desk, "roof", 1)
+    refused(desk, "a change that was not stored", "--people", desk.people)
+    store(desk)
+    refused(desk, "an old list", "--people", old_list)
+    refused(desk, "an old directory", "--directory", old_directory)
+
+
+def waiting(desk: Desk) -> None:
+    report = desk.export()
+    equal((set(ordered(report)), list(left(report, "waiting"))), ({"bakery", "home"}, ["roof"]),
+          "a changed account waits, and the others are ordered")
+    answer(desk, "dispute", "roof")
+    equal(list(left(desk.export(), "disputed")), ["roof"], "a dispute stops it")
+    equal(wallets(desk, "roof"), [45770], "she keeps her balance")
+    answer(desk, "confirm", "roof")
+    check(desk.ibans["roof"].encode() in files(desk.export("--only", "pay"))[0],
+          "once it is confirmed, she is paid on the same day")
+    withdraw_all(desk)
+
+    move_account(desk, OWN, 2)
+    store(desk)
+    report = desk.export("--dry-run")
+    equal((list(ordered(report)), set(left(report, "own_waiting"))), (["roof"], {"bakery", "home"}),
+          "nothing is collected into an unconfirmed account")
+    answer(desk, "confirm", OWN)
+
+
+def changed_before_file(desk: Desk) -> None:
+    desk.export("--only", "pay", "--unsigned", desk.path("requests"))
+    sign(desk, desk.path("requests"))
+    time.sleep(1)  # the ledger's timestamps are compared in seconds
+    move_account(desk, "roof", 3)
+    store(desk)
+    answer(desk, "confirm", "roof")
+    other = copy_directory(desk, "without-plans")
+    pathlib.Path(other, SOLAR, "bank-plans.json").unlink()
+    for options in ([], ["--directory", other]):
+        equal(blocked(desk.export("--only", "pay", *options, code=1)),
+              [("roof", "account_changed")], "even a confirmed change stays out of an earlier order")
+    withdraw_all(desk)
+
+
+def other_machine(desk: Desk) -> None:
+    other = copy_directory(desk, "other")
+    report = desk.export()
+    equal(sources(desk.export()), {"archive"}, "sealed files come from the archive")
+    equal(blocked(desk.export("--directory", other, code=1)), [("", "archive")] * 2,
+          "another machine does not issue them a second time")
+
+    def verify(path: str, code: int, directory: str = other) -> str:
+        return str(desk.bench.run("directory", "verify", SOLAR, "--file", path, "--directory",
+                                  directory, code=code).stderr)
+
+    for batch in report["batches"] + desk.export("--edition", "2009", out="2009")["batches"]:
+        verify(batch["file"], 0)
+    transfers = report["batches"][0]["file"]
+    for old, new, where in [(desk.ibans["roof"], play_bank.iban("NL", 1), "(roof)"),
+                            ('"EUR">457.70', '"EUR">457.71', "(roof)"),
+                            (desk.ibans[OWN], play_bank.iban("NL", 1), "(header)"),
+                            ("</Ustrd>", "</Ustrd><Strd/><Ustrd>x</Ustrd>", "(roof)"),
+                            ("</Document>\n", "", "</Document>"),
+                            ("<MsgId>CT", "<MsgId>XT", "not a batch")]:
+        altered = shutil.copy(transfers, desk.path("altered.xml"))
+        edit(altered, old, new)
+        check(where in verify(altered, 1), f"it notices a change of {old.strip()}")
+    withdraw_all(desk)
+    check("withdrawn" in verify(transfers, 1, os.environ["CONCORDAT_DIRECTORY"]),
+          "a file with a withdrawn order fails, although it is archived")
+
+
+def main(bench: Any, _args: object) -> None:
+    os.environ["CONCORDAT_DIRECTORY"] = os.path.join(bench.folder, "directory")
+    bench.up(3)
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "directory.rules"))
+    desk = open_desk(bench)
+    store(desk, "--register", "--checker", CHECKER)
+    unsigned_changes(desk)
+    waiting(desk)
+    changed_before_file(desk)
+    other_machine(desk)
+
+
+if __name__ == "__main__":
+    harness.main(main)
