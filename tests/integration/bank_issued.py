@@ -4,6 +4,8 @@ import json
 import os
 import pathlib
 import shutil
+import subprocess
+import time
 from typing import Any
 
 import harness
@@ -113,6 +115,24 @@ def issued_once(desk: Desk) -> None:
     withdraw_all(desk)
 
 
+def killed(desk: Desk) -> None:
+    began = time.monotonic()
+    expected = ordered(desk.export())
+    seconds = time.monotonic() - began
+    for share in (0.3, 0.5, 0.7, 0.9):
+        withdraw_all(desk)
+        with subprocess.Popen([desk.bench.cli, "bank", "export", SOLAR, "--people", desk.people,
+                               "--due", str(desk.day), "--out", desk.path("out"), "--profile",
+                               desk.bench.lab.profile], stdout=subprocess.DEVNULL) as export:
+            time.sleep(share * seconds)
+            export.kill()
+        desk.export(code=(0, 1))  # the killed run's order may still overtake this one
+        report = desk.export()
+        equal((ordered(report), len(files(report)), sources(report)), (expected, 2, {"archive"}),
+              f"an export that is killed after {share:.0%} is completed once")
+    withdraw_all(desk)
+
+
 def shared_account(desk: Desk) -> None:
     shared = shutil.copy(desk.people, desk.path("shared.csv"))
     edit(shared, desk.ibans["roof"], desk.ibans["home"])
@@ -198,6 +218,7 @@ def main(bench: Any, _args: object) -> None:
     desk = open_desk(bench)
     changed_before_file(desk)
     issued_once(desk)
+    killed(desk)
     invoice_numbers(desk)
     after_recovery(desk)
     withdraw_all(desk)

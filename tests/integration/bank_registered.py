@@ -1,7 +1,9 @@
 #!/usr/bin/python3
 """Bank files with a registered list: edits on disk, waiting accounts, and a successor."""
+import datetime
 import os
 import pathlib
+import re
 import shutil
 import time
 from typing import Any
@@ -9,11 +11,13 @@ from typing import Any
 import harness
 import play_bank
 from bank import OWN, SOLAR, Desk, ordered, wallets
+from bank_dates import HOMES, register
 from bank_issued import (blocked, edit, files, left, move_account, open_desk, sign, sources,
                          withdraw_all)
+from decades import Clock
 from harness import check, equal
 
-CHECKER = "enedis"
+CHECKER, SUCCESSOR = "enedis", "tax.collector"
 
 
 def store(desk: Desk, *options: str) -> None:
@@ -116,9 +120,56 @@ def other_machine(desk: Desk) -> None:
           "a file with a withdrawn order fails, although it is archived")
 
 
+def appoint_successor(desk: Desk, day: datetime.date) -> None:
+    text = pathlib.Path(harness.contract_for(desk.bench.folder, "2026-07-01",
+                                             "Europe/Paris")).read_text()
+    text = re.sub(r"version (\d+) effective .*",
+                  lambda m: f"version {int(m[1]) + 1} effective {day} replaces {m[1]}", text, count=1)
+    pathlib.Path(desk.path("next.rules")).write_text(text.replace(f'"{OWN}"', f'"{SUCCESSOR}"'))
+    desk.bench.run("contract", "deploy", desk.path("next.rules"))
+
+
+def successor(desk: Desk, clock: Clock) -> None:
+    """The organiser orders one debit. Her successor, at another institution, orders the rest."""
+    bench, today = desk.bench, datetime.date.today()
+    profile = register(bench, SUCCESSOR)
+    appoint_successor(desk, today + datetime.timedelta(2))
+    desk.day += datetime.timedelta(21)
+    desk.next_day()
+    before = desk.export("--only", "collect", "--except", "home", profile=bench.role(OWN))
+    equal(ordered(before), {"bakery": 50220}, "after the vote, the serving organiser still exports")
+
+    def advance(days: int) -> None:
+        clock.go(days)
+        harness.wait_for(
+            lambda: bench.json("submit", SOLAR, "bank_withdraw", "--as", SUCCESSOR, "--arg=batch=none",
+                               "--arg=who=none", code=1, profile=profile)["time"],
+            "the ledger's time", holds=lambda now: now >= str(today + datetime.timedelta(days - 1)))
+
+    advance(3)
+    desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),
+             profile=bench.role(OWN), code=(1, 2))
+    edit(desk.people, f"\n{OWN},", f"\n{SUCCESSOR},")
+    edit(desk.people, desk.ibans[OWN], play_bank.iban("AT", 1))
+    bench.run("directory", "store", desk.people, "--contract", SOLAR, "--register", profile=profile)
+    report = desk.export(profile=profile)
+    equal((ordered(report), list(left(report, "own_waiting"))), ({"roof": -45770}, ["home"]),
+          "the successor pays unchanged accounts at once, and her own account waits")
+    equal([batch["batch"] for batch in report["open"]], [before["batches"][0]["batch"]],
+          "her predecessor's batch is listed, and not written again")
+    advance(11)
+    equal(ordered(desk.export(profile=profile)), {"roof": -45770, "home": 162},
+          "after seven days she collects the rest")
+    desk.next_day()
+    report = desk.export(profile=profile)
+    equal((ordered(report), sorted(o["who"] for batch in report["open"] for o in batch["orders"])),
+          ({}, ["bakery", "home", "roof"]), "each payment is ordered exactly once")
+
+
 def main(bench: Any, _args: object) -> None:
     os.environ["CONCORDAT_DIRECTORY"] = os.path.join(bench.folder, "directory")
-    bench.up(3)
+    clock = Clock(bench.build, bench.folder)
+    bench.up(3, parties=HOMES)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "directory.rules"))
     desk = open_desk(bench)
     store(desk, "--register", "--checker", CHECKER)
@@ -126,6 +177,7 @@ def main(bench: Any, _args: object) -> None:
     waiting(desk)
     changed_before_file(desk)
     other_machine(desk)
+    successor(desk, clock)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-/* Writes the files of recorded batches. Each is issued once; after that it comes from the archive. */
+/* Writes the files of recorded batches. Each is issued once, and then read from the archive. */
 #include <stdlib.h>
 
 #include "apps/common/bank/bank_export_run.h"

@@ -40,7 +40,8 @@ bool bank_export_names(const struct option_values *names, const struct match_ord
 
 /* ---- bank_export_report.c ---- */
 
-/* Appends a batch's open orders to `list`, with the accounts of `file` if that was found. A planned batch has no file. */
+/* Appends a batch's open orders to `list`, with the accounts of `file` if that was found.
+ * A planned batch has no file. */
 err bank_export_describe(struct bank_export *x, const struct bank_tables_batch *batch,
                          const struct match_order *orders, const struct bank_file *file,
                          json_t *list) ERR_MUST_USE;

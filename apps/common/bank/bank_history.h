@@ -18,7 +18,8 @@ struct bank_past {
     const struct match_order *hold; /* the returned order that stops further ones, or NULL */
 };
 
-/* Reads the orders and their returns; valid until they are read again. The caller frees *ret either way. */
+/* Reads the orders and their returns; valid until they are read again.
+ * The caller frees *ret either way. */
 err bank_history_read(struct bank_tables *b, struct archive *archive,
                       struct bank_history *ret) ERR_MUST_USE;
 
