@@ -43,8 +43,9 @@ def refused(desk: Desk, what: str, *options: str) -> None:
 
 
 def unsigned_changes(desk: Desk) -> None:
-    equal(set(ordered(desk.bench.json("bank", "export", SOLAR, "--due", str(desk.day), "--dry-run"))),
-          {"bakery", "home", "roof"}, "the stored list needs no --people, and its first load no wait")
+    report = desk.bench.json("bank", "export", SOLAR, "--due", str(desk.day), "--dry-run")
+    equal(set(ordered(report)), {"bakery", "home", "roof"},
+          "the stored list needs no --people, and its first load no wait")
     edited = copy_directory(desk, "edited")
     edit(os.path.join(edited, SOLAR, OWN + ".csv"), desk.ibans["roof"], play_bank.iban("NL", 1))
     refused(desk, "an IBAN edited on disk", "--directory", edited)
@@ -88,7 +89,7 @@ def changed_before_file(desk: Desk) -> None:
     pathlib.Path(other, SOLAR, "bank-plans.json").unlink()
     for options in ([], ["--directory", other]):
         equal(blocked(desk.export("--only", "pay", *options, code=1)),
-              [("roof", "account_changed")], "even a confirmed change stays out of an earlier order")
+              [("roof", "account_changed")], "a confirmed change stays out of an earlier order")
     withdraw_all(desk)
 
 
@@ -124,7 +125,8 @@ def appoint_successor(desk: Desk, day: datetime.date) -> None:
     text = pathlib.Path(harness.contract_for(desk.bench.folder, "2026-07-01",
                                              "Europe/Paris")).read_text()
     text = re.sub(r"version (\d+) effective .*",
-                  lambda m: f"version {int(m[1]) + 1} effective {day} replaces {m[1]}", text, count=1)
+                  lambda m: f"version {int(m[1]) + 1} effective {day} replaces {m[1]}",
+                  text, count=1)
     pathlib.Path(desk.path("next.rules")).write_text(text.replace(f'"{OWN}"', f'"{SUCCESSOR}"'))
     desk.bench.run("contract", "deploy", desk.path("next.rules"))
 
@@ -142,8 +144,9 @@ def successor(desk: Desk, clock: Clock) -> None:
     def advance(days: int) -> None:
         clock.go(days)
         harness.wait_for(
-            lambda: bench.json("submit", SOLAR, "bank_withdraw", "--as", SUCCESSOR, "--arg=batch=none",
-                               "--arg=who=none", code=1, profile=profile)["time"],
+            lambda: bench.json("submit", SOLAR, "bank_withdraw", "--as", SUCCESSOR,
+                               "--arg=batch=none", "--arg=who=none", code=1,
+                               profile=profile)["time"],
             "the ledger's time", holds=lambda now: now >= str(today + datetime.timedelta(days - 1)))
 
     advance(3)

@@ -551,19 +551,28 @@ static err fit(struct bank_tables *b)
     return err_ok();
 }
 
+static bool acts_for(const struct profile *profile, const char *party)
+{
+    return profile_key_path(profile, party) != NULL ||
+           bytes_equal(session_text(profile->party), bytes_text(party));
+}
+
 /* The party that signs orders. Another that books the statements may use a list of her own. */
 static const char *find_issuer(struct bank_tables *b)
 {
-    const struct bytes reader = session_text(b->session.profile.party);
     const bool takes_own_list = !b->settings.for_orders && b->settings.people != NULL;
     const char *issuer = NULL;
     for (size_t i = 0; i < BANK_EVENT_COUNT; i++) {
         const struct rules_event_facts *e =
             rules_program_event_find(law_today(&b->law), bytes_text(BANK_EVENTS[i]));
-        if (e != NULL && e->signer_count == 1 &&
-            (issuer == NULL || (takes_own_list && bytes_equal(e->signers[0], reader)))) {
-            issuer = arena_text(&b->arena, e->signers[0]);
+        if (e == NULL || e->signer_count != 1) {
+            continue;
         }
+        const char *signer = arena_text(&b->arena, e->signers[0]);
+        if (!takes_own_list || acts_for(&b->session.profile, signer)) {
+            return signer;
+        }
+        issuer = issuer == NULL ? signer : issuer;
     }
     if (issuer != NULL) {
         return issuer;
