@@ -123,7 +123,6 @@ def other_machine(desk: Desk) -> None:
 
 def appoint_successor(desk: Desk, day: datetime.date) -> None:
     text = pathlib.Path(harness.ROOT, "contracts", "solar.rules").read_text()
-    text = text.partition("\nexample ")[0]
     text = re.sub(r"version (\d+) effective .*",
                   lambda m: f"version {int(m[1]) + 1} effective {day} replaces {m[1]}",
                   text, count=1)
