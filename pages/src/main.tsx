@@ -1,6 +1,8 @@
 /** The pages: which areas there are, in the order of the menu. */
 import "./style.css";
 import { render } from "preact";
+import { accounts } from "./accounts";
+import { AccountAlert } from "./accounts/Alert";
 import { ballot } from "./ballot";
 import { card } from "./card";
 import { identify } from "./card/identify";
@@ -40,6 +42,7 @@ const AREAS = [
   forms,
   looks,
   keys,
+  accounts,
   directory,
   invitations,
   cosign,
@@ -50,4 +53,4 @@ const AREAS = [
 ];
 
 guardVisits();
-render(<App areas={AREAS} Entry={Entry} />, document.body);
+render(<App areas={AREAS} Entry={Entry} Alert={AccountAlert} />, document.body);

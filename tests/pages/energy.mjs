@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { signUp, step } from "./journey.mjs";
 import { play } from "./stage.mjs";
 
@@ -19,6 +20,8 @@ async function download(stage, role) {
   await page.getByRole("heading", { level: 1, name: page.t("my.bills") }).waitFor();
   await page.press(page.getByRole("link", { name }));
   const { path } = await page.saved("my.bill.pdf");
+  const issued = join(stage.story.documents, stage.story.months.at(-1).slice(0, 7), basename(path));
+  assert.ok(readFileSync(path).equals(readFileSync(issued)), `${path} differs from the issued file`);
   await step(stage, page, `${role}-bill`);
   await page.context().close();
   return execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });

@@ -1,5 +1,6 @@
 # Whichever comes first builds the site.
 foreach name : [
+  'accounts',
   'ballot',
   'care',
   'cases',

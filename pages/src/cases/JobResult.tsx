@@ -2,7 +2,7 @@
 import type { SchemaField } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
 import { type Community, signerOf } from "../community/contract";
-import { type Event, type Job, runJob } from "../community/job";
+import { type Job, runJob } from "../community/job";
 import type { Mapping } from "../community/mapping";
 import { Said } from "../community/parts";
 import {
@@ -14,6 +14,7 @@ import {
   questionsOf,
 } from "../community/questions";
 import { Recording } from "../community/recording";
+import type { Event } from "../community/requests";
 import { labelOf } from "../forms/labels";
 import { Choice, Form, save } from "../shell/controls";
 import type { Order } from "../shell/desk";
@@ -26,6 +27,7 @@ import { t } from "../shell/words";
 import { FIRST_ROWS, type Line } from "./content";
 import { show } from "./display";
 import type { ActionProps } from "./EventAction";
+import { Reissue } from "./Reissue";
 import { Lines } from "./SectionCard";
 import { type SkippedRow, SkippedRows } from "./SkippedRows";
 import { type Source, typed } from "./source";
@@ -35,7 +37,13 @@ export const LIST_IMPORT = "import-list";
 
 type Options = Record<string, string>;
 type Result = Job<
-  { skipped?: number; skipped_rows?: SkippedRow[]; taken?: string[]; missing?: string[] },
+  {
+    skipped?: number;
+    skipped_rows?: SkippedRow[];
+    taken?: string[];
+    missing?: string[];
+    outdated?: number;
+  },
   Fields
 >;
 
@@ -239,6 +247,9 @@ export function JobResult(props: ActionProps & { order: Order }) {
               <Taken names={job.report.taken} onAnswer={onAnswer} />
             ) : (
               <Output job={job} {...preview} />
+            )}
+            {!!job.report?.outdated && (
+              <Reissue contract={props.scope.source.contract} onAnswer={onAnswer} />
             )}
           </>
         )}

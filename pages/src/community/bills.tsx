@@ -1,13 +1,14 @@
 /** A month's bills, made by the desk, to be saved. */
 import { useState } from "preact/hooks";
 import { Action, Form, save } from "../shell/controls";
-import { desk, type Work } from "../shell/desk";
+import type { Work } from "../shell/desk";
 import { Card, Notice, Table } from "../shell/layout";
 import { language, t } from "../shell/words";
 import type { Community } from "./contract";
 import { Invoices } from "./invoices";
-import { filesOf, linesOf } from "./job";
+import { filesOf, runAndSeal } from "./job";
 import { PeopleField, Person, Said, useList } from "./parts";
+import { linesOf } from "./requests";
 
 const ALL = "all.html";
 
@@ -58,7 +59,7 @@ export function Bills({ of, month, isDraft }: { of: Community; month: string; is
   const files = filesOf("people", [people]);
   async function make(strict: boolean): Promise<void> {
     const order = { options: { ...options, strict: `${strict}` }, files };
-    setMade({ people, work: await desk(of.isSeller ? "invoices" : "bills", order) });
+    setMade({ people, work: await runAndSeal(of.isSeller ? "invoices" : "bills", order) });
   }
   const work = made?.people === people ? made?.work : undefined;
   const lines = work?.findings ?? [];
@@ -86,7 +87,12 @@ export function Bills({ of, month, isDraft }: { of: Community; month: string; is
       {work &&
         !none &&
         (of.isSeller ? (
-          <Invoices key={work} work={work} order={{ options, files }} />
+          <Invoices
+            key={work}
+            work={work}
+            order={{ options, files }}
+            onReissued={() => make(false)}
+          />
         ) : (
           <Made key={work} month={month} work={work} />
         ))}

@@ -3,13 +3,14 @@ import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
 import { type Bill, euros } from "../my/bills";
 import { Action, Choice, save } from "../shell/controls";
-import { desk, type Order, type Work } from "../shell/desk";
+import type { Order, Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
-import { Notice, Table } from "../shell/layout";
+import { Badge, Notice, Table } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { t, UserError, type Word } from "../shell/words";
-import { linesOf } from "./job";
+import { runAndSeal } from "./job";
 import { Person, Said, shortDay } from "./parts";
+import { linesOf } from "./requests";
 
 /** Keeps a job's response within the gateway's limit. */
 const MEMBERS_PER_JOB = 50;
@@ -21,7 +22,10 @@ const LABELS: Record<string, Word> = {
 };
 
 async function filesFor(job: string, { options, files }: Order, parties: string[]) {
-  const work = await desk(job, { options: { ...options, member: parties.join("\n") }, files });
+  const work = await runAndSeal(job, {
+    options: { ...options, member: parties.join("\n") },
+    files,
+  });
   if (work.exit !== 0) {
     const why = work.findings.map(translate).join(" · ");
     throw new UserError(`${t("community.bills.not")} ${why}`);
@@ -83,7 +87,8 @@ async function saveOne(order: Order, party: string, stem: string | undefined): P
   save(file.name, file.content);
 }
 
-export function Invoices({ work, order }: { work: Work; order: Order }) {
+export function Invoices(props: { work: Work; order: Order; onReissued(): Promise<void> }) {
+  const { work, order } = props;
   const { month, draft } = order.options ?? {};
   const rows = linesOf(work.output)
     .map((line): Bill => JSON.parse(line))
@@ -91,6 +96,10 @@ export function Invoices({ work, order }: { work: Work; order: Order }) {
       ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
       ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
     ]);
+  async function reissue(party: string): Promise<void> {
+    await filesFor("bills", { ...order, options: { ...order.options, reissue: "true" } }, [party]);
+    await props.onReissued();
+  }
 
   return (
     <>
@@ -99,6 +108,9 @@ export function Invoices({ work, order }: { work: Work; order: Order }) {
           ? t("community.drafts.made")
           : t("community.bills.documents", { count: rows.length })}
       </Notice>
+      {rows.some(({ archive }) => archive?.outdated) && (
+        <Notice tone="warn">{t("archive.outdated")}</Notice>
+      )}
       {!draft && <Mailing order={order} documents={rows} />}
       <div class="buttons">
         {work.files
@@ -121,11 +133,19 @@ export function Invoices({ work, order }: { work: Work; order: Order }) {
           { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
           {
             head: t("community.bill"),
-            cell: ({ party, number, file }) => (
-              <Action
-                label={t("my.bill.pdf", { number: number ?? t("community.draft") })}
-                run={() => saveOne(order, party, file)}
-              />
+            cell: ({ party, number, file, archive }) => (
+              <>
+                <Action
+                  label={t("my.bill.pdf", { number: number ?? t("community.draft") })}
+                  run={() => saveOne(order, party, file)}
+                />
+                {archive && archive.revision > 1 && (
+                  <Badge tone="info">{t("archive.reissued")}</Badge>
+                )}
+                {archive?.outdated && (
+                  <Action label={t("archive.reissue")} run={() => reissue(party)} />
+                )}
+              </>
             ),
           },
         ]}

@@ -1,27 +1,21 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
+
+import { REGISTRY } from "../directory/registry";
+import { confirmPresence } from "../entry/passkey";
 import { desk, type Order, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
-import type { Visit } from "../shell/visit";
-import { t, UserError } from "../shell/words";
+import { visit } from "../shell/visit";
 import type { Community } from "./contract";
 import type { Mapping } from "./mapping";
-
-export type Actor = Pick<Visit, "party" | "ledger">;
-
-/** Arguments are as JSON has them: an amount is "12.50 EUR". */
-export interface Event<Args> {
-  contract: string;
-  action: string;
-  args: Args;
-}
-
-/** A line of the command's --unsigned. */
-export interface Unsigned<Args = object> {
-  id: string;
-  as: string;
-  atomic: boolean;
-  events: Event<Args>[];
-}
+import {
+  type Actor,
+  type Event,
+  insist,
+  REQUESTS,
+  requestsOf,
+  submitAll,
+  type Unsigned,
+} from "./requests";
 
 export interface Job<Report, Args> {
   exit: number;
@@ -35,19 +29,24 @@ export interface Job<Report, Args> {
   events: Event<Args>[];
 }
 
-const REQUESTS = "requests.jsonl";
-
-export function linesOf(text: string): string[] {
-  return text.split("\n").filter((line) => line.trim() !== "");
-}
-
 export function filesOf(role: string, files: (File | undefined)[]) {
   return files.flatMap((file) => (file ? [{ role, file }] : []));
 }
 
-/** The desk is one institution's program: its requests are trusted no further than this. */
-export function insist(holds: boolean, what: string): void {
-  if (!holds) throw new UserError(t("community.mismatch"), { cause: what });
+/** Records the documents that a job issues before they can be saved. Returns its other requests. */
+export async function runAndSeal<Args>(name: string, order: Order, as: Actor = visit()) {
+  const work = await desk(name, order);
+  const all = requestsOf<Args & { list_of?: string }>(work, as.party);
+  const isSeal = ({ contract, action, args }: Event<{ list_of?: string }>) =>
+    contract === REGISTRY && action === "seal" && args.list_of === order.options?.contract;
+  const seals = all.filter(({ events }) => events.every(isSeal));
+  if (seals.length > 0) await confirmPresence();
+  await submitAll(seals);
+  return {
+    ...work,
+    files: work.files.filter((file) => file.name !== REQUESTS),
+    requests: all.filter((request) => !seals.includes(request)),
+  };
 }
 
 /** Options without a value are left out. */
@@ -57,13 +56,8 @@ export async function runJob<Report, Args>(
 ): Promise<Job<Report, Args>> {
   const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
   const options = { ...Object.fromEntries(given), contract: job.of.name };
-  const work = await desk(job.name, { ...order, options });
-  const text = new TextDecoder().decode(work.files.find(({ name }) => name === REQUESTS)?.content);
-  const requests = linesOf(text).map((line): Unsigned<Args> => JSON.parse(line));
+  const { requests, ...work } = await runAndSeal<Args>(job.name, { ...order, options }, job.as);
   const events = requests.flatMap((request) => request.events);
-  for (const { id, as } of requests) {
-    insist(as === job.as.party && /^[0-9a-f]{32}$/.test(id), `a request ${id} of ${as}`);
-  }
   for (const { contract, action } of events) {
     insist(
       [job.of.name, ...(job.others ?? [])].includes(contract) && job.actions.includes(action),
@@ -76,7 +70,7 @@ export async function runJob<Report, Args>(
     report: Object.keys(report).length === 0 ? undefined : report,
     mapping,
     findings: work.findings,
-    files: work.files.filter(({ name }) => name !== REQUESTS),
+    files: work.files,
     requests,
     events,
   };

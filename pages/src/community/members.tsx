@@ -5,12 +5,12 @@ import { useState } from "preact/hooks";
 import { addDays } from "../forms/days";
 import { Form } from "../forms/Form";
 import { href } from "../shell/area";
-import { Action, Files, Form as Questions, save, useAction } from "../shell/controls";
+import { Action, Files, Form as Questions, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { hasDirectory, loadNames } from "../shell/names";
+import { loadNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
@@ -27,7 +27,7 @@ import {
 } from "./contract";
 import { filesOf, runJob } from "./job";
 import { AdmitOne, SamePerson } from "./names";
-import { adoptMemberList, Fold, keepList, Said, Storage, shortDay, withName } from "./parts";
+import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "./parts";
 import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
 import { Terms } from "./terms";
@@ -135,11 +135,10 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
     return { ...done, dropped, hasNames: people.some(({ name }) => name) };
   }, [file, same, answers]);
   const [isAdmitted, setAdmitted] = useState(false);
-  const finish = useAction(async () => {
+  function finish(): void {
     onDone();
-    const isWhole = hasDirectory() && load.value?.hasNames && load.value.dropped === 0;
-    await (isWhole ? keepList(of.name, file) : Promise.resolve()).finally(() => setAdmitted(true));
-  });
+    setAdmitted(true);
+  }
   const side = ({ price }: Admission) => t(price ? "community.made" : "community.used");
   return (
     <>
@@ -187,16 +186,16 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                     as={job.as}
                     requests={requests}
                     label={t("community.list.admit")}
-                    onDone={finish.start}
+                    onDone={finish}
                   />
                 </>
               )}
-              {finish.note}
+
               {hasNames && dropped > 0 && (
                 <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>
               )}
               {hasNames && (isAdmitted || events.length === 0) && (
-                <Storage contract={of.name} file={file} />
+                <Storage contract={of.name} file={file} atOnce={isAdmitted && dropped === 0} />
               )}
             </>
           );

@@ -3,18 +3,20 @@
 import { useMemo, useState } from "preact/hooks";
 import { addDays } from "../forms/days";
 import { Form as EventForm } from "../forms/Form";
-import { Choice, Field, Form, save } from "../shell/controls";
+import { Action, Choice, Field, Form, save } from "../shell/controls";
 import { Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
-import { Card, Notice, Table } from "../shell/layout";
+import { Card, Facts, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
-import { filesOf, insist, type Job, runJob } from "./job";
-import { Fold, Message, money, Person, Said, withName } from "./parts";
+import { filesOf, type Job, runJob } from "./job";
+import { Fold, money, Person, Said, withName } from "./parts";
+import { type Obstacle, type Payee, PayeeAccount, Reason } from "./payees";
 import { Recording } from "./recording";
+import { insist } from "./requests";
 
 interface Batch {
   batch: string;
@@ -22,22 +24,26 @@ interface Batch {
   due: string;
   sum: string;
   new: boolean;
-  orders: { who: string; name: string; amount: string }[];
+  orders: (Payee & { who: string; name: string; amount: string })[];
+  /** Why its file cannot be written. */
+  blocked?: Obstacle[];
 }
 
 interface Report {
+  account?: string;
+  previous_account?: string;
   batches: Batch[];
   open: Batch[];
-  left: { who: string; way: Batch["way"]; amount: string; why: string }[];
+  left: (Obstacle & { way: Batch["way"]; amount: string })[];
 }
 
 type Export = Job<Report, { batch: string; way: string; due: string; whom: string[] }>;
-type Asked = { options: Record<string, string>; people: File };
+type Asked = { options: Record<string, string>; people: File; released: string[] };
 
-async function exportOf(of: Community, { options, people }: Asked): Promise<Export> {
+async function exportOf(of: Community, { options, people, released }: Asked): Promise<Export> {
   const job: Export = await runJob(
     { name: "bank-export", actions: ["bank_order"], of, as: visit() },
-    { options, files: filesOf("people", [people]) },
+    { options: { ...options, release: released.join("\n") }, files: filesOf("people", [people]) },
   );
   const shown = (job.report?.batches ?? [])
     .filter((batch) => batch.new)
@@ -67,6 +73,7 @@ function Orders({ batch }: { batch: Batch }) {
             head: t("arg.name"),
             cell: (order) => <Person party={order.who} name={order.name} />,
           },
+          { head: "IBAN", cell: (order) => <PayeeAccount {...order} /> },
           { head: t("community.amount"), cell: (order) => money(order.amount), figures: true },
         ]}
       />
@@ -81,6 +88,20 @@ function SaveFile({ batch, job }: { batch: Batch; job: Export }) {
     <button type="button" class="primary" onClick={() => save(file.name, file.content)}>
       {t("community.save.file", { name: file.name })}
     </button>
+  );
+}
+
+function Blocked({ batch: { batch, blocked } }: { batch: Batch }) {
+  if (!blocked?.length) return null;
+  return (
+    <Notice tone="bad" live="alert">
+      <p>{t("bank.blocked", { name: batch })}</p>
+      {blocked.map((one, index) => (
+        <p key={index}>
+          <b>{withName(one.who)}</b> <Reason {...one} />
+        </p>
+      ))}
+    </Notice>
   );
 }
 
@@ -99,6 +120,9 @@ function Fresh({ of, asked, batches }: { of: Community; asked: Asked; batches: B
       {({ job, all }) => (
         <>
           <p>{t("community.upload")}</p>
+          {job.report?.open.map((batch) => (
+            <Blocked key={batch.batch} batch={batch} />
+          ))}
           {all
             .filter((one) => !one.new && batches.some(({ batch }) => batch === one.batch))
             .map((batch) => (
@@ -125,6 +149,7 @@ function Earlier({ of, batch, job }: { of: Community; batch: Batch; job: Export 
         <>
           <Orders batch={batch} />
           <p>{t("community.order.before")}</p>
+          <Blocked batch={batch} />
           <p>
             <SaveFile batch={batch} job={job} />
           </p>
@@ -145,7 +170,15 @@ function Earlier({ of, batch, job }: { of: Community; batch: Batch; job: Export 
   );
 }
 
-function Left({ left }: { left: Report["left"] }) {
+type Release = (who: string) => Promise<void>;
+
+function Left({ left, onRelease }: { left: Report["left"]; onRelease: Release }) {
+  const reason = (one: Report["left"][number]) => (
+    <>
+      <Reason {...one} />
+      {one.cause === "held" && <Action label={t("bank.release")} run={() => onRelease(one.who)} />}
+    </>
+  );
   return (
     <>
       <h3>{t("community.not_ordered")}</h3>
@@ -155,7 +188,7 @@ function Left({ left }: { left: Report["left"] }) {
         columns={[
           { head: t("arg.name"), cell: (one) => withName(one.who) },
           { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
-          { head: t("community.why"), cell: (one) => <Message line={{ text: one.why }} /> },
+          { head: t("community.why"), cell: reason },
           { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
         ]}
       />
@@ -163,7 +196,13 @@ function Left({ left }: { left: Report["left"] }) {
   );
 }
 
-function Due(props: { of: Community; asked: Asked; job: Export; report: Report }) {
+function Due(props: {
+  of: Community;
+  asked: Asked;
+  job: Export;
+  report: Report;
+  onRelease: Release;
+}) {
   const { of, asked, job, report } = props;
   const [ordered, setOrdered] = useState(false);
   const fresh = report.batches.filter((batch) => batch.new);
@@ -173,10 +212,24 @@ function Due(props: { of: Community; asked: Asked; job: Export; report: Report }
       <Notice tone="info" live="status">
         <p>{t(fresh.length > 0 ? "community.order.look" : "community.order.none")}</p>
       </Notice>
+      {report.account && (
+        <Facts
+          items={[
+            [
+              t("bank.own"),
+              <PayeeAccount
+                key="own"
+                iban={report.account}
+                previous_iban={report.previous_account}
+              />,
+            ],
+          ]}
+        />
+      )}
       {fresh.map((batch) => (
         <Orders key={batch.batch} batch={batch} />
       ))}
-      {report.left.length > 0 && <Left left={report.left} />}
+      {report.left.length > 0 && <Left left={report.left} onRelease={props.onRelease} />}
       {fresh.length > 0 && (
         <Recording
           as={visit()}
@@ -215,8 +268,8 @@ export function Ordering({
     value: options[name],
     onValue: (value: string) => draft.edit({ [name]: value }),
   });
-  async function look(): Promise<void> {
-    const asked = { options, people };
+  async function look(released: string[] = []): Promise<void> {
+    const asked = { options, people, released };
     setShown({ asked, job: await exportOf(of, asked) });
   }
   const current = shown?.asked.options === options && shown.asked.people === people && shown;
@@ -259,7 +312,13 @@ export function Ordering({
       )}
       {current &&
         (current.job.report ? (
-          <Due key={current} of={of} {...current} report={current.job.report} />
+          <Due
+            key={current}
+            of={of}
+            {...current}
+            report={current.job.report}
+            onRelease={(who) => look([...current.asked.released, who])}
+          />
         ) : (
           <Said tone="bad" title={t("community.faults")} lines={current.job.findings} />
         ))}

@@ -3,9 +3,10 @@
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { storedList, storeList } from "../directory/list";
+import { storedList } from "../directory/list";
+import { Storing } from "../directory/Storing";
 import { currentPath, href } from "../shell/area";
-import { Action, Files } from "../shell/controls";
+import { Files } from "../shell/controls";
 import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
@@ -85,8 +86,7 @@ export async function restoreList(contract: string): Promise<void> {
   dispatchEvent(new Event("community-list"));
 }
 
-export async function keepList(contract: string, file: File): Promise<void> {
-  await storeList(contract, file);
+function markStored(contract: string, file: File): void {
   stored.add(file);
   lists.set(`${contract} people`, file);
   dispatchEvent(new Event("community-list"));
@@ -142,17 +142,29 @@ export function ListField(props: { name: string; label: string; hint: string }) 
   );
 }
 
-/** Says that the list is stored, or offers to store it. */
-export function Storage({ contract, file }: { contract: string; file: File }) {
+/** Says that the list is stored, or offers to store it. `atOnce` skips the offer. */
+export function Storage(props: { contract: string; file: File; atOnce?: boolean }) {
+  const { contract, file } = props;
+  const [accepted, setAccepted] = useState<File>();
   useList(`${contract} people`);
   if (!hasDirectory()) return null;
-  return stored.has(file) ? (
-    <p class="hint">
-      {t("community.list.stored")} <a href={href("directory")}>{t("community.list.update")}</a>
-    </p>
-  ) : (
+  if (stored.has(file)) {
+    return (
+      <p class="hint">
+        {t("community.list.stored")} <a href={href("directory")}>{t("community.list.update")}</a>
+      </p>
+    );
+  }
+  if (props.atOnce || accepted === file) {
+    return (
+      <Storing key={file} {...{ contract, file }} onStored={() => markStored(contract, file)} />
+    );
+  }
+  return (
     <div class="buttons">
-      <Action label={t("community.list.store")} run={() => keepList(contract, file)} />
+      <button type="button" onClick={() => setAccepted(file)}>
+        {t("community.list.store")}
+      </button>
     </div>
   );
 }

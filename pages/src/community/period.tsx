@@ -9,11 +9,17 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
-import { insist, type Job, runJob } from "./job";
-import { Said } from "./parts";
+import { type Job, runJob } from "./job";
+import { Said, withName } from "./parts";
 import { Recording } from "./recording";
+import { insist } from "./requests";
 
-type Report = { documents: number; invoiced_cents: number; credited_cents: number };
+type Report = {
+  documents: number;
+  invoiced_cents: number;
+  credited_cents: number;
+  incomplete?: string[];
+};
 type DryRun = Job<Report, { period: string; months: number }>;
 
 /** An open month is proposed with the length of the last period. */
@@ -84,6 +90,13 @@ function Outcome({
               [t("community.period.credited"), euros(report.credited_cents)],
             ]}
           />
+          {!!report.incomplete?.length && (
+            <Notice tone="warn">
+              {t("community.period.incomplete", {
+                names: format.list(report.incomplete.map(withName)),
+              })}
+            </Notice>
+          )}
           <Recording
             key={job}
             as={visit()}

@@ -4,8 +4,9 @@ import * as format from "../shell/format";
 import { Badge, Notice, Table } from "../shell/layout";
 import { t, type Word } from "../shell/words";
 import type { Community } from "./contract";
-import { insist, type Job } from "./job";
+import type { Job } from "./job";
 import { kwh, Said, shortDay, withName } from "./parts";
+import { insist } from "./requests";
 
 interface Line {
   month: string;

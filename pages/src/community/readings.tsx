@@ -10,12 +10,13 @@ import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import type { Community } from "./contract";
-import { type Actor, filesOf, runJob } from "./job";
+import { filesOf, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
 import { Fold, isStored, Lines, ListField, Said, useList } from "./parts";
 import { Allocated, checkReadings, isAllocation, Preview, type ReadingsJob } from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
 import { Recording } from "./recording";
+import type { Actor } from "./requests";
 
 const EXIT_FAULTS = 2;
 

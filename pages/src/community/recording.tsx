@@ -1,36 +1,15 @@
 /** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
-import { type Done, Expired, OutcomeUnknown, Rejected, type Request, ReusedId } from "concordat";
+import type { Done } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { confirmPresence } from "../entry/passkey";
-import { isStale, nextExpiry } from "../outbox/clock";
+import { isStale } from "../outbox/clock";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { rejectionText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { t, UserError } from "../shell/words";
-import type { Actor, Unsigned } from "./job";
-
-async function prepare({ ledger }: Actor, { id, atomic, events }: Unsigned): Promise<Request> {
-  const bytes = Uint8Array.from(id.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
-  const named = events.map(({ contract, action, args }) => ({ contract, event: action, args }));
-  return ledger.prepareMany(named, { id: bytes, atomic, notAfter: await nextExpiry(ledger) });
-}
-
-/** A used id is of the same events, signed earlier or in another window. */
-async function answerOf({ ledger }: Actor, request: Request): Promise<Done> {
-  try {
-    return await request.send({ timeout: 60 });
-  } catch (error) {
-    if (error instanceof Rejected) return error.done;
-    if (error instanceof Expired || error instanceof OutcomeUnknown) {
-      throw new UserError(t("community.interrupted"), { cause: error });
-    }
-    const before = error instanceof ReusedId && (await ledger.outcome(request.id));
-    if (!before) throw error;
-    return before;
-  }
-}
+import { type Actor, answerOf, prepare, type Unsigned } from "./requests";
 
 function Ended({ as, answers }: { as: Actor; answers: Done[] }) {
   const outcomes = answers.flatMap((done) => done.outcomes);

@@ -18,11 +18,12 @@ import {
   optionsOf,
   type Unmatched,
 } from "./decisions";
-import { filesOf, insist, type Job, runJob } from "./job";
+import { filesOf, type Job, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
 import { money, Said, shortDay } from "./parts";
 import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
+import { insist } from "./requests";
 import { Sharing, useSharing } from "./sharing";
 
 interface Entry {

@@ -1,8 +1,8 @@
 /** #/sign: review a request that another party prepared, and sign it with one's own key. */
 import { Refused, type Signer } from "concordat";
 import { useState } from "preact/hooks";
-import type { Unsigned } from "../community/job";
 import { Recording } from "../community/recording";
+import type { Unsigned } from "../community/requests";
 import { contractsSignedBy } from "../directory";
 import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { hasPassed } from "../outbox/clock";

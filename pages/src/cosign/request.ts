@@ -5,7 +5,7 @@ import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { Amount, Duration, type Request, Time } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { ArgsSchema, type Field, type Value } from "concordat/proto/rules";
-import type { Unsigned } from "../community/job";
+import type { Unsigned } from "../community/requests";
 import { dateOf } from "../forms/days";
 import { href } from "../shell/area";
 import { hex } from "../shell/hex";

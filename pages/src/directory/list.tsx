@@ -1,37 +1,14 @@
 /** The visitor's own people list for a contract, stored at this page's gateway. */
-import { useRef, useState } from "preact/hooks";
-import { confirmPresence } from "../entry/passkey";
-import { Action, Files, save, useAction } from "../shell/controls";
-import { desk, type Work } from "../shell/desk";
-import { Notice } from "../shell/layout";
+import { useState } from "preact/hooks";
+import { Action, Files, save } from "../shell/controls";
+import { desk } from "../shell/desk";
 import { Loaded, useLoad } from "../shell/load";
-import { loadMessages, translate } from "../shell/messages";
-import { atThisGateway, loadNames, reloadNames } from "../shell/names";
+import { atThisGateway, loadNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { Storing } from "./Storing";
 
 export { hasDirectory } from "../shell/names";
-
-const ERRORS_SHOWN = 5;
-
-export async function translatedMessages({ findings }: Work): Promise<string[]> {
-  await loadMessages();
-  return findings.map(translate);
-}
-
-/** Replaces the stored list. Throws UserError, and keeps the old list, if the file has errors. */
-export async function storeList(contract: string, file: File) {
-  await confirmPresence(); // bank files take their account numbers from the list
-  const order = { options: { contract }, files: [{ role: "list", file }] };
-  const work = await desk("directory-store", order, atThisGateway());
-  const notices = await translatedMessages(work);
-  if (work.exit !== 0) {
-    throw new UserError(t("directory.refused", { why: notices.slice(-ERRORS_SHOWN).join(" · ") }));
-  }
-  await reloadNames(contract);
-  const { people }: { people: unknown[] } = JSON.parse(work.output);
-  return { count: people.length, notices };
-}
 
 export async function hasStoredList(contract: string): Promise<boolean> {
   return (await loadNames(contract)).owners.includes(visit().party);
@@ -46,20 +23,9 @@ export async function storedList(contract: string): Promise<File | undefined> {
   return new File([content as BlobPart], `${contract}.${isWorkbook ? "xlsx" : "csv"}`);
 }
 
-export function StoredList({ contract, onStored }: { contract: string; onStored?(): void }) {
+export function StoredList({ contract }: { contract: string }) {
   const exists = useLoad(() => hasStoredList(contract), [contract]);
-  const [stored, setStored] = useState<Awaited<ReturnType<typeof storeList>>>();
-  const chosen = useRef<File | undefined>(undefined);
-  const { start, note } = useAction(async () => {
-    setStored(undefined);
-    setStored(await storeList(contract, chosen.current as File));
-    exists.again();
-    onStored?.();
-  });
-  function take([file]: File[]): void {
-    chosen.current = file;
-    void start();
-  }
+  const [chosen, setChosen] = useState<File>();
   async function download(): Promise<void> {
     const file = await storedList(contract);
     if (file) save(file.name, new Uint8Array(await file.arrayBuffer()));
@@ -69,15 +35,13 @@ export function StoredList({ contract, onStored }: { contract: string; onStored?
       {(isStored) => (
         <>
           <p>{t(isStored ? "directory.exists" : "directory.none")}</p>
-          <Files label={t("directory.file")} hint={t("directory.file.hint")} onFiles={take} />
-          {note}
-          {stored && (
-            <Notice tone="good" live="status">
-              <p>{t("directory.stored", { count: stored.count })}</p>
-              {stored.notices.map((line) => (
-                <p key={line}>{line}</p>
-              ))}
-            </Notice>
+          <Files
+            label={t("directory.file")}
+            hint={t("directory.file.hint")}
+            onFiles={([file]) => setChosen(file)}
+          />
+          {chosen && (
+            <Storing key={chosen} contract={contract} file={chosen} onStored={exists.again} />
           )}
           <div class="buttons">
             {isStored && <Action label={t("directory.download")} run={download} />}

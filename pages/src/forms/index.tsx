@@ -13,7 +13,15 @@ import { Form } from "./Form";
 import { maySign, titleOf } from "./labels";
 
 /** Templates whose events for residents have hand-written screens. */
-const WITH_SCREENS = ["care", "care-office", "care-recovery", "documents", "local", "mandates"];
+const WITH_SCREENS = [
+  "care",
+  "care-office",
+  "care-recovery",
+  "directory",
+  "documents",
+  "local",
+  "mandates",
+];
 
 /** A resident acts from a contract's own pages, which offer only what applies to her. */
 async function listedEvents(schema: SchemaReply): Promise<SchemaEvent[]> {

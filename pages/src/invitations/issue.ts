@@ -2,7 +2,7 @@
 
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import { NotFound, OthersData, Refused, Rejected, type Request, type Signer } from "concordat";
-import { translatedMessages } from "../directory/list";
+import { translatedMessages } from "../directory/store";
 import { newCode } from "../entry/code";
 import { heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
 import { nextExpiry } from "../outbox/clock";

@@ -1,6 +1,8 @@
 /** Bills: the list from the ledger's rows, one bill as `concordat bill` makes it at the desk. */
+
 import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { headerParties } from "../cases/functions";
 import { href } from "../shell/area";
 import { save } from "../shell/controls";
 import { desk, type Work } from "../shell/desk";
@@ -123,6 +125,8 @@ interface Document {
   number: number | string | null;
   /** The name of its files, without the extension. */
   file?: string;
+  /** `outdated`: the list now has other details than the issued document. */
+  archive?: { revision: number; outdated: boolean };
   issued: string | null;
   due: string | null;
   vat_cents: number;
@@ -147,7 +151,8 @@ export interface Bill {
 export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
 
 async function billOf(contract: string, month: string) {
-  const [owner] = (await loadNames(contract)).owners;
+  const { organiser } = await headerParties(await visit().ledger.schema(contract));
+  const owner = (await loadNames(contract)).owners.find((party) => party === organiser);
   const options = { contract, month, lang: language(), ...(owner && { "list-of": owner }) };
   const [work] = await Promise.all([desk("bill", { options }), loadMessages()]);
   if (work.output === "" || work.files.length === 0) {

@@ -115,7 +115,7 @@ function Header({ onLanguage }: { onLanguage(): void }) {
   );
 }
 
-export function App({ areas, Entry }: Parts) {
+export function App({ areas, Entry, Alert }: Parts & { Alert: ComponentType }) {
   const [, setChanges] = useState(0);
   const changed = () => setChanges((before) => before + 1);
   useEffect(() => {
@@ -150,6 +150,7 @@ export function App({ areas, Entry }: Parts) {
           {() => (
             <>
               {visit && <Outbox />}
+              {visit?.signer && <Alert />}
               <Screen areas={offered} Entry={Entry} area={area} />
             </>
           )}

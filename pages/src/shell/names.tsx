@@ -13,6 +13,8 @@ export interface Person {
 interface Names {
   /** The parties that have stored a list. */
   owners: string[];
+  /** The owners of the registered lists in force, including an inherited one. */
+  registered: string[];
   byParty: Map<string, string>;
 }
 
@@ -37,12 +39,12 @@ export const atThisGateway = () => ({ nodes: [site().profile.nodes[0]?.name ?? "
 
 async function fetchNames(contract: string): Promise<Names> {
   if (!hasDirectory() || !currentVisit() || ["", "ledger"].includes(contract)) {
-    return { owners: [], byParty: new Map() };
+    return { owners: [], registered: [], byParty: new Map() };
   }
   const work = await desk("directory-names", { options: { contract } }, atThisGateway());
   if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
-  const { owners, names } = JSON.parse(work.output);
-  return { owners, byParty: new Map(Object.entries<string>(names)) };
+  const { owners, registered = [], names } = JSON.parse(work.output);
+  return { owners, registered, byParty: new Map(Object.entries<string>(names)) };
 }
 
 function cached(contract: string): Cached {

@@ -1,0 +1,124 @@
+/** The bank accounts that the visitor can confirm or dispute, as their payee or as a checker. */
+import { headerParties } from "../cases/functions";
+import { type Registration, registryRows } from "../directory/registry";
+import { desk } from "../shell/desk";
+import { hex } from "../shell/hex";
+import { atThisGateway, hasDirectory, loadNames } from "../shell/names";
+import { contractTitle } from "../shell/presentation";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+
+const COMMITMENT_TAG = "concordat directory account 1";
+
+export type List = Registration & { title: string };
+
+/** The ledger's row. `payable` is absent once the account is confirmed. */
+export interface Entry {
+  who: string;
+  iban: Uint8Array;
+  changed: Date;
+  payable?: Date;
+  disputed: boolean;
+}
+
+/** What the gateway's list says. The values are IBAN, BIC, holder, mandate, its day and creditor. */
+export interface Details {
+  name: string;
+  old_iban?: string;
+  proof?: { salt: string; values: string[] };
+}
+
+export interface Account {
+  list: List;
+  entry: Entry;
+  state: "disputed" | "waiting" | "unconfirmed" | "payable";
+  isOwnDispute: boolean;
+  /** Undefined unless they match the ledger's hash. */
+  details: Details | undefined;
+}
+
+/** Anybody can register a list, so only those of a contract's parties, or inherited ones, count. */
+async function trusted(row: Registration): Promise<List[]> {
+  const schema = (await visit().schemas()).find(({ contract }) => contract?.name === row.list_of);
+  if (schema === undefined) return [];
+  const counts =
+    Object.values(await headerParties(schema)).includes(row.owner) ||
+    (await loadNames(row.list_of)).registered.includes(row.owner);
+  return counts ? [{ ...row, title: contractTitle(schema) || row.list_of }] : [];
+}
+
+export async function listsInForce(): Promise<List[]> {
+  const rows = await registryRows<Registration>("register");
+  return (await Promise.all(rows.map(trusted))).flat();
+}
+
+async function entryOf({ owner, list_of }: List, who: string): Promise<Entry | undefined> {
+  const [entry] = await registryRows<Entry>("entry", [owner, list_of, who]);
+  return entry && (entry.iban.length > 0 || entry.disputed) ? entry : undefined;
+}
+
+/** From the ledger alone, so a gateway without the list still announces a change. */
+export async function ownEntries(lists: List[]): Promise<{ list: List; entry: Entry }[]> {
+  const { party } = visit();
+  const found = lists.map(async (list) => {
+    const entry = list.owner === party ? undefined : await entryOf(list, party);
+    return entry ? [{ list, entry }] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function readDirectory<Report>(job: string, list: List): Promise<Partial<Report>> {
+  if (!hasDirectory()) return {};
+  const work = await desk(job, { options: { contract: list.list_of } }, atThisGateway());
+  if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
+  return JSON.parse(work.output);
+}
+
+/** The waiting and disputed accounts that the visitor may read. */
+export async function pendingIn(list: List) {
+  type Report = { accounts: (Details & { owner: string; party: string })[] };
+  const { accounts = [] } = await readDirectory<Report>("directory-waiting", list);
+  return accounts.filter(({ owner }) => owner === list.owner);
+}
+
+async function matches(list: List, entry: Entry, details: Details | undefined): Promise<boolean> {
+  if (details?.proof === undefined) return false;
+  const { salt, values } = details.proof;
+  const texts = [COMMITMENT_TAG, list.list_of, entry.who, salt, ...values];
+  // A separator inside a text would let another value pass as the IBAN.
+  if (texts.some((text) => text.includes("\0"))) return false;
+  const bytes = new TextEncoder().encode(texts.map((text) => `${text}\0`).join(""));
+  return hex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes))) === hex(entry.iban);
+}
+
+async function stateOf({ disputed, payable }: Entry): Promise<Account["state"]> {
+  if (disputed) return "disputed";
+  if (!payable) return "payable";
+  const { clockNs } = await visit().ledger.status();
+  return Number(clockNs / 1_000_000n) < payable.getTime() ? "waiting" : "unconfirmed";
+}
+
+/** A missing or damaged list must not keep her from disputing. */
+export async function ownDetails(list: List): Promise<Details | undefined> {
+  try {
+    type Report = { own: Details & { owner?: string } };
+    const { own } = await readDirectory<Report>("directory-names", list);
+    if (own?.owner === list.owner) return own;
+    return (await pendingIn(list)).find(({ party }) => party === visit().party);
+  } catch {
+    return undefined;
+  }
+}
+
+export async function accountOf(list: List, who: string, details: Details | undefined) {
+  const entry = await entryOf(list, who);
+  if (entry === undefined) return undefined;
+  const keys = [list.owner, list.list_of, who, who === visit().party ? "payee" : "checker"];
+  return {
+    list,
+    entry,
+    state: await stateOf(entry),
+    isOwnDispute: entry.disputed && (await registryRows("objection", keys)).length > 0,
+    details: (await matches(list, entry, details)) ? details : undefined,
+  } satisfies Account;
+}

@@ -1,0 +1,95 @@
+/** Previews a new version of the visitor's list, stores it, and signs it where it can be registered. */
+import { insist, requestsOf, submitAll, type Unsigned } from "../community/requests";
+import { confirmPresence } from "../entry/passkey";
+import { desk, type Work } from "../shell/desk";
+import { loadMessages, translate } from "../shell/messages";
+import { atThisGateway, reloadNames } from "../shell/names";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { hasRegistry, REGISTRY, type Registration, registryRows } from "./registry";
+
+const ERRORS_SHOWN = 5;
+const STORING_EVENTS = ["open", "store", "finish", "forget"];
+
+export interface Change {
+  party: string;
+  name: string;
+  kind: "added" | "changed" | "removed";
+  account: boolean;
+  fields: { field: string; old: string; new: string }[];
+}
+
+interface Report {
+  count: number;
+  added: number;
+  changed: number;
+  removed: number;
+  /** Only the first ones of a long list. */
+  changes: Change[];
+  shared: { iban: string; parties: string[] }[];
+}
+
+export interface Preview {
+  contract: string;
+  file: File;
+  report: Report;
+  notices: string[];
+  isSigned: boolean;
+  registration: Registration | undefined;
+}
+
+type Args = { list_of: string; checker?: string; entries?: { who: string }[]; people?: string[] };
+
+export async function translatedMessages({ findings }: Work): Promise<string[]> {
+  await loadMessages();
+  return findings.map(translate);
+}
+
+/** Removals need no further consent, because the preview shows them. */
+async function runStore(contract: string, file: File, more: Record<string, string>) {
+  const register = `${await hasRegistry()}`;
+  const options = { contract, register, "remove-missing": "true", ...more };
+  const order = { options, files: [{ role: "list", file }] };
+  const work = await desk("directory-store", order, atThisGateway());
+  const notices = await translatedMessages(work);
+  if (work.exit !== 0) {
+    throw new UserError(t("directory.refused", { why: notices.slice(-ERRORS_SHOWN).join(" · ") }));
+  }
+  const report: Report = JSON.parse(work.output);
+  return { report, notices, requests: requestsOf<Args>(work) };
+}
+
+/** Throws UserError if the file has errors. */
+export async function previewList(contract: string, file: File): Promise<Preview> {
+  const { report, notices } = await runStore(contract, file, { check: "true" });
+  const [registration] = await registryRows<Registration>("register", [visit().party, contract]);
+  return { contract, file, report, notices, isSigned: await hasRegistry(), registration };
+}
+
+export const changeCount = ({ added, changed, removed }: Report) => added + changed + removed;
+
+function checkRequests(preview: Preview, checker: string, requests: Unsigned<Args>[]): void {
+  const { report, registration } = preview;
+  const shown = new Set(report.changes.map(({ party }) => party));
+  const showsAll = registration?.loading === false && shown.size === changeCount(report);
+  for (const { contract, action, args } of requests.flatMap(({ events }) => events)) {
+    insist(contract === REGISTRY && STORING_EVENTS.includes(action), `${contract} ${action}`);
+    insist(args.list_of === preview.contract, `the list of ${args.list_of}`);
+    insist(action !== "open" || (args.checker ?? "") === checker, `the checker ${args.checker}`);
+    const people = args.people ?? args.entries?.map(({ who }) => who) ?? [];
+    insist(!showsAll || people.every((who) => shown.has(who)), "other changes than those shown");
+  }
+}
+
+export async function storeList(
+  preview: Preview,
+  checker = "",
+  onProgress?: (fraction: number) => void,
+): Promise<void> {
+  const { contract, file } = preview;
+  await confirmPresence(); // bank files take their account numbers from the list
+  const { requests } = await runStore(contract, file, checker ? { checker } : {});
+  checkRequests(preview, checker, requests);
+  await submitAll(requests, onProgress);
+  await reloadNames(contract);
+}
