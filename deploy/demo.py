@@ -27,7 +27,7 @@ import zoneinfo
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, ROOT)
-from apps.common.demo import Failure, store_list  # noqa: E402
+from apps.common.demo import Failure  # noqa: E402
 from apps.energy.demo import people  # noqa: E402
 from apps.energy.demo.readings import (  # noqa: E402
     generate, import_and_kill_leader, instant, month_bounds, survey, wait_for_agreement)
@@ -178,7 +178,9 @@ class Demo:
         rows = [{"party": parties[role], **row} for role, row in people.roles().items()]
         rows += [{"party": point, **row} for point, (_, row) in people.members(self.points).items()]
         people.write(self.people, rows)
-        store_list(pathlib.Path(self.lab, "ville"), CONTRACT, ORGANISER, pathlib.Path(self.people))
+        stored = pathlib.Path(self.lab, "ville/gateway/directory", CONTRACT)
+        stored.mkdir(parents=True, exist_ok=True)
+        shutil.copy(self.people, stored / f"{ORGANISER}.csv")
         say(f"invented names and bank accounts, for --people and the pages: {self.people}")
 
     def bill(self, household, month):

@@ -43,13 +43,6 @@ def short_path(path: Path) -> str:
     return str(path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path)
 
 
-def store_list(institution: Path, contract: str, owner: str, path: Path) -> None:
-    """Puts a people list into the gateway's directory, as if its owner had uploaded it."""
-    folder = institution / "gateway/directory" / contract
-    folder.mkdir(parents=True, exist_ok=True)
-    shutil.copy(path, folder / f"{owner}.csv")
-
-
 class Story:
     """A lab of three institutions: ville, energie and social."""
 
@@ -98,7 +91,7 @@ class Story:
         self._zone = zone = self.zone_override or zone
         self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
                  "--gateways", "--gateway-host", "localhost", *self._lab_options, *options,
-                 *(f"--manager={party}" for party in managers))
+                 "--directory", *(f"--manager={party}" for party in managers))
 
     def configure_gateway(self, institution: str = "ville", **settings: object) -> None:
         """Sets top-level, one-line keys of gateway.yaml and restarts the gateway."""
@@ -129,6 +122,8 @@ class Story:
             self.run("party", "add", party, "--key", f"{key}.pub", "--as", f"{institution}.officer")
             self.run("party", "profile", party, "--dir", home)
             shutil.copy(key, home)
+            if (self.folder / "directory").exists():
+                (home / "directory").symlink_to("../directory")
             profile["parties"][party] = f"parties/{party}.key"
         self.write("profile.json", json.dumps(profile, indent=2))
 
@@ -158,9 +153,10 @@ class Story:
                           *(f"--as={name}" for name in names),
                           party=names[0] if len(names) == 1 else None)
 
-    def store_list(self, contract: str, owner: str, path: Path, institution: str = "ville") -> None:
-        self.run("directory", "check", path, "--contract", contract, "--owner", owner)
-        store_list(self.folder / institution, contract, owner, path)
+    def store_list(self, contract: str, owner: str, path: Path, *options: str) -> None:
+        """Stores and registers a people list at the first gateway."""
+        self.run("directory", "store", path, "--contract", contract, "--register", *options,
+                 party=owner)
 
     def invite(self, role: str, party: str, institution: str = "ville") -> None:
         """Lists a role whose address holds an invitation. The party need not be registered."""

@@ -61,8 +61,8 @@ class Community:
         shutil.rmtree(self.out, ignore_errors=True)
         self.out.mkdir()
         people.write(self.people, rows)
-        self.story.run("import", "members", self.people, "--contract", CONTRACT, party=MANAGER)
-        self.story.store_list(CONTRACT, MANAGER, self.people)
+        self.story.run("import", "members", self.people, "--contract", CONTRACT, "--register",
+                       party=MANAGER)
 
     def import_readings(self, source: list[str | Path]) -> None:
         story, log = self.story, self.out / "import.log"
@@ -81,7 +81,7 @@ class Community:
     def bill(self, month: date) -> None:
         period = f"{month:%Y-%m}"
         self.story.run("community", "close", CONTRACT, period, party=MANAGER)
-        output = self.story.run("bill", CONTRACT, period, "--people", self.people, "--strict",
+        output = self.story.run("bill", CONTRACT, period, "--strict",
                                 "--out", self.out / period, "--json", party=MANAGER)
         bills = [json.loads(line) for line in output.splitlines()]
         buyers = [bill for bill in bills if bill["bought"]]
@@ -98,7 +98,7 @@ class Community:
         if self.debtors == excepted:
             return
         story = self.story
-        export = story.query("bank", "export", CONTRACT, "--people", self.people, "--only=collect",
+        export = story.query("bank", "export", CONTRACT, "--only=collect",
                              f"--due={self.due}", "--out", self.out,
                              *(f"--except={party}" for party in excepted), party=MANAGER)
         files = sorted(self.out.glob("DD*.xml"))
@@ -109,7 +109,7 @@ class Community:
         story.step("Book a simulated bank's statement of that day")
         statement = self.out / "statement.xml"
         statement.write_text(bank.statement_for(files), encoding="utf-8")
-        story.run("bank", "import", CONTRACT, statement, "--people", self.people, party=MANAGER)
+        story.run("bank", "import", CONTRACT, statement, party=MANAGER)
         story.detail(f"bank and ledger agree: {short_path(statement)}")
 
     def settle(self, months: list[date]) -> None:

@@ -12,7 +12,7 @@ def set_up(story: Story) -> None:
                             institution_iban="FR4900000000000000000000001")
     story.register(OFFICE, COUNCIL, CONTROLLER)
     story.deploy("tax")
-    story.store_list(CONTRACT, OFFICE, people)
+    story.store_list(CONTRACT, OFFICE, people, "--checker", CONTROLLER)
 
     story.step("The council sets the rate for the whole year")
     story.facts["new_year"] = new_year = story.today().replace(month=1, day=1)
@@ -25,8 +25,7 @@ def set_up(story: Story) -> None:
 
     story.facts["notices"] = notices = story.folder / "notices.pdf"
     story.step(f"It prints the notices to {notices}")
-    story.run("letters", "tax-notice", CONTRACT, "--people", people, "--lang=fr", "--pdf", notices,
-              party=OFFICE)
+    story.run("letters", "tax-notice", CONTRACT, "--lang=fr", "--pdf", notices, party=OFFICE)
 
     story.step("It enters an objection that came by letter")
     story.submit(OFFICE, CONTRACT, "object", id="TF-1004", grounds="J’ai vendu ce garage en mars.")
