@@ -3,6 +3,8 @@ with the node. After changing contracts/NAME.access, change the function of that
 import collections
 from types import SimpleNamespace
 
+from policy_oracle_states import FORMER_TRUSTEE
+
 # One `to` of an `allow`. It has either party(this) or condition(this, who), or neither: everybody.
 Rule = collections.namedtuple("Rule", "name subjects party condition represents")
 
@@ -116,6 +118,14 @@ def community(_w, t, h):
            to(lambda x: t["point"]["made", x.meter].owner))
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
     yield "table vat_paid, account vat_due", to(h.tax_office)
+
+
+def directory(_w, t, h):
+    successors = {("registry.directory", FORMER_TRUSTEE): h.trustee}
+    yield "table register", EVERYBODY
+    yield "table entry", to(lambda x: EVERYBODY if x.who == x.owner else None)
+    yield "table entry objection issued", to(lambda x: t["register"][x.owner, x.list_of].checker)
+    yield "table entry objection issued handover", to(lambda x: successors[x.list_of, x.owner])
 
 
 def documents(w, t, _h):
@@ -241,7 +251,7 @@ def verdict(rule, this, role):
     """The rule's name if it opens the item to the role, with a suffix if only by a mandate."""
     if rule.condition:
         return any(attempt(rule.condition, this, who) for who in role.named) and rule.name
-    if not rule.party or (party := attempt(rule.party, this)) in role.owned:
+    if not rule.party or (party := attempt(rule.party, this)) in {EVERYBODY, *role.owned}:
         return rule.name
     return (rule.represents and any(attempt(rule.represents, who, party) for who in role.named)
             and rule.name + " by mandate")

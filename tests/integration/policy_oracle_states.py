@@ -14,6 +14,7 @@ LEGAL_DATE = datetime.date(2001, 1, 1)
 PEOPLE = [f"p{i}" for i in range(5)]
 # Includes a party's name, which as a string must open nothing, and what needs escapes.
 STRINGS = ["agreement", "p1", 'b"\\é', "3 kg"]
+FORMER_TRUSTEE = "p0"  # of the directory's version 1, so that this party has a successor
 EMITTED_PARTIES = "who debtor funder consumer owner issuer meter sensor contractor".split()
 
 
@@ -86,6 +87,8 @@ class Source:
         """Version 1. `events` keep their arguments, and post or write a row so that they show."""
         parts = ["rules 1", f"contract {self.name} version 1 effective {LEGAL_DATE}", '"States"',
                  *self.find(r"^(?:measure|record|table|account) .*")]
+        if self.stem == "directory":
+            parts.append(f'party trustee = "{FORMER_TRUSTEE}"')
         for table, (keys, _) in self.tables.items():
             if keys:
                 parts += [event("table_" + table, *self.put(table)),
@@ -124,6 +127,8 @@ class Values:
         choice = self.draw.choice
         days = {"a_from": (-3, -1, 0, 0, 1), "a_until": (-1, 0, 0, 1, 3, 9)}.get(name, (-1, 0, 1))
         words = [*kind.words, *["active"] * 4 * ("active" in kind.words)]
+        if name == "a_list_of":
+            words = ["registry.directory", "unknown"]
         return {
             kind.BOOL: lambda: {"bool": choice((True, False))},
             kind.INT: lambda: {"int": choice((1, 2))},
