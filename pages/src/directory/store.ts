@@ -2,6 +2,7 @@
 import { insist, requestsOf, submitAll, type Unsigned } from "../community/requests";
 import { confirmPresence } from "../entry/passkey";
 import { desk, type Work } from "../shell/desk";
+import { hex } from "../shell/hex";
 import { loadMessages, translate } from "../shell/messages";
 import { atThisGateway, reloadNames } from "../shell/names";
 import { visit } from "../shell/visit";
@@ -38,7 +39,8 @@ export interface Preview {
   registration: Registration | undefined;
 }
 
-type Args = { list_of: string; checker?: string; entries?: { who: string }[]; people?: string[] };
+type Entry<Hash> = { who: string; details: Hash; iban: Hash };
+type Args = { list_of: string; checker?: string; entries?: Entry<string>[]; people?: string[] };
 
 export async function translatedMessages({ findings }: Work): Promise<string[]> {
   await loadMessages();
@@ -68,15 +70,20 @@ export async function previewList(contract: string, file: File): Promise<Preview
 
 export const changeCount = ({ added, changed, removed }: Report) => added + changed + removed;
 
-function checkRequests(preview: Preview, checker: string, requests: Unsigned<Args>[]): void {
+async function checkRequests(preview: Preview, checker: string, requests: Unsigned<Args>[]) {
   const { report, registration } = preview;
   const shown = new Set(report.changes.map(({ party }) => party));
   const showsAll = registration?.loading === false && shown.size === changeCount(report);
+  // The owner's entry is signed with every version, even if it is unchanged.
+  const owner = visit().party;
+  const [own] = await registryRows<Entry<Uint8Array>>("entry", [owner, preview.contract, owner]);
+  const isChange = ({ who, details, iban }: Entry<string>) =>
+    who !== owner || details !== hex(own?.details) || iban !== hex(own?.iban);
   for (const { contract, action, args } of requests.flatMap(({ events }) => events)) {
     insist(contract === REGISTRY && STORING_EVENTS.includes(action), `${contract} ${action}`);
     insist(args.list_of === preview.contract, `the list of ${args.list_of}`);
     insist(action !== "open" || (args.checker ?? "") === checker, `the checker ${args.checker}`);
-    const people = args.people ?? args.entries?.map(({ who }) => who) ?? [];
+    const people = args.people ?? args.entries?.filter(isChange).map(({ who }) => who) ?? [];
     insist(!showsAll || people.every((who) => shown.has(who)), "other changes than those shown");
   }
 }
@@ -89,7 +96,7 @@ export async function storeList(
   const { contract, file } = preview;
   await confirmPresence(); // bank files take their account numbers from the list
   const { requests } = await runStore(contract, file, checker ? { checker } : {});
-  checkRequests(preview, checker, requests);
+  await checkRequests(preview, checker, requests);
   await submitAll(requests, onProgress);
   await reloadNames(contract);
 }
