@@ -9,6 +9,7 @@ import * as format from "../shell/format";
 import { hex } from "../shell/hex";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
+import { readHeading } from "./heading";
 
 export interface Motion {
   proposal: Proposal;
@@ -45,7 +46,7 @@ export async function askMotions(which: { number?: bigint; ended?: boolean }): P
   const contracts = deploys ? await visit().contracts() : [];
   return proposals.map((proposal) => {
     const args = argsOf(proposal);
-    const [, contract, , , replaces] = HEADING.exec(args.text ?? "") ?? [];
+    const { contract, replaces } = readHeading(args.text ?? "") ?? {};
     const amends = contracts.some(
       ({ name, version }) => name === contract && `${version}` === replaces,
     );
@@ -53,14 +54,9 @@ export async function askMotions(which: { number?: bigint; ended?: boolean }): P
   });
 }
 
-const HEADING =
-  /^[ \t]*contract\s+(\S+)\s+version\s+(\d+)\s+effective\s+(\d{4}-\d\d-\d\d)(?:\s+replaces\s+(\d+))?/m;
-
 export function headingOf({ args, amends }: Motion) {
-  const [, contract, version = "", effective = "", replaces = ""] =
-    HEADING.exec(args.text ?? "") ?? [];
-  if (contract === undefined) return undefined;
-  return { contract, version, effective, replaces: amends ? replaces : "" };
+  const heading = readHeading(args.text ?? "");
+  return heading && { ...heading, replaces: amends ? heading.replaces : "" };
 }
 
 /** A name of the ledger's own, in words if the table has them. */
