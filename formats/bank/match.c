@@ -78,21 +78,6 @@ static void carry_out(struct match *m, const struct line *l, struct match_order 
     }
 }
 
-/* False if the payment neither was split nor is to be. */
-static bool take_split(struct match *m, const struct line *l, const struct match_word *w)
-{
-    if (w != NULL && w->share_count > 0) {
-        match_split(m, l, w->shares, w->share_count);
-    } else if (match_booked(m, match_ref(m, l->ref, "s", 1)) == NULL) {
-        return false;
-    } else if (w != NULL && w->to != NULL) {
-        match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);
-    } else {
-        m->there++;
-    }
-    return true;
-}
-
 /* ---- fees and returns ---- */
 
 static void take_fee(struct match *m, const struct line *l)
@@ -120,7 +105,7 @@ static void take_rest(struct match *m, struct line l, int64_t returned,
     }
     const struct match_word *w = word_on(m, l.ref);
     w = w != NULL ? w : inherited;
-    if (take_split(m, &l, w)) {
+    if (match_take_split(m, &l, w)) {
         return;
     }
     const struct match_booking *booked = match_booked(m, l.ref);
@@ -602,7 +587,7 @@ static void take_line(struct match *m, struct line *l)
     if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL) {
         o->return_code = p->reason; /* also if an earlier import has booked the return */
     }
-    if (match_doubles_take(m, l, w, o) || take_split(m, l, w)) {
+    if (match_doubles_take(m, l, w, o) || match_take_split(m, l, w)) {
         return;
     }
     if (l->whole || match_booked(m, l->ref) != NULL) {

@@ -185,8 +185,8 @@ static bool settles_order(const struct match *m, const struct line *l)
     return false;
 }
 
-void match_split(struct match *m, const struct line *l, const struct match_share *shares,
-                 size_t count)
+static void match_split(struct match *m, const struct line *l, const struct match_share *shares,
+                        size_t count)
 {
     struct standing s = {.count = 0};
     char texts[2][SEPA_AMOUNT_SIZE];
@@ -227,4 +227,18 @@ void match_split(struct match *m, const struct line *l, const struct match_share
             match_book(m, &one, shares[i].who)->with_next = i + 1 < count;
         }
     }
+}
+
+bool match_take_split(struct match *m, const struct line *l, const struct match_word *w)
+{
+    if (w != NULL && w->share_count > 0) {
+        match_split(m, l, w->shares, w->share_count);
+    } else if (match_booked(m, match_ref(m, l->ref, "s", 1)) == NULL) {
+        return false;
+    } else if (w != NULL && w->to != NULL) {
+        match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);
+    } else {
+        m->there++;
+    }
+    return true;
 }

@@ -124,9 +124,10 @@ def care(bench: Any) -> None:
 
 
 def only_bill(desk: Desk, since: str) -> None:
+    bills = {"X-1": "ann", "X-2": "bob", "X-3": "bob"}
     desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
                                             "base_day": since, "base": "400 EUR", "object": name})
-                                for name, payer in {"X-1": "ann", "X-2": "bob", "X-3": "bob"}.items()))
+                                for name, payer in bills.items()))
     desk.next_day()
     for who, cents, text in (("ann", 3999, ""), ("ann", 4000, ""), ("ann", 4000, ""),
                              ("bob", 4000, ""), ("bob", 4000, "aanslag x 3")):

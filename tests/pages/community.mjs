@@ -21,12 +21,14 @@ const read = (path) => readFileSync(path, "utf8");
 
 const BANK = `
 import datetime, sys, play_bank
-own, order, path = sys.argv[1:]
+own, order, path, prefix = sys.argv[1:]
 bank = play_bank.Bank(own)
 debit = bank.take(order)[0]
 bank.give_back(debit, bank.entries[0].day, reason="").code = "PMNT RDDT ESDD"
 bank.entries[-1].payments[0].cents -= 300
 bank.receive(bank.entries[0].day, 1250, play_bank.iban("FR", 999), "thanks", "<b>Unknown</b>")
+for entry in bank.entries:
+    entry.ref = prefix + entry.ref  # equal references would be one payment in two contracts
 bank.write(path)
 print(bank.entries[-2].ref, bank.entries[-1].ref)`;
 
@@ -312,8 +314,8 @@ async function bank(stage, page, data) {
   const [twin] = (await stage.json("bank", "export", TWIN, ...order)).batches;
 
   const [statement, other] = [stage.scratch("page.xml"), stage.scratch("twin.xml")];
-  python(stage, BANK, data.iban, file.path, statement);
-  const [back, ref] = python(stage, BANK, data.iban, twin.file, other).split(" ");
+  python(stage, BANK, data.iban, file.path, statement, "P");
+  const [back, ref] = python(stage, BANK, data.iban, twin.file, other, "T").split(" ");
   await page.upload("community.statement", statement);
   await page.sees("community.unequal");
   await page.sees("<b>Unknown</b>");

@@ -8,7 +8,8 @@
 /* Reads the bookings, and sets `return_code` of the orders that bank_tables_read_orders read. */
 err bank_returns_read(struct bank_tables *b) ERR_MUST_USE;
 
-/* Keeps the order's code in the directory, unless the contract has it or will record it with the return. It counts once the ledger has the return. Call it before the return is booked. DENIED, IO. */
+/* Keeps the order's code in the directory, unless the contract has it or will record it. Call it
+ * before the return is booked; the code counts once the ledger has the return. DENIED, IO. */
 err bank_returns_store(struct bank_tables *b, const struct match_order *o) ERR_MUST_USE;
 
 #endif
