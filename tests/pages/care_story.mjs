@@ -335,7 +335,8 @@ function statementOf(xml) {
 
 /** Funding, a fee and a repaid recovery on the account that care and recoveries share. */
 async function sharedAccount(payer, iban) {
-  const day = new Date().toISOString().slice(2, 10).replaceAll("-", "");
+  const later = Date.now() + 3 * 86_400_000; // today's payouts are on another statement
+  const day = new Date(later).toISOString().slice(2, 10).replaceAll("-", "");
   const [debtor] = /p-[0-9a-f]{6}/.exec(await stage.run("rows", RECOVERY, "recovery", as(PAYER)));
   const lines = [":20:2", `:25:${iban}`, ":28C:2", `:60F:C${day}EUR0,00`];
   lines.push(`:61:${day}C9000,00NTRFNONREF//F0000001`, ":86:voorschot");
@@ -356,7 +357,7 @@ async function sharedAccount(payer, iban) {
   await book();
   await look(payer, "22-shared-account");
   await payer.upload("community.statement", stage.scratch("opnieuw.sta", lines.join("\n")));
-  await payer.choose("community.rebook.which", "F0000001");
+  await payer.choose("community.rebook.which", "F0000001@");
   await payer.press("community.rebook");
   await expect(entry(9000)).toContainText(payer.t("community.own.funding"));
   await payer.choose(entry(9000), "@funding");
