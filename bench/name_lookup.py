@@ -17,7 +17,7 @@ def spent_ns(bench: Any) -> int:
     """By the nodes and by all commands that have ended."""
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     nodes = sum(cpu_ns(bench.lab.pid(node)) for node in bench.nodes)
-    return int((usage.ru_utime + usage.ru_stime) * 1e9) + nodes
+    return int((usage.ru_utime + usage.ru_stime) * 1e9 + nodes)
 
 
 def measure(bench: Any) -> Iterator[dict[str, object]]:

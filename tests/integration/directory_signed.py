@@ -97,7 +97,8 @@ def changed_account(office: Office) -> None:
     _, new = office.move_account("roof", 2)
     requests = unsigned(office, "directory", "store", office.file)
     salt = office.names("roof")["own"]["proof"]["salt"]
-    check(not re.search(f"Holder|Rosa|{new}|{salt}", requests[0].decode()), "requests have only hashes")
+    check(not re.search(f"Holder|Rosa|{new}|{salt}", requests[0].decode()),
+          "requests have only hashes")
     sign(office, requests)
     equal(sorted(office.paid()), ["bakery", "home"], "once signed she waits, and others are paid")
     for reader, expected in ((CHECKER, [(old, new)]), ("roof", [(old, new)]), ("home", [])):

@@ -417,8 +417,8 @@ int issuer_list_load(const struct issuer_list_request *request, struct issuer_li
 struct account_status issuer_list_account(const struct issuer_list *list, const char *party)
 {
     const struct person *p = list->accounts == NULL ? NULL : people_find(&list->people, party);
-    return p == NULL ? (struct account_status){.state = ACCOUNT_PAYABLE}
-                     : list->accounts[p - list->people.list];
+    const struct account_status payable = {.state = ACCOUNT_PAYABLE};
+    return p == NULL ? payable : list->accounts[p - list->people.list];
 }
 
 void issuer_list_warn(const struct issuer_list *list)

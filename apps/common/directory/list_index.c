@@ -326,7 +326,7 @@ const struct index_row *index_listed(struct index_versions versions)
 {
     for (size_t i = 0; i < versions.count; i++) {
         if (versions.rows[i].listed) {
-            return &versions.rows[i];
+            return versions.rows + i;
         }
     }
     return NULL;
@@ -345,7 +345,7 @@ const struct index_row *index_committed(struct index_versions versions, const ch
                                         const struct commitment *commitment)
 {
     for (size_t i = 0; i < versions.count; i++) {
-        const struct index_row *row = &versions.rows[i];
+        const struct index_row *row = versions.rows + i;
         const struct commitment computed = commitment_of(contract, &row->person, row->salt);
         if (commitment_equal(&computed, commitment)) {
             return row;
