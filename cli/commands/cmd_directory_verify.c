@@ -244,7 +244,7 @@ const struct command DIRECTORY_VERIFY = {
     "CONTRACT",
     1,
     1,
-    "Compare stored lists and issued documents with the ledger\n\n"
+    "Compare lists and issued documents with the ledger\n\n"
     "Run it as a list's owner or checker. The exit code is 1 if a row or document is\n"
     "missing or altered, or the backup is overdue. After a restore, it names the later\n"
     "changes, and erases again those whom `directory forget` has erased.",

@@ -112,7 +112,7 @@ const struct command DIRECTORY_WAITING = {
     "CONTRACT",
     1,
     1,
-    "List the accounts that wait for confirmation or are disputed\n\n"
+    "List unconfirmed and disputed accounts\n\n"
     "A list's owner and checker see all of them; a payee sees her own.",
     WAITING_OPTIONS,
     "  concordat directory waiting city.care\n",
@@ -250,7 +250,7 @@ const struct command DIRECTORY_CONFIRM = {
     "CONTRACT PAYEE",
     2,
     2,
-    "Confirm a new or changed account, as its payee or the list's checker\n\n"
+    "Confirm an account, as its payee or checker\n\n"
     "Fails unless --iban is the signed account, which takes the list's folder to check.\n"
     "It also ends your own dispute.",
     CONFIRM_OPTIONS,
@@ -262,7 +262,7 @@ const struct command DIRECTORY_DISPUTE = {
     "CONTRACT PAYEE",
     2,
     2,
-    "Stop payments to an account, as its payee or the list's checker\n\n"
+    "Stop payments to an account, as its payee or checker\n\n"
     "The dispute outlasts changes to the list, until you confirm or withdraw.",
     DISPUTE_OPTIONS,
     "  concordat directory dispute city.care els\n",
