@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """An issued invoice never changes: by command, with seals on the ledger, and at a gateway."""
 import base64
+import hashlib
 import json
 import re
 import shutil
@@ -127,17 +128,18 @@ def reissue(c: Office, sent: Files) -> None:
 
 
 def same_number(c: Office) -> None:
-    """Another contract numbers its invoices alike, as a recovered ledger would."""
-    other = Seller(c.bench, "glen", generated())
-    other.set_up("operator")
-    other.load(other.readings)
-    other.close(NOVEMBER)
-    shutil.copytree(c.home / "quarter" / c.contract / "issued",
-                    other.home / "directory" / other.contract / "issued")
-    said = other.run("bill", other.contract, NOVEMBER, "--people", other.list,
-                     "--out", other.home / "out", code=1).stderr
-    check("another recipient, date or amount" in said and not (other.home / "out").exists(),
-          "an archived number with other facts is not served")
+    """Intact records, as another ledger or this one before a recovery would have left them."""
+    [path] = c.issued.glob("*+2.json")
+    intact = path.read_bytes()
+    record = json.loads(intact)["record"]
+    for change, cause in (({"ledger": "0" * 64}, "another ledger"),
+                          ({"who": c.party(1)}, "recovery"),
+                          ({"facts": record["facts"].replace("net=", "net=1")}, "recovery")):
+        text = json.dumps(record | change, separators=(",", ":"), ensure_ascii=False)
+        seal = hashlib.sha256(f"concordat/archive/v1\n{text}".encode()).hexdigest()
+        path.write_text(f'{{"seal":"{seal}","record":{text}}}\n', "utf-8")
+        check(not c.write(NOVEMBER, code=1) and cause in c.messages, f"not served: {[*change]}")
+    path.write_bytes(intact)
 
 
 def sealed(c: Office) -> None:
@@ -149,6 +151,7 @@ def sealed(c: Office) -> None:
     c.write(NOVEMBER)
     equal(c.seals(), 2, "both versions are sealed once the list is registered")
     c.run("directory", "verify", c.contract)
+    c.run("directory", "verify", c.contract, "--file", *(c.home / "out").glob("*.pdf"))
     shutil.rmtree(c.issued)
     check(not c.write(NOVEMBER, code=1) and "lacks it" in c.messages,
           "a sealed invoice that is lost is not made again")
@@ -201,6 +204,14 @@ def downloads(c: Office, gateway: Gateway) -> None:
     check("Reissued on" in text and "Moser" in text, "a lost invoice can be reissued")
 
 
+def waiting_account(c: Office) -> None:
+    c.edit(ACCOUNT, OTHER_ACCOUNT)
+    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.member = c.party(3)
+    check(not c.write(DECEMBER, "--strict", code=1) and "waiting or disputed" in c.messages,
+          "no invoice is issued while the issuer's changed account waits")
+
+
 def main(bench: Any, _args: Any) -> None:
     bench.up(3, election_ms=3000, options=["--gateways", "--no-pages"], parties=["vale.office"])
     c = Office(bench)
@@ -213,6 +224,7 @@ def main(bench: Any, _args: Any) -> None:
                  directory=str(c.directory), managers=[c.manager],
                  tokens={"office": "ville/client/client"}) as gateway:
         downloads(c, gateway)
+    waiting_account(c)
 
 
 if __name__ == "__main__":
