@@ -66,11 +66,12 @@ static err report_gaps(struct closing *c)
     if (parties.count > 0) {
         const char *period = seller_period_text(a, s->period);
         complain(EXIT_DONE,
-                 "%s is incomplete: readings are missing for %s. After importing them, close %s "
-                 "again to bill the difference%s",
-                 period, name_list_text(&parties, a), period,
-                 s->period.months > 1 ? "; once it is closed, its months cannot be billed singly"
-                                      : "");
+                 "%s is incomplete, because readings are missing for %s; after importing them, "
+                 "close it again to bill the difference",
+                 period, name_list_text(&parties, a));
+        if (s->period.months > 1) {
+            complain(EXIT_DONE, "once %s is closed, its months cannot be billed singly", period);
+        }
     }
     return err_ok();
 }

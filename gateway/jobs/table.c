@@ -103,7 +103,7 @@ static const struct job JOBS[] = {
     }},
     {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html "
                             "--unsigned out/requests.jsonl", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
@@ -115,7 +115,7 @@ static const struct job JOBS[] = {
     {"invoices", JOB_MANAGERS, "bill --json --pdf out/all.pdf --xlsx out/invoices.xlsx "
                                "--csv out/lines.csv --journal out/journal.csv "
                                "--unsigned out/requests.jsonl", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
@@ -126,7 +126,7 @@ static const struct job JOBS[] = {
     }},
     {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out "
                                    "--unsigned out/requests.jsonl", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
@@ -136,7 +136,7 @@ static const struct job JOBS[] = {
     {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf "
                               "--unsigned out/requests.jsonl", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"selection", JOB_TEXT, JOB_ARGUMENT},
         {"people", JOB_FILE, JOB_STORED},
         {"to", JOB_TEXT, JOB_MANY},

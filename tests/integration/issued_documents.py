@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """An issued invoice never changes: by command, with seals on the ledger, and at a gateway."""
 import base64
+import functools
 import hashlib
 import json
 import re
@@ -175,15 +176,26 @@ def sign_in(c: Office, gateway: Gateway, party: str) -> Headers:
     return {"concordat-session": gateway.call("Persons/Open", request).json()["session"]}
 
 
-def downloads(c: Office, gateway: Gateway) -> None:
-    def job(name: str, caller: Headers, month: str, **options: str) -> Files:
-        options = {key.replace("_", "-"): value for key, value in options.items()}
-        body = {"options": {"contract": c.contract, "month": month, "lang": "en", **options}}
-        reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
-                            json.dumps(body)).json()
-        assert reply.get("exit") == 0, reply
-        return {file["name"]: base64.b64decode(file["content"]) for file in reply["files"]}
+def run_job(c: Office, gateway: Gateway, name: str, caller: Headers, month: str,
+            **options: str) -> Files:
+    options = {key.replace("_", "-"): value for key, value in options.items()}
+    body = {"options": {"contract": c.contract, "month": month, "lang": "en", **options}}
+    reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
+                        json.dumps(body)).json()
+    assert reply.get("exit") == 0, reply
+    return {file["name"]: base64.b64decode(file["content"]) for file in reply["files"]}
 
+
+def replaced_by_operator(c: Office, gateway: Gateway) -> None:
+    stored = c.directory / c.contract / f"{c.manager}.csv"
+    stored.write_text(c.listed.replace("Huber 4", "Berger"), "utf-8")
+    files = run_job(c, gateway, "bills", sign_in(c, gateway, c.manager), NOVEMBER, member=c.member)
+    check("Gruber" in text_of(only_pdf(files)) and "requests.jsonl" not in files,
+          "a job with an unregistered list reprints, and has nothing to sign")
+
+
+def downloads(c: Office, gateway: Gateway) -> None:
+    job = functools.partial(run_job, c, gateway)
     member, manager = sign_in(c, gateway, c.member), sign_in(c, gateway, c.manager)
     for what, files in (("a lost original", job("bill", member, NOVEMBER, list_of=c.manager)),
                         ("no list", job("bill", member, DECEMBER))):
@@ -219,10 +231,11 @@ def main(bench: Any, _args: Any) -> None:
     amounts(c)
     reissue(c, reprints(c))
     same_number(c)
-    sealed(c)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.directory), managers=[c.manager],
                  tokens={"office": "ville/client/client"}) as gateway:
+        replaced_by_operator(c, gateway)
+        sealed(c)
         downloads(c, gateway)
     waiting_account(c)
 

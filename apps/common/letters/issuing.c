@@ -65,12 +65,14 @@ static int load_list(struct issuing *run)
     const struct issuing_request *r = &run->request;
     struct findings findings = {0};
     if (run->issuer[0] != '\0') {
+        /* A recipient's job seals nothing, and may write only to the archive. */
+        const bool is_download = run->folder.in_job && !r->unsigned_seals;
         const struct issuer_list_request request = {.law = r->law,
                                                     .folder = &run->folder,
                                                     .issuer = run->issuer,
                                                     .path = r->people,
                                                     .only = r->only,
-                                                    .dry_run = !r->writes};
+                                                    .dry_run = !r->writes || is_download};
         const int code = issuer_list_load(&request, &run->list);
         if (code != EXIT_DONE) {
             return code;
