@@ -29,6 +29,8 @@ dorp.kas;Dorpskas;;;
 `;
   await page.upload("directory.file", stage.scratch("nieuw.csv", list));
   if (page.url().endsWith("#/directory")) {
+    await page.sees("directory.removes");
+    await page.press("directory.store");
     await page.sees("directory.stored");
     await page.go("#/invitations/list");
   }

@@ -1,6 +1,7 @@
 // A taxpayer and her tax office, in French, each with her own key.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cosign, link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { signUp, step } from "./journey.mjs";
@@ -135,6 +136,35 @@ async function bank(stage, office, page) {
   stage.ok("it collects by direct debit and books the statement; the taxpayer sees her payment");
 }
 
+async function correctList(stage, office) {
+  const list = readFileSync(join(ROOT, "apps/tax/demo/people.csv"), "utf8")
+    .replace("18 avenue de Genève", "81 avenue de Genève")
+    .replace("RUM-1003", "RUM-2003");
+  await office.go("#/directory");
+  await office.upload("directory.file", stage.scratch("people.csv", list));
+  await office.press("directory.sign");
+  await office.sees("directory.stored");
+  await office.go(HOME);
+  await office.press("tax:event.notices");
+  await office.enter("tax:arg.selection", stage.story.new_year);
+  await office.press("forms.check");
+  assert.match(await printed(office), /18 avenue de Genève/);
+  await office.getByRole("option", { name: "Omar Benali" }).waitFor({ state: "attached" });
+  await office.choose("archive.recipient", "Omar Benali");
+  await office.press("archive.reissue");
+  await office.control("archive.reissue").waitFor({ state: "detached" });
+  assert.match(await printed(office), /81 avenue de Genève/);
+
+  const page = await stage.signIn("annecy.c1003", FRENCH);
+  await page.press("accounts.review");
+  await page.sees("RUM-2003");
+  await page.press("accounts.confirm");
+  await page.sees("accounts.state.payable");
+  await page.context().close();
+  await office.press("shell.back");
+  stage.ok("it reissues a notice to a corrected address; a taxpayer confirms her new mandate");
+}
+
 await play(
   async (stage) => {
     const page = await signUp(stage, stage.story.roles.taxpayer, FRENCH);
@@ -142,6 +172,7 @@ await play(
     const office = await stage.signIn("annecy.fisc", FRENCH);
     await objections(stage, office, page);
     await roll(stage, office);
+    await correctList(stage, office);
     await bank(stage, office, page);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
