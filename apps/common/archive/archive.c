@@ -145,8 +145,10 @@ static err find_next(struct archive *a, const struct archive_id *id, const json_
     json_t *record = NULL;
     archive_key(id, revision, key);
     const char *seal = json_string_value(json_object_get(seals, key));
-    err e = a->unreadable ? (err){ERR_NOT_FOUND}
-                          : archive_record_load(a->request.folder, key, &record, &cause);
+    err e = {ERR_NOT_FOUND};
+    if (!a->unreadable) {
+        e = archive_record_load(a->request.folder, key, &record, &cause);
+    }
     if (err_is(e, ERR_NOT_FOUND) && seal == NULL) {
         return err_ok();
     }

@@ -129,7 +129,10 @@ static err verify_document(struct audit *audit, const char *key, const json_t *r
     if (record != NULL && !sealed && !is_owned(audit->archive, record)) {
         return err_ok();
     }
-    const err e = record == NULL ? (err){ERR_CORRUPT} : check_document(audit, key, record);
+    err e = {ERR_CORRUPT};
+    if (record != NULL) {
+        e = check_document(audit, key, record);
+    }
     if (failed(e)) {
         add_problem(audit, key, err_is(e, ERR_CONFLICT) ? "conflict" : "damaged");
     }

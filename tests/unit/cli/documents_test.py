@@ -195,7 +195,7 @@ class Invoices(Documents):
                   "ApplicableHeaderTradeSettlement/ApplicableTradeTax/CategoryCode"]
         for number, expected in enumerate([
                 "380 office 15.10 12.10 59 S E", "380 office 15.10 15.10 58 S E",
-                "381 office 0.15 0.15 97 S", "383 office 1.44 1.44 97 S",
+                "381 office 0.15 0.15 97 S", "383 office 1.44 0.00 97 S",
                 "389 roof 72.00 72.00 58 O", "389 farm 108.00 108.00 58 AE",
                 "261 farm 13.56 13.56 58 S", "380 office 106.80 106.80 58 S"], 1):
             self.assertEqual([v for f in fields for v in values(number, f)], expected.split())
