@@ -35,6 +35,8 @@ interface Difference {
   /** Null: the contract is left without a policy. */
   policy?: { statements?: Statement[]; error?: string } | null;
   parts?: Part[];
+  /** The version that would otherwise apply, if it is not the replaced one. */
+  compared_with?: number;
   provenance?: Origin;
   voters?: Two;
   failures_survived?: Two;
@@ -198,7 +200,7 @@ function Contract({ motion }: { motion: Motion }) {
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}
         {replaces
-          ? t("council.against", { version: replaces })
+          ? t("council.against", { version: load.value?.compared_with ?? replaces })
           : isVerified || t("council.clauses")}
       </p>
       <Loaded load={load}>

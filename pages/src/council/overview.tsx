@@ -1,11 +1,14 @@
 /** What is being voted on, and what was decided. */
+import { dateOf } from "../forms/days";
 import { href } from "../shell/area";
-import { Card, Page, Tabs } from "../shell/layout";
+import * as format from "../shell/format";
+import { Card, Notice, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { askMotions, deedOf, type Motion, standingOf } from "./motion";
 import { State, Tally } from "./tally";
+import { pendingVersions } from "./versions";
 
 /** Of those to come the most urgent first, of the others the latest. */
 async function ask(ended: boolean): Promise<Motion[]> {
@@ -33,6 +36,31 @@ function Summary({ motion }: { motion: Motion }) {
   );
 }
 
+async function askOutdated(): Promise<string[]> {
+  const [all, { today }] = await Promise.all([
+    visit().contracts(),
+    visit().ledger.schema("ledger"),
+  ]);
+  return [...new Set(all.map(({ name }) => name))].flatMap((contract) =>
+    pendingVersions(all, contract, today)
+      .filter(({ outdated }) => outdated)
+      .map(({ day }) => t("council.pending.outdated", { contract, day: format.day(dateOf(day)) })),
+  );
+}
+
+function OutdatedVersions() {
+  const texts = useLoad(askOutdated, []).value ?? [];
+  return (
+    <>
+      {texts.map((text) => (
+        <Notice key={text} tone="warn">
+          {text}
+        </Notice>
+      ))}
+    </>
+  );
+}
+
 export function Overview({ ended }: { ended: boolean }) {
   const load = useLoad(() => ask(ended), [ended]);
   const tabs = [
@@ -42,6 +70,7 @@ export function Overview({ ended }: { ended: boolean }) {
   return (
     <Page title={t("council.title")} lead={t("council.lead")}>
       <Tabs tabs={tabs} />
+      {!visit().signer && <OutdatedVersions />}
       {!visit().signer && (
         <a class="button" href={href("council", "propose")}>
           {t("council.propose")}

@@ -17,9 +17,9 @@ import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { subjectOf } from "../outbox/subject";
 import { go, href } from "../shell/area";
 import { BackLink } from "../shell/back";
-import { Choice, Form } from "../shell/controls";
+import { Action, Choice, Form } from "../shell/controls";
 import * as format from "../shell/format";
-import { Card, Page } from "../shell/layout";
+import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { contractTitle } from "../shell/presentation";
 import { site } from "../shell/site";
@@ -29,16 +29,12 @@ import { amend } from "./amend";
 import { askMotions } from "./motion";
 import { Violations } from "./provenance";
 import { termLabel } from "./terms";
+import { pendingVersions } from "./versions";
 import { explainRefusal } from "./vote";
 
-const VOTING_MS = 14 * 86_400_000;
 const KINDS = [Kind.AMOUNT, Kind.INT, Kind.BOOL, Kind.STRING];
 
-type Amendment = Awaited<ReturnType<typeof amend>> & {
-  contract: string;
-  note?: string;
-  closes: Date;
-};
+type Amendment = Awaited<ReturnType<typeof amend>> & { note?: string };
 
 /** Parameters are changed by events, not by votes. */
 const termsOf = ({ terms }: SchemaReply) =>
@@ -81,6 +77,11 @@ function Signing(amendment: Amendment) {
       <div class="amendment" role="status">
         {sentences.join(" ") || <pre>{lines.join("\n")}</pre>}
       </div>
+      {amendment.later.map((day) => (
+        <Notice key={day} tone="warn">
+          {t("council.pending.later", { day: format.day(day) })}
+        </Notice>
+      ))}
       <Violations template={amendment.template} violations={amendment.violations} />
       <p>{t("council.propose.signs", { institution, time: format.time(closes) })}</p>
       <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
@@ -123,9 +124,8 @@ function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
     if (found.size > 0) return;
     const isSame = [effective, "9999"].every((day) => valueOn(day) === show(value));
     if (isSame) throw new UserError(t("council.propose.same"));
-    const amended = await amend(schema, term.name, `${value}`, effective);
-    const closes = new Date(Math.min(Date.now() + VOTING_MS, Date.parse(`${effective}T00:00`)));
-    setChecked({ ...amended, contract: schema.contract?.name ?? "", note, closes, draft });
+    const amended = await amend(schema, { effective, terms: { [term.name]: `${value}` } });
+    setChecked({ ...amended, note, draft });
   }
   return (
     <>
@@ -139,6 +139,29 @@ function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
         />
       </Form>
       {checked?.draft === draft && <Signing key={checked} {...checked} />}
+    </>
+  );
+}
+
+function PendingVersions({ schema }: { schema: SchemaReply }) {
+  const contract = schema.contract?.name ?? "";
+  const all = useLoad(() => visit().contracts(), []).value ?? [];
+  const [prepared, setPrepared] = useState<Amendment>();
+  const prepare = (day: number, withdraw: boolean) => async () =>
+    setPrepared(await amend(schema, { effective: dateOf(day), withdraw }));
+  return (
+    <>
+      {pendingVersions(all, contract, schema.today).map(({ day, outdated }) => {
+        const words = { contract, day: format.day(dateOf(day)) };
+        return (
+          <Notice key={day} tone={outdated ? "warn" : "info"}>
+            <p>{t(outdated ? "council.pending.outdated" : "council.pending", words)}</p>
+            {outdated && <Action label={t("council.pending.update")} run={prepare(day, false)} />}
+            <Action label={t("council.pending.withdraw")} run={prepare(day, true)} />
+          </Notice>
+        );
+      })}
+      {prepared && <Signing key={prepared} {...prepared} />}
     </>
   );
 }
@@ -169,6 +192,7 @@ function Choosing({ schemas }: { schemas: SchemaReply[] }) {
           onValue={(name) => setChosen({ ...chosen, term: name })}
         />
       )}
+      {schema && !term && <PendingVersions key={schema} schema={schema} />}
       {schema && term && <NewValue key={term} schema={schema} term={term} />}
     </Card>
   );

@@ -14,6 +14,9 @@ import { matchPresentations } from "./presentation";
 import { homeNodes, site } from "./site";
 import { forget, keep, recall } from "./store";
 
+/** On a contract version's last day, how long its roles are taken as current. */
+const LAST_DAY_REFRESH_MS = 60_000;
+
 /** A party by its key, or staff by a token; `abroad`: other institutions' gateways may see it. */
 export type Identity = KeyIdentity | { token: string; abroad: boolean };
 
@@ -64,6 +67,7 @@ export class Visit {
   readonly nodes: Profile["nodes"];
   readonly #others: Ledger[] = [];
   #schemas: Promise<SchemaReply[]> | undefined;
+  #schemasExpire = Infinity;
 
   private constructor(
     readonly identity: Identity,
@@ -111,8 +115,10 @@ export class Visit {
     return all;
   }
 
-  /** Of all contracts, as they were when somebody first asked in this visit. */
+  /** Of all contracts, as they were when somebody first asked in this visit, until a version ends. */
   schemas(): Promise<SchemaReply[]> {
+    if (Date.now() > this.#schemasExpire)
+      [this.#schemas, this.#schemasExpire] = [undefined, Infinity];
     this.#schemas ??= this.#askSchemas().catch((error) => {
       this.#schemas = undefined;
       throw error;
@@ -125,6 +131,10 @@ export class Visit {
     const names = [...new Set(contracts.map(({ name }) => name))];
     const schemas = await Promise.all(names.map((name) => this.ledger.schema(name)));
     schemas.forEach(matchPresentations);
+    const daysLeft = Math.min(
+      ...schemas.map(({ untilOpt, today }) => (untilOpt.value ?? Infinity) - today),
+    );
+    this.#schemasExpire = Date.now() + Math.max((daysLeft - 1) * 86_400_000, LAST_DAY_REFRESH_MS);
     return schemas;
   }
 
