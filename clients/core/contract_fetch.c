@@ -119,7 +119,7 @@ static err fetch_clock(struct session *s)
     return err_ok();
 }
 
-static err ledger_now(struct session *s, uint64_t *ret_ns)
+err law_ledger_now(struct session *s, uint64_t *ret_ns)
 {
     const struct session_clock *c = &s->clock;
     if (!c->fetched) {
@@ -211,7 +211,7 @@ err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
 err law_ledger_day(struct session *s, int32_t *ret)
 {
     uint64_t now_ns = 0;
-    TRY(ledger_now(s, &now_ns));
+    TRY(law_ledger_now(s, &now_ns));
     const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
     const struct civil_zone utc = {0};
     return civil_time_day(now, s->clock.has_zone ? s->clock.zone : utc, ret) == NUM_OK
@@ -366,7 +366,7 @@ static err date_by_clock(struct session *s, struct law_event *e)
         return err_ok();
     }
     uint64_t now_ns = 0;
-    TRY(ledger_now(s, &now_ns));
+    TRY(law_ledger_now(s, &now_ns));
     const struct civil_time now = {(int64_t)(now_ns / NS_PER_S), 0};
     if (c->has_zone && try_legal(e->program, e, now_ns, &own) &&
         civil_time_day(now, c->zone, &today) == NUM_OK && own != today) {
@@ -459,6 +459,17 @@ err law_type_event(struct law *law, struct law_event *e, struct arena *a)
 
 /* ---- arguments as NAME=VALUE ---- */
 
+/* A pending version may have dropped an event that is still in force. */
+static const struct rules_program *newest_with_event(const struct law *law, struct bytes action)
+{
+    for (size_t i = 0; i < law->count; i++) {
+        if (rules_program_event_find(law->programs[i], action) != NULL) {
+            return law->programs[i];
+        }
+    }
+    return NULL;
+}
+
 /* One of them as a member of an object. */
 static err put_argument(struct law *law, struct bytes action, const char *const *texts,
                         size_t index, struct buf *out)
@@ -479,7 +490,8 @@ static err put_argument(struct law *law, struct bytes action, const char *const 
     buf_put_text(out, index == 0 ? "" : ",");
     canon_put_string(out, name);
     buf_put_text(out, ":");
-    rules_arg_typed(law->programs[0], action, name, bytes_text(text + name.size + 1), out);
+    rules_arg_typed(newest_with_event(law, action), action, name, bytes_text(text + name.size + 1),
+                    out);
     return err_ok();
 }
 
@@ -487,7 +499,7 @@ err law_texts_json(struct law *law, struct bytes action, const char *const *text
                    struct bytes *ret)
 {
     struct buf json;
-    if (rules_program_event_find(law->programs[0], action) == NULL) {
+    if (newest_with_event(law, action) == NULL) {
         return no_event(law, law->programs[0], action);
     }
     buf_init_in(&json, a, RULES_JSON_BYTES_MAX);

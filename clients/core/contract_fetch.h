@@ -51,7 +51,8 @@ err law_in_force(struct law *law, int32_t day, const struct rules_program **ret)
  * roles. Rows are decoded with programs[0], which may still be pending. */
 const struct rules_program *law_today(const struct law *law);
 
-/* Today by the ledger's clock and zone, which a session fetches once. */
+/* By the ledger's clock and zone, which a session fetches once. */
+err law_ledger_now(struct session *s, uint64_t *ret_ns) ERR_MUST_USE;
 err law_ledger_day(struct session *s, int32_t *ret) ERR_MUST_USE;
 
 struct law_parties {

@@ -426,6 +426,9 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
                struct rules_out *ret)
 {
     uint64_t now_ns = clock_system().wall_ns(NULL);
+    if (law->date_count > 1) { /* by the clock that has chosen the version */
+        TRY(law_ledger_now(law->session, &now_ns));
+    }
     struct bytes anyone = bytes_text(m->signer == NULL ? "anyone" : m->signer);
     const struct rules_program *p = e->program != NULL ? e->program : law_today(law);
     if (e->has_legal && e->legal != CIVIL_DAY_MIN) { /* see legal_by_row */

@@ -179,6 +179,7 @@ static const struct job JOBS[] = {
         {"statement", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"with", JOB_WORD, JOB_READS | JOB_MANY},
+        {"own", JOB_WORD, 0},
         {"fees", JOB_TEXT, 0},
         {"assign", JOB_TEXT, JOB_MANY},
         {"skip", JOB_TEXT, JOB_MANY},

@@ -71,21 +71,29 @@ static void load_policy(const struct ledger *l, const struct ledger_contract *c,
     arena_done(&a);
 }
 
-/* Renumbers a viewer's tables and account families for a newer version, which keeps them all. */
+/* Renumbers a viewer's tables and account families for the newest version. Clients read all that
+ * this declares, so what it adds is open to today's holder of a role that will read it. */
 static struct rules_viewer renumber(struct rules_viewer viewer, const struct rules_program *from,
-                                    const struct rules_program *to, struct arena *a)
+                                    const struct rules_book *to, struct arena *a)
 {
-    const struct rules_facts *old = rules_program_facts(from);
-    bool *tables = arena_new(a, rules_program_facts(to)->table_count + 1, sizeof *tables);
-    bool *families = arena_new(a, rules_program_facts(to)->family_count + 1, sizeof *families);
-    for (size_t i = 0; i < old->table_count; i++) {
-        if (viewer.tables[i]) {
-            tables[rules_declared_find(to, rules_program_table(from, i)->name).index] = true;
-        }
+    const struct rules_facts *facts = rules_program_facts(to->program);
+    const struct rules_viewer *role = NULL;
+    bool *tables = arena_new(a, facts->table_count + 1, sizeof *tables);
+    bool *families = arena_new(a, facts->family_count + 1, sizeof *families);
+    for (size_t i = 0; i < to->sight->viewer_count; i++) {
+        role = bytes_equal(to->sight->viewers[i].name, viewer.name) ? &to->sight->viewers[i] : role;
     }
-    for (size_t i = 0; i < old->family_count; i++) {
-        families[rules_declared_find(to, rules_program_family(from, i)->name).index] =
-            viewer.families[i];
+    for (size_t i = 0; i < facts->table_count; i++) {
+        const struct rules_declared old =
+            rules_declared_find(from, rules_program_table(to->program, i)->name);
+        const bool kept = old.prefix.size > 0 && old.subject.kind == RULES_SUBJECT_TABLE;
+        tables[i] = kept ? viewer.tables[old.index] : role != NULL && role->tables[i];
+    }
+    for (size_t i = 0; i < facts->family_count; i++) {
+        const struct rules_declared old =
+            rules_declared_find(from, rules_program_family(to->program, i)->name);
+        const bool kept = old.prefix.size > 0 && old.subject.kind == RULES_SUBJECT_ACCOUNT;
+        families[i] = kept ? viewer.families[old.index] : role != NULL && role->families[i];
     }
     viewer.tables = tables;
     viewer.families = families;
@@ -103,9 +111,10 @@ static struct cached_rights *cached_new(const struct ledger_contract *in_force,
     cached->rights = rules_rights_of(newest->program, a);
     if (in_force->version != newest->version) {
         const struct rules_rights own = rules_rights_of(in_force->program, a);
+        const struct rules_book book = {newest->program, &cached->rights, NULL};
         struct rules_viewer *viewers = arena_new(a, own.viewer_count + 1, sizeof *viewers);
         for (size_t i = 0; i < own.viewer_count; i++) {
-            viewers[i] = renumber(own.viewers[i], in_force->program, newest->program, a);
+            viewers[i] = renumber(own.viewers[i], in_force->program, &book, a);
         }
         cached->rights.viewers = viewers;
         cached->rights.viewer_count = own.viewer_count;

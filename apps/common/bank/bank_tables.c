@@ -522,6 +522,24 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
 
 /* ---- its life ---- */
 
+/* An inherited list has the contract's account in the row of a predecessor. */
+static err find_inherited_own(struct bank_tables *b)
+{
+    const char *party = bank_tables_signer(b, "bank_order");
+    struct law_parties earlier;
+    TRY(law_predecessors(&b->law, session_text(party), &earlier));
+    for (size_t i = 0; i < earlier.count && b->own == NULL; i++) {
+        b->own = holders_find(&b->holders, arena_text(&b->arena, earlier.names[i]));
+    }
+    if (b->own != NULL) {
+        complain(
+            EXIT_DONE,
+            "warning: the list has no row for %s, so the account of her predecessor %s is used",
+            party, b->own->party);
+    }
+    return err_ok();
+}
+
 static err find_own(struct bank_tables *b)
 {
     const char *party = b->settings.own;
@@ -530,6 +548,9 @@ static err find_own(struct bank_tables *b)
         const char *signer = bank_tables_signer(b, BANK_EVENTS[i]);
         party = party == NULL ? signer : party;
         b->own = b->own != NULL || signer == NULL ? b->own : holders_find(&b->holders, signer);
+    }
+    if (b->own == NULL && b->settings.own == NULL) {
+        TRY(find_inherited_own(b));
     }
     return b->own != NULL || b->settings.shares_account
                ? err_ok()

@@ -144,17 +144,6 @@ err registration_code(const struct law *law, const struct registration *r,
 
 /* ---- entries ---- */
 
-static err node_clock(struct session *s, uint64_t *ret_ns)
-{
-    struct status_reply *reply = NULL;
-    struct bytes answer;
-    status_request_encode(&(struct status_request){0}, &s->request);
-    TRY(session_ask(s, METHOD_STATUS, &answer));
-    TRY(status_reply_decode(answer, &s->arena, &reply, &s->why));
-    *ret_ns = reply->clock_ns;
-    return err_ok();
-}
-
 static struct account_status read_status(const struct law *law, const struct registration *r,
                                          struct rows *rows, uint64_t now_ns)
 {
@@ -209,7 +198,7 @@ err registry_entries_read(struct law *law, const struct registration *r, const c
         return err_ok();
     }
     uint64_t now_ns = 0; /* the last block may be days old */
-    TRY(node_clock(law->session, &now_ns));
+    TRY(law_ledger_now(law->session, &now_ns));
     rows_open(&rows, law->session, &query);
     while (rows_next(&rows)) {
         add_entry(entries, &rows.row, read_status(law, r, &rows, now_ns));

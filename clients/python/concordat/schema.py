@@ -48,6 +48,10 @@ class Schema:
             r.contract.effective_date <= day
             and (not r.HasField("until_date") or day < r.until_date))
 
+    def ends_tonight(self) -> bool:
+        r = self.reply
+        return bool(r.HasField("until_date") and r.until_date <= r.today + 1)
+
     def find(self, what: str, name: object) -> Message:
         """An "event", a "table" or a "family"."""
         items = getattr(self.reply, "families" if what == "family" else f"{what}s")
@@ -260,7 +264,10 @@ class Schemas:
         key = to_name(contract, "contract"), day, version
         oldest = time.monotonic() - FRESH_S
         found = self._kept.get(key)
-        if found and found.read_at >= max(oldest, since or oldest):
+        # On a version's last day, the signers may change at any moment.
+        ending = found and day is None and version == 0 and found.ends_tonight()
+        fresh = time.monotonic() - 1 if ending else oldest
+        if found and found.read_at >= max(fresh, since or fresh):
             return found
         try:
             found = Schema(self._nodes.ask("Contracts/Schema", {
