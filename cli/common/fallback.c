@@ -20,14 +20,21 @@ bool fallback_exists(struct bytes source)
     return strcmp(hex, FALLBACK_SOURCE_SHA256) == 0;
 }
 
-const char *fallback_choose(const char *path, struct arena *a)
+const char *fallback_choose(enum fallback kind, const char *path, struct arena *a)
 {
     const char *slash = strrchr(path, '/');
     const int folder = slash == NULL ? 0 : (int)(slash + 1 - path);
     char released[PATH_MAX];
-    if (!law_find_released(arena_printf(a, "%.*scare-recovery.rules", folder, path), "0.2",
-                           released)) {
+    if (!law_find_released(arena_printf(a, "%.*scare-recovery.rules", folder, path),
+                           kind == FALLBACK_NEXT_VERSION ? "0.3" : "0.2", released)) {
         return path;
+    }
+    if (kind == FALLBACK_NEXT_VERSION) {
+        complain(
+            EXIT_DONE,
+            "warning: an upgrade cannot skip a version, so %s is used. Afterwards, deploy %s again",
+            released, path);
+        return arena_printf(a, "%s", released);
     }
     complain(EXIT_DONE,
              "warning: %s must be deployed after a current " FALLBACK_UNLESS_DEPLOYED

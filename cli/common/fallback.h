@@ -8,10 +8,18 @@
 
 #define FALLBACK_UNLESS_DEPLOYED "registry.mandates"
 
+enum { FALLBACK_VERSION = 2 }; /* of the contract in release 0.2 */
+
+enum fallback {
+    FALLBACK_NONE,
+    FALLBACK_WITHOUT_MANDATES,
+    FALLBACK_NEXT_VERSION, /* that of release 0.3, which alone can replace FALLBACK_VERSION */
+};
+
 /* Whether this is exactly the delivered source that has a fallback. */
 bool fallback_exists(struct bytes source);
 
 /* Returns the file to deploy instead and prints a notice; or `path` if that file is missing. */
-const char *fallback_choose(const char *path, struct arena *a);
+const char *fallback_choose(enum fallback kind, const char *path, struct arena *a);
 
 #endif

@@ -332,7 +332,7 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         /* Below level 3, which --level may yet choose, the mandate registry would come later. */
         if (fallback_exists(g->contracts[i])) {
             struct buf previous;
-            path = fallback_choose(path, s->a);
+            path = fallback_choose(FALLBACK_WITHOUT_MANDATES, path, s->a);
             buf_init_in(&previous, s->a, CONTRACT_BYTES_MAX);
             TRY(keyfile_read_public(path, &previous, s->reterr));
             g->contracts[i] = buf_bytes(&previous);
@@ -396,9 +396,9 @@ static err take_level(struct spec *s, const json_t *root, struct genesis *g)
 
 static err take_all(struct spec *s, const json_t *root, struct genesis *g)
 {
-    static const char *const known[] = {"origin",           "zone",  "public_reading", "measures",
-                                        "institutions",     "nodes", "parties",        "contracts",
-                                        "head_interval_ms", "level", "draft", "strict_reads"};
+    static const char *const known[] = {
+        "origin",  "zone",      "public_reading",   "measures", "institutions", "nodes",
+        "parties", "contracts", "head_interval_ms", "level",    "draft",        "strict_reads"};
     const char *key;
     json_t *value;
     json_object_foreach((json_t *)(uintptr_t)root, key, value)

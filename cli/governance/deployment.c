@@ -140,12 +140,12 @@ static err put_policy_beside(struct session *s, const struct rules_program *prog
 }
 
 /* Other failures to load a contract recur when the request is sent. */
-static bool needs_fallback(struct session *s, const struct rules_program *program)
+static enum fallback find_fallback(struct session *s, const struct rules_program *program)
 {
     const struct rules_facts *facts = rules_program_facts(program);
     struct law law;
     if (given_has(s->given, "policy") || !fallback_exists(facts->text)) {
-        return false;
+        return FALLBACK_NONE;
     }
     err e = law_load(s, FALLBACK_UNLESS_DEPLOYED, &law);
     bool unmet = err_is(e, ERR_DENIED);
@@ -153,11 +153,15 @@ static bool needs_fallback(struct session *s, const struct rules_program *progra
         unmet = failed(rules_uses_check(program, law.programs[0], &s->why));
         law_done(&law);
     }
-    if (unmet && !failed(law_load(s, arena_text(&s->arena, facts->contract), &law))) {
-        unmet = rules_program_facts(law.programs[0])->version < facts->replaces;
+    int64_t version = 0;
+    if (!failed(law_load(s, arena_text(&s->arena, facts->contract), &law))) {
+        version = rules_program_facts(law.programs[0])->version;
         law_done(&law);
     }
-    return unmet;
+    if (unmet) {
+        return version < FALLBACK_VERSION ? FALLBACK_WITHOUT_MANDATES : FALLBACK_NONE;
+    }
+    return version == FALLBACK_VERSION ? FALLBACK_NEXT_VERSION : FALLBACK_NONE;
 }
 
 err deployment_of_contract(struct session *s, const char **ret_action, struct buf *args)
@@ -175,9 +179,10 @@ err deployment_of_contract(struct session *s, const char **ret_action, struct bu
         return already_printed(s);
     }
     const char *source = s->given->arguments[0];
-    if (needs_fallback(s, file.program)) {
+    const enum fallback fallback = find_fallback(s, file.program);
+    if (fallback != FALLBACK_NONE) {
         struct law_file previous;
-        source = fallback_choose(source, &s->arena);
+        source = fallback_choose(fallback, source, &s->arena);
         if (law_file_beside(&file, source, false, &previous) != EXIT_DONE) {
             law_file_close(&file, EXIT_REFUSED);
             return already_printed(s);

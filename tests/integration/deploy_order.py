@@ -61,9 +61,13 @@ def main(bench, _args):
           "at level 3 too, the script gets what it got from release 0.2")
     check(NOTICE not in bench.run("contract", "deploy", RECOVERY, code=1).stderr, "only once")
     bench.run("contract", "deploy", MANDATES)
-    bench.run("contract", "deploy", RECOVERY)
+    check("cannot skip" in bench.run("contract", "deploy", RECOVERY).stderr,
+          "a script for release 0.3 gets that release's version")
     check("representatives" in bench.run("contract", "get", "care.recovery", "--policy").stdout,
           "the steps in the warning upgrade it, with its policy")
+    bench.run("contract", "deploy", RECOVERY)
+    check(bench.run("contract", "get", "care.recovery").stdout
+          == Path(RECOVERY).read_text(encoding="utf-8"), "and then the current one")
 
 
 if __name__ == "__main__":
