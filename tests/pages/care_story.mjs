@@ -355,7 +355,7 @@ async function sharedAccount(payer, iban) {
   await payer.choose(entry(5), `${RECOVERY}/${debtor}`);
   await payer.choose(entry(9000), "@treasury");
   await book();
-  await look(payer, "22-shared-account");
+  await step(stage, payer, "care-22-shared-account");
   await payer.upload("community.statement", stage.scratch("opnieuw.sta", lines.join("\n")));
   await payer.choose("community.rebook.which", "F0000001@");
   await payer.press("community.rebook");
