@@ -27,6 +27,7 @@ struct closing {
     struct list_import parts;
     int64_t gross[BILL_SIDES];
     json_t *incomplete; /* the parties that lack readings */
+    json_t *outside;    /* those with readings outside their membership */
     json_t *recovery;   /* NULL unless there was one recently */
 };
 
@@ -76,6 +77,20 @@ static err report_gaps(struct closing *c)
     return err_ok();
 }
 
+static void report_outside(struct closing *c)
+{
+    for (size_t i = 0; i < c->seller.member_count; i++) {
+        const struct seller_member *member = c->seller.members[i];
+        if (member->outside) {
+            json_array_append_new(c->outside, json_string(member->party));
+            find_notice(&c->parts.findings, NULL, bytes_of(NULL, 0),
+                        "%s is billed for readings outside the membership; import the meter files "
+                        "again, then close the period",
+                        member->party);
+        }
+    }
+}
+
 static err close_period(struct closing *c, struct session *session, struct seller_period period)
 {
     const struct given *g = session->given;
@@ -95,6 +110,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
                                       "compare them with the invoices that were sent");
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
+    report_outside(c);
     for (size_t i = 0; i < c->seller.member_count; i++) {
         const struct seller_member *one = c->seller.members[i];
         TRY(seller_draft(&c->seller, period, one));
@@ -115,13 +131,13 @@ static void report(struct closing *c, const struct given *g)
     const char *period = seller_period_text(a, c->seller.period);
     const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned");
     if (g->json) {
-        show_json_line(json_pack("{ss ss sI sI sI sI sI sb sO sO*}", "contract", c->law.name,
+        show_json_line(json_pack("{ss ss sI sI sI sI sI sb sO sO sO*}", "contract", c->law.name,
                                  "period", period, "parties", (json_int_t)c->parts.row_count,
                                  "documents", (json_int_t)c->seller.document_count,
                                  "invoiced_cents", (json_int_t)c->gross[BILL_USED],
                                  "credited_cents", (json_int_t)c->gross[BILL_MADE], "rejected",
                                  (json_int_t)c->parts.rejected, "dry_run", dry, "incomplete",
-                                 c->incomplete, "recovery", c->recovery));
+                                 c->incomplete, "outside", c->outside, "recovery", c->recovery));
     } else if (c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
                c->parts.rejected);
@@ -150,6 +166,7 @@ static int run(const struct given *g)
         return code;
     }
     c.incomplete = json_array();
+    c.outside = json_array();
     const err e = close_period(&c, &s, period);
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
@@ -157,6 +174,7 @@ static int run(const struct given *g)
     }
     json_decref(c.recovery);
     json_decref(c.incomplete);
+    json_decref(c.outside);
     list_import_done(&c.parts);
     seller_done(&c.seller);
     law_done(&c.law);

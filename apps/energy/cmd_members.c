@@ -10,6 +10,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/energy/import/member_changes.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
 #include "cli/common/findings_report.h"
@@ -19,12 +20,16 @@
 enum { PREVIEW_ROWS = 10 };
 
 /* `import list` takes all but these first ones. */
-enum { MEMBERS_ONLY_OPTIONS = 3 };
+enum { MEMBERS_ONLY_OPTIONS = 4 };
 
 static const struct option OPTIONS[] = {
     REGISTER_OPTION,
     CHECKER_OPTION,
     DIRECTORY_OPTION,
+    {"remove-missing", NULL,
+     "cancel the recorded meters and spans that a listed member's\n"
+     "rows lack, also for the past",
+     false},
     {"contract", "NAME", "contract that receives the events", false},
     {"event", "NAME", "event of each row; for members, default: the one that fits", false},
     {"as", "PARTY", "signing party; default: the one that the contract names", true},
@@ -162,7 +167,8 @@ static err import(struct list_import *m, json_t *names, struct storing *storing,
         check_member_list(m, names);
     }
     if (m->by_state) {
-        TRY(member_list_compare(m));
+        TRY(member_changes_plan(m, given_has(g, "remove-missing"),
+                                json_object_get(names, "changes")));
     }
     if (m->findings.fault_count > 0) {
         return err_ok();
@@ -210,7 +216,7 @@ static json_t *skipped_json(const struct list_import *m)
 static void print_skipped(const struct list_import *m)
 {
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (!row->there) {
+        if (!row->there || json_object_get(row->extra, "last_day") != NULL) {
             continue;
         }
         char time[SHOW_TIME_SIZE];
@@ -234,16 +240,21 @@ static void report_members(const struct list_import *m, json_t *names,
     if (storing->done && !m->session->given->json) {
         list_store_print(&storing->store);
     }
+    const size_t listed = m->row_count - m->derived;
+    json_t *changes = json_object_get(names, "changes");
+    if (!m->session->given->json) {
+        member_changes_print(changes);
+    }
     if (m->session->given->json) {
         show_json_line(json_pack(
-            "{sI sI sI sI sO sO sO so so*}", "members", (json_int_t)m->row_count, "there",
+            "{sI sI sI sI sO sO sO so sO so*}", "members", (json_int_t)listed, "there",
             (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
             (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
-            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m),
-            "directory", storing->done ? list_store_json(&storing->store) : NULL));
+            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m), "changes",
+            changes, "directory", storing->done ? list_store_json(&storing->store) : NULL));
     } else if (check) {
-        printf("%zu would be admitted, %zu are there already\n",
-               m->row_count - m->there - m->rejected, m->there);
+        printf("%zu would be admitted, %zu are there already\n", listed - m->there - m->rejected,
+               m->there);
     } else {
         printf("%zu admitted, %zu refused, %zu were there already\n", m->accepted, m->rejected,
                m->there);
@@ -285,9 +296,10 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *names = json_pack("{s[] s[]}", "people", "meters");
+    json_t *names = json_pack("{s[] s[] s[]}", "people", "meters", "changes");
     err e = law_load(&s, given_value(g, "contract"), &law);
-    const struct list_import_options options = list_import_options_of(g);
+    struct list_import_options options = list_import_options_of(g);
+    options.member_dates = members && !failed(e) && member_changes_supported(&law);
     e = failed(e) ? e : list_import_read(&law, &options, members, &m);
     e = failed(e) ? e : import(&m, names, &storing, &code);
     (void)findings_report(&m.findings);
@@ -347,6 +359,9 @@ const struct command IMPORT_MEMBERS = {
     "and --people. Otherwise the header names arguments of the admission event, such\n"
     "as `meter,price`. Other columns are not sent. Existing members are skipped. All\n"
     "rows are validated before anything is submitted.\n\n"
+    "With a column `Last day`, the list states who has which meter from when to when.\n"
+    "Changes are shown with their old value, new value and first day. Members who are\n"
+    "not in the list stay as they are.\n\n"
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
     "With --register, and in every later import, FILE also replaces the stored people\n"

@@ -143,6 +143,24 @@ static void add_field(struct list_mapping *m, struct list_field f)
     }
 }
 
+static void add_extra_date(const struct row *header, const char *name, const char *headings,
+                           const struct list_options *options, struct list_mapping *m)
+{
+    struct list_field f = {.field = {.name = bytes_text(name), .optional = true, .kind = CELL_DATE},
+                           .extra = true,
+                           .column = NO_COLUMN,
+                           .duplicate = NO_COLUMN,
+                           .notation = options->notation};
+    for (uint32_t i = 0; i < header->count; i++) {
+        if (!is_mapped(m, i) && list_text_is(list_text(header, i), headings)) {
+            assign(&f, i);
+        }
+    }
+    if (f.column != NO_COLUMN) {
+        add_field(m, f);
+    }
+}
+
 void list_map(const struct row *header, const struct list_schema *schema,
               const struct list_options *options, struct list_mapping *ret)
 {
@@ -159,6 +177,10 @@ void list_map(const struct row *header, const struct list_schema *schema,
             add_field(ret, f);
         }
     }
+    if (options->member_dates && bytes_equal(schema->event->name, bytes_text("admit"))) {
+        add_extra_date(header, "last_day", HEADINGS_LAST_DAY, options, ret);
+        add_extra_date(header, "price_since", HEADINGS_PRICE_SINCE, options, ret);
+    }
     match_party(header, ret);
     struct list_field *meter = &ret->fields[1];
     if (ret->numbered && list_schema_names_meters(schema->event) && meter->heading == NULL &&
@@ -171,7 +193,7 @@ void list_map(const struct row *header, const struct list_schema *schema,
         if (is_open(f)) {
             match_loosely(header, ret, f);
         }
-        ret->matched += f->column != NO_COLUMN;
+        ret->matched += f->column != NO_COLUMN && !f->extra;
         ret->missing += is_missing(f);
     }
 }

@@ -13,12 +13,14 @@ struct list_options {
     const char *const *columns;   /* "ARGUMENT=HEADING"; NULL-terminated, or NULL */
     const char *const *constants; /* "ARGUMENT=VALUE"; likewise */
     struct list_notation notation;
-    bool split; /* more items than a list argument holds become further events */
+    bool member_dates; /* also read the columns `last_day` and `price_since` */
+    bool split;        /* more items than a list argument holds become further events */
 };
 
 struct list_field {
     struct list_argument field;
     bool in_item;
+    bool extra;                 /* not an argument of the event */
     bool pseudonym;             /* its column has meter numbers, which stay off the ledger */
     uint32_t column, duplicate; /* NO_COLUMN: none */
     const char *heading;        /* chosen by the user, or NULL */

@@ -147,6 +147,25 @@ static void add_item(struct conversion *c, const struct row *row, json_t *args, 
     json_array_insert(items, at, item);
 }
 
+static json_t *extra_values(const struct conversion *c, const struct row *row)
+{
+    const struct list_mapping *m = &c->mapping;
+    json_t *extra = json_object();
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->extra) {
+            json_t *value = field_value(c, row, f);
+            json_object_setn_new(extra, (const char *)f->field.name.data, f->field.name.size,
+                                 value != NULL ? value : json_null());
+        }
+    }
+    const struct bytes number = list_text(row, m->members.meter);
+    if (m->numbered && number.size > 0) {
+        json_object_set_new(extra, "number", json_stringn((const char *)number.data, number.size));
+    }
+    json_object_set_new(extra, "has_since", json_boolean(m->members.since != NO_COLUMN));
+    return extra;
+}
+
 static void convert_row(struct conversion *c, const struct row *row)
 {
     const struct list_mapping *m = &c->mapping;
@@ -158,6 +177,9 @@ static void convert_row(struct conversion *c, const struct row *row)
     json_t *item = json_object();
     for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
         struct member_name name = member;
+        if (f->extra) {
+            continue;
+        }
         if (f->pseudonym) {
             member_name_add_meter(c->list, row, &m->members, &name);
         } else {
@@ -176,6 +198,10 @@ static void convert_row(struct conversion *c, const struct row *row)
     } else {
         add_event(c, row, args);
     }
+    if (c->options->member_dates) {
+        json_object_set_new(json_array_get(c->events, json_array_size(c->events) - 1), "extra",
+                            extra_values(c, row));
+    }
     json_decref(args);
     json_decref(item);
 }
@@ -183,8 +209,10 @@ static void convert_row(struct conversion *c, const struct row *row)
 static void complete_notation(const struct list *l, struct list_field *f)
 {
     const struct bytes heading = list_text(&l->header, f->column);
-    list_notation_infer(l, f->column, list_text_is(heading, HEADINGS_SINCE_DAY_FIRST),
-                        &f->notation);
+    const bool day_first = list_text_is(heading, HEADINGS_SINCE_DAY_FIRST) ||
+                           (f->extra && list_text_is(heading, HEADINGS_LAST_DAY_FIRST
+                                                     "|" HEADINGS_PRICE_SINCE_DAY_FIRST));
+    list_notation_infer(l, f->column, day_first, &f->notation);
 }
 
 static void find_units(struct list *l, struct list_mapping *m)

@@ -25,10 +25,13 @@ struct member_columns member_columns_find(const struct row *header)
         .price = row_find(header, HEADINGS_PRICE),
         .side = row_find(header, HEADINGS_SIDE),
         .since = row_find(header, HEADINGS_SINCE),
+        .last_day = row_find(header, HEADINGS_LAST_DAY),
+        .price_since = row_find(header, HEADINGS_PRICE_SINCE),
         .vat_rate = row_find(header, HEADINGS_VAT_RATE),
     };
     for (uint32_t i = 0; i < header->count && c.price == NO_COLUMN; i++) {
-        if (list_heading_unit(list_text(header, i), HEADINGS_PRICE).size > 0) {
+        if (i != c.price_since &&
+            list_heading_unit(list_text(header, i), HEADINGS_PRICE).size > 0) {
             c.price = i;
         }
     }
@@ -96,17 +99,15 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
 }
 
 /* Recorded names depend on this hash. It ignores case, separators and leading zeros. */
-void member_name_add_meter(const struct list *l, const struct row *row,
-                           const struct member_columns *columns, struct member_name *name)
+bool member_name_extend(struct member_name *name, bool produces, struct bytes id)
 {
-    const struct bytes id = list_text(row, columns->meter);
     const size_t size = strlen(name->text);
     uint8_t digest[SHA256_SIZE];
     struct sha256 hash;
     bool begun = false;
     sha256_init(&hash);
     sha256_add(&hash, name->text, size);
-    sha256_add(&hash, number_blank(list_text(row, columns->price)) ? "<" : ">", 1);
+    sha256_add(&hash, produces ? ">" : "<", 1);
     for (size_t i = 0; i < id.size; i++) {
         const uint8_t c = (uint8_t)tolower(id.data[i]);
         if (isalnum(c) && (begun || c != '0')) {
@@ -117,7 +118,14 @@ void member_name_add_meter(const struct list *l, const struct row *row,
     sha256_end(&hash, digest);
     const int added = snprintf(name->text + size, sizeof name->text - size, ".%02x%02x%02x",
                                digest[0], digest[1], digest[2]);
-    if (size + (size_t)added > NAME_BYTES_MAX) {
+    return size + (size_t)added <= NAME_BYTES_MAX;
+}
+
+void member_name_add_meter(const struct list *l, const struct row *row,
+                           const struct member_columns *columns, struct member_name *name)
+{
+    const bool produces = !number_blank(list_text(row, columns->price));
+    if (!member_name_extend(name, produces, list_text(row, columns->meter))) {
         find_fault(l->findings, LIST_AT(l, row), list_text(row, columns->number),
                    "this member number is too long for the contract's name");
     }

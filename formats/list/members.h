@@ -15,11 +15,17 @@
     "seit|mitglied seit|beitritt|beitrittsdatum|eintritt|depuis|"                                  \
     "date d entree|date d adhesion|sinds|lid sinds|ingangsdatum"
 #define HEADINGS_SINCE ("since|joined|member since|" HEADINGS_SINCE_DAY_FIRST)
+#define HEADINGS_LAST_DAY_FIRST                                                                    \
+    "austritt|austrittsdatum|mitglied bis|letzter tag|sortie|date de sortie|dernier jour|"         \
+    "einddatum|lid tot|laatste dag"
+#define HEADINGS_LAST_DAY ("last day|until|member until|end date|" HEADINGS_LAST_DAY_FIRST)
+#define HEADINGS_PRICE_SINCE_DAY_FIRST "preis ab|prix depuis|prijs vanaf"
+#define HEADINGS_PRICE_SINCE ("price since|" HEADINGS_PRICE_SINCE_DAY_FIRST)
 #define HEADINGS_VAT_RATE "vat rate|steuersatz|ust satz|mwst satz|taux de tva|taux tva|btw tarief"
 
 /* NO_COLUMN where the header has none. */
 struct member_columns {
-    uint32_t number, party, meter, price, side, since, vat_rate;
+    uint32_t number, party, meter, price, side, since, last_day, price_since, vat_rate;
 };
 
 struct member_columns member_columns_find(const struct row *header);
@@ -37,6 +43,9 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
  * name, direction and meter number, so it does not depend on the order of the rows. */
 void member_name_add_meter(const struct list *l, const struct row *row,
                            const struct member_columns *columns, struct member_name *name);
+
+/* The same for a given meter number. False if the name gets too long. */
+bool member_name_extend(struct member_name *name, bool produces, struct bytes id);
 
 /* The direction that a cell names, or METER_ASK. */
 enum meter_side member_side(struct bytes text);

@@ -80,6 +80,7 @@ static const struct job JOBS[] = {
         {"same-person", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},
         {"decimal", JOB_WORD, 0},
+        {"remove-missing", JOB_FLAG, 0},
     }},
     {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},

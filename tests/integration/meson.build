@@ -57,6 +57,7 @@ foreach name, call : {
   'personal_data_level2': [files('personal_data.py'), ['--level', '2']],
   'own_community': [files('own_community.py'), []],
   'real_community_setup': [files('own_community.py'), ['--data', 'real']],
+  'member_dates': [files('member_dates.py'), []],
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],

@@ -168,12 +168,7 @@ async function admit(stage, page, slots) {
 function meterFile(stage, name, slots, share = (meter) => (meter === "c02" ? 0 : "")) {
   const rows = slots.flatMap(([start, all]) =>
     Object.entries(all).map(([meter, wh]) =>
-      [
-        timeOf(start),
-        pointOf(meter),
-        meter[0] === "c" ? [wh, ""] : ["", wh],
-        share(meter),
-      ].join(),
+      [timeOf(start), pointOf(meter), meter[0] === "c" ? [wh, ""] : ["", wh], share(meter)].join(),
     ),
   );
   return stage.scratch(name, ["Wann,Wo,Rein,Raus,Davon", ...rows].join("\n"));
@@ -215,7 +210,8 @@ async function importReadings(stage, page, slots) {
   stage.ok("columns and answers are confirmed once, and the operator's allocation is compared");
 }
 
-const pdfText = ({ path }) => execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
+const pdfText = ({ path }) =>
+  execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
 const documentOf = (page, name) => page.locator("tr", { hasText: name }).getByRole("button");
 
 function isAt(page, step, status) {
@@ -367,11 +363,16 @@ async function household(stage) {
   await expect.poll(() => row("my.saving")).toEqual("≈1,16€,3,49€");
   await page.sees("my.best_hours", { from: 12, to: 15 });
   await german(stage, page, "household-overview");
-  for (const [day, local] of [["2022-11-04", "0,5"], ["2022-10-04", "1,5"]]) {
+  for (const [day, local] of [
+    ["2022-11-04", "0,5"],
+    ["2022-10-04", "1,5"],
+  ]) {
     await page.go(`#/my/energy/${day}`);
     await page.sees(new RegExp(`4\\. ${day.includes("-11-") ? "November" : "Oktober"}`));
     await page.locator(".legend .sun").waitFor();
-    const [, ...lines] = read((await page.saved("my.export")).path).trim().split("\r\n");
+    const [, ...lines] = read((await page.saved("my.export")).path)
+      .trim()
+      .split("\r\n");
     assert.equal(lines.length, 16);
     assert.match(lines[0], new RegExp(`^${day} 12:00;.*;2,0+;${local}0*$`));
   }
@@ -400,6 +401,28 @@ async function quarter(stage, page, slots) {
   assert.match(pdfText(await stage.household.saved("my.bill.pdf")), /3,71/);
   await stage.household.context().close();
   stage.ok("a quarter is closed, and its invoice reaches the household without a reload");
+}
+
+async function corrections(stage, page) {
+  const upload = (name, rows) =>
+    page.upload(
+      "community.list.file",
+      stage.scratch(name, ["Mitgliedsnummer;Zählpunkt;Beitritt;Austritt", ...rows].join("\n")),
+    );
+  await page.press("community.tab.members");
+  await page.press("community.list");
+  await upload("Tausch.csv", [
+    `1;${pointOf("c03")};04.10.2022;`,
+    `3;${pointOf("c01")};04.10.2022;`,
+  ]);
+  await page.press("community.change.remove");
+  await expect(page.getByRole("cell", { name: "nimmt nicht teil" })).toHaveCount(2);
+  await upload("Auszug.csv", [`3;${pointOf("c03")};04.10.2022;31.01.2023`]);
+  await expect(page.getByRole("row", { name: /unbefristet.*31.*2023/ })).toHaveCount(1);
+  await german(stage, page);
+  await page.press("community.change.sign");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  stage.ok("swapped meters need a decision, and a last day is shown beside the old value");
 }
 
 async function ownPresentation(stage, page) {
@@ -433,7 +456,7 @@ await play(
     const slots = october(stage.options.data);
     const page = await stage.visit(GERMAN);
     await approve(stage, page, await apply(stage, page));
-    const later = stage.options.data ? [] : [nextMonth, household, quarter];
+    const later = stage.options.data ? [] : [nextMonth, household, quarter, corrections];
     for (const step of [admit, importReadings, bill, book, ...later, ownPresentation])
       await step(stage, page, slots);
   },

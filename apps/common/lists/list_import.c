@@ -105,15 +105,17 @@ static err type_row(struct list_import *m, struct import_row *row)
 {
     struct arena scratch;
     char *json = json_dumps(row->args, JSON_COMPACT);
-    row->typed.action = m->event;
+    row->typed.action = row->derived ? row->typed.action : m->event;
     row->typed.json = session_text(json);
     arena_init(&scratch, SESSION_ARENA);
     const err e = mirror_type_event(m->law, &row->typed, &scratch);
     if (!failed(e) && m->path != NULL) {
         law_warn_thousands(&row->typed, m->path, row->at.line);
     }
-    if (!failed(e)) {
+    if (!failed(e) && !row->derived) {
         m->facts = row->typed.facts; /* the version in force on its legal date names the signers */
+    }
+    if (!failed(e)) {
         m->args_size += row->typed.args.size;
         row->typed.args = arena_copy(&m->arena, row->typed.args);
     }
@@ -131,7 +133,8 @@ static err type_rows(struct list_import *m)
         struct import_row row = {
             .at = {.file = m->path,
                    .line = (uint64_t)json_integer_value(json_object_get(event, "line"))},
-            .args = json_object_get(event, "args")};
+            .args = json_object_get(event, "args"),
+            .extra = json_object_get(event, "extra")};
         const err e = type_row(m, &row);
         if (err_is(e, ERR_INVALID)) {
             list_import_reject(m, &row, bytes_text(""), bytes_text(m->session->why.text));
@@ -231,6 +234,7 @@ err list_import_read(struct law *law, const struct list_import_options *options,
                                    .constants = options->constants.items,
                                    .notation = {.dates = (enum meter_dates)dates,
                                                 .decimal = (enum meter_decimal)decimal},
+                                   .member_dates = options->member_dates,
                                    .split = options->split}};
     const err e = convert(ret, members, &s);
     list_done(&s.list);
@@ -250,6 +254,23 @@ void list_import_begin(struct law *law, const struct list_import_options *option
     arena_init(&ret->arena, IMPORT_ARENA);
 }
 
+static void append_row(struct list_import *m, const struct import_row *row)
+{
+    if (m->row_count >= m->row_capacity) {
+        m->row_capacity = (2 * m->row_count) + 1;
+        struct import_row *rows = arena_new(&m->arena, m->row_capacity, sizeof *row);
+        m->rows = m->row_count == 0 ? rows : memcpy(rows, m->rows, m->row_count * sizeof *row);
+    }
+    m->rows[m->row_count++] = *row;
+}
+
+err list_import_omit(struct list_import *m, struct import_row *row, const char *name)
+{
+    json_object_del(row->args, name);
+    row->typed = (struct law_event){0};
+    return type_row(m, row);
+}
+
 err list_import_add(struct list_import *m, const char *label, int32_t legal_day, json_t *args)
 {
     struct import_row row = {.at = {.file = arena_text(&m->arena, bytes_text(label))},
@@ -263,11 +284,20 @@ err list_import_add(struct list_import *m, const char *label, int32_t legal_day,
         return err_fail(&m->session->why, ERR_LIMIT,
                         "too much data for one import; split it before %s", label);
     }
-    if ((m->row_count & (m->row_count - 1)) == 0) {
-        struct import_row *rows = arena_new(&m->arena, (2 * m->row_count) + 1, sizeof row);
-        m->rows = m->row_count == 0 ? rows : memcpy(rows, m->rows, m->row_count * sizeof row);
-    }
-    m->rows[m->row_count++] = row;
+    append_row(m, &row);
+    return err_ok();
+}
+
+err list_import_derive(struct list_import *m, struct place at, const char *event, json_t *args)
+{
+    struct import_row row = {
+        .at = at, .args = args, .derived = true, .typed = {.action = bytes_text(event)}};
+    const err e = type_row(m, &row);
+    json_decref(args);
+    row.args = NULL;
+    TRY(e);
+    append_row(m, &row);
+    m->derived++;
     return err_ok();
 }
 

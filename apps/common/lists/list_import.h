@@ -16,6 +16,10 @@
 struct import_row {
     struct place at;
     json_t *args;
+    /* With options.member_dates: `last_day` and `price_since` (null if blank, absent without such a
+     * column), the meter's `number`, and `has_since`. */
+    const json_t *extra;
+    bool derived; /* added by list_import_derive; not counted as accepted */
     struct law_event typed;
     uint8_t content[32];  /* identifies the event across imports */
     uint32_t attempt;     /* earlier requests for it that were rejected */
@@ -40,7 +44,7 @@ struct list_import {
     bool by_state;  /* rows are compared with the contract's state */
     json_t *events; /* owned; holds the rows' args */
     struct import_row *rows;
-    size_t args_size, row_count, there, accepted, rejected;
+    size_t args_size, row_count, row_capacity, derived, there, accepted, rejected;
     json_t *taken;   /* owned; see member_list_check_names */
     json_t *mapping; /* owned; the headings and each argument's column, or NULL */
 };
@@ -58,6 +62,14 @@ void list_import_begin(struct law *law, const struct list_import_options *option
 /* Adds such an event, and takes the reference to args. A rejection names the label. */
 err list_import_add(struct list_import *m, const char *label, int32_t legal_day,
                     json_t *args) ERR_MUST_USE;
+
+/* Appends any event of the contract that follows from the list, and takes the reference to args.
+ * Pointers to rows become invalid. */
+err list_import_derive(struct list_import *m, struct place at, const char *event,
+                       json_t *args) ERR_MUST_USE;
+
+/* Removes an optional argument from a row. */
+err list_import_omit(struct list_import *m, struct import_row *row, const char *name) ERR_MUST_USE;
 
 /* How many requests list_import_submit needs for them. */
 size_t list_import_request_count(struct list_import *m);

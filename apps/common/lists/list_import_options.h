@@ -14,6 +14,7 @@ struct list_import_options {
     struct option_values constants;   /* NAME=VALUE, for every event */
     struct option_values same_people; /* confirmed party names, or "*" */
     bool split;                       /* rows that exceed a list argument make several events */
+    bool member_dates;                /* see struct list_options */
     bool check;
     bool write_unsigned; /* requests go to a file instead of a node */
 };

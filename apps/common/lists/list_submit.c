@@ -117,7 +117,7 @@ static err fill_request(struct list_import *m, struct import_row *rows, size_t c
     for (; *next < count && body->event_count < most; (*next)++) {
         struct import_row *row = &rows[*next];
         const struct event event = {.contract = bytes_text(m->law->name),
-                                    .action = m->event,
+                                    .action = row->typed.action,
                                     .args = row->typed.args,
                                     .has_legal_date = row->typed.has_legal,
                                     .legal_date = row->typed.legal};
@@ -273,7 +273,7 @@ static err submit(struct list_import *m, struct request *request, const struct s
     TRY(session_ask(s, METHOD_SUBMIT, &answer));
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
     for (size_t i = 0; i < r->outcome_count && i < request->body.event_count; i++) {
-        if (check_outcome(m, request->rows[i], &r->outcomes[i])) {
+        if (check_outcome(m, request->rows[i], &r->outcomes[i]) && !request->rows[i]->derived) {
             struct import_row *row = request->rows[i];
             row->there = r->duplicate && !m->by_state;
             row->recorded_ns = r->time_ns;

@@ -96,7 +96,7 @@ static void report_unused(struct reading *r, const struct row *row, const struct
         }
         const struct member_columns *m = &r->members;
         used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since ||
-                                i == m->vat_rate);
+                                i == m->last_day || i == m->price_since || i == m->vat_rate);
         if (used && clean[0] != '\0') {
             list_check_nul(&r->list, i);
         } else if (!used) {

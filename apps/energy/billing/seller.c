@@ -220,9 +220,25 @@ static void on_line(void *ctx, struct table_row *row)
     d->lines[d->line_count++] = line;
 }
 
+static void on_stay(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    struct seller_meter *meter = lookup_by_field(&s->meters, row, "meter");
+    if (meter != NULL) {
+        struct seller_stay *stay = arena_new(&s->month.arena, 1, sizeof *stay);
+        *stay =
+            (struct seller_stay){field_day(row, "since"), field_day(row, "until"), meter->stays};
+        meter->stays = stay;
+    }
+}
+
 static bool meter_is_active(const struct seller_meter *meter, int32_t day)
 {
-    return day >= meter->since && day < meter->until;
+    const struct seller_stay *stay = meter->stays;
+    while (stay != NULL && stay->since > day) {
+        stay = stay->earlier;
+    }
+    return day >= meter->since ? day < meter->until : stay != NULL && day < stay->until;
 }
 
 static void on_daily(void *ctx, struct table_row *row)
@@ -235,6 +251,7 @@ static void on_daily(void *ctx, struct table_row *row)
         meter->months[index].read = true;
         meter->months[index].energy += field_quantity(row, "energy");
         meter->months[index].local += field_quantity(row, "local");
+        meter->outside |= !meter_is_active(meter, day) && field_quantity(row, "energy") > 0;
         if (meter_is_active(meter, day) &&
             field_int(row, "slots") >= source_day_slots(&s->source, day)) {
             meter->whole_days++;
@@ -422,6 +439,7 @@ static bool has_gaps(const struct seller *s, const struct seller_meter *meter)
 
 err seller_read_energy(struct seller *s)
 {
+    TRY(read_rows(s, "stay", NO_DAY, on_stay));
     for (int32_t n = 0; n < s->period.months; n++) {
         TRY(read_rows(s, "daily", seller_month(s->period, n), on_daily));
     }
@@ -429,6 +447,7 @@ err seller_read_energy(struct seller *s)
         struct seller_member *member = s->members[i];
         for (const struct seller_meter *meter = member->meters; meter != NULL;
              meter = meter->next) {
+            member->outside |= meter->outside;
             if (has_gaps(s, meter)) {
                 member->gaps = true;
             }

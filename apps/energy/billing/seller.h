@@ -37,10 +37,18 @@ struct seller_document {
     struct seller_document *next;
 };
 
+/* An earlier membership of a meter. */
+struct seller_stay {
+    int32_t since, until;
+    const struct seller_stay *earlier;
+};
+
 struct seller_meter {
     const char *name;
     bool made;
     int32_t since, until;
+    const struct seller_stay *stays;
+    bool outside; /* it has energy on a day on which it does not take part */
     int32_t whole_days;
     struct bill_day months[SELLER_MONTHS_MAX];
     struct seller_meter *next;
@@ -54,6 +62,7 @@ struct seller_member {
     int64_t debit;                     /* the last of those, due on debit_day */
     int32_t debit_day;
     bool gaps;       /* a meter lacks readings */
+    bool outside;    /* a meter has energy outside its membership */
     bool uncompared; /* the reader may not see all that a draft needs */
 };
 
@@ -86,7 +95,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
  * part of a longer one, it becomes that one. */
 err seller_read(struct seller *s) ERR_MUST_USE;
 
-/* Reads only the energy, and sets each member's `gaps`. seller_read includes it. */
+/* Reads only the energy, and sets each member's `gaps` and `outside`. seller_read includes it. */
 err seller_read_energy(struct seller *s) ERR_MUST_USE;
 
 /* Adds the documents that closing a period would issue to the member, even if it is not over yet.

@@ -15,6 +15,7 @@ enum { EVENT_JSON_MAX = 4 << 20, NAMES_MAX = 160 };
 /* Why an event cannot even be made; each is a fault in the end. */
 struct judging {
     struct import *im;
+    size_t cancelled;
     struct import_reasons untyped;
     struct import_reason before; /* the contract's first day */
 };
@@ -77,7 +78,8 @@ static bool differs(const struct slot_value *v, const struct settled_reading *se
 
 /* Puts the settled readings of one inlet where the files have none. */
 static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
-                        const struct settled_reading *list, size_t count, struct import_compared *c)
+                        const struct settled_reading *list, size_t count, int32_t day,
+                        struct import_compared *c)
 {
     size_t had = c->count;
     for (size_t i = 0; i < count; i++) {
@@ -89,6 +91,12 @@ static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
             im->merged = mem_resize(im->merged, c->count + 1, sizeof key);
             im->merged[c->count++] = (struct slot_value){inlet, list[i].party, list[i].mwh,
                                                          SLOT_NO_POINT, list[i].substitute};
+            if (list[i].mwh > 0 &&
+                !roster_counts(&inlet->roster, roster_find(&inlet->roster, list[i].party), day)) {
+                im->merged[c->count - 1].mwh = 0;
+                c->cancelled++;
+                c->same = false;
+            }
         } else if (differs(v, &list[i])) {
             c->same = false;
         }
@@ -121,7 +129,7 @@ err import_merge(struct import *im, const struct slot_event *e, struct import_co
         TRY(settled_read(im->settled, inlet->in, whole_slot ? NULL : e->values[0].party, e->start_s,
                          &list, &count));
         size_t had = c.count;
-        merge_inlet(im, inlet, list, count, &c);
+        merge_inlet(im, inlet, list, count, e->day, &c);
         /* What the files have and the ledger has not: as many fewer were found again. */
         c.same = c.same && count_in(e, inlet) + (c.count - had) == count;
         qsort(im->merged, c.count, sizeof *im->merged, compare_values);
@@ -320,6 +328,7 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     } else {
         TRY(find_correction(im, e, &c, &unit));
         TRY(note_changes(im, e));
+        j->cancelled += unit.state == UNIT_CORRECT ? c.cancelled : 0;
     }
     if (unit.state == UNIT_NEW || unit.state == UNIT_CORRECT ||
         typed.program == law_today(im->law)) {
@@ -397,6 +406,11 @@ err import_judge(struct import *im)
         }
     }
     import_note_outside(im);
+    if (j->cancelled > 0) {
+        plan_notice(im->plan,
+                    "%zu recorded readings are outside a membership and are corrected to zero",
+                    j->cancelled);
+    }
     allocation_finish(&im->allocation, im->plan);
     tell_faults(j);
     free(j);

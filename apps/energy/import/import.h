@@ -150,6 +150,7 @@ err import_type(struct import *im, const struct slot_event *e, struct arena *a,
  * whether any is settled, and whether all are the same. */
 struct import_compared {
     bool settled, same, unknown;
+    size_t cancelled; /* settled readings outside a membership, which become zero */
     const struct slot_value *values;
     size_t count;
 };

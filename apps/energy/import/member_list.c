@@ -167,6 +167,19 @@ static err compare_row(struct list_import *m, struct mirror *mirror, struct impo
     return err_ok();
 }
 
+int32_t member_list_day(struct list_import *m, const struct import_row *row, const json_t *value,
+                        int32_t blank)
+{
+    const struct bytes text = session_text(json_string_value(value));
+    int32_t day = blank;
+    if (text.size > 0 && !rules_day_parse(text, &day)) {
+        find_fault(&m->findings, &row->at, text,
+                   "expected a day such as 2027-03-14, or an empty cell");
+        return blank;
+    }
+    return day;
+}
+
 err member_list_compare(struct list_import *m)
 {
     struct mirror *mirror = mirror_new(m->session, m->law->programs[0]);

@@ -1,5 +1,6 @@
 #include "apps/energy/import/member_points.h"
 
+#include <stdio.h>
 #include <sys/stat.h>
 
 #include "base/map.h"
@@ -41,13 +42,15 @@ static void check_repeated(struct meters *m, struct row *row, const struct meter
     const char *member = arena_printf(&l->arena, "%d:%s", (int)k->side, k->point);
     const struct row *earlier = map_put(&m->seen, bytes_text(member), row);
     const struct bytes price = list_text(row, m->columns.price);
-    if (map_put(&m->seen, bytes_text(meter), row) != NULL || (m->per_meter && earlier != NULL)) {
+    const bool repeated =
+        map_put(&m->seen, bytes_text(meter), row) != NULL || (m->per_meter && earlier != NULL);
+    if (repeated && m->columns.last_day == NO_COLUMN) {
         find_fault(l->findings, LIST_AT(l, row), bytes_text(k->id),
                    "this meter is there twice for the same direction");
     } else if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.price), price)) {
         find_fault(l->findings, LIST_AT(l, row), price,
                    "an earlier row of this member has a different value");
-    } else if (earlier != NULL) {
+    } else if (earlier != NULL && !repeated) {
         find_notice(l->findings, LIST_AT(l, row), bytes_text(k->id),
                     "a member's second meter in one direction counts as a replacement; if both "
                     "are in use, number the rows separately, as 17a and 17b");
@@ -59,7 +62,8 @@ static void check_first_day(struct meters *m, struct row *row, const char *party
 {
     const struct row *earlier = map_put(&m->seen, bytes_text(party), row);
     const struct bytes day = list_text(row, m->columns.since);
-    if (earlier != NULL && !bytes_equal(list_text(earlier, m->columns.since), day)) {
+    if (earlier != NULL && m->columns.last_day == NO_COLUMN &&
+        !bytes_equal(list_text(earlier, m->columns.since), day)) {
         find_notice(m->list.findings, LIST_AT(&m->list, row), day,
                     "a member's meters share one first day; for a meter that joins later, use a "
                     "number of its own, such as 17b");
@@ -101,12 +105,40 @@ static void add_meter(struct meters *m, struct row *row, const char *contract,
     check_repeated(m, row, &to->known[to->count++]);
 }
 
+/* Where a party's meters are merged, nothing says on which days she had which of them. */
+static void check_passed_on(struct meters *m, const struct points_list *points)
+{
+    const struct meter_known *end = points->known + points->count;
+    for (const struct meter_known *a = points->known; a < end; a++) {
+        bool other_holder = false;
+        bool other_meter = false;
+        for (const struct meter_known *b = points->known; b < end; b++) {
+            const bool same_meter = strcasecmp(a->id, b->id) == 0;
+            const bool same_holder = strcmp(a->point, b->point) == 0;
+            other_holder |= a->side == b->side && same_meter && !same_holder;
+            other_meter |= a->side == b->side && same_holder && !same_meter;
+        }
+        if (other_holder && other_meter) {
+            find_fault(m->list.findings, NULL, bytes_text(a->point),
+                       "this member's meters have different days; number the rows separately, as "
+                       "17a and 17b");
+        }
+    }
+}
+
 static size_t score_header(void *ctx, const struct row *row)
 {
     const struct member_columns c = member_columns_find(row);
     /* A plain meter mapping has party names in its second column, under any heading. */
     const bool mapping = c.meter == 0 && c.number == 1 && row->count == 2U + (c.side != NO_COLUMN);
     return !mapping && c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
+}
+
+bool member_points_is_name(const char *name, const char *owner, bool produces, const char *number)
+{
+    struct member_name made = {0};
+    (void)snprintf(made.text, sizeof made.text, "%s", owner);
+    return member_name_extend(&made, produces, bytes_text(number)) && strcmp(made.text, name) == 0;
 }
 
 bool member_points_read(const char *path, const char *contract, bool per_meter,
@@ -128,6 +160,9 @@ bool member_points_read(const char *path, const char *contract, bool per_meter,
         ret->known = mem_new(m.list.count + 1, sizeof *ret->known);
         for (size_t i = 0; i < m.list.count; i++) {
             add_meter(&m, &m.list.rows[i], contract, ret);
+        }
+        if (!per_meter && m.columns.last_day != NO_COLUMN) {
+            check_passed_on(&m, ret);
         }
         map_done(&m.seen);
     }

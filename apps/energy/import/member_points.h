@@ -10,4 +10,7 @@
 bool member_points_read(const char *path, const char *contract, bool per_meter,
                         struct points_list *ret, struct findings *f);
 
+/* Whether such a row of a member list gives its meter that name. */
+bool member_points_is_name(const char *name, const char *owner, bool produces, const char *number);
+
 #endif

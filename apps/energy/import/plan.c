@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/energy/import/meter_holders.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -439,7 +440,7 @@ err plan_points(struct plan *p, const struct meter *m)
     int64_t first_s = INT64_MAX;
     int64_t last_s = INT64_MIN;
     check_sides(p, m);
-    p->points = arena_new(&p->arena, meter_point_count(m) + 1, sizeof *p->points);
+    p->points = arena_new(&p->arena, meter_point_count(m) + p->known_count + 1, sizeof *p->points);
     for (size_t i = 0; i < meter_point_count(m); i++) {
         const struct meter_point *point = meter_point_at(m, i);
         const char *party = party_of(p, point);
@@ -460,6 +461,7 @@ err plan_points(struct plan *p, const struct meter *m)
                                 .member = roster_find(&inlet->roster, party),
                                 .meter = (uint32_t)i};
     }
+    meter_holders_add(p);
     qsort(p->points, p->point_count, sizeof *p->points, compare_points);
     for (size_t i = 1; i < p->point_count; i++) {
         if (compare_points(&p->points[i - 1], &p->points[i]) == 0) {
@@ -481,6 +483,7 @@ err plan_points(struct plan *p, const struct meter *m)
             TRY(ask_days(p, &p->inlets[i], plan_day(p, first_s), plan_day(p, last_s)));
         }
     }
+    meter_holders_check(p);
     find_missing(p, plan_day(p, first_s), plan_day(p, last_s));
     return err_ok();
 }

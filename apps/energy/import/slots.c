@@ -53,7 +53,11 @@ static bool gather(struct slots *s)
     s->start_s = s->ahead.start_s;
     s->day = plan_day(s->plan, s->start_s);
     for (size_t i = 0; i < s->plan->point_count; i++) {
+        const struct plan_point *p = &s->plan->points[i];
         s->mwh[i] = -1;
+        if (roster_counts(&p->inlet->roster, p->member, s->day)) {
+            s->point_of[p->meter] = (uint32_t)i; /* the meter's holder on this day */
+        }
     }
     do {
         uint32_t point = s->point_of[s->ahead.point];

@@ -88,14 +88,16 @@ async function pointsOf(c: Community): Promise<Member[]> {
     rowsOf<Span>(c, "stay"),
   ]);
   return points.map((point) => {
-    const changes = [...stays.filter(({ meter }) => meter === point.meter), point].flatMap(
-      (span) => [
-        { since: span.since, inside: true },
-        { since: span.until, inside: false },
-      ],
+    const earlier = stays.filter(
+      ({ meter, since }) => meter === point.meter && since < point.since,
     );
+    const changes = [...earlier, point].flatMap(({ since, until }, at, all) => {
+      const next = all[at + 1]?.since ?? NEVER;
+      const end = since < until && until < next ? [{ since: until, inside: false }] : [];
+      return [{ since, inside: since < until }, ...end];
+    });
     const presence = [{ since: ALWAYS, inside: false }, ...changes].filter(
-      ({ since }) => since < NEVER,
+      ({ inside }, at, all) => inside !== all[at - 1]?.inside,
     );
     return { ...point, presence };
   });

@@ -7,6 +7,7 @@ import { Form } from "../forms/Form";
 import { href } from "../shell/area";
 import { Action, Files, Form as Questions, save } from "../shell/controls";
 import { desk } from "../shell/desk";
+import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -14,6 +15,7 @@ import { loadNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
+import { type Change, Changes, LIST_EVENTS, perKwh } from "./changes";
 import {
   ALWAYS,
   balancesOf,
@@ -47,12 +49,6 @@ async function listOf(of: Community): Promise<Listed[]> {
   }));
 }
 
-/** Without the zeros at its end, but with cents. */
-function perKwh(price: Amount): string {
-  const fraction = /\.(\d*?)0* /.exec(`${price}`)?.[1] ?? "";
-  return format.amount(price, { decimals: Math.max(fraction.length, 2) });
-}
-
 function priceOf({ price, tariffs }: Listed, today: string): string {
   const now = tariffs.filter(({ since }) => since <= today).at(-1)?.price ?? price;
   if (now === undefined) return "";
@@ -69,7 +65,10 @@ function presenceOf(member: Member, today: string): string {
   const before = (since: string) => ({ day: shortDay(addDays(since, -1)) });
   if (next?.inside) return t("community.joins", { day: shortDay(next.since) });
   if (next) return t("community.leaves", before(next.since));
-  if (last === undefined || last.since === ALWAYS) return t("community.inside");
+  // A correction cannot name the calendar's first day, so it names the second.
+  if (last === undefined || last.since.startsWith(ALWAYS.slice(0, 4))) {
+    return t(inside ? "community.inside" : "community.change.none");
+  }
   if (inside) return t("community.since", { day: shortDay(last.since) });
   return t("community.has_left", before(last.since));
 }
@@ -100,7 +99,12 @@ function List({ of, members }: { of: Community; members: Listed[] }) {
 }
 
 type Admission = { meter: string; price?: string; since?: string };
-type Report = { there: number; taken?: string[]; people?: { party: string; name: string }[] };
+type Report = {
+  there: number;
+  changes?: Change[];
+  taken?: string[];
+  people?: { party: string; name: string }[];
+};
 
 function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: string[]): void }) {
   const [ticked, setTicked] = useState<string[]>([]);
@@ -121,9 +125,9 @@ async function droppedBy(of: Community, people: { party: string }[]): Promise<nu
   return ownersOf(members).filter((party) => byParty.has(party) && !listed.has(party)).length;
 }
 
-/** The table is made of the events themselves: what is shown is what is signed. */
+/** Each event is shown itself, unless the job describes the change to its meter. */
 function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
-  const job = { name: "import-members", actions: ["admit"], of, as: visit() };
+  const job = { name: "import-members", actions: LIST_EVENTS, of, as: visit() };
   const [same, setSame] = useState<string[]>([]);
   const [answers, setAnswers] = useState<Record<string, string>>({});
   const load = useLoad(async () => {
@@ -148,6 +152,12 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
         value={answers}
         onValue={setAnswers}
       />
+      {suggests(load.value?.findings ?? [], "remove-missing") && (
+        <Action
+          label={t("community.change.remove")}
+          run={async () => setAnswers({ ...answers, "remove-missing": "true" })}
+        />
+      )}
       <Loaded load={load} waiting={t("community.reading")}>
         {({ report, findings, events, requests, dropped, hasNames }) => {
           if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
@@ -156,39 +166,50 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
               <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />
             );
           }
+          const changes = report.changes ?? [];
+          const changed = new Set(changes.map(({ meter }) => meter));
+          const admitted = events
+            .map(({ args }) => args)
+            .filter(({ meter }) => !changed.has(meter));
           return (
             <>
               {findings.length > 0 && (
                 <Said tone="warn" title={t("community.warnings")} lines={findings} />
               )}
               <Notice tone="info" live="status">
-                <p>{t("community.list.says", { fresh: events.length, there: report.there })}</p>
+                <p>
+                  {t("community.list.says", {
+                    fresh: admitted.length + changed.size,
+                    there: report.there,
+                  })}
+                </p>
               </Notice>
+              <Changes changes={changes} />
+              {admitted.length > 0 && (
+                <Table
+                  caption={t("community.list.table")}
+                  rows={admitted}
+                  columns={[
+                    { head: t("community.member"), cell: (one) => withName(one.meter) },
+                    { head: t("community.does"), cell: side },
+                    {
+                      head: t("community.price"),
+                      cell: ({ price }) => price && perKwh(new Amount(price)),
+                    },
+                    {
+                      head: t("community.first_day"),
+                      cell: ({ since }) => since && shortDay(since),
+                    },
+                  ]}
+                />
+              )}
               {events.length > 0 && (
-                <>
-                  <Table
-                    caption={t("community.list.table")}
-                    rows={events.map(({ args }) => args)}
-                    columns={[
-                      { head: t("community.member"), cell: (one) => withName(one.meter) },
-                      { head: t("community.does"), cell: side },
-                      {
-                        head: t("community.price"),
-                        cell: ({ price }) => price && perKwh(new Amount(price)),
-                      },
-                      {
-                        head: t("community.first_day"),
-                        cell: ({ since }) => since && shortDay(since),
-                      },
-                    ]}
-                  />
-                  <Recording
-                    as={job.as}
-                    requests={requests}
-                    label={t("community.list.admit")}
-                    onDone={finish}
-                  />
-                </>
+                <Recording
+                  as={job.as}
+                  requests={requests}
+                  label={t(changed.size > 0 ? "community.change.sign" : "community.list.admit")}
+                  onDone={finish}
+                />
               )}
 
               {hasNames && dropped > 0 && (

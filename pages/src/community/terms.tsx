@@ -3,6 +3,7 @@ import { Form } from "../forms/Form";
 import { titleOf } from "../forms/labels";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
+import { LIST_EVENTS } from "./changes";
 import { type Community, type Member, metersOf, ownersOf } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Fold, useList, withName } from "./parts";
@@ -12,7 +13,7 @@ const EVENTS = ["leave", "set_prices", "correct_price", "charge", "set_vat", "re
 /** The meter number behind each pseudonym, which only the member list knows. */
 async function numbersIn(of: Community, list: File): Promise<Map<string, string>> {
   const { report } = await runJob<{ meters: { party: string; meter: string }[] }, object>(
-    { name: "import-members", actions: ["admit"], of, as: visit() },
+    { name: "import-members", actions: LIST_EVENTS, of, as: visit() },
     { files: filesOf("list", [list]) },
   );
   return new Map(report?.meters.map(({ party, meter }) => [party, meter]));

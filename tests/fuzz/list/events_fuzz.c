@@ -16,6 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char path[64];
     struct findings f = {0};
     const struct list_options options = {.split = (data[0] & 2) != 0,
+                                         .member_dates = (data[0] & 8) != 0,
                                          .notation.never_grouped = (data[0] & 4) != 0};
     const int fd = memfd_create("list", 0);
     require(fd >= 0);

@@ -1,0 +1,434 @@
+#include "apps/energy/import/member_changes.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+#include "apps/energy/import/member_list.h"
+#include "apps/energy/import/member_points.h"
+#include "apps/energy/import/member_prices.h"
+#include "apps/energy/import/membership.h"
+#include "base/map.h"
+#include "clients/core/rows.h"
+
+enum { METER_ROWS_MAX = 100 };
+
+struct held_meter {
+    const char *name, *owner;
+    const char *price;  /* a producer's, which every admission must repeat; else NULL */
+    const char *number; /* NULL: unknown */
+    bool recorded, cancelled;
+    size_t row_count; /* in the list */
+    struct place at;
+    struct membership membership;
+    struct spans before, after, listed, by_side[2];
+    struct held_meter *next;
+};
+
+/* The rows with one meter number and direction. */
+struct holder {
+    const struct held_meter *meter;
+    const struct holder *next;
+};
+
+struct comparison {
+    struct list_import *import;
+    struct arena *arena;
+    bool per_meter, dated, remove_missing;
+    struct held_meter *first, *last;
+    struct map meters, listed_owners, holders;
+};
+
+bool member_changes_supported(const struct law *law)
+{
+    const struct rules_program *p = law->programs[0];
+    return rules_program_event_find(p, bytes_text("leave")) != NULL &&
+           program_has_field(p, "tariff", "price") &&
+           (list_import_names_meters(law)
+                ? program_has_field(p, "stay", "until") && program_has_field(p, "point", "until")
+                : program_has_field(p, "presence", "inside") &&
+                      program_has_field(p, "producer", "price"));
+}
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+static struct held_meter *meter_named(struct comparison *c, const char *name)
+{
+    char *party = arena_text(c->arena, session_text(name));
+    for (char *at = party; *at != '\0'; at++) {
+        *at = (char)tolower((unsigned char)*at);
+    }
+    struct held_meter *meter = map_get(&c->meters, bytes_text(party));
+    if (meter == NULL) {
+        meter = arena_new(c->arena, 1, sizeof *meter);
+        *meter =
+            (struct held_meter){.name = party,
+                                .owner = party,
+                                .at = {.file = c->import->path},
+                                .membership = {.arena = c->arena, .has_current = c->per_meter}};
+        (void)map_put(&c->meters, bytes_text(party), meter);
+        *(c->last == NULL ? &c->first : &c->last->next) = meter;
+        c->last = meter;
+    }
+    return meter;
+}
+
+/* ---- the ledger ---- */
+
+static void on_point(void *ctx, struct table_row *row)
+{
+    struct comparison *c = ctx;
+    struct held_meter *meter = meter_named(c, field_text(row, "meter"));
+    meter->owner = arena_text(c->arena, bytes_text(field_text(row, "owner")));
+    membership_admit(&meter->membership, field_day(row, "since"));
+    meter->membership.current.until = field_day(row, "until");
+}
+
+static void on_stay(void *ctx, struct table_row *row)
+{
+    membership_set_row(&meter_named(ctx, field_text(row, "meter"))->membership,
+                       (struct span){field_day(row, "since"), field_day(row, "until")});
+}
+
+static void on_tariff(void *ctx, struct table_row *row)
+{
+    struct comparison *c = ctx;
+    meter_named(c, field_text(row, "meter"))->price =
+        arena_text(c->arena, bytes_text(field_text(row, "price")));
+}
+
+static void on_admitted(void *ctx, struct table_row *row)
+{
+    membership_admit(&meter_named(ctx, field_text(row, "meter"))->membership, CIVIL_DAY_MIN);
+}
+
+static void on_presence(void *ctx, struct table_row *row)
+{
+    const int32_t since = field_day(row, "since");
+    membership_set_row(&meter_named(ctx, field_text(row, "meter"))->membership,
+                       (struct span){since, field_true(row, "inside") ? SPAN_NEVER : since});
+}
+
+static err read_ledger(struct comparison *c)
+{
+    static const struct {
+        bool per_meter;
+        const char *name;
+        void (*on_row)(void *ctx, struct table_row *row);
+    } TABLES[] = {{true, "point", on_point},        {true, "stay", on_stay},
+                  {true, "tariff", on_tariff},      {false, "member", on_admitted},
+                  {false, "producer", on_admitted}, {false, "presence", on_presence}};
+    struct session *s = c->import->session;
+    for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES; i++) {
+        const struct table_scan scan = {c->import->law->programs[0],
+                                        TABLES[i].name,
+                                        NULL,
+                                        c->dated ? ROWS_VISIBLE : ROWS_OPTIONAL,
+                                        TABLES[i].on_row,
+                                        c};
+        struct rows rows = {0};
+        if (TABLES[i].per_meter == c->per_meter) {
+            TRY(rows_for_each(s, &scan, false, &rows));
+        }
+        if (rows.partial && c->dated) {
+            return err_fail(&s->why, ERR_DENIED,
+                            "this profile does not read all members; use that of %s",
+                            "the organiser");
+        }
+    }
+    for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
+        meter->recorded = meter->membership.admitted;
+        meter->before = membership_days(&meter->membership);
+    }
+    return err_ok();
+}
+
+/* ---- the list ---- */
+
+static void add_holder(struct comparison *c, const struct held_meter *meter)
+{
+    char *key = arena_printf(c->arena, "%d%s", meter->price != NULL, meter->number);
+    size_t size = 0;
+    for (const char *at = key; *at != '\0'; at++) {
+        if (isalnum((unsigned char)*at)) {
+            key[size++] = (char)tolower((unsigned char)*at);
+        }
+    }
+    struct holder *holder = arena_new(c->arena, 1, sizeof *holder);
+    holder->meter = meter;
+    holder->next = map_put(&c->holders, bytes_of(key, size), holder);
+}
+
+static void add_days(struct comparison *c, struct held_meter *meter, const struct import_row *row,
+                     int32_t since)
+{
+    const int32_t last =
+        member_list_day(c->import, row, json_object_get(row->extra, "last_day"), SPAN_NEVER);
+    struct span days = {since, last == SPAN_NEVER ? last : last + 1};
+    if (since == CIVIL_DAY_MIN && !json_is_true(json_object_get(row->extra, "has_since")) &&
+        meter->before.count > 0) {
+        days.since = meter->before.items[meter->before.count - 1].since;
+    }
+    if (days.until < days.since) {
+        find_fault(&c->import->findings, &row->at, session_text(text_of(row->extra, "last_day")),
+                   "the last day is before the first day");
+    }
+    meter->cancelled |= days.until == days.since;
+    spans_add(&meter->listed, days, c->arena);
+    spans_add(&meter->by_side[meter->price != NULL], days, c->arena);
+}
+
+static err read_row(struct comparison *c, struct import_row *row)
+{
+    struct held_meter *meter = meter_named(c, text_of(row->args, "meter"));
+    const int32_t since =
+        member_list_day(c->import, row, json_object_get(row->args, "since"), CIVIL_DAY_MIN);
+    if (++meter->row_count > METER_ROWS_MAX) {
+        find_fault(&c->import->findings, &row->at, bytes_of(NULL, 0),
+                   "the list is too large; split it before this row");
+        return err_ok();
+    }
+    meter->at = row->at;
+    meter->owner = c->per_meter ? text_of(row->args, "owner") : meter->name;
+    meter->price = text_of(row->args, "price");
+    meter->number = text_of(row->extra, "number");
+    (void)map_put(&c->listed_owners, session_text(meter->owner), meter);
+    if (meter->number != NULL) {
+        add_holder(c, meter);
+    }
+    if (c->dated) {
+        add_days(c, meter, row, since);
+        if (meter->membership.admitted) {
+            return list_import_omit(c->import, row, "since");
+        }
+    }
+    membership_admit(&meter->membership, since);
+    return err_ok();
+}
+
+/* ---- decisions ---- */
+
+static void report_missing(struct comparison *c, const struct held_meter *meter)
+{
+    find_notice(&c->import->findings, NULL, bytes_text(meter->name),
+                "the list lacks these recorded meters, or one of their spans, and they are still "
+                "billed; add rows with their last days, or cancel them with --remove-missing");
+    findings_suggest(&c->import->findings, "remove-missing", NULL);
+}
+
+static void change_listed(struct comparison *c, struct held_meter *meter)
+{
+    struct spans wanted = meter->listed;
+    for (size_t i = 0; i < meter->before.count && !c->remove_missing && !meter->cancelled; i++) {
+        if (!spans_overlap(meter->listed, meter->before.items[i])) {
+            report_missing(c, meter);
+            spans_add(&wanted, meter->before.items[i], c->arena);
+        }
+    }
+    if (meter->by_side[0].count > 0 && meter->by_side[1].count > 0 &&
+        spans_first_difference(meter->by_side[0], meter->by_side[1]) != SPAN_NEVER) {
+        find_fault(
+            &c->import->findings, &meter->at, bytes_text(meter->name),
+            "this member's meters have different days; number the rows separately, as 17a and 17b");
+    }
+    membership_change(&meter->membership, wanted);
+}
+
+static bool share_a_day(const struct held_meter *a, const struct held_meter *b)
+{
+    for (size_t i = 0; a != b && i < a->after.count; i++) {
+        if (spans_overlap(b->after, a->after.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_holders(struct comparison *c)
+{
+    struct bytes key = {0};
+    void *value = NULL;
+    for (size_t at = 0; map_next(&c->holders, &at, &key, &value);) {
+        for (const struct holder *a = value; a != NULL; a = a->next) {
+            const struct holder *b = a->next;
+            while (b != NULL && !share_a_day(a->meter, b->meter)) {
+                b = b->next;
+            }
+            if (b != NULL) {
+                find_fault(
+                    &c->import->findings, &a->meter->at, session_text(a->meter->number),
+                    "%s and %s have the same meter on the same days; correct the first and last "
+                    "days, and import the member list",
+                    b->meter->owner, a->meter->owner);
+            }
+        }
+    }
+}
+
+/* The ledger has no meter numbers, but a meter's name shows whether it was made from one. */
+static const struct held_meter *find_rival(const struct comparison *c,
+                                           const struct held_meter *meter)
+{
+    for (const struct held_meter *other = c->first; other != NULL; other = other->next) {
+        if (other->row_count == 0 || other->number == NULL || !share_a_day(meter, other)) {
+            continue;
+        }
+        if (member_points_is_name(meter->name, meter->owner, other->price != NULL, other->number)) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+static void change_unlisted(struct comparison *c, struct held_meter *meter)
+{
+    struct findings *f = &c->import->findings;
+    const struct held_meter *rival = find_rival(c, meter);
+    meter->number = rival == NULL ? NULL : rival->number;
+    if (map_get(&c->listed_owners, bytes_text(meter->owner)) == NULL) {
+        if (rival != NULL) {
+            find_notice(
+                f, &rival->at, bytes_text(rival->number),
+                "%s and %s have the same meter on the same days; correct the first and last "
+                "days, and import the member list",
+                meter->owner, rival->owner);
+        }
+    } else if (c->remove_missing) {
+        meter->after = (struct spans){0};
+        membership_change(&meter->membership, meter->after);
+    } else if (rival != NULL) {
+        find_fault(f, &rival->at, bytes_text(rival->number),
+                   "this meter is recorded for %s; add that row with its last day, or, if it was a "
+                   "mistake, cancel it with --remove-missing",
+                   meter->owner);
+        findings_suggest(f, "remove-missing", NULL);
+    } else {
+        report_missing(c, meter);
+    }
+}
+
+/* ---- results ---- */
+
+static json_t *day_json(int32_t day)
+{
+    char text[CIVIL_DATE_TEXT_MAX];
+    return json_stringn(text, civil_day_print(day, text));
+}
+
+static json_t *spans_json(struct spans days)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < days.count; i++) {
+        const struct span s = days.items[i];
+        json_array_append_new(
+            all, json_pack("{so* so*}", "first", s.since == SPAN_ALWAYS ? NULL : day_json(s.since),
+                           "last", s.until == SPAN_NEVER ? NULL : day_json(s.until - 1)));
+    }
+    return all;
+}
+
+static err add_results(struct comparison *c, const struct held_meter *meter, json_t *changes)
+{
+    const char *owner = c->per_meter ? meter->owner : NULL;
+    for (const struct membership_step *s = meter->membership.steps; s != NULL; s = s->next) {
+        json_t *args = s->admits
+                           ? json_pack("{ss* ss* so}", "owner", owner, "price", meter->price,
+                                       "since", day_json(s->day))
+                           : json_pack("{ss* so}", "who", owner, "last_day", day_json(s->day));
+        json_object_set_new(args, "meter", json_string(meter->name));
+        TRY(list_import_derive(c->import, meter->at, s->admits ? "admit" : "leave", args));
+    }
+    const int32_t since = spans_first_difference(meter->before, meter->after);
+    if (since != SPAN_NEVER && (meter->recorded || meter->membership.steps != NULL)) {
+        json_array_append_new(changes,
+                              json_pack("{ss ss* ss so so so*}", "meter", meter->name, "number",
+                                        meter->number, "field", "days", "old",
+                                        spans_json(meter->before), "new", spans_json(meter->after),
+                                        "since", since == SPAN_ALWAYS ? NULL : day_json(since)));
+    }
+    return err_ok();
+}
+
+static err plan_changes(struct comparison *c, json_t *changes)
+{
+    struct list_import *m = c->import;
+    TRY(read_ledger(c));
+    for (size_t i = 0; i < m->row_count; i++) {
+        TRY(read_row(c, &m->rows[i]));
+    }
+    TRY(member_list_compare(m));
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    TRY(member_prices_plan(m, changes));
+    for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
+        if (c->dated && meter->row_count > 0) {
+            change_listed(c, meter);
+        }
+        meter->after = membership_days(&meter->membership);
+    }
+    check_holders(c);
+    for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
+        if (c->per_meter && meter->recorded && meter->row_count == 0 && meter->before.count > 0) {
+            change_unlisted(c, meter);
+        }
+        TRY(add_results(c, meter, changes));
+    }
+    return err_ok();
+}
+
+err member_changes_plan(struct list_import *m, bool remove_missing, json_t *changes)
+{
+    if (!m->options.member_dates || !bytes_equal(m->event, bytes_text("admit")) ||
+        m->row_count == 0) {
+        return member_list_compare(m);
+    }
+    struct comparison c = {.import = m,
+                           .arena = &m->arena,
+                           .per_meter = list_import_names_meters(m->law),
+                           .dated = json_object_get(m->rows[0].extra, "last_day") != NULL,
+                           .remove_missing = remove_missing};
+    const err e = plan_changes(&c, changes);
+    map_done(&c.meters);
+    map_done(&c.listed_owners);
+    map_done(&c.holders);
+    return e;
+}
+
+static const char *text_or(const json_t *object, const char *name, const char *otherwise)
+{
+    const char *text = text_of(object, name);
+    return text != NULL ? text : otherwise;
+}
+
+static void print_value(const json_t *value)
+{
+    if (json_array_size(value) == 0) {
+        printf("%s", json_is_string(value) ? json_string_value(value) : "none");
+    }
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        const json_t *days = json_array_get(value, i);
+        printf("%s%s..%s", i == 0 ? "" : ", ", text_or(days, "first", "start"),
+               text_or(days, "last", "open"));
+    }
+}
+
+void member_changes_print(const json_t *changes)
+{
+    bool days = false;
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+        printf("%s: %s ", text_or(change, "meter", ""), text_or(change, "field", ""));
+        print_value(json_object_get(change, "old"));
+        printf(" -> ");
+        print_value(json_object_get(change, "new"));
+        printf(", from %s\n", text_or(change, "since", "the start"));
+        days |= json_array_size(json_object_get(change, "old")) > 0;
+    }
+    if (days) {
+        puts(
+            "If those days have readings, import their meter files again and close their periods.");
+    }
+}

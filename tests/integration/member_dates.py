@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""Whatever was imported before, the recorded energy follows the last member list."""
+import collections
+import json
+import random
+import shlex
+from typing import Any
+
+import guide
+import harness
+from harness import check, equal
+from seller import COLUMNS, Seller
+
+DAYS = range(11, 19)
+WH = {1: 1000, 2: 2000, 3: 400, 9: 9000}
+PRODUCER = 9
+Row = tuple[int, int, int, int]  # member, meter, first and last day of January; 0 is blank
+PLAIN: list[Row] = [(1, 1, 0, 0), (2, 2, 0, 0), (9, 9, 0, 0)]
+
+
+def date(day: int) -> str:
+    return f"2023-01-{day}" if day else ""
+
+
+class Office(Seller):
+    def __init__(self, bench: Any, name: str, *options: str) -> None:
+        super().__init__(bench, name, {})
+        bench.run("party", "profile", self.manager, "--dir", str(self.home))
+        (self.home / f"{name}.yaml").write_text(
+            f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+        self.run("community", "new", name, "--dir", self.home, "--country=AT",
+                 "--effective=2023-01-01", *options)
+        self.approve("ville")
+
+    def send(self, text: str, *more: str, code: int = 0) -> Any:
+        self.list.write_text(text, "utf-8")
+        done = self.run("import", "members", self.list, "--contract", self.contract, "--json",
+                        *more, code=code)
+        return done.stderr if code else json.loads(done.stdout)["changes"]
+
+    def state(self, rows: list[Row], *more: str, code: int = 0) -> Any:
+        return self.send("Member number;Meter;Price;Since;Last day\n" + "".join(
+            f"{who};AT000{meter};{'0.10' * (meter == PRODUCER)};{date(first)};{date(last)}\n"
+            for who, meter, first, last in rows), *more, code=code)
+
+    def follows(self, rows: list[Row], what: str) -> None:
+        path = self.home / "readings.csv"
+        path.write_text("time,meter,consumption,production,allocation\n" + "".join(
+            f"{date(day)}T12:{minute}:00+01:00,AT000{meter},"
+            + (f",{WH[meter]},\n" if meter == PRODUCER else f"{WH[meter]},,{WH[meter]}\n")
+            for day in DAYS for minute in (15, 30) for meter in {row[1] for row in rows}))
+        self.run("import", "readings", path, "--contract", self.contract, *COLUMNS, "--unit=Wh",
+                 "--points", self.list, "--as", self.manager, "--stamped=start", "--plausible")
+        found: collections.Counter[tuple[str, str]] = collections.Counter()
+        for line in self.lines("rows", self.contract, "daily"):
+            _, meter, _, day = line["key"]
+            found[meter.split(".")[2], day] += int(line["row"]["energy"].split(".")[0])
+        wanted = {(f"m{who}", date(day)): 2 * WH[meter] for who, meter, first, last in rows
+                  for day in DAYS if first <= day <= (last or 31)}
+        check(+found == wanted, f"{self.name}: {what}")
+
+
+def random_lists(c: Office) -> None:
+    draw = random.Random(c.name)
+    for _ in range(8):
+        a, b, d, e = sorted(draw.sample(DAYS, 4))
+        tenants = draw.sample([2, 3, draw.choice([2, 3])], 3)
+        spans = (draw.choice([0, a]), a), (b, d), (e, draw.choice([0, e]))
+        rows = [PLAIN[0], (9, 9, draw.choice([0, a]), draw.choice([0, e])),
+                *((who, 2, first, last) for who, (first, last) in zip(tenants, spans))]
+        draw.shuffle(rows)
+        c.state(rows, "--remove-missing")
+        equal(c.state(rows), [], "a repeated list changes nothing")
+        c.follows(rows, str(rows))
+    c.state([*PLAIN, (3, 2, 15, 14)], "--remove-missing")
+    c.state(PLAIN)
+    c.follows(PLAIN, "the first list counts again")
+
+
+def meters(c: Office) -> None:
+    swapped = [(1, 2, 0, 0), (2, 1, 0, 0), PLAIN[2]]
+    check("--remove-missing" in c.state(swapped, code=2), "swapped meters need a decision")
+    replaced = [(1, 1, 0, 13), (1, 3, 14, 0), *PLAIN[1:]]
+    for rows in swapped, replaced, PLAIN:
+        c.state(rows, "--remove-missing")
+        check(c.party(1) in c.close("2023-01", "--dry-run")["outside"], "closing names her")
+        c.follows(rows, str(rows))
+        equal(c.close("2023-01", "--dry-run")["outside"], [], "until the readings are imported")
+    equal([line["row"]["taken"] for line in c.lines("rows", c.contract, "seats")], [1, 2],
+          "corrections keep the count of meters")
+
+
+def columns(c: Office) -> None:
+    for heading in "Last day", "Austritt", "Date de sortie", "Einddatum":
+        [change] = c.send(f"Member number;Meter;{heading}\n2;AT0002;14.01.2023\n", "--check")
+        equal((change["old"], change["new"], change["since"]),
+              ([{}], [{"last": date(14)}], date(15)), heading)
+    check("soon" in c.send("Member number;Meter;Last day\n2;AT0002;soon\n", code=2), "no date")
+    check("before the first" in c.state([(2, 2, 17, 12)], code=2), "reversed days")
+    check("same days" in c.state([(2, 2, 0, 14), (3, 2, 14, 0)], code=2), "two tenants on a day")
+    equal(c.state([(4, 4, 20, 0)], "--remove-missing", "--check"), [], "a newcomer removes nobody")
+
+
+def prices(c: Office) -> None:
+    text = "Member number;Meter;Price;Price since\n9;AT0009;{};{}\n"
+    [change] = c.send(text.format("0.30", ""))
+    equal((change["old"], change["new"]), ("0.10000 EUR/kWh", "0.30000 EUR/kWh"), "both prices")
+    for since, cents in ("", 480), ("2023-01-01", 960):
+        c.send(text.format("0.20", since))
+        equal(c.close("2023-01", "--dry-run")["credited_cents"], cents, f"price since '{since}'")
+    equal(c.send(text.format("0,2", "2023-01-01")), [], "a corrected price is sent once")
+
+
+def follow_guide(c: Office) -> None:
+    path = c.home / "january.csv"
+    path.write_text("start;AT0001 (Wh);AT0002 (Wh);AT0009 (Wh)\n" + "".join(
+        f"{date(day)}T12:{minute}:00+01:00;1000;2000;9000\n"
+        for day in DAYS for minute in (15, 30)))
+    c.close("2023-01")
+    guide.run(c.bench, "how-to/use/correct-a-mistake.md",
+              setup=f"cd {shlex.quote(str(c.home))}; export CONCORDAT_PROFILE=$PWD/profile.json")
+
+
+def main(bench: Any, _args: Any) -> None:
+    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    hill = Office(bench, "hill", "--price=0.12", "--shares=ledger")
+    dale = Office(bench, "dale", "--price=0.12", "--shares=operator")
+    for c in hill, dale, Office(bench, "moor", "--seller=producers"):
+        c.state(PLAIN)
+        c.follows(PLAIN, "the first import")
+        columns(c)
+        random_lists(c)
+    meters(hill)
+    meters(dale)
+    prices(dale)
+    follow_guide(hill)
+
+
+if __name__ == "__main__":
+    harness.main(main)
