@@ -61,6 +61,8 @@ foreach name, call : {
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],
+  'handover': [files('handover.py'), []],
+  'pending_versions': [files('pending_versions.py'), []],
   'templates': [files('templates.py'), []],
   'policy_commands': [files('policy_commands.py'), []],
   'catchup': [files('catchup.py'), ['--behind', '200000', '--rate', '2000', '--late-ms', '0']],
