@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import openpyxl  # type: ignore[import]
@@ -13,7 +14,9 @@ import openpyxl  # type: ignore[import]
 import harness
 from bank import OWN, SOLAR
 from directory_office import MEMBERS, Office
+from gateways import Gateway
 from harness import check, equal
+from issued_documents import sign_in
 
 
 def without_index(office: Office) -> None:
@@ -114,6 +117,38 @@ def personal_export(office: Office) -> None:
     office.restore(before)
 
 
+def released_jobs(office: Office) -> None:
+    """With a list as release 0.3.0 left it."""
+    before, whole, bench = office.files(), office.with_addresses().read_bytes(), office.bench
+    office.restore({office.stored: whole})
+    keys: Any = SimpleNamespace(home=Path(bench.lab.folder))
+    shutil.copy(bench.lab.path("parties", f"{OWN}.key"), keys.home)
+    with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none", managers=[OWN],
+                 directory=str(office.directory)) as gateway:
+        headers = {"content-type": "application/json", **sign_in(keys, gateway, OWN)}
+
+        def job(name: str, upload: bytes = b"", **options: str) -> Any:
+            file = {"role": "list", "name": "a.csv", "content": base64.b64encode(upload).decode()}
+            body = {"options": {"contract": SOLAR, **options}, "files": [file] if upload else []}
+            reply = gateway.ask("POST", f"/desk/{name}", headers, json.dumps(body)).json()
+            assert "exit" in reply, reply
+            return reply
+
+        equal(job("bills", month="2026-07", lang="en")["exit"], 0, "a job bills without an index")
+        few = whole[:whole.index(b"bakery,")]
+        equal((job("directory-store", few + b"bakery,Hol")["exit"],
+               job("directory-store", few, check="true")["exit"], office.stored.read_bytes()),
+              (2, 1, whole), "a cut-off upload is refused, and a short one fails its check")
+        stored = job("directory-store", few)
+        equal((json.loads(stored["output"])["people"], stored["files"], office.stored.read_bytes()),
+              ([{"party": OWN, "name": f"Holder {OWN}", "role": False}], [], few),
+              "the released call still stores the short one")
+        job("directory-forget", who="home")
+        check(office.holds(b"Holder bakery") and not office.holds(b"Holder home"),
+              "the old file is kept as a version, from which a job erases")
+    office.restore(before)
+
+
 def erased_from_workbook(office: Office) -> None:
     book = openpyxl.Workbook()
     for row in (["Member number", "Name", "Meter", "Signed", "VAT rate"],
@@ -135,11 +170,11 @@ def erased_from_workbook(office: Office) -> None:
 
 
 def main(bench: Any, _args: object) -> None:
-    bench.up(3, 3000)
+    bench.up(3, 3000, ["--gateways", "--no-pages"])
     office = Office(bench)
     office.enrol("roof", "home")
     for part in (without_index, replaced_by_operator, saved_again, bad_files, foreign_list,
-                 personal_export, erased_from_workbook):
+                 personal_export, released_jobs, erased_from_workbook):
         part(office)
 
 
