@@ -33,6 +33,7 @@ static const struct job JOBS[] = {
         {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED | JOB_WRITES},
         {"owner", JOB_PARTY, JOB_NEEDED},
+        {"force", JOB_FLAG, 0},
     }},
     {"directory-waiting", JOB_ANYBODY, "directory waiting --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},

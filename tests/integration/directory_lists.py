@@ -143,8 +143,9 @@ def released_jobs(office: Office) -> None:
         equal((json.loads(stored["output"])["people"], stored["files"], office.stored.read_bytes()),
               ([{"party": OWN, "name": f"Holder {OWN}", "role": False}], [], few),
               "the released call still stores the short one")
-        job("directory-forget", who="home")
-        check(office.holds(b"Holder bakery") and not office.holds(b"Holder home"),
+        job("directory-forget", who="home", force="true")
+        index = office.stored.with_suffix(".db").read_bytes()
+        check(b"Holder bakery" in index and b"Holder home" not in index,
               "the old file is kept as a version, from which a job erases")
     office.restore(before)
 
@@ -164,7 +165,9 @@ def erased_from_workbook(office: Office) -> None:
     equal([c["kind"] for c in office.store("--check", file=path)["changes"]], ["added"],
           "and read the same")
     check(office.holds(b"Holder home"), "whoever is only left out keeps her versions")
-    office.run("directory", "forget", "home", "--contract", SOLAR)
+    check("-1.62" in office.run("directory", "forget", "home", "--contract", SOLAR, code=1).stderr,
+          "a debt stops an erasure")
+    office.run("directory", "forget", "home", "--contract", SOLAR, "--force")
     check(not office.holds(b"Erika", b"AT002", b"Holder home"), "forget leaves no trace")
     office.run("directory", "forget", "mistyped", "--contract", SOLAR, code=1)
 

@@ -44,6 +44,9 @@ def problems(report: Any) -> list[tuple[str | None, str]]:
 
 
 def first_load(office: Office) -> None:
+    check("appoint --as" in office.run("directory", "store", office.file, "--contract", SOLAR,
+                                       "--register", "--check").stderr,
+          "registering without a checker says how to get one")
     city = office.with_residents(4000)
     requests = unsigned(office, "directory", "store", city, "--register", "--checker", CHECKER)
     sign(office, requests[:1])
@@ -122,6 +125,24 @@ def changed_account(office: Office) -> None:
     equal(office.desk.records(), records, "nothing was recorded")
 
 
+def corrected_typo(office: Office) -> None:
+    valid, _ = office.move_account("home", 56)
+    office.store()
+    office.run("directory", "dispute", SOLAR, "home", by="home")
+    typo, new = office.move_account("home", 55)
+    office.store()
+    proof = office.json("directory", "waiting", SOLAR, "--reader", "home")
+    equal([a["old_iban"] for a in proof["accounts"]], [valid], "a typo is no previous account")
+    bill = office.run("bill", SOLAR, "2026-07", "--member", "bakery", "--html",
+                      office.desk.path("bill.html"))
+    check(new not in bill.stderr, "another member's bill does not mention it")
+    for iban, code in ((typo, 1), (new, 0)):
+        file = office.variant(json.dumps(proof).replace(new, iban).encode())
+        office.bench.run("directory", "confirm", SOLAR, "home", "--iban", iban, "--proof",
+                         str(file), profile=office.profiles["home"], code=code)
+    equal(office.paid()["home"], new, "without the folder, only a true proof lets her confirm")
+
+
 def seven_days(office: Office, clock: Clock) -> None:
     office.store(file=office.variant(office.without("roof")))
     office.move_account("home", 3)
@@ -161,7 +182,9 @@ def restored(office: Office) -> None:
     check("of bakery differ" in office.export(code=1).stderr, "nobody is paid from the stale row")
     office.store()
     equal(sorted(office.paid()), MEMBERS, "the current list repairs it without a new wait")
-    requests = unsigned(office, "directory", "store", office.with_residents(1))
+    check("r0000000 was erased" in office.refusal(office.with_residents(1), code=2),
+          "an old spreadsheet does not undo the erasure")
+    requests = unsigned(office, "directory", "store", office.with_residents(1), "--readmit")
     equal(office.verify()["erased"], [], "a person who returns is not erased again")
     sign(office, requests)
 
@@ -206,9 +229,11 @@ def handover(office: Office, clock: Clock) -> None:
           "her first list is registered, and compared with the inherited one")
     equal(set(MEMBERS) - set(office.paid()), {"home"}, "only the changed account waits")
     confirm(office, "home", CHECKER)
-    office.run("directory", "forget", "home", "--contract", SOLAR)
+    office.run("directory", "forget", "home", "--contract", SOLAR, "--force")
     check(not office.holds(b"Holder home"), "an erasure covers the predecessor's files")
     file = json.loads(office.export().stdout)["batches"][0]["file"]
+    refused = office.run("directory", "forget", "bakery", "--contract", SOLAR, code=1)
+    check("502.20" in refused.stderr, "an open debit stops an erasure")
     shutil.rmtree(office.stored.parent / "issued")
     office.run("directory", "verify", SOLAR, "--file", file)
     forged = re.sub(rb"DE\d{20}", play_bank.iban("DE", 666).encode(), Path(file).read_bytes())
@@ -247,6 +272,7 @@ def main(bench: Any, _args: object) -> None:
     commitments(office)
     seen_by_others(office)
     changed_account(office)
+    corrected_typo(office)
     seven_days(office, clock)
     restored(office)
     killed(office)

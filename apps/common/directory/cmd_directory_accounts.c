@@ -120,6 +120,32 @@ const struct command DIRECTORY_WAITING = {
 
 /* ---- confirm and dispute ---- */
 
+/* The ledger's commitment shows whether the file is true, whoever made it. */
+static err take_proof(struct directory_command *c, const char *path, json_t *account)
+{
+    json_error_t error;
+    json_t *file = json_load_file(path, 0, &error);
+    if (file == NULL) {
+        return err_fail(&c->session.why, ERR_INVALID, "--proof: %s", error.text);
+    }
+    const json_t *accounts = json_object_get(file, "accounts");
+    bool proven = false;
+    for (size_t i = 0; i < json_array_size(accounts) && !proven; i++) {
+        json_t *proof = json_object_get(json_array_get(accounts, i), "proof");
+        struct person p = {.cells[PEOPLE_PARTY] = text_of(account, "party")};
+        proven = commitment_check_proof(c->law.name, proof, text_of(account, "commitment"), &p);
+        if (proven) {
+            json_object_update_new(account, json_pack("{sO ss ss}", "proof", proof, "iban",
+                                                      p.cells[PEOPLE_IBAN], "holder",
+                                                      p.cells[PEOPLE_HOLDER]));
+        }
+    }
+    json_decref(file);
+    return proven ? err_ok()
+                  : err_fail(&c->session.why, ERR_CONFLICT,
+                             "%s does not show the signed account; ask for a new one", path);
+}
+
 /* Leaves the one account that the arguments name in the array. */
 static err find_account(struct directory_command *c, json_t *accounts)
 {
@@ -138,7 +164,8 @@ static err find_account(struct directory_command *c, json_t *accounts)
                         "%s is in no registered list of %s, or this profile may not see her entry",
                         s.who, c->law.name);
     }
-    return err_ok();
+    const char *proof = given_value(c->given, "proof");
+    return proof == NULL ? err_ok() : take_proof(c, proof, json_array_get(accounts, 0));
 }
 
 static err check_iban(struct directory_command *c, const json_t *account)
@@ -149,10 +176,12 @@ static err check_iban(struct directory_command *c, const json_t *account)
         return err_fail(&c->session.why, ERR_INVALID, "--iban: %s", problem);
     }
     if (json_object_get(account, "proof") == NULL) {
-        return err_fail(&c->session.why, ERR_CONFLICT,
-                        "'%s' does not have the signed account; confirm it in the web UI, or give "
-                        "a current copy of the folder with --directory",
-                        c->folder.path);
+        return err_fail(
+            &c->session.why, ERR_CONFLICT,
+            "the account cannot be checked here; ask the list's owner for the output of "
+            "`concordat directory waiting %s --reader %s --json`, and give that file as "
+            "--proof",
+            c->law.name, text_of(account, "party"));
     }
     if (strcmp(iban, text_of(account, "iban")) != 0) {
         return err_fail(&c->session.why, ERR_CONFLICT,
@@ -229,6 +258,7 @@ static int run_response(const struct given *g)
 
 static const struct option CONFIRM_OPTIONS[] = {
     {"iban", "IBAN", "the account that you know to be hers", false},
+    {"proof", "FILE", "output of the owner's `directory waiting --reader PAYEE --json`", false},
     SIGNER_OPTION,
     LIST_OPTION,
     DIRECTORY_OPTION,
@@ -251,7 +281,7 @@ const struct command DIRECTORY_CONFIRM = {
     2,
     2,
     "Confirm an account, as its payee or checker\n\n"
-    "Fails unless --iban is the signed account, which takes the list's folder to check.\n"
+    "Fails unless --iban is the signed account. That needs the list's folder or --proof.\n"
     "It also ends your own dispute.",
     CONFIRM_OPTIONS,
     "  concordat directory confirm city.care els --iban 'NL91 ABNA 0417 1643 00'\n",

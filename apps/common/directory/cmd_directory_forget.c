@@ -6,11 +6,13 @@
 
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/common/directory/open_amounts.h"
 #include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {
     {"contract", "NAME", "contract of the list", false},
     OWNER_OPTION,
+    {"force", NULL, "erase her despite a balance or an open bank order", false},
     UNSIGNED_OPTION,
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
@@ -62,6 +64,12 @@ static err erase(struct directory_command *c, struct erasure *x)
     TRY(directory_command_check_party(c, x->who));
     TRY(directory_command_owner(c, x->owner));
     TRY(list_check_owner(&c->law, x->owner));
+    const err owed = given_has(c->given, "force") ? err_ok() : open_amounts_check(&c->law, x->who);
+    if (err_is(owed, ERR_CONFLICT)) {
+        return err_wrapf(&c->session.why, owed,
+                         "nothing was erased; settle this first, or give --force");
+    }
+    TRY(owed);
     TRY(folder_lock(&c->folder, &c->session.why));
     TRY(in_force_find(&c->law, &c->folder, x->owner, &x->list));
     if (x->list.registration.registered) {

@@ -14,6 +14,7 @@ static const struct option OPTIONS[] = {
     {"check", NULL, "show the changes without storing them", false},
     {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
+    {"readmit", NULL, "accept people who were erased from this registered list", false},
     UNSIGNED_OPTION,
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
@@ -63,6 +64,8 @@ static err store_list(struct directory_command *c)
         .check = given_has(g, "check"),
         .remove_missing = given_has(g, "remove-missing"),
         .lost = given_has(g, "lost"),
+        /* The web UI shows the notice before anything is stored. */
+        .readmit = given_has(g, "readmit") || c->folder.in_job,
         /* The job of release 0.3.0 accepts such lists; the web UI checks first. */
         .lenient = c->folder.in_job && !given_has(g, "check"),
     };

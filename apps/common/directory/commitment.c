@@ -21,6 +21,7 @@ static_assert(sizeof DETAILS / sizeof *DETAILS == PEOPLE_COLUMNS,
 
 enum { ERASURE_ZEROS = 32 }; /* hexadecimal digits; no row hashes to so many */
 
+#define ACCOUNT_TAG "concordat directory account 1"
 #define NO_BREAK_SPACE "\xc2\xa0"
 
 /* A run of white space becomes one line feed if it has a line break, and otherwise one space. */
@@ -126,7 +127,7 @@ struct commitment commitment_of(const char *contract, const struct person *p,
     hex_encode(bytes_of(salt, SALT_BYTES), salt_text);
     hash_row("concordat directory details 1", contract, p, salt_text, DETAILS, c.details);
     if (p->cells[PEOPLE_IBAN][0] != '\0') {
-        hash_row("concordat directory account 1", contract, p, salt_text, ACCOUNT, c.account);
+        hash_row(ACCOUNT_TAG, contract, p, salt_text, ACCOUNT, c.account);
     }
     return c;
 }
@@ -170,4 +171,23 @@ json_t *commitment_proof(const struct person *p, const uint8_t salt[SALT_BYTES])
     }
     hex_encode(bytes_of(salt, SALT_BYTES), text);
     return json_pack("{ss so}", "salt", text, "values", values);
+}
+
+bool commitment_check_proof(const char *contract, const json_t *proof, const char *account,
+                            struct person *p)
+{
+    char computed[COMMITMENT_TEXT_SIZE];
+    const char *salt = json_string_value(json_object_get(proof, "salt"));
+    bool complete = salt != NULL;
+    p->cells[PEOPLE_NAME] = "";
+    for (size_t i = 0; ACCOUNT[i] != PEOPLE_COLUMNS; i++) {
+        p->cells[ACCOUNT[i]] =
+            json_string_value(json_array_get(json_object_get(proof, "values"), i));
+        complete = complete && p->cells[ACCOUNT[i]] != NULL;
+    }
+    if (!complete) {
+        return false;
+    }
+    hash_row(ACCOUNT_TAG, contract, p, salt, ACCOUNT, computed);
+    return strcmp(computed, account) == 0;
 }

@@ -44,4 +44,8 @@ bool commitment_erases(const struct commitment *c, const uint8_t salt[SALT_BYTES
 /* {salt, values}: what a browser needs to compute the account's commitment. */
 json_t *commitment_proof(const struct person *p, const uint8_t salt[SALT_BYTES]);
 
+/* Whether a proof gives this account commitment for p's party. Sets p's account cells to views. */
+bool commitment_check_proof(const char *contract, const json_t *proof, const char *account,
+                            struct person *p);
+
 #endif

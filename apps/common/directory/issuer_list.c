@@ -425,13 +425,15 @@ void issuer_list_warn(const struct issuer_list *list)
 {
     for (size_t i = 0; i < json_array_size(list->changed); i++) {
         const json_t *change = json_array_get(list->changed, i);
-        complain(EXIT_DONE, "the account of %s changed on %s from %s to %s",
-                 json_string_value(json_object_get(change, "party")),
+        const char *party = json_string_value(json_object_get(change, "party"));
+        if (strcmp(party, list->owner) != 0) {
+            continue;
+        }
+        complain(EXIT_DONE, "the account of %s changed on %s from %s to %s", party,
                  json_string_value(json_object_get(change, "day")),
                  json_string_value(json_object_get(change, "old")),
                  json_string_value(json_object_get(change, "new")));
     }
-    shared_accounts_warn(list->shared);
 }
 
 void issuer_list_done(struct issuer_list *list)

@@ -37,7 +37,7 @@ int issuer_list_load(const struct issuer_list_request *request, struct issuer_li
 
 struct account_status issuer_list_account(const struct issuer_list *list, const char *party);
 
-/* Prints a line on standard error for each changed or shared account. */
+/* Warns if the owner's own account has changed, to which her documents ask people to pay. */
 void issuer_list_warn(const struct issuer_list *list);
 
 /* Accepts an all-zero struct. */

@@ -24,8 +24,8 @@ enum row_column {
     ROW_EDITION,
     ROW_KEPT,
     ROW_IS_ROLE,
-    ROW_LINE, /* in the stored file; 0: not listed */
-    ROW_ABANDONED,
+    ROW_LINE,      /* in the stored file; 0: not listed */
+    ROW_ABANDONED, /* 1: unsigned; 2: unconfirmed */
 };
 
 static const char SCHEMA[] =
@@ -46,6 +46,7 @@ enum statement {
     ADD_DISCLOSURE,
     SET_LINE,
     SET_ABANDONED,
+    SET_UNCONFIRMED,
     DELETE_VERSIONS,
     DELETE_DISCLOSURES,
     WRITE_COPY,
@@ -66,6 +67,7 @@ static const char *const SQL[STATEMENTS] = {
     [ADD_DISCLOSURE] = "INSERT OR IGNORE INTO disclosure VALUES (lower(?), ?)",
     [SET_LINE] = "UPDATE person SET line = ?, is_role = ? WHERE party = ? AND version = ?",
     [SET_ABANDONED] = "UPDATE person SET abandoned = 1 WHERE party = ? AND version > ?",
+    [SET_UNCONFIRMED] = "UPDATE person SET abandoned = 2 WHERE party = ? AND version = ?",
     [DELETE_VERSIONS] = "DELETE FROM person WHERE party = ?",
     [DELETE_DISCLOSURES] = "DELETE FROM disclosure WHERE party = ?",
     [WRITE_COPY] = "VACUUM INTO ?",
@@ -285,7 +287,8 @@ static struct index_row read_row(struct list_index *index, sqlite3_stmt *query)
     struct index_row row = {.version = sqlite3_column_int(query, ROW_VERSION),
                             .edition = sqlite3_column_int64(query, ROW_EDITION),
                             .kept_s = sqlite3_column_int64(query, ROW_KEPT),
-                            .abandoned = sqlite3_column_int(query, ROW_ABANDONED) != 0};
+                            .abandoned = sqlite3_column_int(query, ROW_ABANDONED) == 1,
+                            .unconfirmed = sqlite3_column_int(query, ROW_ABANDONED) == 2};
     row.person.is_role = sqlite3_column_int(query, ROW_IS_ROLE) != 0;
     row.person.at.line = (uint64_t)sqlite3_column_int64(query, ROW_LINE);
     row.listed = row.person.at.line > 0;
@@ -357,16 +360,24 @@ const struct index_row *index_committed(struct index_versions versions, const ch
 const struct index_row *index_previous_account(struct index_versions versions,
                                                const struct index_row *row, int64_t *ret_changed_s)
 {
+    const struct index_row *unconfirmed = NULL;
     for (const struct index_row *older = row; older < versions.rows + versions.count; older++) {
         if (older != row && (older->abandoned || older->person.cells[PEOPLE_IBAN][0] == '\0')) {
             continue;
         }
-        if (!committed_value_equal(&older->person, &row->person, PEOPLE_IBAN)) {
+        if (committed_value_equal(&older->person, &row->person, PEOPLE_IBAN)) {
+            if (unconfirmed != NULL) {
+                break;
+            }
+            *ret_changed_s = older->kept_s;
+        } else if (older->unconfirmed) {
+            unconfirmed = older;
+        } else if (unconfirmed == NULL ||
+                   !committed_value_equal(&older->person, &unconfirmed->person, PEOPLE_IBAN)) {
             return older;
         }
-        *ret_changed_s = older->kept_s;
     }
-    return NULL;
+    return unconfirmed;
 }
 
 void index_each_listed(struct list_index *index, index_visitor *visit, void *context)
@@ -488,13 +499,23 @@ void index_add(struct list_index *index, const struct people *people,
     }
 }
 
-void index_abandon_after(struct list_index *index, const char *party, int64_t version)
+static void mark(struct list_index *index, enum statement which, const char *party, int64_t version)
 {
     begin_change(index);
-    sqlite3_stmt *update = prepare(index, SET_ABANDONED);
+    sqlite3_stmt *update = prepare(index, which);
     bind_text(update, 1, party);
     sqlite3_bind_int64(update, 2, version);
     run(index, update);
+}
+
+void index_abandon_after(struct list_index *index, const char *party, int64_t version)
+{
+    mark(index, SET_ABANDONED, party, version);
+}
+
+void index_mark_unconfirmed(struct list_index *index, const char *party, int64_t version)
+{
+    mark(index, SET_UNCONFIRMED, party, version);
 }
 
 static void run_with_text(struct list_index *index, enum statement which, const char *text)

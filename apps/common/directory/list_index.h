@@ -14,11 +14,12 @@ struct list_index;
 struct index_row {
     struct person person;
     uint8_t salt[SALT_BYTES];
-    int64_t version; /* of this person's row, from 1 */
-    int64_t edition; /* of the store that added it */
-    int64_t kept_s;  /* Unix time */
-    bool listed;     /* it is the row of the stored file */
-    bool abandoned;  /* it was replaced without having been signed */
+    int64_t version;  /* of this person's row, from 1 */
+    int64_t edition;  /* of the store that added it */
+    int64_t kept_s;   /* Unix time */
+    bool listed;      /* it is the row of the stored file */
+    bool abandoned;   /* it was replaced without having been signed */
+    bool unconfirmed; /* its account was replaced while it waited or was disputed */
 };
 
 /* Newest first. Valid until the next call of index_versions. */
@@ -63,7 +64,8 @@ const struct index_row *index_as_of(struct index_versions versions, int64_t edit
 const struct index_row *index_committed(struct index_versions versions, const char *contract,
                                         const struct commitment *commitment);
 
-/* The last earlier version of `row` with another IBAN, or NULL. Sets when it was replaced. */
+/* The last earlier version of `row` with another IBAN, or NULL. One that was never confirmed
+ * counts only if there is no other. Sets when it was replaced. */
 const struct index_row *index_previous_account(struct index_versions versions,
                                                const struct index_row *row, int64_t *ret_changed_s);
 
@@ -81,6 +83,8 @@ void index_add(struct list_index *index, const struct people *people,
                const struct index_source *source);
 
 void index_abandon_after(struct list_index *index, const char *party, int64_t version);
+
+void index_mark_unconfirmed(struct list_index *index, const char *party, int64_t version);
 
 /* Deletes her salt and versions. */
 void index_forget(struct list_index *index, const char *party);

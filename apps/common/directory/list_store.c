@@ -156,6 +156,23 @@ static err check_losses(struct list_store *s, size_t people_before)
 
 /* ---- the comparison ---- */
 
+/* An old spreadsheet must not undo an erasure unnoticed. */
+static void check_erased(struct list_store *s)
+{
+    for (size_t i = 0; i < s->list.entries.count; i++) {
+        const struct registry_entry *entry = s->list.entries.list[i];
+        const struct person *p = entry->erased ? people_find(&s->people, entry->party) : NULL;
+        if (p != NULL && s->request.readmit) {
+            find_notice(&s->findings, &p->at, bytes_of(NULL, 0),
+                        "%s was erased, and this list adds her again", entry->party);
+        } else if (p != NULL) {
+            find_fault(&s->findings, &p->at, bytes_of(NULL, 0),
+                       "%s was erased; delete her row, or use `directory store --readmit`",
+                       entry->party);
+        }
+    }
+}
+
 /* After a restore, the ledger has entries whose rows the folder lacks. The file may supply them;
  * otherwise their values are unknown. Returns how many those are. */
 static size_t add_missing(const struct list_store *s, const json_t *missing, struct people *before)
@@ -184,6 +201,7 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     s->changes = list_changes_find(before, &s->people);
     s->shared = shared_accounts_find(&s->people);
     check_not_cut_off(s, before);
+    check_erased(s);
     list_check_people(&s->people, s->signs, &s->findings);
     if (s->findings.fault_count > 0) {
         return err_ok();
@@ -276,6 +294,23 @@ static void align_with_ledger(const struct list_in_force *list)
             index_forget(list->stored.index, party);
         } else if (row != NULL && row != versions.rows) {
             index_abandon_after(list->stored.index, party, row->version);
+        }
+    }
+}
+
+/* So that a mistyped IBAN is not shown as her previous account. */
+static void mark_unconfirmed(const struct list_store *s)
+{
+    for (size_t i = 0; i < s->list.entries.count; i++) {
+        const struct registry_entry *entry = s->list.entries.list[i];
+        if (entry->status.state == ACCOUNT_PAYABLE || entry->status.payable_s == 0) {
+            continue;
+        }
+        const struct person *p = people_find(&s->people, entry->party);
+        const struct index_row *row =
+            in_force_row(&s->list, index_versions(s->list.stored.index, entry->party));
+        if (p != NULL && row != NULL && !committed_value_equal(p, &row->person, PEOPLE_IBAN)) {
+            index_mark_unconfirmed(s->list.stored.index, entry->party, row->version);
         }
     }
 }
@@ -390,6 +425,7 @@ err list_store_commit(struct list_store *store)
             registry_next_number(registry_entries_find(&list->entries, store->request.owner));
         list->stored.edition = list->stored.edition < least ? least : list->stored.edition + 1;
         align_with_ledger(list);
+        mark_unconfirmed(store);
     }
     list->stored.owner = store->request.owner; /* a successor continues the inherited index */
     list->stored.header = law_today(store->request.law);
@@ -441,6 +477,13 @@ void list_store_print(const struct list_store *store)
     shared_accounts_warn(store->shared);
     printf("people: %zu (%zu added, %zu changed, %zu removed); %s\n", store->people.count, c->added,
            c->changed, c->removed, outcome_text(store));
+    if (store->signs && !store->list.registration.registered && store->request.checker == NULL) {
+        complain(EXIT_DONE,
+                 "without --checker, only payees confirm accounts. Later, only the trustee "
+                 "of " REGISTRY_CONTRACT " can name one: `concordat submit " REGISTRY_CONTRACT
+                 " appoint --as TRUSTEE --arg owner=%s --arg list_of=%s --arg checker=PARTY`",
+                 store->request.owner, store->request.law->name);
+    }
     if (store->list.registration.registered && !store->list.registration.loading &&
         json_is_true(json_object_get(json_array_get(c->items, 0), "account"))) {
         printf("New bank details wait for confirmation: see `concordat directory waiting %s`.\n",

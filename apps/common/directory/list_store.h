@@ -27,6 +27,7 @@ struct list_store_request {
     bool registers, check;
     bool remove_missing; /* accept a list without most people or accounts */
     bool lost;           /* accept a folder without most salts */
+    bool readmit;        /* an erased person only gets a notice */
     bool lenient;        /* an unregistered list that may be partial only gets a warning */
 };
 

@@ -150,12 +150,12 @@ static struct account_status read_status(const struct law *law, const struct reg
     struct account_status status = {.changed_s = field_seconds(&rows->row, "changed")};
     const int64_t payable_s =
         r->irregular ? status.changed_s + IRREGULAR_WAIT_S : field_seconds(&rows->row, "payable");
+    status.payable_s = payable_s;
     if (field_true(&rows->row, "disputed")) {
         status.state = ACCOUNT_DISPUTED;
     } else if (field_text(&rows->row, "iban")[0] != '\0' &&
                payable_s > (int64_t)(now_ns / NS_PER_S)) {
         status.state = ACCOUNT_WAITING;
-        status.payable_s = payable_s;
         status.payable_from = registry_day(law, payable_s);
     }
     return status;

@@ -46,7 +46,7 @@ enum account_state {
 struct account_status {
     enum account_state state;
     int32_t payable_from; /* if waiting: the day, in the contract's time zone */
-    int64_t payable_s;    /* and the Unix time */
+    int64_t payable_s;    /* the same as Unix time; 0: confirmed, or of the first load */
     int64_t changed_s;    /* Unix time at which the ledger got this account; 0: unregistered */
 };
 

@@ -1,0 +1,63 @@
+#include "apps/common/directory/open_amounts.h"
+
+#include "clients/core/rows.h"
+#include "proto/service.h"
+#include "rules/host/lookup.h"
+
+static err check_balance(const struct law *law, const char *place)
+{
+    struct session *s = law->session;
+    const struct balance_request request = {
+        .account = {.contract = bytes_text(law->name), .place = bytes_text(place)}};
+    struct balance_reply *reply = NULL;
+    struct bytes answer;
+    balance_request_encode(&request, &s->request);
+    const err e = session_ask(s, METHOD_BALANCE, &answer);
+    if (failed(e)) {
+        return session_is_hidden(s, e) ? err_ok() : e;
+    }
+    TRY(balance_reply_decode(answer, &s->arena, &reply, &s->why));
+    if (reply->quanta == 0 || !bytes_equal(reply->measure, bytes_text("EUR"))) {
+        return err_ok();
+    }
+    return err_fail(&s->why, ERR_CONFLICT, "%s has a balance of %s", place,
+                    arena_text(&s->arena, reply->amount));
+}
+
+struct order_search {
+    const char *party;
+    struct errtext *why;
+    err found;
+};
+
+static void check_order(void *context, struct table_row *row)
+{
+    struct order_search *search = context;
+    const char *holder = field_text(row, field_has(row, "holder") ? "holder" : "who");
+    if (strcmp(holder, search->party) == 0 && strcmp(field_text(row, "state"), "open") == 0) {
+        search->found = err_fail(search->why, ERR_CONFLICT, "%s has an open order of %s in %s",
+                                 holder, field_text(row, "amount"), field_text(row, "batch"));
+    }
+}
+
+err open_amounts_check(const struct law *law, const char *party)
+{
+    struct session *s = law->session;
+    struct rules_lookup lookups[RULES_LOOKUPS_MAX];
+    const size_t count = rules_party_lookups(law_today(law), &s->arena, lookups);
+    for (size_t i = 0; i < count; i++) {
+        if (lookups[i].account) {
+            TRY(check_balance(law, arena_printf(&s->arena, "%s\"%s\"]", lookups[i].start, party)));
+        }
+    }
+    struct errtext order;
+    struct order_search search = {party, &order, err_ok()};
+    const struct table_scan scan = {.program = law->programs[0],
+                                    .table = "bank_item",
+                                    .view = ROWS_OPTIONAL,
+                                    .on_row = check_order,
+                                    .ctx = &search};
+    struct rows rows;
+    TRY(rows_for_each(s, &scan, false, &rows));
+    return failed(search.found) ? err_fail(&s->why, ERR_CONFLICT, "%s", order.text) : err_ok();
+}
