@@ -1,9 +1,11 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
 
+import { stored } from "../directory/list";
 import { REGISTRY } from "../directory/registry";
 import { confirmPresence } from "../entry/passkey";
 import { desk, type Order, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
+import { atThisGateway } from "../shell/names";
 import { visit } from "../shell/visit";
 import type { Community } from "./contract";
 import type { Mapping } from "./mapping";
@@ -33,9 +35,16 @@ export function filesOf(role: string, files: (File | undefined)[]) {
   return files.flatMap((file) => (file ? [{ role, file }] : []));
 }
 
+/** A stored list is not uploaded again: its signed version and the archive are at this gateway. */
+function runWithStoredList(name: string, { options, files = [] }: Order): Promise<Work> {
+  const uploads = files.filter(({ role, file }) => role !== "people" || !stored.has(file));
+  const where = uploads.length < files.length ? atThisGateway() : {};
+  return desk(name, { options, files: uploads }, where);
+}
+
 /** Records the documents that a job issues before they can be saved. Returns its other requests. */
 export async function runAndSeal<Args>(name: string, order: Order, as: Actor = visit()) {
-  const work = await desk(name, order);
+  const work = await runWithStoredList(name, order);
   const all = requestsOf<Args & { list_of?: string }>(work, as.party);
   const isSeal = ({ contract, action, args }: Event<{ list_of?: string }>) =>
     contract === REGISTRY && action === "seal" && args.list_of === order.options?.contract;

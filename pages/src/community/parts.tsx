@@ -3,7 +3,7 @@
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { storedList } from "../directory/list";
+import { hasStoredList, stored, storedList } from "../directory/list";
 import { Storing } from "../directory/Storing";
 import { currentPath, href } from "../shell/area";
 import { Files } from "../shell/controls";
@@ -57,9 +57,6 @@ export function Lines({ lines }: { lines: Finding[] }) {
 /** Lists that the manager has chosen in this visit, so that she is asked once. */
 const lists = new Map<string, File>();
 const names = new Map<string, string>();
-/** Those that the gateway has stored. */
-const stored = new WeakSet<File>();
-export const isStored = (file: File) => stored.has(file);
 addEventListener("visit", () => {
   lists.clear();
   names.clear();
@@ -84,6 +81,11 @@ export async function restoreList(contract: string): Promise<void> {
   stored.add(file);
   adoptMemberList(contract, file, []);
   dispatchEvent(new Event("community-list"));
+}
+
+/** Jobs read the list at the gateway, so one of any size needs no download. */
+async function referToStoredList(contract: string): Promise<void> {
+  if (await hasStoredList(contract)) markStored(contract, new File([], `${contract}.csv`));
 }
 
 function markStored(contract: string, file: File): void {
@@ -173,7 +175,7 @@ export function Storage(props: { contract: string; file: File; atOnce?: boolean 
 export function PeopleField({ name }: { name: string }) {
   const [file] = useList(name);
   const contract = name.replace(/ .*/, "");
-  const restoring = useLoad(async () => file ?? restoreList(contract), [contract]);
+  const restoring = useLoad(async () => file ?? referToStoredList(contract), [contract]);
   if (!file && restoring.state === "loading") return <Waiting />;
   return (
     <>

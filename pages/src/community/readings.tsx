@@ -1,5 +1,6 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
 import { useState } from "preact/hooks";
+import { stored } from "../directory/list";
 import { href } from "../shell/area";
 import { Command, Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
@@ -12,7 +13,7 @@ import { t } from "../shell/words";
 import type { Community } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
-import { Fold, isStored, Lines, ListField, Said, useList } from "./parts";
+import { Fold, Lines, ListField, Said, useList } from "./parts";
 import { Allocated, checkReadings, isAllocation, Preview, type ReadingsJob } from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
 import { Recording } from "./recording";
@@ -36,7 +37,7 @@ async function readFiles(
   );
   if (
     !points ||
-    !isStored(points) ||
+    !stored.has(points) ||
     job.report ||
     !job.findings.some(({ file }) => file === points.name)
   )

@@ -10,6 +10,9 @@ import { Storing } from "./Storing";
 
 export { hasDirectory } from "../shell/names";
 
+/** Files that stand for the list that this gateway has stored. */
+export const stored = new WeakSet<File>();
+
 export async function hasStoredList(contract: string): Promise<boolean> {
   return (await loadNames(contract)).owners.includes(visit().party);
 }
