@@ -99,6 +99,9 @@ def columns(c: Office) -> None:
     check("before the first" in c.state([(2, 2, 17, 12)], code=2), "reversed days")
     check("same days" in c.state([(2, 2, 0, 14), (3, 2, 14, 0)], code=2), "two tenants on a day")
     equal(c.state([(4, 4, 20, 0)], "--remove-missing", "--check"), [], "a newcomer removes nobody")
+    c.state([(2, 2, 0, 14)])
+    equal(c.state(PLAIN), [], "an empty cell does not reverse a departure")
+    equal(len(c.state(PLAIN, "--remove-missing")), 1, "unless that is asked for")
 
 
 def prices(c: Office) -> None:

@@ -218,8 +218,27 @@ static void report_missing(struct comparison *c, const struct held_meter *meter)
     findings_suggest(&c->import->findings, "remove-missing", NULL);
 }
 
+/* Earlier releases ignored the column of last days, so an empty cell may only be out of date. */
+static bool reverses_departure(const struct held_meter *meter)
+{
+    if (meter->before.count == 0 || meter->listed.count == 0) {
+        return false;
+    }
+    const struct span recorded = meter->before.items[meter->before.count - 1];
+    const struct span listed = meter->listed.items[meter->listed.count - 1];
+    return recorded.until != SPAN_NEVER && listed.until == SPAN_NEVER &&
+           listed.since < recorded.until;
+}
+
 static void change_listed(struct comparison *c, struct held_meter *meter)
 {
+    if (!c->remove_missing && reverses_departure(meter)) {
+        find_notice(&c->import->findings, &meter->at, bytes_text(meter->name),
+                    "the list lacks this meter's recorded last day, so its days stay as they are; "
+                    "enter that day, or cancel it with --remove-missing");
+        findings_suggest(&c->import->findings, "remove-missing", NULL);
+        return;
+    }
     struct spans wanted = meter->listed;
     for (size_t i = 0; i < meter->before.count && !c->remove_missing && !meter->cancelled; i++) {
         if (!spans_overlap(meter->listed, meter->before.items[i])) {
