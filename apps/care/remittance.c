@@ -148,14 +148,21 @@ static err write_advice(struct remittance *r, const struct transfer *t)
     if (r->day == NO_DAY) {
         return fail_hidden(l);
     }
-    if (!r->stands) {
-        return err_ok();
-    }
     struct document *d = &l->document;
     const char *name = arena_printf(&l->arena, "%s-%s", t->batch, t->who);
     const char *facts = arena_printf(&l->arena, "payout=%lld amount=%lld", (long long)t->payout,
                                      (long long)t->cents);
-    TRY(letters_begin(l, &(struct letter){.id = {"remittance", name, t->who, facts}}));
+    const struct letter letter = {.id = {"remittance", name, t->who, facts}};
+    if (!r->stands) {
+        bool archived = false;
+        TRY(letters_is_archived(l, &letter.id, &archived));
+        if (!archived) {
+            return err_ok();
+        }
+        complain(EXIT_DONE,
+                 "%s: the transfer was withdrawn or returned after this advice was issued", name);
+    }
+    TRY(letters_begin(l, &letter));
     r->document = d;
     document_title(d, document_phrase(d, PHRASE_REMITTANCE_TITLE));
     document_fact(d, document_phrase(d, PHRASE_REMITTANCE_BATCH), t->batch);
@@ -164,7 +171,7 @@ static err write_advice(struct remittance *r, const struct transfer *t)
                               locale_day(&d->locale, letters_keep_day(l, "paid", r->day))));
     TRY(put_claims(r, t));
     document_text(d, STYLE_SMALL, document_phrase(d, PHRASE_REMITTANCE_NOTE));
-    l->total_cents += t->cents;
+    l->total_cents += r->stands ? t->cents : 0;
     return letters_end(l, name);
 }
 

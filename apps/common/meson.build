@@ -13,7 +13,7 @@ office_dep = declare_dependency(
       'bank/bank_report.c', 'bank/bank_returns.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',
       'directory/folder.c',
-      'letters/details.c', 'letters/issuing.c',
+      'bank/bank_holds.c', 'letters/details.c', 'letters/issuing.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/letters.c', 'lists/list_import.c', 'lists/list_import_options.c',
       'lists/list_replaced.c', 'lists/list_submit.c',

@@ -72,6 +72,7 @@ struct bill_options cmd_bill_options(const struct given *g)
                                  .journal = given_value(g, "journal"),
                                  .issued_since = given_value(g, "issued-since"),
                                  .draft = given_has(g, "draft"),
+                                 .reissue = given_has(g, "reissue"),
                                  .strict = given_has(g, "strict"),
                                  .local = given_has(g, "local"),
                                  .json = g->json};
@@ -82,6 +83,7 @@ static int open_issuing(struct billing *b, struct law *law)
     const struct given *g = b->given;
     const struct issuing_request request = {.law = law,
                                             .role = "organiser",
+                                            .selector = "--member",
                                             .people = b->options.people,
                                             .directory = given_value(g, "directory"),
                                             .language = b->options.language,

@@ -26,11 +26,9 @@ static const char *state_of(struct arena *a, const struct tax_bill *b)
 }
 
 /* `reminded` is the last instalment of a reminder, or NULL for a notice. */
-static err begin(struct letters *l, const struct tax_bill *b, const struct tax_instalment *reminded)
+static struct letter letter_of(struct arena *a, const struct tax_bill *b,
+                               const struct tax_instalment *reminded)
 {
-    struct arena *a = &l->arena;
-    struct document *d = &l->document;
-    const enum phrase title = reminded == NULL ? PHRASE_TAX_NOTICE : PHRASE_TAX_REMINDER;
     const char *facts = arena_printf(a, "year=%lld amount=%lld issued=%d", (long long)b->year,
                                      (long long)b->amount, b->issued);
     struct letter letter = {
@@ -39,6 +37,14 @@ static err begin(struct letters *l, const struct tax_bill *b, const struct tax_i
         letter.id.kind = "reminder";
         letter.id.number = arena_printf(a, "%s-%lld", b->id, (long long)reminded->no);
     }
+    return letter;
+}
+
+static err begin(struct letters *l, const struct tax_bill *b, const struct tax_instalment *reminded)
+{
+    struct document *d = &l->document;
+    const enum phrase title = reminded == NULL ? PHRASE_TAX_NOTICE : PHRASE_TAX_REMINDER;
+    const struct letter letter = letter_of(&l->arena, b, reminded);
     TRY(letters_begin(l, &letter));
     const char *year = locale_digits(d->locale.arena, b->year, 0, 0);
     document_title(d, PHRASE_WITH(d, title, kind_of(d, b), year));
@@ -224,6 +230,21 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     return letters_end(l, arena_printf(d->locale.arena, "reminder-%s", b->id));
 }
 
+/* Also those that have been paid since. The archive supplies their content. */
+static err copy_reminders(struct letters *l, const struct tax_bill *b)
+{
+    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        const struct letter letter = letter_of(&l->arena, b, i);
+        bool archived = false;
+        TRY(letters_is_archived(l, &letter.id, &archived));
+        if (archived) {
+            TRY(letters_begin(l, &letter));
+            TRY(letters_end(l, arena_printf(&l->arena, "reminder-%s", letter.id.number)));
+        }
+    }
+    return err_ok();
+}
+
 /* A typing error would be on every letter, and only show in the missing QR code. */
 static void check_account(struct letters *l)
 {
@@ -244,7 +265,7 @@ static err write_notices(struct letters *l)
 static err write_reminders(struct letters *l)
 {
     check_account(l);
-    return tax_roll_each(l, true, write_reminder);
+    return tax_roll_each(l, true, l->issuing.request.originals ? copy_reminders : write_reminder);
 }
 
 const struct letter_kind LETTER_TAX_NOTICE = {"tax-notice", "office", write_notices, false};

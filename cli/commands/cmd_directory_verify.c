@@ -19,6 +19,7 @@ static const struct option OPTIONS[] = {
     {"file", "FILE", "instead, check this bank file or issued document", false},
     {"people", "FILE", "for a bank file: the people list; default: the stored one", false},
     {"own", "PARTY", "for a bank file: as in `bank export`", false},
+    {"accept-lost", NULL, "as the issuer, write off missing and damaged documents", false},
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -43,6 +44,7 @@ static err check_party(struct verification *v, const char *party, party_check *c
         const struct archive_request request = {.law = &c->law,
                                                 .folder = &c->folder,
                                                 .issuer = party,
+                                                .accept_lost = given_has(c->given, "accept-lost"),
                                                 .registered = list.registration.registered};
         e = archive_begin(&request, &archive);
     }
@@ -129,6 +131,9 @@ static void print_result(const json_t *result)
     print_parties(json_object_get(result, "erased"), "erased again, as the ledger records");
     print_parties(json_object_get(result, "unsigned"),
                   "the stored file differs from the ledger, which counts");
+    if (number_of(result, "lost") > 0) {
+        printf("  documents written off as lost: %lld\n", number_of(result, "lost"));
+    }
     if (number_of(result, "unsealed") > 0) {
         printf("  documents not yet sealed on the ledger: %lld\n", number_of(result, "unsealed"));
     }

@@ -108,6 +108,7 @@ static int open_issuing(const struct given *g, const struct letter_kind *kind, s
     const struct issuing_request request = {
         .law = &l->law,
         .role = kind->sender,
+        .selector = "--to",
         .people = given_value(g, "people"),
         .directory = given_value(g, "directory"),
         .only = l->to.count == 1 && !kind->names_others ? l->to.items[0] : NULL,

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """An issued invoice never changes: by command, with seals on the ledger, and at a gateway."""
 import base64
+import datetime
 import functools
 import hashlib
 import json
@@ -14,7 +15,7 @@ import harness
 import play_bank
 from gateways import Gateway, Headers
 from harness import check, equal
-from seller import Seller, documents, generated
+from seller import DUE, Seller, documents, generated
 
 OCTOBER, NOVEMBER, DECEMBER = "2022-10", "2022-11", "2022-12"
 ACCOUNT, OTHER_ACCOUNT = play_bank.iban("FR", 99), play_bank.iban("FR", 77)
@@ -95,7 +96,7 @@ def amounts(c: Office) -> None:
 def reprints(c: Office) -> Files:
     both = ("--strict", "--xml", c.home / "out")
     sent = c.write(NOVEMBER, *both, "--lang=de")
-    c.export("collect")
+    c.debits, = c.export("collect")["batches"]
     for change in ("", ""), (ACCOUNT, OTHER_ACCOUNT), (r"\n4;.*", ""), ("Huber 4", "Gruber"):
         c.edit(*change)
         check(c.write(NOVEMBER, *both) == sent, f"PDF, HTML and XML survive a debit and {change}")
@@ -116,6 +117,8 @@ def reissue(c: Office, sent: Files) -> None:
     again = c.write(NOVEMBER, "--reissue")
     text = text_of(only_pdf(again))
     check("Gruber" in text and "Neu ausgestellt am" in text, "a reissue is marked")
+    check("Wir ziehen" in text_of(only_pdf(sent)) and "nichts mehr zu zahlen" in text,
+          "it does not request again what has been collected")
     check(c.write(NOVEMBER, "--reissue") == c.write(NOVEMBER) == again, "it is made once")
     check({path.read_bytes() for path in c.issued.glob("*.pdf")}
           == {only_pdf(sent), only_pdf(again)}, "the original stays")
@@ -154,7 +157,7 @@ def sealed(c: Office) -> None:
     c.run("directory", "verify", c.contract)
     c.run("directory", "verify", c.contract, "--file", *(c.home / "out").glob("*.pdf"))
     shutil.rmtree(c.issued)
-    check(not c.write(NOVEMBER, code=1) and "lacks it" in c.messages,
+    check(not c.write(NOVEMBER, code=1) and f"--reissue --member {c.member}" in c.messages,
           "a sealed invoice that is lost is not made again")
     c.run("directory", "verify", c.contract, code=1)
 
@@ -216,6 +219,30 @@ def downloads(c: Office, gateway: Gateway) -> None:
     check("Reissued on" in text and "Moser" in text, "a lost invoice can be reissued")
 
 
+def written_off(c: Office) -> None:
+    def verify(*more: str, code: int = 0) -> tuple[int, int]:
+        [result] = c.lines("directory", "verify", c.contract, *more, code=code)[0]["lists"]
+        return result["lost"], len(result["problems"])
+    equal([verify(code=1), verify("--accept-lost"), verify()], [(1, 1), (2, 0), (2, 0)],
+          "a reissue writes off the version that it replaces, and --accept-lost any other")
+
+
+def closed_account(c: Office) -> None:
+    bank = play_bank.Bank(ACCOUNT)
+    [debit] = (p for p in bank.take(c.debits["file"]) if p.iban == play_bank.iban("FR", 4))
+    bank.give_back(debit, DUE + datetime.timedelta(7), "AC04")
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
+    c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
+    c.close("2023-01")
+    text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
+    check("Please transfer €12.00" in text and "direct debit" not in text
+          and "on hold" in c.messages, "a member whose account is closed is asked for a transfer")
+    c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
+          "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
+    check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
+          "a paid invoice is reissued as paid, although a later one is open")
+
+
 def waiting_account(c: Office) -> None:
     c.edit(ACCOUNT, OTHER_ACCOUNT)
     c.run("directory", "store", c.list, "--contract", c.contract)
@@ -237,6 +264,8 @@ def main(bench: Any, _args: Any) -> None:
         replaced_by_operator(c, gateway)
         sealed(c)
         downloads(c, gateway)
+    written_off(c)
+    closed_account(c)
     waiting_account(c)
 
 

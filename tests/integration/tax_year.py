@@ -146,6 +146,8 @@ def summer(city, reference):
     [reminder] = city.pages("reminders.pdf")
     says(reminder, "Léa Martin", "Frais de relance 7,50", "Déjà payé -100,00",
          "Échéances suivantes -413,33", "À payer 94,17")
+    city.run(f"letters tax-reminder {TAX} --original --out sent")
+    equal(city.pages("sent/reminder-TF-1001-1.pdf"), [reminder], "the archive has the reminder")
     check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
     says(*city.letters("tax-notice", "bill:TF-1002"), "Déjà payé -996,81", "À payer 0,00")
 

@@ -240,6 +240,11 @@ err archive_issue(struct archive *a, const struct archive_id *id, const struct a
     if (!archive_lock(a)) {
         return err_ok();
     }
+    if (entry->state == ARCHIVE_MISSING || entry->state == ARCHIVE_DAMAGED) {
+        char key[ARCHIVE_KEY_SIZE];
+        archive_key(id, entry->revision, key);
+        TRY(archive_write_off(a->request.folder, key, &a->request.law->session->why));
+    }
     TRY(archive_record_store(&a->request, id, entry->revision + 1, file, &record));
     set_found(entry, entry->revision + 1, record);
     archive_seals_queue(a, record);

@@ -20,6 +20,7 @@ struct archive_request {
     bool registered;    /* her people list is, so documents have seals on the ledger */
     bool issuing;       /* a missing document may be issued */
     bool local;         /* a follower may answer */
+    bool accept_lost;   /* archive_verify writes off what is missing or damaged */
     bool originals;     /* find first revisions instead of the latest */
 };
 
@@ -92,7 +93,7 @@ err archive_seal(struct archive *a, struct unsigned_requests *unsent) ERR_MUST_U
 /* ---- audit.c; each result is new JSON ---- */
 
 /* Compares the documents of the issuer and her predecessors with their hashes and seals:
- * {documents, unsealed, problems: [{document, problem: missing|damaged|conflict, text}]}. */
+ * {documents, unsealed, lost, problems: [{document, problem: missing|damaged|conflict, text}]}. */
 err archive_verify(struct archive *a, json_t **ret) ERR_MUST_USE;
 
 /* The intact document with these bytes: {kind, number, revision, who, sealed, replaced}.

@@ -20,7 +20,7 @@ struct audit {
     struct errtext *why;
     const char *wanted; /* a hash or a party */
     json_t *seals, *results;
-    json_int_t documents, unsealed;
+    json_int_t documents, unsealed, lost;
 };
 
 /* The record is NULL if it is damaged; the audit's `why` then says so. */
@@ -105,11 +105,21 @@ static err check_document(struct audit *audit, const char *key, const json_t *re
 
 /* ---- archive_verify ---- */
 
-static void add_problem(struct audit *audit, const char *key, const char *problem)
+static err add_problem(struct audit *audit, const char *key, const char *problem)
 {
+    const struct archive_request *request = &audit->archive->request;
+    if (request->accept_lost && audit->archive->as_issuer) {
+        TRY(folder_lock(request->folder, audit->why));
+        TRY(archive_write_off(request->folder, key, audit->why));
+    }
+    if (archive_is_written_off(request->folder, key)) {
+        audit->lost++;
+        return err_ok();
+    }
     json_array_append_new(audit->results,
                           json_pack("{so ss so}", "document", show_text(bytes_text(key)), "problem",
                                     problem, "text", show_text(bytes_text(audit->why->text))));
+    return err_ok();
 }
 
 static bool is_owned(const struct archive *a, const json_t *record)
@@ -134,7 +144,7 @@ static err verify_document(struct audit *audit, const char *key, const json_t *r
         e = check_document(audit, key, record);
     }
     if (failed(e)) {
-        add_problem(audit, key, err_is(e, ERR_CONFLICT) ? "conflict" : "damaged");
+        TRY(add_problem(audit, key, err_is(e, ERR_CONFLICT) ? "conflict" : "damaged"));
     }
     audit->documents++;
     audit->unsealed += audit->archive->request.registered && !sealed;
@@ -150,11 +160,13 @@ static err verify_all(struct audit *audit, json_t **ret)
     for (void *at = json_object_iter(seals); at != NULL; at = json_object_iter_next(seals, at)) {
         const char *key = json_object_iter_key(at);
         (void)err_fail(audit->why, ERR_NOT_FOUND,
-                       "%s was issued, but this archive lacks it; restore it from the backup", key);
-        add_problem(audit, key, "missing");
+                       "%s was issued, but this archive lacks it; restore it from the backup, or "
+                       "else add --accept-lost",
+                       key);
+        TRY(add_problem(audit, key, "missing"));
     }
-    *ret = json_pack("{sI sI sO}", "documents", audit->documents, "unsealed", audit->unsealed,
-                     "problems", audit->results);
+    *ret = json_pack("{sI sI sI sO}", "lost", audit->lost, "documents", audit->documents,
+                     "unsealed", audit->unsealed, "problems", audit->results);
     return err_ok();
 }
 
@@ -213,6 +225,9 @@ static err match_party(struct audit *audit, const char *key, const json_t *recor
 {
     char path[PATH_MAX];
     struct buf content;
+    if (archive_is_written_off(audit->folder, key)) {
+        return err_ok();
+    }
     if (record == NULL) { /* it may be hers, but its name may reveal another's */
         return err_fail(audit->why, ERR_CORRUPT,
                         "the archive is damaged; its owner can run `concordat directory verify`");

@@ -132,6 +132,22 @@ err archive_record_content(const struct folder *folder, const json_t *record, st
     return err_ok();
 }
 
+bool archive_is_written_off(const struct folder *folder, const char *key)
+{
+    char name[NAME_SIZE];
+    char path[PATH_MAX];
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s.lost", key);
+    return folder_find(folder, name, path);
+}
+
+err archive_write_off(struct folder *folder, const char *key, struct errtext *reterr)
+{
+    char name[NAME_SIZE];
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s.lost", key);
+    const err e = folder_put(folder, name, bytes_text(""), reterr);
+    return err_is(e, ERR_EXISTS) ? err_ok() : e;
+}
+
 bool archive_record_of_ledger(const json_t *record, const struct profile *profile)
 {
     char ledger[ARCHIVE_HASH_SIZE];

@@ -86,6 +86,15 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     }
 }
 
+struct sepa_holder holders_account(const struct person *person)
+{
+    struct sepa_holder account = {0};
+    struct findings unused = {0};
+    take_person(&unused, person, &account);
+    findings_done(&unused);
+    return account;
+}
+
 void holders_check(const struct people *people, struct findings *f)
 {
     char unused[SEPA_ID_SIZE];

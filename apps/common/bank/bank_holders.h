@@ -18,6 +18,9 @@ int holders_load(const struct issuer_list_request *request, struct holders *ret)
 /* Reports each IBAN, BIC, creditor identifier and mandate reference that is given but invalid. */
 void holders_check(const struct people *people, struct findings *f);
 
+/* One person's account; holders_check reports what is invalid. */
+struct sepa_holder holders_account(const struct person *person);
+
 /* NULL: not in the list, or without an IBAN. */
 const struct sepa_holder *holders_find(const struct holders *h, const char *party);
 

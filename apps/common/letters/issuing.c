@@ -105,8 +105,12 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret)
 static void print_notices(struct issuing *run)
 {
     static const char *const TEXTS[ISSUING_NOTICES] = {
-        [ISSUING_OUTDATED] = "issued earlier with other details, which are kept; to correct a "
-                             "mistake, add --reissue",
+        [ISSUING_OUTDATED] =
+            "issued earlier with other details, which are kept; to correct a "
+            "mistake, add --reissue and select the recipient with --member or --to",
+        [ISSUING_HELD] = "no direct debit is announced, because the bank returned one and the "
+                         "account is on hold",
+        [ISSUING_REPLACED] = "issued in a new version, in place of one that is lost or void",
         [ISSUING_REISSUED] = "issued in a new version; the earlier one stays in the archive",
         [ISSUING_INCOMPLETE] = "incomplete, and therefore not archived",
         [ISSUING_UNCONFIRMED] = "not issued, because the issuer's changed account is waiting or "
@@ -119,7 +123,8 @@ static void print_notices(struct issuing *run)
             complain(EXIT_DONE, "%s: %s", name_list_text(&run->notices[i], &run->arena), TEXTS[i]);
         }
     }
-    if (run->request.reissue && run->notices[ISSUING_REISSUED].count == 0) {
+    if (run->request.reissue &&
+        run->notices[ISSUING_REISSUED].count + run->notices[ISSUING_REPLACED].count == 0) {
         complain(EXIT_DONE, "nothing was reissued: the list has no other, complete details");
     }
 }
@@ -143,6 +148,7 @@ err issuing_finish(struct issuing *run)
 
 void issuing_done(struct issuing *run)
 {
+    json_decref(run->holds.parties);
     archive_done(&run->archive);
     issuer_list_done(&run->list);
     folder_close(&run->folder);
@@ -192,10 +198,28 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
         complain(EXIT_DONE, "%s: the original is not available here; ask %s for it",
                  locale_plain(&run->arena, id->number), run->issuer);
     } else if (run->request.writes) {
-        return err_fail(why, ERR_CONFLICT, "%s. To replace it by a marked version, add --reissue",
-                        cause.text);
+        return err_fail(why, ERR_CONFLICT,
+                        "%s. To replace it by a marked version, add --reissue %s %s", cause.text,
+                        run->request.selector, id->who);
     } else {
         complain(EXIT_DONE, "%s", cause.text);
+    }
+    return err_ok();
+}
+
+err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, struct contact *recipient)
+{
+    if (recipient->mandate == NULL || recipient->mandate[0] == '\0' ||
+        !may_use_archive(run, &plan->id)) {
+        return err_ok();
+    }
+    if (run->holds.parties == NULL) {
+        TRY(bank_holds_read(&run->archive, &run->list.people, &run->holds));
+    }
+    plan->undecided = run->holds.unknown && !run->archive.as_issuer;
+    plan->held = json_object_get(run->holds.parties, plan->id.who) != NULL;
+    if (plan->held) {
+        recipient->mandate = "";
     }
     return err_ok();
 }
@@ -234,7 +258,7 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     const bool unconfirmed = plan->payee != NULL && list->found &&
                              issuer_list_account(list, plan->payee).state != ACCOUNT_PAYABLE;
     const bool may_issue = run->archive.request.issuing && may_use_archive(run, &plan->id) &&
-                           plan->complete && !unconfirmed &&
+                           plan->complete && !plan->undecided && !unconfirmed &&
                            (!is_lost(plan) || run->request.reissue);
     if (plan->entry.state == ARCHIVE_FOUND && keep_archived(run, plan, may_issue)) {
         plan->action = ISSUING_REPRINT;
@@ -251,7 +275,7 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     }
     /* Without her row, nothing tells whether she pays by direct debit. */
     plan->no_payment =
-        !list->found || unconfirmed || is_lost(plan) ||
+        !list->found || unconfirmed || plan->undecided || is_lost(plan) ||
         (!run->archive.as_issuer && people_find(&list->people, plan->id.who) == NULL);
     if (unconfirmed || (list->found && !plan->complete)) {
         note(run, unconfirmed ? ISSUING_UNCONFIRMED : ISSUING_INCOMPLETE, plan);
@@ -273,6 +297,7 @@ static err render(struct issuing *run, const struct document *d, bool *legible)
 
 static err issue(struct issuing *run, struct issuing_plan *plan, struct document *d)
 {
+    const bool lost = is_lost(plan);
     bool legible = false;
     require(!d->no_payment);
     TRY(render(run, d, &legible));
@@ -292,7 +317,10 @@ static err issue(struct issuing *run, struct issuing_plan *plan, struct document
     TRY(e);
     run->issued++;
     if (plan->entry.revision > 1) {
-        note(run, ISSUING_REISSUED, plan);
+        note(run, lost ? ISSUING_REPLACED : ISSUING_REISSUED, plan);
+    }
+    if (plan->held) {
+        note(run, ISSUING_HELD, plan);
     }
     return err_ok();
 }

@@ -8,6 +8,7 @@
 #define APPS_COMMON_LETTERS_ISSUING_H
 
 #include "apps/common/archive/archive.h"
+#include "apps/common/bank/bank_holds.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "formats/document/document.h"
@@ -23,6 +24,7 @@ struct issuing_request {
     const char *role;               /* of the issuer, in the contract's header */
     const char *people, *directory; /* paths; NULL: the default */
     const char *only;               /* the only recipient, if no third party is named; or NULL */
+    const char *selector;           /* the option that selects a recipient: "--to" */
     enum rules_language language;
     bool translate; /* the language was requested, so it also applies to reprints */
     bool writes;    /* documents are written. A preview issues nothing */
@@ -36,6 +38,8 @@ enum issuing_notice {
     ISSUING_INCOMPLETE,
     ISSUING_UNCONFIRMED,
     ISSUING_FOREIGN,
+    ISSUING_HELD,
+    ISSUING_REPLACED,
     ISSUING_NOTICES,
 };
 
@@ -49,6 +53,7 @@ struct issuing {
     /* Private. */
     struct folder folder;
     struct archive archive;
+    struct bank_holds holds; /* read when first needed */
     struct arena arena;
     struct buf pdf;
 };
@@ -66,6 +71,8 @@ struct issuing_plan {
     /* Set by issuing_find. */
     struct archive_entry entry;
     struct issuing_details archived; /* part of the entry; NULL unless found */
+    bool held;                       /* set by issuing_check_mandate */
+    bool undecided;                  /* only the issuer can tell whether it is */
     /* The caller then fills these in as of today. */
     struct issuing_details details; /* owned; issuing_decide makes them those to print */
     bool complete;
@@ -87,6 +94,10 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret);
  * cannot supply an issued document. DENIED, TIMEOUT. */
 err issuing_find(struct issuing *run, const struct archive_id *id,
                  struct issuing_plan *ret) ERR_MUST_USE;
+
+/* Removes a mandate that is on hold, so that the document asks for a transfer. */
+err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan,
+                          struct contact *recipient) ERR_MUST_USE;
 
 void issuing_decide(struct issuing *run, struct issuing_plan *plan);
 

@@ -55,7 +55,7 @@ static void save_names(struct letters *l)
 }
 
 /* Today's details. Whoever has left the list keeps her archived ones. */
-static void save_details(struct letters *l, const struct letter *letter)
+static err save_details(struct letters *l, const struct letter *letter)
 {
     struct issuing_plan *plan = &l->plan;
     const struct details listed = {plan->details.listed, false};
@@ -75,6 +75,9 @@ static void save_details(struct letters *l, const struct letter *letter)
         (!plan->follows_state || json_equal(plan->details.state, plan->archived.state))) {
         details_day(archived, "date", &date);
     }
+    if (letter->asks_payment) {
+        TRY(issuing_check_mandate(&l->issuing, plan, &recipient));
+    }
     details_contact(listed, "sender", &sender);
     details_contact(listed, "recipient", &recipient);
     details_day(listed, "date", &date);
@@ -82,6 +85,7 @@ static void save_details(struct letters *l, const struct letter *letter)
     plan->payee = letter->asks_payment ? l->issuing.issuer : NULL;
     plan->complete = is_addressed(&sender) && is_addressed(&recipient) &&
                      (!letter->asks_payment || sepa_iban(sender.iban, iban) == NULL);
+    return err_ok();
 }
 
 err letters_begin(struct letters *l, const struct letter *letter)
@@ -96,7 +100,7 @@ err letters_begin(struct letters *l, const struct letter *letter)
                         "--original: the archive has no %s %s; select only issued letters",
                         letter->id.kind, letter->id.number);
     }
-    save_details(l, letter);
+    TRY(save_details(l, letter));
     issuing_decide(&l->issuing, plan);
     details_contact((struct details){plan->details.listed, true}, "sender", &sender);
     details_contact((struct details){plan->details.listed, true}, "recipient", &recipient);
@@ -110,6 +114,15 @@ err letters_begin(struct letters *l, const struct letter *letter)
                       SAID(&d->locale, LABEL_REISSUED, locale_day(&d->locale, plan->replaced_on)));
     }
     return err_ok();
+}
+
+err letters_is_archived(struct letters *l, const struct archive_id *id, bool *ret)
+{
+    struct issuing_plan plan;
+    const err e = issuing_find(&l->issuing, id, &plan);
+    *ret = plan.entry.state == ARCHIVE_FOUND;
+    issuing_plan_done(&plan);
+    return e;
 }
 
 int32_t letters_date(const struct letters *l)

@@ -57,6 +57,9 @@ struct letter {
  * It and its arena last until letters_end. Fails like issuing_find. */
 err letters_begin(struct letters *l, const struct letter *letter) ERR_MUST_USE;
 
+/* For a letter that would not be issued today, but can still be reprinted. */
+err letters_is_archived(struct letters *l, const struct archive_id *id, bool *ret) ERR_MUST_USE;
+
 /* As of the current letter's issue: its date, a third party's name, and a day that may change. */
 int32_t letters_date(const struct letters *l);
 const char *letters_name(struct letters *l, const char *party);

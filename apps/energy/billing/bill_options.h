@@ -14,7 +14,7 @@ struct bill_options {
     const char *html, *xlsx, *csv, *pdf, *journal; /* files */
     const char *issued_since;                      /* a date, not validated */
     struct option_values accounts;                 /* NAME=NUMBER, not validated */
-    bool draft, strict, json;
+    bool draft, strict, reissue, json;
     bool local; /* a follower may answer */
 };
 

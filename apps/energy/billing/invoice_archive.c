@@ -78,19 +78,20 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
                                   in->short_number != NULL ? in->short_number : in->number,
                                   invoice_recipient(in)->party, facts(in, a)};
     TRY(issuing_find(run, &id, plan));
+    TRY(issuing_check_mandate(run, plan, in->self_billed ? &in->seller : &in->buyer));
     copy_listed((struct details){plan->details.listed, false}, in, a);
-    copy_payment((struct details){plan->details.state, false}, in);
     plan->complete = invoice_checks_pass(in);
     plan->payee = invoice_issuer(in)->party;
     issuing_decide(run, plan);
     in->archived = plan->action == ISSUING_REPRINT;
     if (in->archived) {
         copy_listed((struct details){plan->details.listed, true}, in, a);
-    } else { /* a reissue may correct a meter number */
-        json_object_del(plan->details.state, "usage");
+    } else {
+        json_object_clear(plan->details.state);
+        in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
-    copy_payment((struct details){plan->details.state, true}, in);
+    copy_payment((struct details){plan->details.state, in->archived}, in);
     in->replaced_on = plan->replaced_on;
     in->no_payment = plan->no_payment;
     return err_ok();

@@ -185,6 +185,30 @@ static void on_document(void *ctx, struct table_row *row)
     s->document_count++;
 }
 
+static bool is_newer(struct table_row *row, const struct seller_document *d)
+{
+    if (field_day(row, "issued") != d->invoice.issued) {
+        return field_day(row, "issued") > d->invoice.issued;
+    }
+    if (field_day(row, "period") != d->invoice.first) {
+        return field_day(row, "period") > d->invoice.first;
+    }
+    return field_int(row, "revision") > d->revision;
+}
+
+static void on_any_document(void *ctx, struct table_row *row)
+{
+    const struct seller *s = ctx;
+    const struct seller_member *member = lookup_by_field(&s->parties, row, "who");
+    const int64_t charged = (is_production(row) ? -1 : 1) * field_money(row, "gross");
+    if (member == NULL || charged <= 0) {
+        return;
+    }
+    for (struct seller_document *d = member->documents; d != NULL; d = d->next) {
+        d->charged_later += is_newer(row, d) ? charged : 0;
+    }
+}
+
 static void on_line(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
@@ -465,6 +489,9 @@ err seller_read(struct seller *s)
         TRY(read_rows(s, "document", month, on_document));
         TRY(read_rows(s, "line", month, on_line));
     }
+    if (s->reissuing) {
+        TRY(read_rows(s, "document", NO_DAY, on_any_document));
+    }
     TRY(seller_read_energy(s));
     TRY(read_rows(s, "bank_batch", NO_DAY, on_batch));
     TRY(read_rows(s, "bank_item", NO_DAY, on_bank_item));
@@ -495,6 +522,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
     *ret = (struct seller){.law = law,
                            .period = period,
                            .filter = options->members,
+                           .reissuing = options->reissue,
                            .mirror = mirror_new(law->session, law->programs[0]),
                            .source = {.session = law->session,
                                       .month = &ret->month,

@@ -33,6 +33,7 @@ struct seller_document {
     struct invoice_line *lines;
     size_t line_count;
     int64_t revision, standing, payout;
+    int64_t charged_later; /* by the member's newer documents; read only for a reissue */
     const struct seller_document *previous; /* the one that it corrects, or NULL */
     struct seller_document *next;
 };
@@ -81,7 +82,7 @@ struct seller {
     struct seller_period closed[SELLER_MONTHS_MAX]; /* by their first month */
     struct map meters, batches;
     struct mirror *mirror;
-    bool drafting;
+    bool drafting, reissuing;
 };
 
 /* Whether the contract has this model. */

@@ -50,6 +50,9 @@ void seller_payment_set(const struct seller_member *member, const struct seller_
         return;
     }
     in->carried = share - own;
+    if (share < 0) { /* payments and pending debits cover the oldest documents first */
+        in->paid_since = within(member->balance + member->asked + d->charged_later, share) - share;
+    }
     in->earlier = leads ? standing - both : 0;
     in->keeps_credit = d->payout == 0;
     if (member->debit == -standing && member->debit_day >= in->issued) {

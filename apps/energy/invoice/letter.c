@@ -135,7 +135,9 @@ static void put_carried(struct document *d, const struct invoice *in)
     const struct translation *const result = payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
     const enum phrase balance = in->carried > 0 ? PHRASE_CARRIED_CREDIT : PHRASE_CARRIED_DEBT;
     DOCUMENT_ROW(d, STYLE_NORMAL,
-                 in->agent != NULL ? word(d, SAY_COVERED) : document_phrase(d, balance),
+                 in->agent != NULL || (in->replaced_on != 0 && in->carried > 0)
+                     ? word(d, SAY_COVERED)
+                     : document_phrase(d, balance),
                  locale_money(locale, in->self_billed ? in->carried : -in->carried));
     DOCUMENT_ROW(d, STYLE_STRONG, word(d, payable == 0 ? SAY_NOTHING_DUE : result),
                  locale_money(locale, llabs(payable)));
@@ -190,7 +192,8 @@ static void put_payment(struct document *d, const struct invoice *in)
     } else if (payable > 0) {
         const char *reference = invoice_reference(d->locale.arena, in);
         payment_put_transfer(d, &(struct payment){payable, in->due, reference});
-    } else if (in->agent != NULL || in->earlier < 0) { /* she may owe on other invoices */
+    } else if (in->agent != NULL || in->earlier < 0 || (payable == 0 && in->replaced_on != 0)) {
+        /* she may owe on other invoices */
         sentence = SAID(&d->locale, payable < 0 ? SAY_CREDITED : SAY_NOTHING_LEFT,
                         locale_money(&d->locale, -payable));
     } else if (payable < 0 && !in->keeps_credit) {
@@ -265,7 +268,7 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     if (!in->draft) {
         put_payment(ret, in);
     }
-    if (in->earlier != 0) {
+    if (in->earlier != 0 && in->replaced_on == 0) {
         put_earlier(ret, in);
     }
     put_small_print(ret, in);
