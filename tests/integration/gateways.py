@@ -88,6 +88,8 @@ class Gateway:
         if tls:  # a node's certificate names this machine
             self.settings.update(certificate=lab.path(node, "node", "node.crt"),
                                  private_key=lab.path(node, "node", "node.key"))
+        if settings.get("desk") == bench.cli:  # under --date, a wrapper sets the jobs' clock
+            settings["desk"] = os.environ.get("CONCORDAT_LAB_DESK", bench.cli)
         self.settings.update(settings)
         self.config = self.write("gateway.yaml", "".join(
             f"{key}: {json.dumps(value)}\n" for key, value in self.settings.items()))

@@ -26,7 +26,7 @@ class City:
     def __init__(self, bench):
         self.bench, self.clock = bench, Clock(bench.build, bench.folder)
         self.set_clock("04-14")
-        bench.up(3, election_ms=3000)
+        bench.up(3, election_ms=3000, options=["--directory"])
         files = Path(harness.ROOT, "apps/tax/demo")
         self.story = Story(files, Path(bench.lab.folder), Path(bench.build).resolve(), [])
         self.story.register(OFFICE, LEA, "annecy.conseil", "annecy.controle")
@@ -49,7 +49,8 @@ class City:
         done = subprocess.run(
             f"{os.path.abspath(self.bench.cli)} {words}", shell=True, cwd=self.work, text=True,
             capture_output=True,
-            env=os.environ | {"CONCORDAT_PROFILE": self.bench.lab.path(f"as-{party}/profile.json")})
+            env=os.environ | {"CONCORDAT_PROFILE": self.bench.lab.path(f"as-{party}/profile.json"),
+                              "CONCORDAT_DIRECTORY": "directory"})
         assert done.returncode == code, (words, done)
         return done.stdout + done.stderr
 
@@ -78,6 +79,11 @@ def spring(city):
     city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
                       since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
     city.guide("import list")
+    (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
+    says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
+    check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
+          "a valid account causes no warning")
+    city.guide("directory store")
     city.guide("letters tax-notice")
     lea, omar, _, _ = city.pages("notices.pdf")
     says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
@@ -85,10 +91,6 @@ def spring(city):
     equal(city.letters("tax-notice", YEAR, LEA), [lea], "a taxpayer prints only her own notice")
     says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
     says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
-    (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
-    says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
-    check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
-          "a valid account causes no warning")
     return re.search(r"RF\d\d ?TF10 ?01", lea)[0].replace(" ", "")
 
 
@@ -104,9 +106,11 @@ def reprints(city):
     people = (city.work / "people.csv").read_text("utf-8")
     (city.work / "left.csv").write_text(re.sub(".*Léa Martin.*\n", "", people), "utf-8")
     (city.work / "renamed.csv").write_text(people.replace("Léa Martin", "Léa Roux"), "utf-8")
-    for options in "--people left.csv", "--people renamed.csv", "":
-        check(notice(city, options) == sent, f"a later reprint is the same: {options}")
-    notice(city, "--people renamed.csv --reissue")
+    for changed in "left.csv", "renamed.csv":
+        city.run(f"directory store {changed} --contract {TAX}")
+        check(notice(city, "") == sent, f"a later reprint is the same: {changed}")
+    notice(city, "--reissue")
+    city.guide("directory store")
     says(*city.pages("one/notice-TF-1001.pdf"), "Léa Roux", f"Réédité le 20 avril {YEAR}")
     return sent
 
