@@ -64,6 +64,7 @@ yaml_dep = dependency('yaml-0.1')
 jansson_dep = dependency('jansson', version: '>= 2.14')
 expat_dep = dependency('expat', version: '>= 2.5')
 sqlite_dep = dependency('sqlite3', version: '>= 3.40')
+utf8proc_dep = dependency('libutf8proc')
 zip_dep = dependency('libzip', version: '>= 1.7')
 # Without cmocka (deploy/setup --runtime) only the product is built.
 cmocka_dep = dependency('cmocka', required: false)

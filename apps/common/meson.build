@@ -1,4 +1,4 @@
-office_deps = [cli_governance_dep, document_dep, sqlite_dep]
+office_deps = [cli_governance_dep, document_dep, sqlite_dep, utf8proc_dep]
 office_dep = declare_dependency(
   link_with: static_library(
     'office',

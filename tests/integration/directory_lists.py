@@ -41,9 +41,9 @@ def without_index(office: Office) -> None:
 
 
 def replaced_by_operator(office: Office) -> None:
-    office.edit("Holder roof", "Rosa Dachs1")
+    office.edit("Holder roof", "Rosé Dachs")
     shutil.copy(office.file, office.stored)
-    equal(office.names("roof")["own"]["name"], "Rosa Dachs1", "a file of the same size is noticed")
+    equal(office.names("roof")["own"]["name"], "Rosé Dachs", "a file of the same size is noticed")
     equal(office.verify()["people"], 4, "verify indexes it")
     intact = office.files()
     os.truncate(office.stored.with_suffix(".db"), 5000)
@@ -56,9 +56,9 @@ def saved_again(office: Office) -> None:
     heading, *rows = office.file.read_text("utf-8").splitlines()
     text = "\n".join([heading, *reversed(rows)]).replace(",", ";").replace(" ", "\u00a0 ")
     iban = office.desk.ibans["home"]
-    text = text.replace(iban, f"{iban[:4].lower()} {iban[4:]}")
+    text = text.replace(iban, f"{iban[:4].lower()} {iban[4:]}").replace("é", "e\u0301")
     equal(office.store("--check", file=office.variant(text.encode("utf-16")))["changes"], [],
-          "order, encoding, separators and spacing are no changes")
+          "order, encoding, accents, separators and spacing are no changes")
     twice = office.file.read_bytes().replace(office.desk.ibans["bakery"].encode(), iban.encode())
     equal(office.store("--check", file=office.variant(twice))["shared"],
           [{"iban": iban, "parties": ["bakery", "home"]}], "a shared account is named")

@@ -1,6 +1,8 @@
 #include "apps/common/directory/commitment.h"
 
 #include <assert.h>
+#include <stdlib.h>
+#include <utf8proc.h>
 
 #include "base/hex.h"
 #include "crypto/sha256.h"
@@ -47,6 +49,20 @@ static void collapse_spaces(const char *text, char ret[COMMITTED_VALUE_SIZE])
     ret[size] = '\0';
 }
 
+/* To NFC, which Unicode keeps stable (UAX #15). Invalid UTF-8 stays as it is. */
+static void compose_accents(char text[COMMITTED_VALUE_SIZE])
+{
+    const char *at = text;
+    while (*at != '\0' && (uint8_t)*at < 0x80) {
+        at++;
+    }
+    char *composed = *at == '\0' ? NULL : (char *)utf8proc_NFC((const uint8_t *)text);
+    if (composed != NULL && strlen(composed) < COMMITTED_VALUE_SIZE) {
+        memcpy(text, composed, strlen(composed) + 1);
+    }
+    free(composed);
+}
+
 static const char *cell_of(const struct person *p, enum people_column column)
 {
     const bool defaults = column == PEOPLE_HOLDER && p->cells[column][0] == '\0';
@@ -63,6 +79,7 @@ const char *committed_value(const struct person *p, enum people_column column,
         sepa_compact(cell, ret);
     } else {
         collapse_spaces(cell, ret);
+        compose_accents(ret);
     }
     return ret;
 }

@@ -19,8 +19,8 @@ struct commitment {
     char account[COMMITMENT_TEXT_SIZE]; /* "": she has no IBAN */
 };
 
-/* A cell without what saving or typing may vary: spacing, line endings, the case of an IBAN. The
- * account holder defaults to the name. Returns `ret`. */
+/* A cell without what saving or typing may vary: spacing, line endings, the encoding of accents,
+ * the case of an IBAN. The account holder defaults to the name. Returns `ret`. */
 const char *committed_value(const struct person *p, enum people_column column,
                             char ret[COMMITTED_VALUE_SIZE]);
 
