@@ -10,6 +10,7 @@ office_dep = declare_dependency(
       'bank/bank_verify.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
       'bank/bank_account.c', 'bank/bank_documents.c', 'bank/bank_options.c',
+      'bank/bank_origins.c',
       'bank/bank_report.c', 'bank/bank_returns.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',
       'directory/folder.c',

@@ -1,6 +1,7 @@
 #include "formats/bank/duplicates.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -27,7 +28,8 @@ struct search {
     size_t listed_count;
     const struct camt_statement *statement, *first;
     enum start start;
-    bool value_dated; /* some movement is */
+    int32_t other_account_day; /* the last with a booking of another account */
+    bool value_dated;          /* some movement is */
 };
 
 static struct bytes key_of(const char *ref)
@@ -67,6 +69,10 @@ static void add_bookings(struct search *s)
         v->who = strchr(b->ref, '#') == NULL ? b->who : v->who;
         v->cents += b->cents;
         v->booked = true;
+        v->other_account |= b->account == MATCH_OTHER_ACCOUNT;
+        if (v->other_account && b->day > s->other_account_day) {
+            s->other_account_day = b->day;
+        }
     }
     for (size_t i = 0; i < s->match->order_count; i++) {
         const struct match_order *o = &s->match->orders[i];
@@ -145,11 +151,27 @@ static bool returns_another(struct match *m, const struct match_order *o,
     return b != NULL && b->undone && !corrected && (original == NULL || !original->undone);
 }
 
+/* The movement with the entry's spare reference, not counting the numbers of other accounts. */
+static struct movement *find_numbered(struct match *m, const struct camt_entry *e)
+{
+    const int stem_size = (int)stem_of(e).size;
+    unsigned long no = strtoul(e->spare + stem_size + 1, NULL, 10);
+    struct movement *v = NULL;
+    for (unsigned long i = 1; i <= no; i++) {
+        char ref[2 * CAMT_REF_SIZE];
+        (void)snprintf(ref, sizeof ref, "%.*s-%lu", stem_size, e->spare, i);
+        v = duplicates_find(m, ref);
+        no += v != NULL && v->other_account;
+    }
+    return v;
+}
+
 /* Each file numbers its equal entries from 1, so orders may share a spare reference. */
 static struct movement *find_spare(const struct search *s, const struct camt_entry *e,
                                    const struct match_order *o)
 {
-    struct movement *spare = duplicates_find(s->match, e->spare);
+    struct movement *spare = e->day <= s->other_account_day ? find_numbered(s->match, e)
+                                                            : duplicates_find(s->match, e->spare);
     if (spare == NULL || spare->order == NULL || spare->order == o) {
         return spare;
     }
@@ -192,6 +214,11 @@ static struct movement *identify(struct search *s, const struct camt_entry *e)
     fresh->order = order;
     if (other_return) {
         fresh->doubt = spare;
+    }
+    /* Ask, because a table need not name its account, and a bank may change an IBAN. */
+    struct movement *namesake = duplicates_find(m, e->spare);
+    if (namesake != NULL && namesake->other_account) {
+        fresh->doubt = namesake;
     }
     return fresh;
 }
@@ -283,7 +310,7 @@ static bool overlap(const struct movement *fresh, const struct movement *known)
     const struct camt_statement *a = fresh->statement;
     const struct camt_statement *b = known->statement;
     if (b == NULL) {
-        return fresh->from_start;
+        return fresh->from_start && !known->other_account;
     }
     if (a->has_balances && b->has_balances) {
         return a->opening == b->opening || a->closing == b->closing ||

@@ -20,10 +20,11 @@ struct movement {
     int64_t cents;   /* if booked: the sum of its bookings */
     int32_t day;
     bool booked, value_dated;
-    bool repeated;  /* it was known when a statement listed it */
-    bool certain;   /* the bank's reference or balances show that it hides no second payment */
-    bool shifted;   /* `doubt` is due to a value date */
-    bool explained; /* the statements show its money */
+    bool other_account; /* it was booked from a statement of another bank account */
+    bool repeated;      /* it was known when a statement listed it */
+    bool certain;       /* the bank's reference or balances show that it hides no second payment */
+    bool shifted;       /* `doubt` is due to a value date */
+    bool explained;     /* the statements show its money */
     bool from_start, whole_day;             /* how much of its day a statement lists */
     const struct camt_entry *entry;         /* the most detailed one; NULL: only in the ledger */
     const struct camt_statement *statement; /* the first that lists it */

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "formats/bank/match_documents.h"
 #include "formats/bank/match_doubles.h"
 #include "formats/bank/match_payer.h"
 #include "formats/bank/match_steps.h"
@@ -380,7 +381,11 @@ static void take_receipt(struct match *m, const struct line *l)
     const struct payer payer = match_payer_now(m, l->payment);
     const char *who = payer.who;
     const struct match_order *o = who != NULL && l->payment->untyped ? find_open(m, l, who) : NULL;
-    if (who == NULL) {
+    const char *quoted = l->distinct ? NULL : match_documents_outside(m, l->payment);
+    if (quoted != NULL) {
+        match_ask(m, l, arena_printf(&m->arena, "its text quotes a recovery of %s", quoted),
+                  arena_printf(&m->arena, "to book it there, add --with %s", quoted));
+    } else if (who == NULL) {
         struct match_left *left =
             match_ask(m, l, payer.why, payer.choices[0] == NULL ? m->own_hint : NULL);
         memcpy(left->choices, payer.choices, sizeof left->choices);
@@ -567,6 +572,9 @@ static const char *doubt_reason(struct match *m, const struct line *l)
             &m->arena,
             "the same amount is booked as %s, a few days apart, and one date may be a value date",
             doubt->ref);
+    }
+    if (doubt->other_account && doubt->day == l->day) {
+        return arena_printf(&m->arena, "%s is an equal entry of another bank account", doubt->ref);
     }
     return doubt->day != l->day
                ? "the bank's reference and this amount are booked on another day"

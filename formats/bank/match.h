@@ -34,12 +34,16 @@ struct match_order {
     const char *return_code; /* why it was returned, such as "MD07"; NULL: it was not, or unknown */
 };
 
+/* The bank account of a booking, compared with that of the statements. */
+enum match_account { MATCH_UNKNOWN_ACCOUNT, MATCH_THIS_ACCOUNT, MATCH_OTHER_ACCOUNT };
+
 struct match_booking {
     const char *ref, *who;
     int64_t cents;
     int32_t day;
     bool undone;             /* it was returned, or is a return */
     const char *return_code; /* if the contract records it; else NULL */
+    enum match_account account;
 };
 
 struct match_step {
@@ -120,6 +124,7 @@ struct match {
     const struct match_booking *bookings;
     const struct match_booking *elsewhere; /* of the signer's other contracts; who: CONTRACT/WHO */
     struct match_contract *contracts;      /* at least one */
+    struct match_contract outside; /* only documents, of the other contracts; who: CONTRACT */
     struct match_word *words;
     size_t order_count, booking_count, elsewhere_count, contract_count, word_count;
     const char *own_hint; /* how to book the office's own money; may be NULL */

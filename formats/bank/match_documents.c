@@ -134,3 +134,14 @@ struct named match_documents_find(const struct match_contract *c, const struct c
     }
     return all;
 }
+
+const char *match_documents_outside(const struct match *m, const struct camt_payment *p)
+{
+    const char *contract = match_documents_find(&m->outside, p).who;
+    for (size_t i = 0; i < m->contract_count && contract != NULL; i++) {
+        if (match_documents_find(&m->contracts[i], p).who != NULL) {
+            return NULL;
+        }
+    }
+    return contract;
+}

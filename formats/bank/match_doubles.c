@@ -169,12 +169,12 @@ static bool is_generated(const char *ref)
 }
 
 /* Another contract may have another bank account, whose entries get the same generated references.
- * These count only for money from the same party. `who` may be NULL. */
+ * If its account is unknown, these count only for money from the same party. `who` may be NULL. */
 static bool is_comparable(const struct match *m, const struct copy *c, const char *who)
 {
     const struct match_booking *b = &c->booking;
-    return !c->elsewhere || !is_generated(b->ref) ||
-           (who != NULL && b->cents > 0 &&
+    return !c->elsewhere || !is_generated(b->ref) || b->account == MATCH_THIS_ACCOUNT ||
+           (b->account == MATCH_UNKNOWN_ACCOUNT && who != NULL && b->cents > 0 &&
             strcmp(b->who + contract_of(m, c).size + 1, match_bare(m, who)) == 0);
 }
 
@@ -184,6 +184,18 @@ static const struct copy *find_full(const struct match *m, const struct copy *al
 {
     for (const struct copy *c = all; c != NULL; c = c->next) {
         if ((except == NULL || !same_contract(m, c, except)) && is_comparable(m, c, who) &&
+            contract_total(m, all, c) == cents) {
+            return c;
+        }
+    }
+    return NULL;
+}
+
+/* Another contract's booking of an equal debit, such as a fee, that may be of this account. */
+static const struct copy *find_debit(const struct match *m, const struct copy *all, int64_t cents)
+{
+    for (const struct copy *c = all; c != NULL && cents < 0; c = c->next) {
+        if (c->elsewhere && c->booking.account != MATCH_OTHER_ACCOUNT &&
             contract_total(m, all, c) == cents) {
             return c;
         }
@@ -255,11 +267,15 @@ bool match_doubles_take(struct match *m, const struct line *l, const struct matc
     const char *to = w == NULL ? NULL : w->to;
     const char *who = to != NULL ? to : match_payer(m, l->payment).who;
     const struct copy *first = find_full(m, all, NULL, l->cents, who);
+    if (first == NULL && to == NULL && l->payment->fee && m->fees != NULL) {
+        first = find_debit(m, all, l->cents);
+    }
     if (first == NULL) {
         return false;
     }
     if (first->elsewhere) {
-        const bool skipped = w != NULL && to == NULL && w->share_count == 0;
+        const bool skipped = w != NULL ? to == NULL && w->share_count == 0
+                                       : l->payment->fee && m->skips_fees && m->fees == NULL;
         if (l->distinct || skipped || order != NULL) {
             return false;
         }

@@ -80,6 +80,8 @@ static void index_unpaid(struct match_contract *c, struct arena *a)
 
 void match_payer_index(struct match *m)
 {
+    map_init(&m->outside.by_number, 0, 0);
+    match_documents_index(&m->outside, &m->arena);
     for (size_t i = 0; i < m->contract_count; i++) {
         struct match_contract *c = &m->contracts[i];
         map_init(&c->by_name, 0, 0);
@@ -94,6 +96,7 @@ void match_payer_index(struct match *m)
 
 void match_payer_done(struct match *m)
 {
+    map_done(&m->outside.by_number);
     for (size_t i = 0; i < m->contract_count; i++) {
         map_done(&m->contracts[i].by_name);
         map_done(&m->contracts[i].by_party);

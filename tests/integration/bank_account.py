@@ -16,6 +16,7 @@ CITY, PAYER, SUCCESSOR = "gemeente.dam", "betaalkantoor", "nieuw.kantoor"
 SIGNERS = (CITY, PAYER, SUCCESSOR, "g1", "g2")
 CONTRACTS = Path(harness.ROOT) / "contracts"
 BOTH = ("--with", RECOVERY)
+FEES = ("--fees", "@fees")
 STRANGER = play_bank.iban("NL", 77)
 
 
@@ -143,6 +144,45 @@ def own_money(care: Desk, _recovery: Desk) -> None:
           [900000, -100000, -791], "a wrong purpose is corrected")
 
 
+def short_references(care: Desk, recovery: Desk) -> None:
+    day = care.next_day()
+    care.bank.charge(day, 450)
+    care.bank.entries[-1].ref = "R1005"
+    care.bank.receive(day, 7500, care.ibans["els"], "TV-17").ref = "R1006"
+    statement = care.statement()
+    [left] = care.book(statement, *FEES, code=1)["left"]
+    check(f"--with {RECOVERY}" in left["why"], "a repayment of a recovery is no deposit")
+    for directory in ((), ("--directory", care.path("empty"))):
+        [left] = recovery.book(statement, *FEES, *directory, code=1)["left"]
+        equal((left["amount"], left["booked_in"]), ("-4.50 EUR", CARE), "a fee is booked once")
+    equal(booked(care.book(statement, *BOTH, *FEES)), [], "both entries are booked")
+
+    later = play_bank.Bank(care.bank.iban, opening=care.bank.balance())
+    later.entries.append(care.bank.receive(day, 100, care.ibans["noa"]))
+    said = care.run("import", later.write(care.path("later.xml")), *BOTH).stdout
+    check("closing balances agree" in said and "sums are" not in said,
+          "a day's second statement explains why the movements differ")
+
+
+def new_account(care: Desk) -> None:
+    day = care.next_day()
+    new = play_bank.Bank(care.ibans["ida"])
+    for bank in (care.bank, new):
+        bank.charge(day, 450)
+        bank.entries[-1].ref = "R1"
+    old_import = (care.statement(), *FEES)
+    new_import = (new.write(care.path("new.xml")), *FEES, "--own", "ida")
+    care.book(*old_import)
+    report = care.book(*new_import, code=1)
+    equal((report["there"], report["ledger_only"]), (0, []), "the old account's fee is separate")
+    distinct = ("--distinct", report["left"][0]["ref"])
+    equal(booked(care.book(*new_import, *distinct)), [("charged", "@fees")], "both fees count")
+    for again in (old_import, new_import, (*new_import, *distinct)):
+        equal(booked(care.book(*again)), [], "each of them once")
+    equal(booked(care.book(*old_import, "--directory", care.path("empty"), code=1)), [],
+          "a booking whose account is unknown is still recognized")
+
+
 def handover(care: Desk, _recovery: Desk) -> None:
     care.submit(PAYER, ("refund", {"holder": "noa", "keep": "0 EUR"}))
     care.next_day()
@@ -171,9 +211,11 @@ def main(bench: Any, _args: object) -> None:
     recovery.submit("g1", ("propose", {"ref": "TV-17", "debtor": "els", "amount": "500 EUR",
                                        "why": "error", "matter": "A/1/1"}))
     recovery.submit("g2", ("decide", {"ref": "TV-17", "yes": True}))
-    for step in (separate_imports, reused_reference, joint_import, orders, own_money, handover):
+    for step in (separate_imports, reused_reference, joint_import, orders, own_money,
+                 short_references, handover):
         step(care, recovery)
         check_balance(care, recovery)
+    new_account(care)
 
 
 if __name__ == "__main__":

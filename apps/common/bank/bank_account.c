@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_origins.h"
 #include "apps/common/bank/bank_returns.h"
 #include "apps/common/people/counterparties.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 
 #define UPGRADE_HINT "`concordat propose upgrades --contract %s`"
@@ -47,6 +49,7 @@ err bank_account_read_bookings(struct bank_account *a)
     for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_tables_read_bookings(b)));
+        bank_origins_mark(a, b, b->law.name);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
     }
     return err_ok();
@@ -59,17 +62,35 @@ static bool signs_bookings(const struct law *law, const char *party)
     return e != NULL && e->signer_count == 1 && bytes_equal(e->signers[0], session_text(party));
 }
 
+/* Costs much less than compiling the contract, and excludes those of other parties. */
+static err check_bookings_readable(struct session *s, const char *contract)
+{
+    const struct rows_query query = {.request = {.contract = bytes_text(contract),
+                                                 .place = bytes_text("bank_entry"),
+                                                 .page_size = 1},
+                                     .view = ROWS_ALL,
+                                     .remedy = "it is left out"};
+    struct rows rows;
+    rows_open(&rows, s, &query);
+    (void)rows_next(&rows);
+    return rows_close(&rows);
+}
+
 static err read_other(struct bank_account *a, const char *contract)
 {
     struct bank_tables *b = a->tables;
     struct law law;
+    TRY(check_bookings_readable(&b->session, contract));
     TRY(law_load(&b->session, contract, &law));
     const bool same_signer = signs_bookings(&law, bank_tables_signer(b, "bank_received"));
+    const bool recovers = bank_schema_has_recoveries(law_today(&law));
     law_done(&law);
     if (same_signer) {
         TRY(bank_tables_read_bookings_of(b, contract));
+        bank_origins_mark(a, b, contract);
         append_bookings(&a->elsewhere, b, contract);
         json_array_append_new(a->others, json_string(contract));
+        TRY(recovers ? bank_documents_add_outside(b, contract, &a->outside) : err_ok());
     }
     return err_ok();
 }
@@ -199,6 +220,8 @@ err bank_account_read(struct bank_account *a, struct match *m)
     m->booking_count = a->bookings.count;
     m->elsewhere = a->elsewhere.list;
     m->elsewhere_count = a->elsewhere.count;
+    m->outside.documents = a->outside.list;
+    m->outside.document_count = a->outside.count;
     m->contracts = a->contracts;
     m->contract_count = a->count;
     set_hints(a, m);
@@ -337,5 +360,6 @@ void bank_account_done(struct bank_account *a)
     }
     free(a->bookings.list);
     free(a->elsewhere.list);
+    free(a->outside.list);
     json_decref(a->others);
 }

@@ -18,6 +18,7 @@ struct bank_account {
     struct bank_bookings bookings;  /* of all these contracts */
     struct bank_bookings elsewhere; /* of the signer's other contracts */
     json_t *others;                 /* the names of those */
+    struct bank_documents outside;  /* their recoveries */
     struct match_contract contracts[MATCH_CONTRACTS_MAX];
     struct bank_documents documents[MATCH_CONTRACTS_MAX];
 };

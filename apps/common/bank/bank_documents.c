@@ -75,3 +75,15 @@ err bank_documents_read(struct bank_tables *b, struct bank_documents *ret)
     }
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
+
+err bank_documents_add_outside(struct bank_tables *b, const char *contract,
+                               struct bank_documents *all)
+{
+    const size_t first = all->count;
+    const char *name = arena_text(&b->arena, bytes_text(contract));
+    const err e = bank_tables_scan(b, contract, "recovery", take_recovery, all);
+    for (size_t i = first; i < all->count; i++) {
+        all->list[i].who = name;
+    }
+    return e;
+}

@@ -13,4 +13,8 @@ struct bank_documents {
 /* Reads those that the profile may see. The caller frees the list either way. */
 err bank_documents_read(struct bank_tables *b, struct bank_documents *ret) ERR_MUST_USE;
 
+/* Appends the recoveries of another contract, with its name as their `who`. */
+err bank_documents_add_outside(struct bank_tables *b, const char *contract,
+                               struct bank_documents *all) ERR_MUST_USE;
+
 #endif

@@ -135,10 +135,11 @@ static void count_booking(struct report *u, const struct match_booking *k)
     if (explained || k->day <= u->last->closing_day) {
         u->ledger_balance += k->cents;
     }
-    if (explained || is_covered(c, k->day)) {
+    const bool expected = k->account != MATCH_OTHER_ACCOUNT && is_covered(c, k->day);
+    if (explained || expected) {
         u->ledger_cents += k->cents;
     }
-    if (!explained && !k->undone && is_covered(c, k->day)) {
+    if (!explained && !k->undone && expected) {
         json_array_append_new(u->strays, booking_json(u->books, k));
     }
 }
@@ -238,7 +239,8 @@ static void print_lines(const struct report *u)
     json_array_foreach(u->strays, i, one)
     {
         printf("%s %16s  ONLY IN THE LEDGER  %s, %s\n"
-               "    if the bank never had it, the event bank_returned undoes it\n",
+               "    it may be on another statement or account; only if no bank had it, undo it "
+               "with the event bank_returned\n",
                field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "who"));
     }
 }
@@ -259,6 +261,15 @@ static void print_report(const struct report *u, const json_t *r)
     printf("%-8s %18s %18s\n", "ledger", field(ledger, "net"), field(ledger, "balance"));
     if (u->of.match->skipped_cents != 0) {
         printf("%-8s %18s\n", "skipped", field(r, "skipped"));
+    }
+    const struct match *m = u->of.match;
+    if (json_is_true(json_object_get(r, "equal")) &&
+        u->ledger_cents + m->skipped_cents != m->in_cents + m->out_cents) {
+        printf("the movements differ, %s\n",
+               u->last->has_balances
+                   ? "but the closing balances agree: these days have entries on other statements"
+                   : "because notifications do not list all entries");
+        return;
     }
     printf("the bank's sums %s%s the ledger's\n", u->of.dry ? "would" : "are",
            json_is_true(json_object_get(r, "equal")) ? u->of.dry ? " be" : ""

@@ -26,6 +26,8 @@ struct bank_schema bank_schema_of(const struct rules_program *p);
 bool bank_schema_books_own(const struct rules_program *p);
 bool bank_schema_records_returns(const struct rules_program *p);
 
+bool bank_schema_has_recoveries(const struct rules_program *p);
+
 /* The columns of a table that can name a `who`. */
 enum { BANK_NAME_KEYS_MAX = 3 };
 struct bank_name_columns {

@@ -72,8 +72,8 @@ static bool has_table(const struct bank_tables *b, const char *name)
     return false;
 }
 
-static err scan(struct bank_tables *b, const char *contract, const char *table,
-                bank_tables_on_row *take, void *ctx)
+err bank_tables_scan(struct bank_tables *b, const char *contract, const char *table,
+                     bank_tables_on_row *take, void *ctx)
 {
     struct rows_query query = {.request = {.contract = bytes_text(contract),
                                            .place = bytes_text(table),
@@ -97,7 +97,7 @@ static err scan(struct bank_tables *b, const char *contract, const char *table,
 err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
                          void *ctx)
 {
-    return has_table(b, table) ? scan(b, b->law.name, table, take, ctx) : err_ok();
+    return has_table(b, table) ? bank_tables_scan(b, b->law.name, table, take, ctx) : err_ok();
 }
 
 static void *grown(void *array, size_t count, size_t size)
@@ -235,7 +235,7 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
 err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract)
 {
     b->booking_count = 0;
-    return scan(b, contract, "bank_entry", take_booking, NULL);
+    return bank_tables_scan(b, contract, "bank_entry", take_booking, NULL);
 }
 
 err bank_tables_read_bookings(struct bank_tables *b)

@@ -96,6 +96,10 @@ typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *k
 err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
                          void *ctx) ERR_MUST_USE;
 
+/* The same for a table that another contract has. */
+err bank_tables_scan(struct bank_tables *b, const char *contract, const char *table,
+                     bank_tables_on_row *take, void *ctx) ERR_MUST_USE;
+
 /* Each call reads again. A party is known if the list, the contract or its tables name it. */
 err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;

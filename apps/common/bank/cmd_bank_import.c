@@ -5,6 +5,7 @@
 
 #include "apps/common/bank/bank_mapping.h"
 #include "apps/common/bank/bank_options.h"
+#include "apps/common/bank/bank_origins.h"
 #include "apps/common/bank/bank_report.h"
 #include "base/mem.h"
 #include "cli/common/findings_report.h"
@@ -194,6 +195,7 @@ static err book(struct importing *u)
     u->events = arena_new(&b->arena, m->step_count + 1, sizeof *u->events);
     if (sends) {
         bank_account_store_returns(&u->account, m);
+        bank_origins_store(&u->account, m);
     }
     if (!b->settings.writes_unsigned && (u->dry || m->step_count == 0)) {
         return err_ok();

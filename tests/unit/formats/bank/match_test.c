@@ -201,7 +201,7 @@ static void a_smaller_batch_waits_for_the_withdrawal(void **state)
 static void an_interrupted_batch_goes_on(void **state)
 {
     books.bookings[books.count++] =
-        (struct match_booking){"BATCH001#1", "c01", 1000, AUGUST_17, false, NULL};
+        (struct match_booking){.ref = "BATCH001#1", .who = "c01", .cents = 1000, .day = AUGUST_17};
     books.orders[1].state = MATCH_BOOKED;
     books.orders[1].ref = "BATCH001#1";
     import(DEBITS, "BATCH001#2 c02 2000 DD1;");
@@ -514,8 +514,10 @@ static void references_that_are_missing_or_used_again(void **state)
 
 static void what_was_entered_by_hand_counts_once(void **state)
 {
-    books.bookings[0] = (struct match_booking){"CREDIT01", "c01", 100, AUGUST_17 + 3, false, NULL};
-    books.bookings[1] = (struct match_booking){"typed", "c01", 200, AUGUST_17 + 3, false, NULL};
+    books.bookings[0] =
+        (struct match_booking){.ref = "CREDIT01", .who = "c01", .cents = 100, .day = AUGUST_17 + 3};
+    books.bookings[1] =
+        (struct match_booking){.ref = "typed", .who = "c01", .cents = 200, .day = AUGUST_17 + 3};
     books.count = 2;
     import(FILE_OF(IN("3"), ANNS("1", "17", "CREDIT01") ANNS("2", "17", "CREDIT02")),
            "left CREDIT02: the same amount of c01 is booked already, as typed");
