@@ -321,8 +321,9 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
-    printf("  concordat import members %s --contract %s --register\n\nEach month:\n", list,
-           contract);
+    printf("  concordat import members %s --contract %s --register\n", list, contract);
+    printf("Add --checker PARTY if a second person may confirm changed bank accounts; you cannot\n"
+           "appoint one yourself later.\n\nEach month:\n");
     printf("  concordat import readings FILE... --contract %s --points %s --as %s\n", contract,
            list, template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
     if (s->sells) {
