@@ -97,10 +97,10 @@ static bool take_form(struct call *c)
     return true;
 }
 
-static bool take_deadline(struct call *c)
+static bool take_deadline_or(struct call *c, uint64_t unary_default_ms)
 {
     const bool unary = c->form == CALL_UNARY;
-    uint64_t ms = unary ? CALL_TIMEOUT_MS : 0;
+    uint64_t ms = unary ? unary_default_ms : 0;
     struct bytes text;
     if (web_header(c->exchange, WEB_TIMEOUT, &text) &&
         (text.size > 10 || !web_text_number(text, &ms) || ms == 0)) {
@@ -111,6 +111,18 @@ static bool take_deadline(struct call *c)
     ms = unary && ms > CALL_TIMEOUT_MS_MAX ? CALL_TIMEOUT_MS_MAX : ms;
     c->deadline_ns = ms == 0 ? 0 : loop_now_ns(c->gateway->loop) + ms * NS_PER_MS;
     return true;
+}
+
+static bool take_deadline(struct call *c)
+{
+    return take_deadline_or(c, CALL_TIMEOUT_MS);
+}
+
+/* A manager's job may archive thousands of documents. */
+static bool take_job_deadline(struct call *c, const struct job *job)
+{
+    return take_deadline_or(c,
+                            job->callers == JOB_MANAGERS ? CALL_TIMEOUT_MS_MAX : CALL_TIMEOUT_MS);
 }
 
 /* ---- by whom ---- */
@@ -437,7 +449,8 @@ static void serve_desk(struct call *c, const struct job *job, enum web_trouble t
                         "content-type: give application/json (curl: --json)");
     } else if (public_job != NULL) {
         serve_public(c, public_job, trouble);
-    } else if (!take_deadline(c) || !take_session(c) || !admit(c) || !job_queue_admit(c, job)) {
+    } else if (!take_job_deadline(c, job) || !take_session(c) || !admit(c) ||
+               !job_queue_admit(c, job)) {
         return;
     } else if (trouble == WEB_LONG_BODY && job_takes(job, JOB_FILE)) {
         response_refuse(c, 413, REASON_TOO_LARGE,
