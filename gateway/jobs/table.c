@@ -173,6 +173,7 @@ static const struct job JOBS[] = {
         {"due", JOB_WORD, JOB_NEEDED},
         {"only", JOB_WORD, 0},
         {"edition", JOB_WORD, 0},
+        {"with", JOB_WORD, JOB_READS | JOB_MANY},
         {"release", JOB_TEXT, JOB_MANY},
         {"text", JOB_TEXT, 0},
     }},

@@ -139,6 +139,8 @@ def shared_account(desk: Desk) -> None:
     preview = desk.run("export", "--due", str(desk.day), "--dry-run", people=shared).stdout
     check("same account as home" in preview and desk.ibans["home"] in preview,
           "a preview names a shared account")
+    check(f"  {'home':24} {'1.62 EUR':>16}  Holder home" in preview,
+          "party, amount and name keep their released columns")
 
 
 def come_back(desk: Desk, report: Any, **reasons: str) -> None:
@@ -149,8 +151,37 @@ def come_back(desk: Desk, report: Any, **reasons: str) -> None:
     desk.next_day()
 
 
+def other_contract(desk: Desk) -> None:
+    """All three parties are on hold in the first contract."""
+    other = Desk(desk.bench, "solar.second", OWN, ["bakery", "home", "roof"])
+    rules = shutil.copy(os.path.join(harness.ROOT, "contracts", "solar.rules"), other.path("rules"))
+    edit(rules, f"contract {SOLAR}", f"contract {other.contract}")
+    desk.bench.run("contract", "deploy", rules)
+    bill_july(other)
+    shutil.copy(desk.people, other.people)
+    other.ibans = dict(desk.ibans)
+    move_account(other, "bakery", 9)
+    report = other.export("--dry-run", "--release", "roof")
+    equal((set(ordered(report)), list(left(report, "held"))), ({"bakery", "roof"}, ["home"]),
+          "a hold applies in the signer's other contract, until a new account or a release")
+    desk.bench.run("directory", "store", other.people, "--contract", other.contract, "--owner", OWN)
+
+
+def warnings(desk: Desk, *options: str, **settings: Any) -> str:
+    return str(desk.run("export", "--due", str(desk.day), "--dry-run", *options, **settings).stderr)
+
+
 def holds(desk: Desk) -> None:
-    come_back(desk, desk.export(), bakery="AC04", home="MD07", roof="AC04")
+    sent = desk.export()
+    come_back(desk, sent, bakery="AC04", home="MD07", roof="AC04")
+    copies = desk.run("export", "--due", sent["due"], "--reprint", "--json", "--out",
+                      desk.path("copies"))
+    equal([read(path) for path in json.loads(copies.stdout)["copies"]], files(sent),
+          "executed files can be reprinted")
+    check("import that statement again" in warnings(desk, "--directory", desk.path("restored"))
+          and "import that statement again" not in warnings(desk),
+          "a directory that lacks the reason of a return says so")
+    other_contract(desk)
     report = desk.export()
     held = left(report, "held")
     equal((ordered(report), set(held)), ({}, {"bakery", "home", "roof"}),
@@ -161,6 +192,8 @@ def holds(desk: Desk) -> None:
     old = move_account(desk, "bakery", 3)
     move_account(desk, "home", 4)
     edit(desk.people, "M-0002", "M-HEIR")
+    check(f"{play_bank.iban('DE', 9)} in the list of solar.second" in warnings(desk),
+          "another account in the other contract's list is named")
     report = desk.export()
     equal(set(ordered(report)), {"bakery", "home"}, "a new account ends the hold")
     equal(orders(report)["bakery"]["previous_iban"], old, "the change is named")
@@ -213,6 +246,17 @@ def after_recovery(desk: Desk) -> None:
           "ballot status warns too")
 
 
+def forgotten(desk: Desk) -> None:
+    directory = ("--directory", desk.path("erasure"))
+    of_list = ("--contract", SOLAR, "--owner", OWN, *directory)
+    desk.bench.run("directory", "store", desk.people, *of_list)
+    desk.export("--only", "collect", "--unsigned", desk.path("abandoned"), *directory)
+    desk.bench.run("directory", "forget", "home", "--force", *of_list)
+    [plan] = json.loads(read(os.path.join(directory[1], SOLAR, "bank-plans.json"))).values()
+    equal([party for party, fingerprint in plan["accounts"].items() if fingerprint], ["bakery"],
+          "an erasure removes the fingerprint of her account")
+
+
 def main(bench: Any, _args: object) -> None:
     bench.up(3)
     desk = open_desk(bench)
@@ -224,6 +268,7 @@ def main(bench: Any, _args: object) -> None:
     withdraw_all(desk)
     holds(desk)
     shared_account(desk)
+    forgotten(desk)
 
 
 if __name__ == "__main__":

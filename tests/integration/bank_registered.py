@@ -6,6 +6,7 @@ import pathlib
 import re
 import shutil
 import time
+import zoneinfo
 from typing import Any
 
 import harness
@@ -13,11 +14,11 @@ import play_bank
 from bank import OWN, SOLAR, Desk, ordered, wallets
 from bank_dates import HOMES, register
 from bank_issued import (blocked, edit, files, left, move_account, open_desk, sign, sources,
-                         withdraw_all)
+                         warnings, withdraw_all)
 from decades import Clock
 from harness import check, equal
 
-CHECKER, SUCCESSOR = "enedis", "tax.collector"
+CHECKER, SUCCESSOR, THIRD = "enedis", "tax.collector", "council.dam"
 
 
 def store(desk: Desk, *options: str) -> None:
@@ -75,6 +76,7 @@ def waiting(desk: Desk) -> None:
     report = desk.export("--dry-run")
     equal((list(ordered(report)), set(left(report, "own_waiting"))), (["roof"], {"bakery", "home"}),
           "nothing is collected into an unconfirmed account")
+    check(f"{desk.ibans[OWN]} is not confirmed" in warnings(desk), "transfers from it show it")
     answer(desk, "confirm", OWN)
 
 
@@ -121,19 +123,21 @@ def other_machine(desk: Desk) -> None:
           "a file with a withdrawn order fails, although it is archived")
 
 
-def appoint_successor(desk: Desk, day: datetime.date) -> None:
+def appoint_successor(desk: Desk, day: datetime.date, party: str = SUCCESSOR,
+                      step: int = 1) -> None:
     text = pathlib.Path(harness.ROOT, "contracts", "solar.rules").read_text()
     text = re.sub(r"version (\d+) effective .*",
-                  lambda m: f"version {int(m[1]) + 1} effective {day} replaces {m[1]}",
+                  lambda m: f"version {int(m[1]) + step} effective {day} "
+                            f"replaces {int(m[1]) + step - 1}",
                   text, count=1)
-    pathlib.Path(desk.path("next.rules")).write_text(text.replace(f'"{OWN}"', f'"{SUCCESSOR}"'))
+    pathlib.Path(desk.path("next.rules")).write_text(text.replace(f'"{OWN}"', f'"{party}"'))
     desk.bench.run("contract", "deploy", desk.path("next.rules"))
 
 
 def successor(desk: Desk, clock: Clock) -> None:
     """The organiser orders one debit. Her successor, at another institution, orders the rest."""
     bench, today = desk.bench, datetime.date.today()
-    profile = register(bench, SUCCESSOR)
+    profile, third = register(bench, SUCCESSOR), register(bench, THIRD)
     appoint_successor(desk, today + datetime.timedelta(2))
     desk.day += datetime.timedelta(21)
     desk.next_day()
@@ -149,8 +153,9 @@ def successor(desk: Desk, clock: Clock) -> None:
             "the ledger's time", holds=lambda now: now >= str(today + datetime.timedelta(days - 1)))
 
     advance(3)
-    desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),
-             profile=bench.role(OWN), code=(1, 2))
+    former = desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),
+                      profile=bench.role(OWN), code=(1, 2))
+    check("no longer in office" in former.stderr, "the former organiser is told why")
     edit(desk.people, f"\n{OWN},", f"\n{SUCCESSOR},")
     edit(desk.people, desk.ibans[OWN], play_bank.iban("AT", 1))
     bench.run("directory", "store", desk.people, "--contract", SOLAR, "--register", profile=profile)
@@ -159,6 +164,13 @@ def successor(desk: Desk, clock: Clock) -> None:
           "the successor pays unchanged accounts at once, and her own account waits")
     equal([batch["batch"] for batch in report["open"]], [before["batches"][0]["batch"]],
           "her predecessor's batch is listed, and not written again")
+    verified = bench.run("directory", "verify", SOLAR, "--file", before["batches"][0]["file"],
+                         profile=profile, code=1)
+    check("--own" in verified.stderr, "verifying that file names the option for her account")
+    desk.bank = play_bank.Bank(desk.ibans[OWN])
+    desk.send(before)
+    check("--own" in desk.run("import", desk.statement(), profile=profile, code=2).stderr,
+          "so does importing her statement")
     advance(11)
     equal(ordered(desk.export(profile=profile)), {"roof": -45770, "home": 162},
           "after seven days she collects the rest")
@@ -166,6 +178,14 @@ def successor(desk: Desk, clock: Clock) -> None:
     report = desk.export(profile=profile)
     equal((ordered(report), sorted(o["who"] for batch in report["open"] for o in batch["orders"])),
           ({}, ["bakery", "home", "roof"]), "each payment is ordered exactly once")
+
+    [debit] = [batch for batch in report["open"] if batch["orders"][0]["who"] == "home"]
+    now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(11)
+    appoint_successor(desk, now.astimezone(zoneinfo.ZoneInfo("Europe/Paris")).date(), THIRD, 2)
+    report = bench.json("bank", "export", SOLAR, "--due", debit["due"], "--out", desk.path("third"),
+                        profile=third)
+    equal((report["batches"], len(report["open"]), blocked(report)), ([], 3, []),
+          "a batch from the very day of a handover stays the predecessor's")
 
 
 def main(bench: Any, _args: object) -> None:

@@ -95,8 +95,7 @@ static err read_other(struct bank_account *a, const char *contract)
     return err_ok();
 }
 
-/* The names become the keys of `ret`. */
-static err list_contracts(struct session *s, json_t *ret)
+err bank_list_contracts(struct session *s, json_t *ret)
 {
     buf_clear(&s->token);
     for (bool more = true; more;) {
@@ -119,7 +118,7 @@ static err list_contracts(struct session *s, json_t *ret)
 static err read_elsewhere(struct bank_account *a)
 {
     json_t *names = json_object();
-    err e = list_contracts(&a->tables->session, names);
+    err e = bank_list_contracts(&a->tables->session, names);
     a->others = json_array();
     for (size_t i = 0; i < a->count; i++) {
         json_object_del(names, a->tables[i].law.name);

@@ -42,6 +42,9 @@ struct bank_tables_event bank_account_event(struct bank_account *a, const struct
 /* Stores the return codes that the contracts do not record; warns if it cannot. */
 void bank_account_store_returns(struct bank_account *a, const struct match *m);
 
+/* The names of all contracts become the keys of `ret`. */
+err bank_list_contracts(struct session *s, json_t *ret) ERR_MUST_USE;
+
 void bank_account_done(struct bank_account *a);
 
 #endif

@@ -138,6 +138,16 @@ static err find_obstacle(struct bank_export *x, const struct bank_tables_batch *
     }
     struct bank_past past;
     TRY(bank_history_of(&x->history, holders_find(&b->holders, o->holder), batch, &past));
+    if (past.hold == NULL) {
+        TRY(bank_related_check(x->related, holders_find(&b->holders, o->holder), &past.hold,
+                               &b->session.why));
+    }
+    if (past.hold == NULL && past.unexplained != NULL) {
+        complain(EXIT_DONE,
+                 "warning: the order %s for %s came back for a reason that is not known here; the "
+                 "account may be closed, so import that statement again first",
+                 past.unexplained->id, o->who);
+    }
     if (past.hold != NULL) {
         const char *code = past.hold->return_code;
         *ret = (struct bank_obstacle){
@@ -302,6 +312,15 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
     return err_ok();
 }
 
+static err make_output_folder(struct bank_tables *b, const char *path)
+{
+    if ((mkdir(path, 0700) != 0 && errno != EEXIST) ||
+        access(arena_printf(&b->arena, "%s/.", path), W_OK) != 0) {
+        return err_fail(&b->session.why, ERR_INVALID, "--out %s: %s", path, strerror(errno));
+    }
+    return err_ok();
+}
+
 static err order_all(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
@@ -310,11 +329,8 @@ static err order_all(struct bank_export *x)
     size_t count = 0;
     err e = bank_export_wants(x, true) ? plan_way(x, true, events, &count) : err_ok();
     e = failed(e) || !bank_export_wants(x, false) ? e : plan_way(x, false, events, &count);
-    if (!failed(e) && x->options->writes &&
-        ((mkdir(x->options->folder, 0700) != 0 && errno != EEXIST) ||
-         access(arena_printf(&b->arena, "%s/.", x->options->folder), W_OK) != 0)) {
-        e = err_fail(&b->session.why, ERR_INVALID, "--out %s: %s", x->options->folder,
-                     strerror(errno));
+    if (!failed(e) && x->options->writes) {
+        e = make_output_folder(b, x->options->folder);
     }
     if (!failed(e) && x->keeps_plans) {
         e = bank_plans_store(&x->plans, b);
@@ -387,6 +403,22 @@ static err read_state(struct bank_export *x)
     return bank_tables_read_known(b);
 }
 
+static err open_related(struct bank_export *x)
+{
+    const struct option_values *with = &x->options->with;
+    for (size_t i = 0; i < with->count; i++) {
+        struct law law; /* a mistyped name would drop its holds */
+        TRY(law_load(&x->tables->session, with->items[i], &law));
+        json_array_append_new(x->report->related, json_string(law.name));
+        law_done(&law);
+    }
+    if (with->count == 0 && x->tables->folder.path[0] != '\0') {
+        TRY(bank_related_find(x->tables, x->report->related));
+    }
+    x->related = bank_related_open(x->tables, x->report->related);
+    return err_ok();
+}
+
 static err finish(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
@@ -411,6 +443,11 @@ static err export_all(struct bank_export *x)
                         b->law.name);
     }
     TRY(read_state(x));
+    if (x->options->reprint) {
+        TRY(make_output_folder(b, x->options->folder));
+        return bank_export_reprint(x);
+    }
+    TRY(open_related(x));
     if (b->sifted) {
         session_note_sifted("accounts are examined only if the list of people or a visible row "
                             "names them; make sure that the list is complete");
@@ -429,8 +466,11 @@ static err export_all(struct bank_export *x)
 err bank_export_run(struct bank_tables *tables, const struct bank_export_options *options,
                     struct bank_export_report *ret)
 {
-    *ret = (struct bank_export_report){
-        .batches = json_array(), .left = json_array(), .open = json_array()};
+    *ret = (struct bank_export_report){.batches = json_array(),
+                                       .left = json_array(),
+                                       .open = json_array(),
+                                       .related = json_array(),
+                                       .copies = json_array()};
     struct bank_export x = {.tables = tables,
                             .options = options,
                             .report = ret,
@@ -439,6 +479,7 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     err e = export_all(&x);
     json_decref(x.fresh);
     json_decref(x.lost);
+    bank_related_free(x.related);
     bank_plans_done(&x.plans);
     bank_history_done(&x.history);
     archive_done(&x.archive);
@@ -452,6 +493,8 @@ void bank_export_report_done(struct bank_export_report *report)
 {
     json_decref(report->batches);
     json_decref(report->left);
+    json_decref(report->related);
+    json_decref(report->copies);
     json_decref(report->open);
     json_decref(report->recovery);
     json_decref(report->uncovered);

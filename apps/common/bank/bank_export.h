@@ -12,17 +12,21 @@ struct bank_export_options {
     const char *text;             /* remittance text; NULL: the contract's name */
     struct option_values except;  /* parties to skip */
     struct option_values release; /* parties to order for despite a hold */
+    struct option_values with;    /* related contracts; none: all with the same signer */
     enum pain_edition edition;
     int32_t due, today;
-    bool dry;    /* record no orders */
-    bool writes; /* write the files of recorded orders, and that of --unsigned */
-    bool json;   /* the command's output is JSON */
+    bool reprint; /* only copy executed files */
+    bool dry;     /* record no orders */
+    bool writes;  /* write the files of recorded orders, and that of --unsigned */
+    bool json;    /* the command's output is JSON */
 };
 
 struct bank_export_report {
     json_t *batches;              /* written, or planned by a dry run */
     json_t *left;                 /* due but not ordered, with the reason */
     json_t *open;                 /* ordered earlier and on no statement yet */
+    json_t *related;              /* names of the contracts whose holds apply too */
+    json_t *copies;               /* paths of reprinted files */
     json_t *uncovered;            /* NULL unless the transfers exceed the money received */
     json_t *recovery;             /* NULL unless the ledger was recovered recently */
     const char *previous_account; /* NULL unless the contract's own IBAN has changed */

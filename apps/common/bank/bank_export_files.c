@@ -215,6 +215,51 @@ static err export_batch(struct bank_export *x, const struct bank_tables_batch *b
     return requested ? write_file(x, file, description) : err_ok();
 }
 
+static err copy_original(struct bank_export *x, const struct bank_file *file)
+{
+    struct bank_tables *b = x->tables;
+    if (file->entry.state != ARCHIVE_FOUND) {
+        refuse(
+            x,
+            complain(
+                EXIT_REFUSED,
+                "this archive has no intact file of %s; use the directory from which it was issued",
+                file->batch->name));
+        return err_ok();
+    }
+    const char *path =
+        arena_printf(&b->arena, "%s/%s.executed.xml", x->options->folder, file->batch->name);
+    struct buf content;
+    buf_init(&content, BANK_FILE_BYTES_MAX);
+    err e = archive_content(&x->archive, &file->entry, &content);
+    e = failed(e) ? e : proofs_write(path, buf_bytes(&content), &b->session.why);
+    buf_done(&content);
+    json_array_append_new(x->report->copies, show_text(bytes_text(path)));
+    return e;
+}
+
+err bank_export_reprint(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    for (size_t i = 0; i < b->batch_count; i++) {
+        const struct bank_tables_batch *batch = &b->batches[i];
+        if (batch->due != x->options->due || !bank_export_wants(x, batch->collects) ||
+            count_orders(b, batch, MATCH_BOOKED) == 0) {
+            continue;
+        }
+        struct bank_file file;
+        err e = bank_file_find(b, &x->archive, batch, &file);
+        e = failed(e) ? e : copy_original(x, &file);
+        bank_file_done(&file);
+        TRY(e);
+    }
+    if (json_array_size(x->report->copies) == 0 && x->report->code == EXIT_DONE) {
+        refuse(x, complain(EXIT_REFUSED, "--reprint: no executed batch has the due date %s",
+                           bank_tables_day(b, x->options->due)));
+    }
+    return err_ok();
+}
+
 err bank_export_files(struct bank_export *x)
 {
     const struct bank_tables *b = x->tables;

@@ -101,6 +101,13 @@ void bank_export_warn_accounts(const struct bank_export *x)
                      name, outdated);
         }
     }
+    if (json_array_size(x->report->batches) > 0 &&
+        issuer_list_account(&b->holders.source, b->own->party).state != ACCOUNT_PAYABLE) {
+        complain(EXIT_DONE,
+                 "warning: the contract's own account %s is not confirmed; check it before you "
+                 "upload a file",
+                 b->own->iban);
+    }
     if (x->report->previous_account != NULL) {
         complain(EXIT_DONE, "warning: the contract's own account has changed from %s to %s",
                  x->report->previous_account, b->own->iban);

@@ -6,6 +6,7 @@
 #include "apps/common/bank/bank_history.h"
 #include "apps/common/bank/bank_invoices.h"
 #include "apps/common/bank/bank_obstacle.h"
+#include "apps/common/bank/bank_related.h"
 
 struct bank_export {
     struct bank_tables *tables;
@@ -14,6 +15,7 @@ struct bank_export {
     struct mirror *mirror;
     struct archive archive;
     struct bank_history history;
+    struct bank_related *related;
     struct bank_plans plans;
     struct bank_invoices invoices;
     bool keeps_plans; /* the folder is locked for this run */
@@ -56,5 +58,8 @@ void bank_export_warn_accounts(const struct bank_export *x);
 
 /* Writes the files of the recorded batches with this due date, and reports the others. */
 err bank_export_files(struct bank_export *x) ERR_MUST_USE;
+
+/* Copies the archived originals with this due date that the bank has executed. */
+err bank_export_reprint(struct bank_export *x) ERR_MUST_USE;
 
 #endif

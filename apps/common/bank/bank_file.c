@@ -134,6 +134,31 @@ static err find_signer(struct bank_tables *b, const struct bank_tables_batch *ba
     return err_ok();
 }
 
+/* On the day of a handover, the date does not tell who signed a batch. The archive does. */
+static err find_under_predecessor(struct bank_tables *b, struct archive *archive,
+                                  struct bank_file *file)
+{
+    const struct errtext conflict = b->session.why;
+    struct law_parties earlier;
+    TRY(law_predecessors(&b->law, bytes_text(b->issuer), &earlier));
+    for (size_t i = 0; i < earlier.count; i++) {
+        struct bank_file hers = {.batch = file->batch,
+                                 .signer = arena_text(&b->arena, earlier.names[i])};
+        const struct archive_id id = id_of(b, &hers);
+        const err e = archive_find(archive, &id, &hers.entry);
+        if (!failed(e) && hers.entry.state == ARCHIVE_FOUND) {
+            archive_entry_done(&file->entry);
+            file->entry = hers.entry;
+            file->signer = hers.signer;
+            return err_ok();
+        }
+        archive_entry_done(&hers.entry);
+        TRY(e);
+    }
+    b->session.why = conflict;
+    return err_ok();
+}
+
 err bank_file_find(struct bank_tables *b, struct archive *archive,
                    const struct bank_tables_batch *batch, struct bank_file *ret)
 {
@@ -145,6 +170,9 @@ err bank_file_find(struct bank_tables *b, struct archive *archive,
     }
     const struct archive_id id = id_of(b, ret);
     TRY(archive_find(archive, &id, &ret->entry));
+    if (ret->entry.state == ARCHIVE_CONFLICT) {
+        TRY(find_under_predecessor(b, archive, ret));
+    }
     if (ret->entry.state == ARCHIVE_FOUND && !decode(ret, &b->arena)) {
         return err_fail(
             &b->session.why, ERR_CORRUPT,

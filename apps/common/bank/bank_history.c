@@ -41,6 +41,12 @@ err bank_history_read(struct bank_tables *b, struct archive *archive, struct ban
     map_init(&ret->by_holder, 0, 0);
     TRY(bank_tables_read_orders(b));
     TRY(bank_returns_read(b));
+    map_init(&ret->undone, 0, 0);
+    for (size_t i = 0; i < b->booking_count; i++) {
+        if (b->bookings[i].undone) {
+            (void)map_put(&ret->undone, bytes_text(b->bookings[i].ref), &b->bookings[i]);
+        }
+    }
     ret->file_count = b->batch_count;
     ret->files = mem_new(b->batch_count + 1, sizeof *ret->files);
     for (size_t i = 0; i < b->batch_count; i++) {
@@ -176,6 +182,10 @@ err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
     struct difference d;
     TRY(compare(h, newest, account, &d));
     ret->previous_iban = d.old_iban;
+    if (d.old_iban == NULL && newest->order->return_code == NULL &&
+        map_get(&h->undone, bytes_text(newest->order->ref)) != NULL) {
+        ret->unexplained = newest->order;
+    }
     if (batch->collects) {
         TRY(find_amendment(h, newest, account, &ret->amends_mandate));
     }
@@ -209,6 +219,7 @@ void bank_history_done(struct bank_history *h)
         bank_file_done(&h->files[i]);
     }
     free(h->files);
+    map_done(&h->undone);
     map_done(&h->by_holder);
     *h = (struct bank_history){0};
 }

@@ -10,12 +10,14 @@ struct bank_history {
     struct bank_file *files; /* owned; one for each batch, read when first needed */
     size_t file_count;
     struct map by_holder;
+    struct map undone; /* bookings, by reference */
 };
 
 struct bank_past {
     const char *previous_iban;      /* NULL unless her account has changed since her last order */
     bool amends_mandate;            /* a direct debit must announce the new account */
     const struct match_order *hold; /* the returned order that stops further ones, or NULL */
+    const struct match_order *unexplained; /* her last order, if it came back without a code */
 };
 
 /* Reads the orders and their returns; valid until they are read again.

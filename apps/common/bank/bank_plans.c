@@ -2,11 +2,10 @@
 
 #include <stdlib.h>
 
+#include "apps/common/directory/planned_accounts.h"
 #include "base/hex.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
-
-static const char FILE_NAME[] = "bank-plans.json";
 
 static json_t *fingerprint(const char *batch, const struct sepa_holder *account)
 {
@@ -32,7 +31,7 @@ static err damaged(struct bank_tables *b, const char *path)
 err bank_plans_read(struct bank_tables *b, int32_t today, struct bank_plans *ret)
 {
     char path[PATH_MAX];
-    const bool exists = folder_find(&b->folder, FILE_NAME, path);
+    const bool exists = folder_find(&b->folder, PLANNED_ACCOUNTS_FILE, path);
     *ret = (struct bank_plans){.batches = exists ? json_load_file(path, 0, NULL) : json_object()};
     if (!json_is_object(ret->batches)) {
         return damaged(b, path);
@@ -85,8 +84,9 @@ bool bank_plans_add(struct bank_plans *plans, struct bank_tables *b,
 
     if (json_object_get(plans->batches, batch->name) == NULL) {
         json_object_set_new(plans->batches, batch->name,
-                            json_pack("{s:s,s:o,s:{}}", "due", bank_tables_day(b, batch->due),
-                                      "own", fingerprint(batch->name, b->own), "accounts"));
+                            json_pack("{s:s,s:s,s:o,s:{}}", "owner", b->own->party, "due",
+                                      bank_tables_day(b, batch->due), "own",
+                                      fingerprint(batch->name, b->own), "accounts"));
     }
     json_t *accounts = json_object_get(json_object_get(plans->batches, batch->name), "accounts");
     for (size_t i = 0; i < batch->count; i++) {
@@ -111,7 +111,7 @@ err bank_plans_store(struct bank_plans *plans, struct bank_tables *b)
     }
     char *text = json_dumps(plans->batches, JSON_COMPACT);
     require(text != NULL);
-    const err e = folder_put(&b->folder, FILE_NAME, bytes_text(text), &b->session.why);
+    const err e = folder_put(&b->folder, PLANNED_ACCOUNTS_FILE, bytes_text(text), &b->session.why);
     free(text);
     plans->modified = failed(e);
     return e;

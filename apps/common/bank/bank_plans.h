@@ -9,7 +9,7 @@
 #include "apps/common/bank/bank_tables.h"
 
 struct bank_plans {
-    json_t *batches; /* {BATCH: {due, own: FINGERPRINT, accounts: {PARTY: FINGERPRINT}}} */
+    json_t *batches; /* {BATCH: {due, owner, own: FINGERPRINT, accounts: {PARTY: FINGERPRINT}}} */
     bool modified;
 };
 

@@ -601,12 +601,29 @@ static const char *find_issuer(struct bank_tables *b)
     return b->settings.signer != NULL ? b->settings.signer : b->settings.own;
 }
 
+static err warn_if_replaced(struct bank_tables *b)
+{
+    struct law_parties earlier;
+    TRY(law_predecessors(&b->law, bytes_text(b->issuer), &earlier));
+    for (size_t i = 0; i < earlier.count; i++) {
+        const char *party = arena_text(&b->arena, earlier.names[i]);
+        if (acts_for(&b->session.profile, party)) {
+            complain(EXIT_DONE, "warning: %s is no longer in office; %s now signs the bank orders",
+                     party, b->issuer);
+        }
+    }
+    return err_ok();
+}
+
 static err load_people(struct bank_tables *b)
 {
     struct errtext *why = &b->session.why;
     b->issuer = find_issuer(b);
     if (b->issuer == NULL) {
         return err_fail(why, ERR_INVALID, "no signer: give --as PARTY");
+    }
+    if (b->settings.for_orders && !acts_for(&b->session.profile, b->issuer)) {
+        TRY(warn_if_replaced(b));
     }
     const struct issuer_list_request request = {
         .law = &b->law,

@@ -59,6 +59,11 @@ static err compare(struct bank_tables *b, struct bytes content, struct bank_file
     if (batch == NULL) {
         return err_fail(why, ERR_DENIED, "it is not a batch that %s has recorded", b->law.name);
     }
+    if (!contains(content, b->own->iban)) {
+        complain(EXIT_DONE,
+                 "the file is not for the account of %s; for a predecessor's file, add --own PARTY",
+                 b->own->party);
+    }
     TRY(bank_check_creditor(b, batch));
     const char *old_format = arena_printf(&b->arena, "%s\"", pain_name(PAIN_2009, batch->collects));
     *ret = (struct bank_file){.batch = batch,

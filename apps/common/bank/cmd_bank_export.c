@@ -19,6 +19,8 @@ static const struct option EXPORT_OPTIONS[] = {
     {"only", "collect|pay", "export only direct debits or only transfers", false},
     {"except", "WHO", "create no order for this party", true},
     {"release", "WHO", "order for this party although a return has put her on hold", true},
+    {"with", "CONTRACT", "also check its holds and list; default: all with the same signer", true},
+    {"reprint", NULL, "order nothing; copy the executed files of --due from the archive", false},
     {"text", "TEXT", "remittance text on bank statements; default: the contract's name", false},
     {"edition", "2019|2009",
      "2019, the default: pain.008.001.08 and pain.001.001.09;\n"
@@ -42,6 +44,8 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
     struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
     *x = (struct bank_export_options){.except = given_all(g, "except"),
                                       .release = given_all(g, "release"),
+                                      .with = given_all(g, "with"),
+                                      .reprint = given_has(g, "reprint"),
                                       .only = only,
                                       .text = given_value(g, "text"),
                                       .json = g->json};
@@ -54,6 +58,8 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
         complain(EXIT_USAGE, "when shall the money move? Give --due DAY, as 2026-08-17");
     } else if (x->due > x->today + AHEAD_DAYS_MAX) {
         complain(EXIT_USAGE, "--due %s: more than a year ahead", due);
+    } else if (x->reprint && x->dry) {
+        complain(EXIT_USAGE, "--reprint records nothing; omit --dry-run and --unsigned");
     } else if (only != NULL && strcmp(only, "collect") != 0 && strcmp(only, "pay") != 0) {
         complain(EXIT_USAGE, "--only %s: collect or pay is expected", only);
     } else if (edition != NULL && x->edition != PAIN_2009 && strcmp(edition, "2019") != 0) {
@@ -85,7 +91,7 @@ static void print_order(const json_t *order)
 {
     const json_t *shared = json_object_get(order, "shared_with");
     printf("  %-24s %16s  %-27s  %s\n", field(order, "who"), field(order, "amount"),
-           field(order, "iban"), field(order, "name"));
+           field(order, "name"), field(order, "iban"));
     if (json_object_get(order, "previous_iban") != NULL) {
         printf("    changed account; it was %s\n", field(order, "previous_iban"));
     }
@@ -127,7 +133,11 @@ static void print_report(const struct bank_export_report *x, bool dry)
                         ? "; ordered, but its file cannot be written"
                         : "; ordered before, and on no statement yet");
     }
-    if (json_array_size(x->batches) == 0) {
+    for (i = 0; i < json_array_size(x->copies); i++) {
+        printf("%s: already executed; do not upload it\n",
+               json_string_value(json_array_get(x->copies, i)));
+    }
+    if (json_array_size(x->batches) + json_array_size(x->copies) == 0) {
         printf("nothing to order\n");
     } else if (dry) {
         printf("nothing was recorded\n");
@@ -151,12 +161,12 @@ static int run_export(const struct given *g)
     }
     err e = bank_export_run(&tables, &options, &report);
     if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*}", "due",
-                                 bank_tables_day(&tables, options.due), "dry_run", options.dry,
-                                 "batches", report.batches, "left", report.left, "open",
-                                 report.open, "uncovered", report.uncovered, "recovery",
-                                 report.recovery, "account", tables.own->iban, "previous_account",
-                                 report.previous_account));
+        show_json_line(json_pack(
+            "{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*,s:O,s:O}", "due",
+            bank_tables_day(&tables, options.due), "dry_run", options.dry, "batches",
+            report.batches, "left", report.left, "open", report.open, "uncovered", report.uncovered,
+            "recovery", report.recovery, "account", tables.own->iban, "previous_account",
+            report.previous_account, "related", report.related, "copies", report.copies));
     } else if (!failed(e)) {
         print_report(&report, options.dry);
     }

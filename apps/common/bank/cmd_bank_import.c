@@ -218,7 +218,11 @@ static bool read_statements(struct importing *u)
     }
     camt_finish(&u->camt);
     u->camt.findings = NULL;
-    return findings_report(&findings);
+    const bool readable = findings_report(&findings);
+    if (!readable && u->camt.other[0] != '\0') {
+        complain(EXIT_USAGE, "for the statement of a predecessor's account, add --own PARTY");
+    }
+    return readable;
 }
 
 static struct bank_mapping mapping_of(const struct given *g, struct arena *a)

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/directory/planned_accounts.h"
 #include "apps/common/people/counterparties.h"
 #include "cli/common/show.h"
 
@@ -207,6 +208,7 @@ static err forget_in(struct stored_list *stored, const json_t *parties, size_t *
 err in_force_forget(const struct list_in_force *list, const json_t *parties, size_t *ret_versions)
 {
     *ret_versions = 0;
+    TRY(planned_accounts_forget(list->stored.folder, parties, &list->stored.law->session->why));
     for (size_t i = list->line.count; i > 0; i--) {
         const char *owner = list->line.parties[i - 1];
         struct stored_list stored = {.law = list->stored.law,

@@ -32,6 +32,8 @@ interface Batch {
 interface Report {
   account?: string;
   previous_account?: string;
+  /** The signer's other contracts, whose holds apply too. */
+  related?: string[];
   batches: Batch[];
   open: Batch[];
   left: (Obstacle & { way: Batch["way"]; amount: string })[];
@@ -41,10 +43,17 @@ type Export = Job<Report, { batch: string; way: string; due: string; whom: strin
 type Asked = { options: Record<string, string>; people: File; released: string[] };
 
 async function exportOf(of: Community, { options, people, released }: Asked): Promise<Export> {
-  const job: Export = await runJob(
-    { name: "bank-export", actions: ["bank_order"], of, as: visit() },
-    { options: { ...options, release: released.join("\n") }, files: filesOf("people", [people]) },
-  );
+  const run = (related: string[]): Promise<Export> =>
+    runJob(
+      { name: "bank-export", actions: ["bank_order"], of, as: visit() },
+      {
+        options: { ...options, release: released.join("\n"), with: related.join("\n") },
+        files: filesOf("people", [people]),
+      },
+    );
+  // A job can read only the folders of the contracts that its request names.
+  const alone = await run([]);
+  const job = alone.report?.related?.length ? await run(alone.report.related) : alone;
   const shown = (job.report?.batches ?? [])
     .filter((batch) => batch.new)
     .flatMap(({ batch, way, due, orders }) => orders.map(({ who }) => [batch, way, due, who]));
