@@ -320,12 +320,24 @@ static err plan_step(const struct planner *p, const struct upgrade_step *previou
                                  setting_of(SETTING_EFFECTIVE, "", day_text(day, a), a), p->why);
 }
 
+/* A replaced party must not regain her role, however distant the date. */
+static bool names_party(const struct template_settings *changes)
+{
+    for (size_t i = 0; i < changes->count; i++) {
+        if (changes->list[i].kind == SETTING_PARTY) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static err plan_steps(const struct planner *p, struct upgrade_step **ret)
 {
     const struct version_history *h = p->history;
     const struct deployed_version *unfinished = first_unfinished(h, next_date(h, h->today));
     const int32_t horizon = (p->from > h->today ? p->from : h->today) + UPGRADE_HORIZON_DAYS;
-    const int32_t last = p->request->drop_pending ? INT32_MAX - 1 : horizon;
+    const int32_t last =
+        p->request->drop_pending || names_party(&p->changes) ? INT32_MAX - 1 : horizon;
     const struct upgrade_step *previous = NULL;
     int32_t day =
         unfinished != NULL && unfinished->effective < p->from ? unfinished->effective : p->from;

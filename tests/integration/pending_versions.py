@@ -85,6 +85,9 @@ def withdraw(bench: Any) -> None:
     check("current" in c.change(month(6), "--drop-pending").stdout, "a withdrawal ends")
     equal([c.on(day) for day in (month(3), month(6), FAR)], [("ann", 1, 3)] * 3,
           "it discards pending settings from its day on, and keeps earlier ones")
+    for _ in range(4):
+        c.change(month(0), desk="bob")
+    equal(c.on(FAR)[0], "bob", "a withdrawn distant version does not bring the old party back")
     c = Club(bench, "mistyped", FAR)
     check(f"from {FAR}" in c.change(month(1), fee=2).stdout, "an upgrade starts no contract early")
     c.change(month(1), "--drop-pending", fee=2)
@@ -103,6 +106,21 @@ def repair(bench: Any) -> None:
     c.change(month(-60), "--repair", desk="bob")
     equal([c.on(month(n)) for n in (-6, 0)], [("bob", 1, 1), ("bob", 2, 1)],
           "the repair reaches every period")
+
+
+def repeated_list(bench: Any) -> None:
+    def imports(party: str, rows: str) -> list[int]:
+        profile = bench.lab.path(f"{party}.json")
+        bench.run("import", "list", write(bench, "list.csv", "id\n" + rows), "--contract", c.name,
+                  "--event=enter", "--as", party, profile=profile)
+        records = bench.run("watch", "--contract", c.name, "--json", profile=profile).stdout
+        return [int(json.loads(line)["args"]["id"]) for line in records.splitlines()]
+
+    c = Club(bench, "lists")
+    imports("ann", "1\n2\n")
+    c.change(month(-1), desk="bob")
+    for _ in range(2):
+        equal(imports("bob", "1\n2\n3\n"), [1, 2, 3], "a successor records only the new rows")
 
 
 def files(bench: Any) -> None:
@@ -148,7 +166,7 @@ def main(bench: Any, _options: Any) -> None:
     bench.up()
     for party in "ann", "bob":
         register(bench, party)
-    for part in override, withdraw, repair, files, rights:
+    for part in override, withdraw, repair, repeated_list, files, rights:
         part(bench)
 
 

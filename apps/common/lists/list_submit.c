@@ -1,4 +1,5 @@
 /* The requests of a list import. */
+#include "apps/common/lists/list_history.h"
 #include "apps/common/lists/list_import.h"
 #include "base/map.h"
 #include "cli/common/profile_options.h"
@@ -89,6 +90,55 @@ static err find_row(struct session *s, struct bytes owner, struct import_row *ro
     }
 }
 
+static void find_row_in(struct list_history *history, struct import_row *row)
+{
+    struct import_row tried = *row;
+    for (tried.attempt = 0; !row->there; tried.attempt++) {
+        uint8_t id[REQUEST_ID_SIZE];
+        request_id(&tried, id);
+        const struct past_request *past = map_get(&history->requests, bytes_of(id, sizeof id));
+        if (past == NULL) {
+            return;
+        }
+        row->there = past->accepted;
+        row->recorded_ns = past->time_ns;
+    }
+}
+
+/* The ledger detects a duplicate only among the requests of one party. */
+static err find_rows_of_predecessors(struct list_import *m, struct bytes owner)
+{
+    struct law_parties before;
+    struct list_history history;
+    TRY(law_predecessors(m->law, owner, &before));
+    if (before.count == 0) {
+        return err_ok();
+    }
+    const err e = list_history_read(m, &before, &history);
+    m->there = 0;
+    for (size_t i = 0; i < m->row_count; i++) {
+        find_row_in(&history, &m->rows[i]);
+        m->there += m->rows[i].there;
+    }
+    map_done(&history.requests);
+    TRY(e);
+    if (m->there == m->row_count || (!history.hidden && !history.erased)) {
+        return err_ok();
+    }
+    const char *name = arena_text(&m->arena, before.names[0]);
+    if (history.hidden && m->options.batch == NULL) {
+        return err_fail(&m->session->why, ERR_INVALID,
+                        "has %s already imported this list? This profile cannot read that party's "
+                        "requests; if the rows are new, name the list with --batch",
+                        name);
+    }
+    complain(EXIT_DONE,
+             "warning: some earlier requests are erased or unreadable, so rows that %s "
+             "has imported may be recorded again",
+             name);
+    return err_ok();
+}
+
 err list_import_find_recorded(struct list_import *m)
 {
     struct bytes owner = {0};
@@ -97,6 +147,9 @@ err list_import_find_recorded(struct list_import *m)
     for (size_t i = 0; i < m->row_count; i++) {
         TRY(find_row(m->session, owner, &m->rows[i]));
         m->there += m->rows[i].there;
+    }
+    if (m->there < m->row_count) {
+        TRY(find_rows_of_predecessors(m, owner));
     }
     if (m->there == 0 && m->options.check && m->options.batch == NULL) {
         find_notice(&m->findings, NULL, bytes_of(NULL, 0),
