@@ -71,7 +71,7 @@ static err issue(struct bank_export *x, struct bank_file *file, struct buf *ret,
         *ret_source = "rebuilt";
         complain(EXIT_DONE,
                  "warning: %s is not in this archive, so its file is rebuilt from the current list "
-                 "and may differ from the original",
+                 "and may differ from the original; upload it only if no bank has the original",
                  batch->name);
     }
     return bank_file_issue(b, &x->archive, file, ret);
