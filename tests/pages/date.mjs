@@ -39,6 +39,6 @@ await play(async (stage) => {
   const contract = join(stage.root, "contracts/transfer.rules");
   assert.match((await stage.json("contract", "deploy", contract)).time, ON_DAY);
   assert.match(await exportMessages(stage, "2025-03-10"), /more than a year ahead/);
-  assert.match(await exportMessages(stage, "2025-02-27"), /no column 'iban'/); // the next check
+  assert.match(await exportMessages(stage, "2025-02-27"), /no contract 'missing'/); // the next check
   stage.ok("nodes and gateway jobs");
 });
