@@ -94,8 +94,11 @@ def readers_and_writers(bench):
         lab_client.Line(access, leader).submit(envelope, 30)
     years.deploy(bench)
     years.fill(bench, 0, 4)
-    alone = median_ms(access, leader, draw, [])
-    among = median_ms(access, leader, draw, ["statement", "rows", "watch", "statement"])
+    # The median round, because the first one after the fill can be much slower.
+    kinds = ["statement", "rows", "watch", "statement"]
+    rounds = [(median_ms(access, leader, draw, []), median_ms(access, leader, draw, kinds))
+              for _ in range(3)]
+    alone, among = sorted(rounds, key=lambda times: times[1] / times[0])[1]
     print(f"among readers it takes {among / alone:.2f} times as long")
     check(among < 4 * alone, f"a request takes {alone:.1f} ms, and {among:.1f} ms among four readers")
 
