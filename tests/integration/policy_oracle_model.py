@@ -113,6 +113,8 @@ def certificates(_w, t, h):
 
 def community(_w, t, h):
     yield "table energy_price member_fee monthly_fee surplus_price closed series", EVERYBODY
+    yield "table vat producer_vat fee_exempt", EVERYBODY
+    yield "table meter_price", to(lambda x: t["point"]["used", x.meter].owner)
     yield "table reading curve daily", to(lambda x: t["point"][x.side, x.meter].owner)
     yield ("table monthly tariff stay", to(lambda x: t["point"]["used", x.meter].owner),
            to(lambda x: t["point"]["made", x.meter].owner))
