@@ -300,6 +300,7 @@ static int run(const struct given *g)
     err e = law_load(&s, given_value(g, "contract"), &law);
     struct list_import_options options = list_import_options_of(g);
     options.member_dates = members && !failed(e) && member_changes_supported(&law);
+    options.member_amounts = options.member_dates && member_changes_take_amounts(&law);
     e = failed(e) ? e : list_import_read(&law, &options, members, &m);
     e = failed(e) ? e : import(&m, names, &storing, &code);
     (void)findings_report(&m.findings);
@@ -360,8 +361,10 @@ const struct command IMPORT_MEMBERS = {
     "as `meter,price`. Other columns are not sent. Existing members are skipped. All\n"
     "rows are validated before anything is submitted.\n\n"
     "With a column `Last day`, the list states who has which meter from when to when.\n"
-    "Changes are shown with their old value, new value and first day. Members who are\n"
-    "not in the list stay as they are.\n\n"
+    "`Consumer price` is a meter's own energy price, from `Price since`. `Opening\n"
+    "balance` is what a member owed on `Opening day`; credit is negative. Changes are\n"
+    "shown with their old value, new value and first day. Members who are not in the\n"
+    "list stay as they are.\n\n"
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
     "With --register, and in every later import, FILE also replaces the stored people\n"
@@ -369,5 +372,7 @@ const struct command IMPORT_MEMBERS = {
     OPTIONS,
     "  concordat import members members.csv --contract solar.roquefort --register\n"
     "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"
+    "  concordat import members members.csv --contract solar.sonnental --arg "
+    "opening_day=2026-12-31\n"
     "  concordat import members members.xlsx --contract solar.keys --check\n",
     run};

@@ -16,6 +16,7 @@ energy_app_dep = declare_dependency(
       'import/import.c', 'import/intake.c', 'import/intake_days.c', 'import/mapping_file.c',
       'import/member_list.c', 'import/member_names.c', 'import/member_points.c',
       'import/member_changes.c', 'import/member_prices.c', 'import/membership.c',
+      'import/member_trial.c', 'import/consumer_prices.c', 'import/opening_balances.c',
       'import/meter_holders.c',
       'import/meter_options.c', 'import/operator_shares.c', 'import/plan.c', 'import/roster.c',
       'import/settled.c', 'import/slots.c', 'import/summary.c',

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/tree.h"
@@ -47,6 +48,8 @@ struct mirror {
     struct buf found_key, found_row; /* of seek */
     struct arena balance_arena;
     struct tree balances;
+    struct arena assumed_arena;
+    struct map assumed;        /* rows by key; see mirror_assume */
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     const char *signer;
     err failure;
@@ -168,6 +171,12 @@ static size_t at_least(const struct page *p, struct bytes key)
 
 static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
+    const struct mirror *m = ctx;
+    const struct bytes *assumed = map_get(&m->assumed, key);
+    if (assumed != NULL) {
+        *ret_row = *assumed;
+        return true;
+    }
     const struct page *p = page_of(ctx, key);
     size_t i = p == NULL ? 0 : at_least(p, key);
     if (p == NULL || i == p->count || !bytes_equal(p->rows[i].key, key)) {
@@ -344,6 +353,7 @@ struct mirror *mirror_new(struct session *s, const struct rules_program *program
                                     .balance = balance};
     arena_init(&m->arena, KEY_MAX);
     arena_init(&m->balance_arena, PAGE_ARENA);
+    arena_init(&m->assumed_arena, PAGE_ARENA);
     m->balances.arena = &m->balance_arena;
     buf_init(&m->found_key, KEY_MAX);
     buf_init(&m->found_row, KEY_MAX);
@@ -387,6 +397,8 @@ void mirror_free(struct mirror *m)
     }
     buf_done(&m->found_key);
     buf_done(&m->found_row);
+    map_done(&m->assumed);
+    arena_done(&m->assumed_arena);
     arena_done(&m->balance_arena);
     arena_done(&m->arena);
     free(m->tables);
@@ -449,6 +461,18 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
         renumber_tables(m, p, a, ret);
     }
     return mirror_failure(m);
+}
+
+void mirror_assume(struct mirror *m, const struct rules_out *out)
+{
+    require(out->end == RULES_ACCEPTED);
+    for (const struct rules_row_change *c = out->rows; c < out->rows + out->row_count; c++) {
+        if (!c->removed) {
+            struct bytes *row = arena_new(&m->assumed_arena, 1, sizeof *row);
+            *row = arena_copy(&m->assumed_arena, c->row);
+            (void)map_put(&m->assumed, c->key, row);
+        }
+    }
 }
 
 err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e)

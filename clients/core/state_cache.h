@@ -35,6 +35,10 @@ bool mirror_sifted(const struct mirror *m);
 err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret) ERR_MUST_USE;
 
+/* From now on, a lookup by full key finds the rows that this accepted event sets. Scans, counts and
+ * balances stay as the ledger has them. */
+void mirror_assume(struct mirror *m, const struct rules_out *out);
+
 /* Replaces the cached balances by those that the event is likely to read, many in each call.
  * Whatever this misses, mirror_try reads singly. */
 err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e) ERR_MUST_USE;

@@ -109,7 +109,10 @@ static void match_loosely(const struct row *header, struct list_mapping *m, stru
     for (uint32_t i = 0; i < header->count; i++) {
         const struct bytes text = list_text(header, i);
         const struct bytes unit = heading_suffix(f, text, names);
-        if (!is_mapped(m, i) && (list_text_is(text, names) || may_be_unit(f, unit))) {
+        const bool of_consumers =
+            i == m->members.consumer_price && list_text_is(f->field.name, "price");
+        if (!is_mapped(m, i) && !of_consumers &&
+            (list_text_is(text, names) || may_be_unit(f, unit))) {
             f->suffix = unit;
             assign(f, i);
         }
@@ -143,22 +146,65 @@ static void add_field(struct list_mapping *m, struct list_field f)
     }
 }
 
-static void add_extra_date(const struct row *header, const char *name, const char *headings,
-                           const struct list_options *options, struct list_mapping *m)
+/* A column of a member list that is no argument of the admission. */
+struct extra_column {
+    const char *name, *headings;
+    const char *unit; /* NULL: a date */
+};
+
+static void add_extra(const struct row *header, struct extra_column extra,
+                      const struct list_options *options, struct list_mapping *m)
 {
-    struct list_field f = {.field = {.name = bytes_text(name), .optional = true, .kind = CELL_DATE},
-                           .extra = true,
-                           .column = NO_COLUMN,
-                           .duplicate = NO_COLUMN,
-                           .notation = options->notation};
-    for (uint32_t i = 0; i < header->count; i++) {
-        if (!is_mapped(m, i) && list_text_is(list_text(header, i), headings)) {
-            assign(&f, i);
+    const struct list_argument field = {.name = bytes_text(extra.name),
+                                        .optional = true,
+                                        .kind = extra.unit == NULL ? CELL_DATE : CELL_AMOUNT,
+                                        .unit = bytes_text(extra.unit == NULL ? "" : extra.unit)};
+    struct list_field f = field_of(header, field, false, options);
+    f.extra = true;
+    if (f.heading == NULL && f.constant == NULL) {
+        f.column = f.duplicate = NO_COLUMN;
+        for (uint32_t i = 0; i < header->count; i++) {
+            const struct bytes text = list_text(header, i);
+            const struct bytes unit = heading_suffix(&f, text, extra.headings);
+            if (!is_mapped(m, i) && (list_text_is(text, extra.headings) || may_be_unit(&f, unit))) {
+                f.suffix = unit;
+                assign(&f, i);
+            }
         }
     }
-    if (f.column != NO_COLUMN) {
+    if (!is_open(&f)) {
         add_field(m, f);
     }
+}
+
+/* Dates come first, because their headings may begin with that of an amount. */
+static void add_member_extras(const struct row *header, const struct list_options *options,
+                              struct list_mapping *m)
+{
+    add_extra(header, (struct extra_column){"last_day", HEADINGS_LAST_DAY, NULL}, options, m);
+    add_extra(header, (struct extra_column){"price_since", HEADINGS_PRICE_SINCE, NULL}, options, m);
+    if (!options->member_amounts) {
+        return;
+    }
+    if (m->members.opening_balance != NO_COLUMN ||
+        option_for(options->columns, bytes_text("opening_balance")) != NULL) {
+        add_extra(header, (struct extra_column){"opening_day", HEADINGS_OPENING_DAY, NULL}, options,
+                  m);
+    }
+    add_extra(header, (struct extra_column){"opening_balance", HEADINGS_OPENING_BALANCE, "EUR"},
+              options, m);
+    add_extra(header, (struct extra_column){"consumer_price", HEADINGS_CONSUMER_PRICE, "EUR/kWh"},
+              options, m);
+}
+
+const struct list_field *list_mapping_extra(const struct list_mapping *m, const char *name)
+{
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->extra && bytes_equal(f->field.name, bytes_text(name))) {
+            return f;
+        }
+    }
+    return NULL;
 }
 
 void list_map(const struct row *header, const struct list_schema *schema,
@@ -178,8 +224,7 @@ void list_map(const struct row *header, const struct list_schema *schema,
         }
     }
     if (options->member_dates && bytes_equal(schema->event->name, bytes_text("admit"))) {
-        add_extra_date(header, "last_day", HEADINGS_LAST_DAY, options, ret);
-        add_extra_date(header, "price_since", HEADINGS_PRICE_SINCE, options, ret);
+        add_member_extras(header, options, ret);
     }
     match_party(header, ret);
     struct list_field *meter = &ret->fields[1];
@@ -236,6 +281,41 @@ static void report_cells_without_heading(const struct list *l, const struct list
     }
 }
 
+static bool has_values(const struct list *l, uint32_t column)
+{
+    for (size_t i = 0; i < l->count; i++) {
+        if (list_text(&l->rows[i], column).size > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Released versions ignored these columns, so the import goes on without them. */
+static void report_unread_amounts(const struct list *l, const struct list_options *options,
+                                  const struct list_mapping *m)
+{
+    for (uint32_t i = 0; i < l->header.count; i++) {
+        const struct bytes heading = list_text(&l->header, i);
+        if (is_mapped(m, i) || !has_values(l, i)) {
+            continue;
+        }
+        const char *balance = "balance|saldo|solde|kontostand|guthaben|offener betrag|tegoed";
+        if (!options->member_amounts &&
+            (i == m->members.consumer_price || i == m->members.opening_balance)) {
+            find_notice(l->findings, NULL, heading,
+                        "these columns are NOT applied; they need version 2 of the community "
+                        "template, so upgrade with `concordat contract new community --replaces`");
+        } else if (options->member_amounts && list_mapping_extra(m, "opening_balance") == NULL &&
+                   (list_text_is(heading, balance) ||
+                    list_heading_unit(heading, balance).size > 0)) {
+            find_notice(l->findings, NULL, heading,
+                        "these columns are not read, because their sign is unclear; for opening "
+                        "balances, use the heading 'Opening balance', with debts positive");
+        }
+    }
+}
+
 void list_mapping_report(const struct list *l, const struct list_options *options,
                          const struct list_mapping *m)
 {
@@ -254,6 +334,9 @@ void list_mapping_report(const struct list *l, const struct list_options *option
         }
     }
     report_cells_without_heading(l, m);
+    if (options->member_dates) {
+        report_unread_amounts(l, options, m);
+    }
     for (uint32_t i = 0; i < l->header.count; i++) {
         if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
             find_notice(l->findings, NULL, list_text(&l->header, i),

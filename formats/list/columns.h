@@ -13,8 +13,9 @@ struct list_options {
     const char *const *columns;   /* "ARGUMENT=HEADING"; NULL-terminated, or NULL */
     const char *const *constants; /* "ARGUMENT=VALUE"; likewise */
     struct list_notation notation;
-    bool member_dates; /* also read the columns `last_day` and `price_since` */
-    bool split;        /* more items than a list argument holds become further events */
+    bool member_dates;   /* also read the columns `last_day` and `price_since` */
+    bool member_amounts; /* and `consumer_price`, `opening_balance` and `opening_day` */
+    bool split;          /* more items than a list argument holds become further events */
 };
 
 struct list_field {
@@ -43,6 +44,9 @@ struct list_mapping {
 /* The result refers to all arguments. */
 void list_map(const struct row *header, const struct list_schema *schema,
               const struct list_options *options, struct list_mapping *ret);
+
+/* The field of that name that is no argument of the event, or NULL. */
+const struct list_field *list_mapping_extra(const struct list_mapping *m, const char *name);
 
 /* Reports missing, ambiguous and unused columns, and options that name no argument. */
 void list_mapping_report(const struct list *l, const struct list_options *options,

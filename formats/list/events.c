@@ -62,6 +62,26 @@ static void check_field(const struct conversion *c, const struct row *row,
     } else if (c->personal && side != METER_ASK && number_blank(text) == (side == METER_PRODUCES)) {
         find_fault(l->findings, LIST_AT(l, row), list_text(row, m->side),
                    "a producer needs a price, and a consumer must have none");
+        if (side == METER_CONSUMES && c->options->member_amounts) {
+            find_notice(l->findings, NULL, bytes_of(NULL, 0),
+                        "what a consumer pays goes in a column 'Consumer price'");
+        }
+    }
+}
+
+/* A skipped row must not lose a debt. */
+static void check_skipped_balance(const struct conversion *c, const struct row *row)
+{
+    const struct list_field *f = list_mapping_extra(&c->mapping, "opening_balance");
+    const struct bytes text = list_text(row, f == NULL ? NO_COLUMN : f->column);
+    bool nonzero = false;
+    for (size_t i = 0; i < text.size; i++) {
+        nonzero |= text.data[i] >= '1' && text.data[i] <= '9';
+    }
+    if (nonzero) {
+        find_fault(c->list->findings, LIST_AT(c->list, row), text,
+                   "an opening balance needs a member's row with a meter; for a former member, "
+                   "enter the old meter and its last day, and for the supplier submit `adjust`");
     }
 }
 
@@ -87,11 +107,13 @@ static bool check_row(const struct conversion *c, const struct row *row, struct 
     if (ret->is_role) {
         find_notice(l->findings, NULL, list_text(row, m->number),
                     "these rows name roles, not members, and are skipped");
+        check_skipped_balance(c, row);
         return false;
     }
     if (m->meter != NO_COLUMN && number_blank(list_text(row, m->meter))) {
         find_notice(l->findings, LIST_AT(l, row), list_text(row, m->number),
                     "this member has no meter and is skipped");
+        check_skipped_balance(c, row);
         return false;
     }
     return true;
@@ -211,7 +233,8 @@ static void complete_notation(const struct list *l, struct list_field *f)
     const struct bytes heading = list_text(&l->header, f->column);
     const bool day_first = list_text_is(heading, HEADINGS_SINCE_DAY_FIRST) ||
                            (f->extra && list_text_is(heading, HEADINGS_LAST_DAY_FIRST
-                                                     "|" HEADINGS_PRICE_SINCE_DAY_FIRST));
+                                                     "|" HEADINGS_PRICE_SINCE_DAY_FIRST
+                                                     "|" HEADINGS_OPENING_DAY_FIRST));
     list_notation_infer(l, f->column, day_first, &f->notation);
 }
 

@@ -10,6 +10,21 @@
 /* Too short for a surname, a meter number or an IBAN. */
 enum { NUMBER_BYTES_MAX = 12, NUMBER_LETTERS_MAX = 3 };
 
+/* The heading may end in a unit. */
+static uint32_t find_amount(const struct row *header, const char *headings)
+{
+    const uint32_t exact = row_find(header, headings);
+    for (uint32_t i = 0; i < header->count && exact == NO_COLUMN; i++) {
+        const struct bytes text = list_text(header, i);
+        if (list_heading_unit(text, headings).size > 0 &&
+            !list_text_is(text, HEADINGS_PRICE_SINCE) &&
+            !list_text_is(text, HEADINGS_OPENING_DAY)) {
+            return i;
+        }
+    }
+    return exact;
+}
+
 struct member_columns member_columns_find(const struct row *header)
 {
     struct member_columns c = {
@@ -28,14 +43,39 @@ struct member_columns member_columns_find(const struct row *header)
         .last_day = row_find(header, HEADINGS_LAST_DAY),
         .price_since = row_find(header, HEADINGS_PRICE_SINCE),
         .vat_rate = row_find(header, HEADINGS_VAT_RATE),
+        .consumer_price = find_amount(header, HEADINGS_CONSUMER_PRICE),
+        .opening_balance = find_amount(header, HEADINGS_OPENING_BALANCE),
+        .opening_day = row_find(header, HEADINGS_OPENING_DAY),
     };
     for (uint32_t i = 0; i < header->count && c.price == NO_COLUMN; i++) {
-        if (i != c.price_since &&
+        if (i != c.price_since && i != c.consumer_price &&
             list_heading_unit(list_text(header, i), HEADINGS_PRICE).size > 0) {
             c.price = i;
         }
     }
     return c;
+}
+
+static bool is_eegfaktura_header(const struct row *row)
+{
+    return row_find(row, "name 1") != NO_COLUMN && row_find(row, "zahlpunkt") != NO_COLUMN &&
+           row_find(row, "zahlpunktstatus|zp status") != NO_COLUMN;
+}
+
+void member_list_explain_eegfaktura(const struct list *l)
+{
+    bool found = is_eegfaktura_header(&l->header);
+    for (size_t i = 0; i < l->count && i <= LIST_TITLE_ROWS_MAX && !found; i++) {
+        found = is_eegfaktura_header(&l->rows[i]);
+    }
+    if (found) {
+        find_fault(
+            l->findings, &(struct place){.file = l->path}, bytes_of(NULL, 0),
+            "this is eegfaktura's member workbook, which has no prices; keep only the header "
+            "and the rows of active meters, add a column 'Preis' for producers, give every "
+            "row a 'Mitgliedsnummer', rename 'Name 1' and 'Name 2' to 'Vorname' and "
+            "'Nachname', and put each meter's first day in 'Mitglied seit'");
+    }
 }
 
 /* Leading zeros are dropped, because spreadsheets drop them too. */

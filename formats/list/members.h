@@ -19,16 +19,33 @@
     "austritt|austrittsdatum|mitglied bis|letzter tag|sortie|date de sortie|dernier jour|"         \
     "einddatum|lid tot|laatste dag"
 #define HEADINGS_LAST_DAY ("last day|until|member until|end date|" HEADINGS_LAST_DAY_FIRST)
-#define HEADINGS_PRICE_SINCE_DAY_FIRST "preis ab|prix depuis|prijs vanaf"
-#define HEADINGS_PRICE_SINCE ("price since|" HEADINGS_PRICE_SINCE_DAY_FIRST)
+#define HEADINGS_PRICE_SINCE_DAY_FIRST                                                             \
+    "preis ab|bezugspreis ab|prix depuis|prix consommateur depuis|prijs vanaf|"                    \
+    "afnameprijs vanaf"
+#define HEADINGS_PRICE_SINCE ("price since|consumer price since|" HEADINGS_PRICE_SINCE_DAY_FIRST)
+#define HEADINGS_CONSUMER_PRICE                                                                    \
+    "consumer price|bezugspreis|verbraucherpreis|prix consommateur|prix de consommation|"          \
+    "afnameprijs|verbruikersprijs"
+/* A plain "Saldo" may be today's balance, and have either sign. */
+#define HEADINGS_OPENING_BALANCE                                                                   \
+    "opening balance|anfangssaldo|eroffnungssaldo|eroeffnungssaldo|saldovortrag|solde initial|"    \
+    "solde d ouverture|beginsaldo|openingssaldo"
+#define HEADINGS_OPENING_DAY_FIRST                                                                 \
+    "saldo vom|saldo zum|saldodatum|stichtag|date du solde|datum beginsaldo"
+#define HEADINGS_OPENING_DAY                                                                       \
+    ("opening day|opening date|opening balance date|" HEADINGS_OPENING_DAY_FIRST)
 #define HEADINGS_VAT_RATE "vat rate|steuersatz|ust satz|mwst satz|taux de tva|taux tva|btw tarief"
 
 /* NO_COLUMN where the header has none. */
 struct member_columns {
     uint32_t number, party, meter, price, side, since, last_day, price_since, vat_rate;
+    uint32_t consumer_price, opening_balance, opening_day;
 };
 
 struct member_columns member_columns_find(const struct row *header);
+
+/* Says how to convert the list if it is eegfaktura's workbook of members. */
+void member_list_explain_eegfaktura(const struct list *l);
 
 struct member_name {
     char text[NAME_BYTES_MAX + 1];

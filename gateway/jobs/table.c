@@ -82,6 +82,8 @@ static const struct job JOBS[] = {
         {"dates", JOB_WORD, 0},
         {"decimal", JOB_WORD, 0},
         {"remove-missing", JOB_FLAG, 0},
+        {"column", JOB_TEXT, JOB_MANY},
+        {"arg", JOB_TEXT, JOB_MANY},
     }},
     {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},

@@ -114,6 +114,69 @@ def prices(c: Office) -> None:
     equal(c.send(text.format("0,2", "2023-01-01")), [], "a corrected price is sent once")
 
 
+def consumer_prices(c: Office) -> None:
+    """Member 1 has 16 kWh in January, and member 2 has 32; the community's price is 0.12."""
+    def send(rows: str, *more: str, code: int = 0) -> Any:
+        found = c.send("Member number;Meter;Consumer price (ct/kWh);Price since\n" + rows, *more,
+                       code=code)
+        return found if code else [(one["old"], one["new"], one["since"]) for one in found]
+
+    def invoiced() -> int:
+        return int(c.close("2023-01", "--dry-run", "--member", c.party(1))["invoiced_cents"])
+
+    own, usual = "0.07000 EUR/kWh", invoiced()
+    for heading in "Bezugspreis", "Prix consommateur (EUR/kWh)", "Afnameprijs":
+        [change] = c.send(f"Member number;Meter;{heading}\n1;AT0001;0,07\n", "--check")
+        check(change["new"] == own and change["since"] > "2024", f"{heading}: the coming month")
+    equal(send("1;AT0001;7;2023-01-01\n"), [(None, own, "2023-01-01")], "a dated price")
+    equal(usual - invoiced(), 16 * 5 * 120 // 100, "is billed, with VAT")
+    equal(send("1;AT0001;7,0;2023-01-01\n") + send("1;AT0001;7;\n") + c.state(PLAIN[:2]), [],
+          "once, and a list without the column keeps it")
+    check(send("1;AT0001;;\n")[0][:2] == (own, None) and invoiced() < usual, "it ends next month")
+    equal(send("1;AT0001;;2023-01-01\n"), [(own, None, "2023-01-01")], "or from the past")
+    equal(invoiced(), usual, "the community's price is back")
+    check("statutes" in send("5;AT0005;700;\n", code=2), "a newcomer's price is checked first")
+    check("first of a month" in send("1;AT0001;7;2023-01-14\n", code=2), "and so is the day")
+    equal(send("5;AT0005;7;\n", "--check"), [(None, own, "2023-01-01")], "hers applies at once")
+    c.list.write_text("Member number;Meter;Price\n1;AT0001;0.07\n")
+    check("'Consumer price'" in c.run("import", "members", c.list, "--contract", c.contract,
+                                      "--check").stderr, "a price in a consumer's row")
+
+
+def opening_balances(c: Office) -> None:
+    def send(first: str, second: str, day: str, *more: str, code: int = 0) -> Any:
+        return c.send("Mitgliedsnummer;Zählpunkt;Austritt;Anfangssaldo;Saldo vom\n"
+                      f"6;AT0006;30.06.2022;{first};{day}\n6;AT0007;30.06.2022;{second};\n", *more,
+                      code=code)
+
+    def recorded() -> Any:
+        return [(line["key"][1], line["row"]["owed"])
+                for line in c.lines("rows", c.contract, "adjustment")]
+
+    check("Opening day" in send("12,50", "", "", code=2), "a balance needs its day")
+    check("earlier row" in send("12,50", "3", "31.12.2022", code=2), "one balance for a member")
+    check("future day" in send("12,50", "", "31.12.2199", code=2), "checked before admissions")
+    check("12,50" in c.send("Member number;Meter;Opening balance\n8;;12,50\n", code=2),
+          "a debt is not skipped with its row")
+    send("12,50", "12,5", "31.12.2022")
+    equal(send("12,50", "", "") + send("", "", ""), [], "a repeated or missing balance stays")
+    equal(recorded(), [("2022-12-31", "12.50 EUR")], "a former member's debt counts once")
+    [change] = send("-1.200,00", "", "", "--arg=opening_day=2023-01-01")
+    equal((change["old"], change["old_since"], change["new"]),
+          ("12.50 EUR", "2022-12-31", "-1200.00 EUR"), "both balances are shown")
+    equal(recorded(), [("2023-01-01", "-1200.00 EUR")], "a correction replaces amount and day")
+    send("0", "", "")
+    equal(recorded(), [], "0 cancels it")
+    c.list.write_text("Member number;Meter;Saldo\n1;AT0001;5\n")
+    words = "import", "members", c.list, "--contract", c.contract
+    check("sign is unclear" in c.run(*words).stderr and not recorded(), "Saldo is not guessed")
+    equal(c.send(c.list.read_text(), "--column=opening_balance=Saldo", "--check",
+                 "--arg=opening_day=2023-01-01")[0]["new"], "5.00 EUR", "but can be chosen")
+    check("eegfaktura" in c.send(
+        "Zählpunkt;Energierichtung;Name 1;Name 2;MitgliedsNr;Zählpunktstatus\n"
+        "AT0009;GENERATION;Eva;Huber;9;ACTIVATED\n", code=2), "another program's workbook")
+
+
 def follow_guide(c: Office) -> None:
     path = c.home / "january.csv"
     path.write_text("start;AT0001 (Wh);AT0002 (Wh);AT0009 (Wh)\n" + "".join(
@@ -136,6 +199,8 @@ def main(bench: Any, _args: Any) -> None:
     meters(hill)
     meters(dale)
     prices(dale)
+    consumer_prices(dale)
+    opening_balances(dale)
     follow_guide(hill)
 
 

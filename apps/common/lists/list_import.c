@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/require.h"
 #include "clients/core/state_cache.h"
 #include "formats/list/events.h"
 
@@ -235,8 +236,12 @@ err list_import_read(struct law *law, const struct list_import_options *options,
                                    .notation = {.dates = (enum meter_dates)dates,
                                                 .decimal = (enum meter_decimal)decimal},
                                    .member_dates = options->member_dates,
+                                   .member_amounts = options->member_amounts,
                                    .split = options->split}};
     const err e = convert(ret, members, &s);
+    if (members && ret->findings.fault_count > 0) {
+        member_list_explain_eegfaktura(&s.list);
+    }
     list_done(&s.list);
     return e;
 }
@@ -299,6 +304,13 @@ err list_import_derive(struct list_import *m, struct place at, const char *event
     append_row(m, &row);
     m->derived++;
     return err_ok();
+}
+
+struct law_event list_import_take_back(struct list_import *m)
+{
+    require(m->derived > 0);
+    m->derived--;
+    return m->rows[--m->row_count].typed;
 }
 
 bool list_import_names_meters(const struct law *law)

@@ -16,8 +16,8 @@
 struct import_row {
     struct place at;
     json_t *args;
-    /* With options.member_dates: `last_day` and `price_since` (null if blank, absent without such a
-     * column), the meter's `number`, and `has_since`. */
+    /* With options.member_dates: the further columns of struct list_options (null if blank, absent
+     * without such a column), the meter's `number`, and `has_since`. */
     const json_t *extra;
     bool derived; /* added by list_import_derive; not counted as accepted */
     struct law_event typed;
@@ -67,6 +67,9 @@ err list_import_add(struct list_import *m, const char *label, int32_t legal_day,
  * Pointers to rows become invalid. */
 err list_import_derive(struct list_import *m, struct place at, const char *event,
                        json_t *args) ERR_MUST_USE;
+
+/* Removes the event that list_import_derive has appended last, and returns it. */
+struct law_event list_import_take_back(struct list_import *m);
 
 /* Removes an optional argument from a row. */
 err list_import_omit(struct list_import *m, struct import_row *row, const char *name) ERR_MUST_USE;

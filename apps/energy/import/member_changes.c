@@ -3,10 +3,12 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "apps/energy/import/consumer_prices.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/member_prices.h"
 #include "apps/energy/import/membership.h"
+#include "apps/energy/import/opening_balances.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
 
@@ -47,6 +49,12 @@ bool member_changes_supported(const struct law *law)
                 ? program_has_field(p, "stay", "until") && program_has_field(p, "point", "until")
                 : program_has_field(p, "presence", "inside") &&
                       program_has_field(p, "producer", "price"));
+}
+
+bool member_changes_take_amounts(const struct law *law)
+{
+    return program_has_field(law_today(law), "meter_price", "price") &&
+           program_has_field(law_today(law), "adjustment", "amount");
 }
 
 static const char *text_of(const json_t *object, const char *name)
@@ -180,6 +188,14 @@ static void add_days(struct comparison *c, struct held_meter *meter, const struc
     spans_add(&meter->by_side[meter->price != NULL], days, c->arena);
 }
 
+static void report_consumer_with_price(struct comparison *c, const struct place *at,
+                                       const char *meter)
+{
+    find_notice(&c->import->findings, at, bytes_text(meter),
+                "this meter is recorded as consuming, but a price makes it a producer's; what a "
+                "consumer pays goes in a column 'Consumer price'");
+}
+
 static err read_row(struct comparison *c, struct import_row *row)
 {
     struct held_meter *meter = meter_named(c, text_of(row->args, "meter"));
@@ -189,6 +205,10 @@ static err read_row(struct comparison *c, struct import_row *row)
         find_fault(&c->import->findings, &row->at, bytes_of(NULL, 0),
                    "the list is too large; split it before this row");
         return err_ok();
+    }
+    if (c->per_meter && meter->recorded && meter->row_count == 1 && meter->price == NULL &&
+        text_of(row->args, "price") != NULL) {
+        report_consumer_with_price(c, &row->at, meter->name);
     }
     meter->at = row->at;
     meter->owner = c->per_meter ? text_of(row->args, "owner") : meter->name;
@@ -301,6 +321,18 @@ static const struct held_meter *find_rival(const struct comparison *c,
     return NULL;
 }
 
+/* With a price, the row of a consuming meter gives it another name. */
+static void check_direction(struct comparison *c, const struct held_meter *unlisted)
+{
+    for (const struct held_meter *other = c->first; other != NULL; other = other->next) {
+        if (other->price != NULL && other->number != NULL && other->row_count > 0 &&
+            !other->recorded &&
+            member_points_is_name(unlisted->name, other->owner, false, other->number)) {
+            report_consumer_with_price(c, &other->at, other->number);
+        }
+    }
+}
+
 static void change_unlisted(struct comparison *c, struct held_meter *meter)
 {
     struct findings *f = &c->import->findings;
@@ -330,20 +362,15 @@ static void change_unlisted(struct comparison *c, struct held_meter *meter)
 
 /* ---- results ---- */
 
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return json_stringn(text, civil_day_print(day, text));
-}
-
 static json_t *spans_json(struct spans days)
 {
     json_t *all = json_array();
     for (size_t i = 0; i < days.count; i++) {
         const struct span s = days.items[i];
         json_array_append_new(
-            all, json_pack("{so* so*}", "first", s.since == SPAN_ALWAYS ? NULL : day_json(s.since),
-                           "last", s.until == SPAN_NEVER ? NULL : day_json(s.until - 1)));
+            all, json_pack("{so* so*}", "first",
+                           s.since == SPAN_ALWAYS ? NULL : member_list_day_json(s.since), "last",
+                           s.until == SPAN_NEVER ? NULL : member_list_day_json(s.until - 1)));
     }
     return all;
 }
@@ -352,22 +379,42 @@ static err add_results(struct comparison *c, const struct held_meter *meter, jso
 {
     const char *owner = c->per_meter ? meter->owner : NULL;
     for (const struct membership_step *s = meter->membership.steps; s != NULL; s = s->next) {
-        json_t *args = s->admits
-                           ? json_pack("{ss* ss* so}", "owner", owner, "price", meter->price,
-                                       "since", day_json(s->day))
-                           : json_pack("{ss* so}", "who", owner, "last_day", day_json(s->day));
+        json_t *args = s->admits ? json_pack("{ss* ss* so}", "owner", owner, "price", meter->price,
+                                             "since", member_list_day_json(s->day))
+                                 : json_pack("{ss* so}", "who", owner, "last_day",
+                                             member_list_day_json(s->day));
         json_object_set_new(args, "meter", json_string(meter->name));
         TRY(list_import_derive(c->import, meter->at, s->admits ? "admit" : "leave", args));
     }
     const int32_t since = spans_first_difference(meter->before, meter->after);
     if (since != SPAN_NEVER && (meter->recorded || meter->membership.steps != NULL)) {
-        json_array_append_new(changes,
-                              json_pack("{ss ss* ss so so so*}", "meter", meter->name, "number",
-                                        meter->number, "field", "days", "old",
-                                        spans_json(meter->before), "new", spans_json(meter->after),
-                                        "since", since == SPAN_ALWAYS ? NULL : day_json(since)));
+        json_array_append_new(
+            changes, json_pack("{ss ss* ss so so so*}", "meter", meter->name, "number",
+                               meter->number, "field", "days", "old", spans_json(meter->before),
+                               "new", spans_json(meter->after), "since",
+                               since == SPAN_ALWAYS ? NULL : member_list_day_json(since)));
     }
     return err_ok();
+}
+
+static err plan_amounts(struct comparison *c, json_t *changes)
+{
+    const json_t *columns = c->import->rows[0].extra;
+    const bool has_prices = json_object_get(columns, "consumer_price") != NULL;
+    const bool has_balances = json_object_get(columns, "opening_balance") != NULL;
+    if (!has_prices && !has_balances) {
+        return err_ok();
+    }
+    struct member_trial trial;
+    err e = member_trial_open(c->import, &trial);
+    if (!failed(e) && has_prices) {
+        e = consumer_prices_plan(&trial, changes);
+    }
+    if (!failed(e) && has_balances) {
+        e = opening_balances_plan(&trial, c->remove_missing, changes);
+    }
+    member_trial_done(&trial);
+    return e;
 }
 
 static err plan_changes(struct comparison *c, json_t *changes)
@@ -391,11 +438,12 @@ static err plan_changes(struct comparison *c, json_t *changes)
     check_holders(c);
     for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
         if (c->per_meter && meter->recorded && meter->row_count == 0 && meter->before.count > 0) {
+            check_direction(c, meter);
             change_unlisted(c, meter);
         }
         TRY(add_results(c, meter, changes));
     }
-    return err_ok();
+    return plan_amounts(c, changes);
 }
 
 err member_changes_plan(struct list_import *m, bool remove_missing, json_t *changes)
@@ -422,15 +470,27 @@ static const char *text_or(const json_t *object, const char *name, const char *o
     return text != NULL ? text : otherwise;
 }
 
-static void print_value(const json_t *value)
+static void print_days(const json_t *spans)
 {
-    if (json_array_size(value) == 0) {
-        printf("%s", json_is_string(value) ? json_string_value(value) : "none");
-    }
-    for (size_t i = 0; i < json_array_size(value); i++) {
-        const json_t *days = json_array_get(value, i);
+    for (size_t i = 0; i < json_array_size(spans); i++) {
+        const json_t *days = json_array_get(spans, i);
         printf("%s%s..%s", i == 0 ? "" : ", ", text_or(days, "first", "start"),
                text_or(days, "last", "open"));
+    }
+}
+
+/* Balances are put in words, because other software has the opposite sign. */
+static void print_value(const char *field, const json_t *value)
+{
+    const char *text = json_string_value(value);
+    if (json_array_size(value) > 0) {
+        print_days(value);
+    } else if (text == NULL) {
+        printf("%s", strcmp(field, "consumer_price") == 0 ? "the community's" : "none");
+    } else if (strcmp(field, "opening_balance") == 0) {
+        printf(text[0] == '-' ? "credit of %s" : "debt of %s", text + (text[0] == '-'));
+    } else {
+        printf("%s", text);
     }
 }
 
@@ -439,10 +499,14 @@ void member_changes_print(const json_t *changes)
     bool days = false;
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *change = json_array_get(changes, i);
-        printf("%s: %s ", text_or(change, "meter", ""), text_or(change, "field", ""));
-        print_value(json_object_get(change, "old"));
+        const char *field = text_or(change, "field", "");
+        printf("%s: %s ", text_or(change, "meter", ""), field);
+        print_value(field, json_object_get(change, "old"));
+        if (text_of(change, "old_since") != NULL) {
+            printf(" on %s", text_of(change, "old_since"));
+        }
         printf(" -> ");
-        print_value(json_object_get(change, "new"));
+        print_value(field, json_object_get(change, "new"));
         printf(", from %s\n", text_or(change, "since", "the start"));
         days |= json_array_size(json_object_get(change, "old")) > 0;
     }

@@ -9,9 +9,13 @@
 /* Whether the contract has the tables and events of the community or solar template. */
 bool member_changes_supported(const struct law *law);
 
+/* Whether the version in force also has consumers' own prices and opening balances. */
+bool member_changes_take_amounts(const struct law *law);
+
 /* Instead of member_list_compare: also appends events to the import, and to `changes` objects
- * {meter, number, field, old, new, since}. `remove_missing` cancels the meters and spans that the
- * list lacks, of the members whom it has. DENIED, TIMEOUT. */
+ * {meter, number, field, old, new, since}. For the field `opening_balance`, `meter` is the member,
+ * and `old_since` the old day. `remove_missing` cancels the meters, spans and opening balances that
+ * the list lacks, of the members whom it has. DENIED, TIMEOUT. */
 err member_changes_plan(struct list_import *m, bool remove_missing, json_t *changes) ERR_MUST_USE;
 
 void member_changes_print(const json_t *changes);

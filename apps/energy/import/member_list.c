@@ -1,11 +1,14 @@
 #include "apps/energy/import/member_list.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "apps/energy/import/intake.h"
 #include "apps/energy/meter/take.h"
+#include "cli/common/contract_zone.h"
 #include "clients/core/state_cache.h"
 #include "formats/list/schema.h"
+#include "rules/model/civil.h"
 
 /* Whether a field would only get the time of now instead of that of the first admission. */
 static bool is_clock(const json_t *arguments, const json_t *value, const json_t *old)
@@ -178,6 +181,45 @@ int32_t member_list_day(struct list_import *m, const struct import_row *row, con
         return blank;
     }
     return day;
+}
+
+json_t *member_list_day_json(int32_t day)
+{
+    char text[CIVIL_DATE_TEXT_MAX];
+    return json_stringn(text, civil_day_print(day, text));
+}
+
+const char *member_list_party(struct list_import *m, const struct import_row *row,
+                              const char *argument)
+{
+    const char *given = json_string_value(json_object_get(row->args, argument));
+    char *party = arena_text(&m->arena, session_text(given));
+    for (char *at = party; *at != '\0'; at++) {
+        *at = (char)tolower((unsigned char)*at);
+    }
+    return party;
+}
+
+err member_list_today(struct list_import *m, int32_t *ret)
+{
+    uint64_t now_ns = 0;
+    TRY(law_ledger_now(m->session, &now_ns));
+    const struct civil_time now = {.seconds = (int64_t)(now_ns / NS_PER_S)};
+    if (civil_time_day(now, contract_zone(m->law->programs[0]), ret) != NUM_OK) {
+        return law_ledger_day(m->session, ret);
+    }
+    return err_ok();
+}
+
+err member_list_read_all(struct list_import *m, const struct table_scan *scan)
+{
+    struct rows rows;
+    TRY(rows_for_each(m->session, scan, false, &rows));
+    if (rows.partial) {
+        return err_fail(&m->session->why, ERR_DENIED,
+                        "this profile does not read all members; use that of %s", "the organiser");
+    }
+    return err_ok();
 }
 
 err member_list_compare(struct list_import *m)

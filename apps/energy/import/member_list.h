@@ -3,6 +3,7 @@
 #define APPS_ENERGY_IMPORT_MEMBER_LIST_H
 
 #include "apps/common/lists/list_import.h"
+#include "clients/core/rows.h"
 
 /* Evaluates every row against the contract's state: marks those that would change nothing, and
  * reports those that would be rejected. DENIED, TIMEOUT. */
@@ -11,6 +12,19 @@ err member_list_compare(struct list_import *m) ERR_MUST_USE;
 /* The day in one of a row's values. `blank` if there is none, or after an error. */
 int32_t member_list_day(struct list_import *m, const struct import_row *row, const json_t *value,
                         int32_t blank);
+
+/* A new string, such as "2027-03-14". */
+json_t *member_list_day_json(int32_t day);
+
+/* The party in one of a row's arguments, as the ledger writes it; in the import's arena. */
+const char *member_list_party(struct list_import *m, const struct import_row *row,
+                              const char *argument);
+
+/* By the ledger's clock, in the contract's zone. DENIED, TIMEOUT. */
+err member_list_today(struct list_import *m, int32_t *ret) ERR_MUST_USE;
+
+/* Like rows_for_each. DENIED also if rows are hidden from the profile. */
+err member_list_read_all(struct list_import *m, const struct table_scan *scan) ERR_MUST_USE;
 
 /* Reports the parties that are in use outside the contract and that --same-person does not confirm,
  * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */

@@ -1,6 +1,7 @@
 #include "apps/energy/import/member_prices.h"
 
 #include "apps/energy/import/member_list.h"
+#include "apps/energy/import/member_trial.h"
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
 #include "rules/model/civil.h"
@@ -116,13 +117,7 @@ static err derive_correction(struct list_import *m, const struct import_row *row
     return list_import_derive(m, row->at, "correct_price",
                               json_pack("{sO ss sO ss}", "meter",
                                         json_object_get(row->args, "meter"), "since", since,
-                                        "price", price, "reason", "member list"));
-}
-
-static struct law_event take_back(struct list_import *m)
-{
-    m->derived--;
-    return m->rows[--m->row_count].typed;
+                                        "price", price, "reason", MEMBER_LIST_REASON));
 }
 
 /* Typed arguments are canonical, so they compare prices in any notation. An unchanged price is not
@@ -132,14 +127,14 @@ static err correct(struct pricing *p, const struct import_row *row, const char *
     struct list_import *m = p->import;
     bool changes = false;
     TRY(derive_correction(m, row, since, old));
-    const struct law_event unchanged = take_back(m);
+    const struct law_event unchanged = list_import_take_back(m);
     TRY(derive_correction(m, row, since, json_object_get(row->args, "price")));
     const struct law_event event = m->rows[m->row_count - 1].typed;
     if (!bytes_equal(unchanged.args, event.args)) {
         TRY(evaluate(p, row, &event, &changes));
     }
     if (!changes) {
-        (void)take_back(m);
+        (void)list_import_take_back(m);
     }
     return err_ok();
 }

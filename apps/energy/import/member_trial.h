@@ -1,0 +1,43 @@
+/* Evaluates the events that follow from a member list before any is sent, as if the list's
+ * admissions were recorded. */
+#ifndef APPS_ENERGY_IMPORT_MEMBER_TRIAL_H
+#define APPS_ENERGY_IMPORT_MEMBER_TRIAL_H
+
+#include "apps/common/lists/list_import.h"
+
+/* Recorded with these events. An opening balance is found again by it, so it must not change. */
+#define MEMBER_LIST_REASON "member list"
+
+struct member_trial {
+    struct list_import *import;
+    struct mirror *mirror;
+    struct arena scratch;
+};
+
+struct member_event {
+    struct place at; /* of the row that it follows from */
+    const char *name;
+    json_t *args;              /* each function below takes this reference */
+    const char *table, *field; /* what it writes; see struct member_outcome */
+    bool quiet;                /* a rejection is not a fault of the list */
+};
+
+struct member_outcome {
+    bool accepted;
+    const char *value; /* of the field, in the ledger's notation and the import's arena; or NULL */
+};
+
+/* After member_list_compare. The caller frees *ret either way. DENIED, TIMEOUT. */
+err member_trial_open(struct list_import *m, struct member_trial *ret) ERR_MUST_USE;
+
+/* Only evaluates the event. DENIED, TIMEOUT. */
+err member_trial_run(struct member_trial *t, struct member_event event,
+                     struct member_outcome *ret) ERR_MUST_USE;
+
+/* Also appends it to the import if it is accepted. Pointers to rows become invalid. */
+err member_trial_add(struct member_trial *t, struct member_event event,
+                     struct member_outcome *ret) ERR_MUST_USE;
+
+void member_trial_done(struct member_trial *t);
+
+#endif

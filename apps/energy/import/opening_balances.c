@@ -1,0 +1,203 @@
+#include "apps/energy/import/opening_balances.h"
+
+#include "apps/energy/import/member_list.h"
+#include "base/map.h"
+#include "clients/core/rows.h"
+
+#define NO_AMOUNT "0.00 EUR"
+
+struct balance {
+    const char *amount; /* in the ledger's notation; NULL: none is stated */
+    int32_t day;        /* NO_DAY: none is stated */
+    const struct balance *next;
+};
+
+struct member_account {
+    const char *party;
+    struct place at; /* of her row; line 0: she is not in the list */
+    struct balance listed;
+    const struct balance *recorded; /* from lists; several only after a submission by hand */
+    bool has_other;                 /* an opening balance with another reason */
+    struct member_account *next;    /* in the list */
+};
+
+struct opening {
+    struct member_trial *trial;
+    struct list_import *import;
+    json_t *changes;
+    bool remove_missing;
+    int32_t today;
+    struct map accounts;
+    struct member_account *first, *last;
+};
+
+static struct member_account *account_of(struct opening *o, const char *party)
+{
+    struct member_account *account = map_get(&o->accounts, bytes_text(party));
+    if (account == NULL) {
+        account = arena_new(&o->import->arena, 1, sizeof *account);
+        account->party = arena_text(&o->import->arena, bytes_text(party));
+        account->listed.day = NO_DAY;
+        (void)map_put(&o->accounts, bytes_text(party), account);
+    }
+    return account;
+}
+
+static void on_adjustment(void *ctx, struct table_row *row)
+{
+    struct opening *o = ctx;
+    struct arena *a = &o->import->arena;
+    if (strcmp(field_text(row, "kind"), "opening") != 0) {
+        return;
+    }
+    struct member_account *account = account_of(o, field_text(row, "who"));
+    if (strcmp(field_text(row, "reason"), MEMBER_LIST_REASON) != 0) {
+        account->has_other = true;
+        return;
+    }
+    struct balance *one = arena_new(a, 1, sizeof *one);
+    *one = (struct balance){arena_text(a, bytes_text(field_text(row, "amount"))),
+                            field_day(row, "day"), account->recorded};
+    account->recorded = one;
+}
+
+static struct member_event event_of(const struct member_account *account, const char *amount,
+                                    int32_t day)
+{
+    return (struct member_event){.at = account->at,
+                                 .name = "adjust",
+                                 .args = json_pack("{ss so ss ss ss}", "who", account->party, "day",
+                                                   member_list_day_json(day), "kind", "opening",
+                                                   "amount", amount, "reason", MEMBER_LIST_REASON),
+                                 .table = "adjustment",
+                                 .field = "amount"};
+}
+
+/* ---- the list ---- */
+
+static bool is_zero(const char *amount)
+{
+    const size_t zeros = strspn(amount, "-0.");
+    return zeros > 0 && amount[zeros] == ' ';
+}
+
+/* Each of a member's rows may repeat her balance and its day, or leave them out. */
+static err read_row(struct opening *o, const struct import_row *row)
+{
+    struct list_import *m = o->import;
+    struct member_account *account = account_of(o, member_list_party(m, row, "owner"));
+    struct balance *listed = &account->listed;
+    const char *cell = json_string_value(json_object_get(row->extra, "opening_balance"));
+    const int32_t day = member_list_day(m, row, json_object_get(row->extra, "opening_day"), NO_DAY);
+    struct member_outcome amount = {.value = cell == NULL ? NULL : NO_AMOUNT};
+    if (account->at.line == 0) {
+        *(o->last == NULL ? &o->first : &o->last->next) = account;
+        o->last = account;
+    }
+    if (account->at.line == 0 || cell != NULL) {
+        account->at = row->at;
+    }
+    if (cell != NULL && !is_zero(cell)) {
+        TRY(member_trial_run(o->trial, event_of(account, cell, o->today), &amount));
+    }
+    const bool other_amount =
+        amount.value != NULL && listed->amount != NULL && strcmp(amount.value, listed->amount) != 0;
+    if (other_amount || (day != NO_DAY && listed->day != NO_DAY && day != listed->day)) {
+        find_fault(&m->findings, &row->at, session_text(cell),
+                   "an earlier row of this member has another opening balance or day; enter the "
+                   "member's total in one row, and leave the others empty");
+    }
+    listed->amount = amount.value != NULL ? amount.value : listed->amount;
+    listed->day = day != NO_DAY ? day : listed->day;
+    return err_ok();
+}
+
+/* ---- changes ---- */
+
+/* `wanted` has no amount if her balance is to be cancelled. */
+static err change(struct opening *o, const struct member_account *account, struct balance wanted)
+{
+    const struct balance *old = account->recorded;
+    struct member_outcome outcome;
+    for (const struct balance *b = old; b != NULL; b = b->next) {
+        if (wanted.amount == NULL || b->day != wanted.day) {
+            TRY(member_trial_add(o->trial, event_of(account, NO_AMOUNT, b->day), &outcome));
+        }
+    }
+    if (wanted.amount != NULL) {
+        TRY(member_trial_add(o->trial, event_of(account, wanted.amount, wanted.day), &outcome));
+        find_notice(&o->import->findings, NULL, bytes_of(NULL, 0),
+                    "a positive opening balance is a member's debt, and a negative one her credit");
+    }
+    json_array_append_new(
+        o->changes, json_pack("{ss ss ss? ss? so so*}", "meter", account->party, "field",
+                              "opening_balance", "old", old == NULL ? NULL : old->amount, "new",
+                              wanted.amount, "since", member_list_day_json(wanted.day), "old_since",
+                              old == NULL ? NULL : member_list_day_json(old->day)));
+    return err_ok();
+}
+
+static err plan_account(struct opening *o, const struct member_account *account)
+{
+    struct findings *f = &o->import->findings;
+    const struct balance *old = account->recorded;
+    struct balance wanted = account->listed;
+    if (wanted.amount == NULL || is_zero(wanted.amount)) {
+        if (old != NULL && (wanted.amount != NULL || o->remove_missing)) {
+            return change(o, account, (struct balance){.day = old->day});
+        }
+        if (old != NULL) {
+            find_notice(f, &account->at, bytes_text(account->party),
+                        "the list lacks this member's recorded opening balance, so it stays; "
+                        "enter it, or cancel it with 0");
+        }
+        return err_ok();
+    }
+    wanted.day = wanted.day == NO_DAY && old != NULL ? old->day : wanted.day;
+    if (wanted.day == NO_DAY) {
+        find_fault(f, &account->at, bytes_text(wanted.amount),
+                   "an opening balance needs its day, in a column 'Opening day'; a positive "
+                   "amount is what the member owed on that day");
+        return err_ok();
+    }
+    if (old != NULL && old->next == NULL && old->day == wanted.day &&
+        strcmp(old->amount, wanted.amount) == 0) {
+        return err_ok();
+    }
+    if (old == NULL && account->has_other) {
+        find_fault(f, &account->at, bytes_text(account->party),
+                   "this member has an opening balance that was not imported from a list; cancel "
+                   "that adjustment, or leave this cell empty");
+        return err_ok();
+    }
+    return change(o, account, wanted);
+}
+
+static err plan_accounts(struct opening *o)
+{
+    struct list_import *m = o->import;
+    const struct table_scan scan = {m->law->programs[0], "adjustment",  NULL,
+                                    ROWS_VISIBLE,        on_adjustment, o};
+    TRY(member_list_today(m, &o->today));
+    TRY(member_list_read_all(m, &scan));
+    for (size_t i = 0; i < m->row_count - m->derived; i++) {
+        const struct import_row row = m->rows[i];
+        TRY(read_row(o, &row));
+    }
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    for (const struct member_account *a = o->first; a != NULL; a = a->next) {
+        TRY(plan_account(o, a));
+    }
+    return err_ok();
+}
+
+err opening_balances_plan(struct member_trial *t, bool remove_missing, json_t *changes)
+{
+    struct opening o = {
+        .trial = t, .import = t->import, .changes = changes, .remove_missing = remove_missing};
+    const err e = plan_accounts(&o);
+    map_done(&o.accounts);
+    return e;
+}
