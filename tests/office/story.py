@@ -1,0 +1,146 @@
+"""Stories: what really happened, and how an office came to hear of it.
+
+An application supplies `invent(draw, args)`, which returns a Story, and `play(story, args)`, which
+tells it to the product and raises Failure if an amount is wrong. Any subset of a story's episodes
+must be a story too: that is how a failing one is shortened.
+"""
+import argparse
+import dataclasses
+import datetime
+import random
+import sys
+import time
+from concurrent.futures import ProcessPoolExecutor
+from typing import Any
+
+
+@dataclasses.dataclass(frozen=True)
+class Episode:
+    """One fact. Without `corrected`, the office knows it from the day `heard`. Otherwise it
+    believes `mistake` from then until that day. Either of the two facts can be None."""
+
+    fact: Any
+    heard: datetime.date
+    mistake: Any = None
+    corrected: datetime.date | None = None
+
+    def belief(self, day):
+        if day < self.heard:
+            return None
+        return self.mistake if self.corrected and day < self.corrected else self.fact
+
+    def __str__(self):
+        if not self.corrected:
+            return f"{self.heard}  {describe(self.fact)}"
+        return (f"{self.heard}  wrongly {describe(self.mistake)}; "
+                f"from {self.corrected}: {describe(self.fact)}")
+
+
+@dataclasses.dataclass(frozen=True)
+class Story:
+    setting: Any  # what holds throughout
+    episodes: tuple[Episode, ...]
+
+    def facts(self):
+        return [episode.fact for episode in self.episodes if episode.fact is not None]
+
+    def beliefs(self, day):
+        believed = (episode.belief(day) for episode in self.episodes)
+        return [fact for fact in believed if fact is not None]
+
+    def __str__(self):
+        episodes = sorted(self.episodes, key=lambda episode: episode.heard)
+        return "\n".join([describe(self.setting), *map(str, episodes)])
+
+
+class Failure(Exception):
+    """A check does not hold. Failures with the same `check` count as the same fault."""
+
+    def __init__(self, check, details, day=None):
+        super().__init__(check, details, day)
+        self.check, self.details, self.day = check, details, day
+
+    def __str__(self):
+        return f"{self.day or 'at the end'}: {self.check}\n{self.details}"
+
+
+def describe(fact):
+    if not dataclasses.is_dataclass(fact):
+        return "nothing" if fact is None else str(fact)
+    fields = ", ".join(f"{f.name}={getattr(fact, f.name)}" for f in dataclasses.fields(fact))
+    return f"{type(fact).__name__}({fields})"
+
+
+def outcome(play, story, args):
+    """What play() returns, and None; or None and its Failure."""
+    try:
+        return play(story, args), None
+    except Failure as failure:
+        return None, failure
+
+
+def shorten(play, story, failure, args):
+    """Removes ever smaller runs of episodes while the same check fails (delta debugging)."""
+    deadline = time.monotonic() + args.shorten
+
+    def attempt(episodes):
+        nonlocal story, failure
+        if time.monotonic() >= deadline or len(episodes) == len(story.episodes):
+            return False
+        shorter = Story(story.setting, tuple(episodes))
+        _, found = outcome(play, shorter, args)
+        if found is None or found.check != failure.check:
+            return False
+        story, failure = shorter, found
+        return True
+
+    if failure.day:
+        attempt([episode for episode in story.episodes if episode.heard <= failure.day])
+    size = len(story.episodes)
+    while size > 1:
+        size, start = (size + 1) // 2, 0
+        while start < len(story.episodes):
+            if not attempt(story.episodes[:start] + story.episodes[start + size:]):
+                start += size
+    return story, failure
+
+
+def run_seed(invent, play, seed, args):
+    """Whether the seed passes, and its report."""
+    story = invent(random.Random(seed), args)
+    if args.show:
+        return True, f"seed {seed}: {story}"
+    summary, failure = outcome(play, story, args)
+    if failure is None:
+        return True, f"seed {seed}: ok, {len(story.episodes)} episodes, {summary}"
+    print(f"seed {seed} fails ({failure.check}); shortening its story", flush=True)
+    short, failure = shorten(play, story, failure, args)
+    return False, (f"FAILED seed {seed}, {failure}\n"
+                   f"with {len(short.episodes)} of {len(story.episodes)} episodes: {short}")
+
+
+def parser(description):
+    """The common options; an application adds its own."""
+    options = argparse.ArgumentParser(description=description)
+    options.add_argument("--seed", type=int, default=1, help="the first seed")
+    options.add_argument("--count", type=int, default=1, help="how many seeds")
+    options.add_argument("--jobs", type=int, default=1, help="seeds at a time")
+    options.add_argument("--shorten", type=int, default=300, metavar="SECONDS",
+                         help="time for shortening a failing story")
+    options.add_argument("--show", action="store_true", help="print the stories and play none")
+    options.add_argument("--verbose", action="store_true", help="print each command")
+    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
+    return options
+
+
+def main(invent, play, args):
+    seeds = range(args.seed, args.seed + args.count)
+    passed = 0
+    with ProcessPoolExecutor(args.jobs) as pool:
+        for run in [pool.submit(run_seed, invent, play, seed, args) for seed in seeds]:
+            ok, report = run.result()
+            passed += ok
+            print(report, flush=True)
+    if not args.show:
+        print(f"{passed} of {args.count} seeds pass")
+    sys.exit(0 if passed == args.count else 1)

@@ -1,0 +1,147 @@
+"""Three real nodes whose calendar a story moves, and people who use them with their own keys."""
+import contextlib
+import datetime
+import json
+import os
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "integration"))
+
+import harness  # noqa: E402
+from story import Failure  # noqa: E402
+
+BUILD = os.environ.get("CONCORDAT_BUILD", os.path.join(harness.ROOT, "build"))
+RENEWAL = datetime.timedelta(450)  # leaves a year of a certificate's 825 days
+RELOADED = "certificate reloaded"
+COMMAND_SECONDS_MAX = 300
+
+
+class Role:
+    """Somebody with a folder and a profile, who runs the command there."""
+
+    def __init__(self, town, name, home):
+        self.town, self.name, self.home = town, name, Path(home)
+
+    def start(self, words):
+        return subprocess.Popen([self.town.bench.cli, *words, "--profile", "profile.json"],
+                                cwd=self.home, text=True, stdin=subprocess.DEVNULL,
+                                stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+
+    def run(self, *words, codes=(0,)):
+        """Returns the finished process. Another exit code than `codes` is a Failure."""
+        words = [str(word) for word in words]
+        began = time.monotonic()
+        process = self.start(words)
+        out, err = process.communicate(timeout=COMMAND_SECONDS_MAX)
+        self.town.commands += 1
+        self.town.seconds[words[0], words[1]] = time.monotonic() - began
+        report = f"{self.name}$ concordat {' '.join(words)}\n{out[-3000:]}{err[-3000:]}"
+        if self.town.verbose:
+            print(f"{report}[{process.returncode}, {time.monotonic() - began:.2f} s]", flush=True)
+        if process.returncode not in codes:
+            raise Failure(f"`{' '.join(words[:2])}` exits with {process.returncode}", report,
+                          self.town.today)
+        return subprocess.CompletedProcess(words, process.returncode, out, err)
+
+    def lines(self, *words, codes=(0,)):
+        out = self.run(*words, "--json", codes=codes).stdout
+        return [json.loads(line) for line in out.splitlines()]
+
+    def do(self, *words, codes=(0,)):
+        """Like lines(), for a command that must be safe to repeat. On a troubled day it is first
+        killed at a random moment, which may be after its end."""
+        if self.town.troubled:
+            process = self.start([*map(str, words), "--json"])
+            usual = self.town.seconds.get((words[0], words[1]), 0.1)
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.communicate(timeout=usual * self.town.draw.uniform(0.3, 1.2))
+            process.kill()
+            process.communicate()
+            self.town.killed += process.returncode == -signal.SIGKILL
+        return self.lines(*words, codes=codes)
+
+
+class Town:
+    def __init__(self, folder, build, verbose):
+        self.folder, self.verbose = Path(folder), verbose
+        self.bench = harness.Bench(build, folder)
+        self.bench.strict_reads = True
+        self.today = self.renewed = None
+        self.troubled = False
+        self.draw = random.Random(0)
+        self.seconds = {}  # how long each command took the last time
+        self.commands = self.killed = 0
+        self.council = Role(self, "council", self.bench.lab.folder)  # votes for all institutions
+
+    def go(self, day):
+        """It is that day's morning, for the nodes and for every command. Go at most a year at once."""
+        assert self.today is None or day >= self.today
+        morning = datetime.datetime.combine(day, datetime.time(8), datetime.timezone.utc)
+        if day != self.today:
+            with open(self.folder / "clock", "r+", encoding="utf-8") as f:
+                f.write(f"{int(morning.timestamp() - time.time()):<20}")
+        self.today, self.renewed = day, self.renewed or day
+        if day - self.renewed > RENEWAL:
+            self.renew_certificates()
+        if self.verbose:
+            print(f"==== {day}", flush=True)
+
+    def renew_certificates(self):
+        lab = self.bench.lab
+        for node in self.bench.nodes:
+            self.council.run("keygen", "node", node, "--renew", "--dir", lab.path(node, "node"),
+                             "--institution-dir", lab.path(node, "keys"))
+            reloads = self.bench.log(node).count(RELOADED)
+            os.kill(lab.pid(node), signal.SIGHUP)
+            harness.wait_for(lambda: self.bench.log(node).count(RELOADED) > reloads, RELOADED)
+        home = self.bench.nodes[0]
+        self.council.run("keygen", "client", "lab", "--renew", "--dir", lab.path(home, "client"),
+                         "--institution-dir", lab.path(home, "keys"))
+        self.renewed = self.today
+
+    def enrol(self, party, institution):
+        """A person with a key of her own, which that institution registers."""
+        role = Role(self, party, self.folder / party)
+        self.council.run("party", "profile", party, "--dir", role.home)
+        role.run("keygen", "party", party, "--out", f"{party}.key")
+        self.council.run("party", "add", party, "--key", role.home / f"{party}.key.pub",
+                         "--as", f"{institution}.officer")
+        return role
+
+    def install(self, build):
+        """Replaces the command, and the nodes one by one."""
+        self.bench.cli = harness.lab_module.binary(build, "concordat")
+        self.bench.lab.facts["concordatd"] = harness.lab_module.binary(build, "concordatd")
+        self.bench.lab.save()
+        for node in self.bench.nodes:
+            self.bench.kill(node, signal.SIGTERM)
+            self.bench.start(node)
+            self.bench.wait_well()
+
+
+@contextlib.contextmanager
+def founded(day, args, build=BUILD):
+    """A town whose ledger begins on that day. Its certificate authorities last ten years."""
+    folder = tempfile.mkdtemp(prefix="concordat-office-")
+    Path(folder, "clock").touch()
+    os.environ.update(CLOCK=f"{folder}/clock", LD_PRELOAD=f"{BUILD}/tests/faulty/wrong_clock.so")
+    town = Town(folder, build, args.verbose)
+    try:
+        town.go(day)
+        town.bench.up(3, election_ms=3000)
+        yield town
+        if findings := town.bench.findings():
+            raise Failure("the nodes log no internal error", "\n".join(findings))
+    finally:
+        town.bench.down()
+        if args.keep:
+            print(f"left in {folder}", flush=True)
+        else:
+            shutil.rmtree(folder, ignore_errors=True)
