@@ -4,6 +4,7 @@ rules_lib = static_library(
     'access/filter.c', 'access/owners.c', 'access/owners_scan.c', 'access/rights.c',
     'access/subjects.c', 'access/trace_filter.c',
     'access/policy_check.c', 'access/policy_compile.c', 'access/policy_eval.c',
+    'access/policy_language.c',
     'eval/adopt.c', 'eval/apply.c', 'eval/apportion.c', 'eval/clear.c', 'eval/cost.c',
     'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
     'eval/missing.c', 'eval/overlay.c', 'eval/specialize.c',

@@ -123,6 +123,7 @@ static err build_output(const struct given *g, struct template_input *in, struct
 {
     const struct template_source *source = &o->built.output.source;
     err e = template_build(&in->from, &o->step->settings, previous, &in->env, &o->built, reterr);
+    e = failed(e) ? e : template_check_level(in, &o->built, reterr);
     e = failed(e) ? e : template_check_strict(g, &in->from, &o->built, reterr);
     TRY(blame_input(g, e, reterr));
     TRY(check_overwrite(g, o->path, source->text, &in->arena, reterr));

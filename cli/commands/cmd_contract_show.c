@@ -10,6 +10,7 @@
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
+#include "ledger/state/level.h"
 #include "rules/access/rights.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
@@ -137,11 +138,26 @@ static json_t *contract_json(const struct rules_program *p, const struct rules_r
 
 /* ---- the command ---- */
 
-static void show(const struct given *g, const struct rules_program *p, struct bytes policy_text)
+static struct rules_rights rights_at(uint32_t level, const struct rules_program *p,
+                                     struct bytes policy_text, struct arena *a)
+{
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    if (level < LEVEL_4 || rules_policy_language(policy_text) < RULES_POLICY_REMOVING) {
+        return rules_rights_of(p, a);
+    }
+    const bool valid = !failed(rules_policy_compile(p, policy_text, &policy, &diag));
+    const struct rules_rights rights = rules_rights_under(p, policy_text, valid ? policy : NULL, a);
+    rules_policy_free(policy);
+    return rights;
+}
+
+static void show(const struct given *g, const struct rules_program *p, struct bytes policy_text,
+                 uint32_t level)
 {
     struct arena a;
     arena_init(&a, SHOW_ARENA);
-    const struct rules_rights s = rules_rights_of(p, &a);
+    const struct rules_rights s = rights_at(level, p, policy_text, &a);
     json_t *policy = policy_show_json(p, policy_text);
     if (g->json) {
         json_t *j = contract_json(p, &s);
@@ -166,7 +182,7 @@ static int show_file(const struct given *g, const struct rules_program *p)
     const char *path = policy_file_beside(g->arguments[0], &a);
     const err e = path != NULL ? policy_file_read(path, &a, &policy, &why) : err_ok();
     if (!failed(e)) {
-        show(g, p, policy);
+        show(g, p, policy, LEVEL_KNOWN);
     }
     arena_done(&a);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
@@ -196,8 +212,12 @@ static int run_show(const struct given *g)
     const struct rules_facts *f = rules_program_facts(shown);
     struct bytes policy = {0};
     e = deployment_fetch_policy(&s, f->contract, (uint64_t)f->version, &policy);
+    uint32_t level = LEVEL_KNOWN;
+    if (!failed(e) && rules_policy_language(policy) >= RULES_POLICY_REMOVING) {
+        e = session_level(&s, &level);
+    }
     if (!failed(e)) {
-        show(g, shown, policy);
+        show(g, shown, policy, level);
     }
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);

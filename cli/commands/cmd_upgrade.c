@@ -321,6 +321,12 @@ static err level_wanted(struct session *s, uint32_t *ret)
                         "the ledger is at level %u, and this command (%s) knows no level %" PRIu64,
                         level_now(r), version_text(), level);
     }
+    if (facts->draft && !given_has(g, "draft") && facts->level > level_now(r)) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "level %u is a draft until release %s, and later releases may refuse a "
+                        "ledger that used it; for a test ledger, add --draft",
+                        facts->level, facts->release);
+    }
     if (count_lacking(r, facts->level) > 0) {
         return err_fail(&s->why, ERR_DENIED,
                         "%zu of %zu nodes are silent, or run a release that does not know level "

@@ -5,12 +5,14 @@
 
 #include "cli/common/show.h"
 #include "rules/access/policy_model.h"
+#include "rules/access/rights.h"
 #include "rules/model/compile.h"
 
 static const char *const KINDS[] = {[POLICY_ALLOW] = "allow",
                                     [POLICY_REPRESENTATIVES] = "representatives",
                                     [POLICY_SENSITIVE] = "sensitive",
-                                    [POLICY_DEFINE] = "define"};
+                                    [POLICY_DEFINE] = "define",
+                                    [POLICY_ONLY] = "only"};
 
 static json_t *subject_json(const struct rules_subject *s)
 {
@@ -43,6 +45,59 @@ static json_t *statement_json(const struct rules_program *p, const struct policy
                      show_text(s->title), "data", data, "readers", readers, "lookups", lookups);
 }
 
+static void add_name(json_t *names, enum rules_subject_kind kind, struct bytes name)
+{
+    json_array_append_new(names, subject_json(&(struct rules_subject){.kind = kind, .name = name}));
+}
+
+/* NULL if the party loses nothing. */
+static json_t *loss_json(const struct rules_program *p, const struct rules_viewer *before,
+                         const struct rules_viewer *after)
+{
+    json_t *data = json_array();
+    json_t *events = json_array();
+    for (size_t i = 0; i < p->table_count; i++) {
+        if (before->tables[i] && !after->tables[i]) {
+            add_name(data, RULES_SUBJECT_TABLE, p->tables[i]->name);
+        }
+    }
+    for (size_t i = 0; i < p->family_count; i++) {
+        if (before->families[i] && !after->families[i]) {
+            add_name(data, RULES_SUBJECT_ACCOUNT, p->families[i]->name);
+        }
+    }
+    for (size_t i = 0; i < p->event_count; i++) {
+        if (before->events[i] && !after->events[i]) {
+            json_array_append_new(events, show_text(p->events[i]->name));
+        }
+    }
+    json_t *loss = json_pack("{s:o,s:o,s:o,s:o}", "role", show_text(before->name), "party",
+                             show_text(before->party), "data", data, "events", events);
+    if (json_array_size(data) == 0) {
+        json_decref(loss);
+        return NULL;
+    }
+    return loss;
+}
+
+static json_t *losses_json(const struct rules_program *p, struct bytes text,
+                           const struct rules_policy *policy)
+{
+    struct arena a;
+    json_t *losses = json_array();
+    arena_init(&a, (size_t)2 * RULES_SIGHT_ARENA_MAX);
+    const struct rules_rights before = rules_rights_of(p, &a);
+    const struct rules_rights after = rules_rights_under(p, text, policy, &a);
+    for (size_t i = 0; i < before.viewer_count; i++) {
+        json_t *loss = loss_json(p, &before.viewers[i], &after.viewers[i]);
+        if (loss != NULL) {
+            json_array_append_new(losses, loss);
+        }
+    }
+    arena_done(&a);
+    return losses;
+}
+
 json_t *policy_show_json(const struct rules_program *program, struct bytes text)
 {
     struct rules_policy *policy = NULL;
@@ -50,17 +105,20 @@ json_t *policy_show_json(const struct rules_program *program, struct bytes text)
     if (text.size == 0) {
         return json_null();
     }
+    const bool removing = rules_policy_language(text) >= RULES_POLICY_REMOVING;
     if (failed(rules_policy_compile(program, text, &policy, &diag))) {
         char error[sizeof diag.message + 32];
         (void)snprintf(error, sizeof error, "line %u: %s", diag.line, diag.message);
-        return json_pack("{s:o}", "error", show_text(bytes_text(error)));
+        return json_pack("{s:o,s:o*}", "error", show_text(bytes_text(error)), "removes",
+                         removing ? losses_json(program, text, NULL) : NULL);
     }
     json_t *statements = json_array();
     for (size_t i = 0; i < policy->statement_count; i++) {
         json_array_append_new(statements, statement_json(policy->program, policy->statements[i]));
     }
-    json_t *j =
-        json_pack("{s:o,s:i}", "statements", statements, "tests", (int)policy->facts.test_count);
+    json_t *j = json_pack("{s:o,s:i,s:o*}", "statements", statements, "tests",
+                          (int)policy->facts.test_count, "removes",
+                          removing ? losses_json(program, text, policy) : NULL);
     rules_policy_free(policy);
     return j;
 }
@@ -86,7 +144,10 @@ static void print_statement(const json_t *s, const struct reader *r)
     const json_t *readers = json_object_get(s, "readers");
     const bool mandates = strcmp(kind, KINDS[POLICY_REPRESENTATIVES]) == 0;
     const bool sensitive = strcmp(kind, KINDS[POLICY_SENSITIVE]) == 0;
-    printf("\n  %s\n", sensitive ? TOLD(r, WORD_POLICY_SENSITIVE, title) : title);
+    if (sensitive || strcmp(kind, KINDS[POLICY_ONLY]) == 0) {
+        title = TOLD(r, sensitive ? WORD_POLICY_SENSITIVE : WORD_POLICY_ONLY, title);
+    }
+    printf("\n  %s\n", title);
     print_list(json_object_get(s, "data"), words_text(r->language, WORD_POLICY_DATA));
     for (size_t i = 0; i < json_array_size(readers); i++) {
         printf("    %s %s\n",
@@ -96,15 +157,33 @@ static void print_statement(const json_t *s, const struct reader *r)
     print_list(json_object_get(s, "lookups"), words_text(r->language, WORD_POLICY_LOOKUPS));
 }
 
+static void print_loss(const json_t *loss, const struct reader *r)
+{
+    printf("\n  %s\n",
+           TOLD(r, WORD_POLICY_LOSES, json_string_value(json_object_get(loss, "party"))));
+    print_list(json_object_get(loss, "data"), words_text(r->language, WORD_POLICY_DATA));
+    print_list(json_object_get(loss, "events"), words_text(r->language, WORD_POLICY_EVENTS));
+}
+
 void policy_show_print(const json_t *policy, const struct reader *r)
 {
     const char *error = json_string_value(json_object_get(policy, "error"));
     const json_t *statements = json_object_get(policy, "statements");
-    const enum word heading = json_array_size(statements) > 0 ? WORD_POLICY_ADDS : WORD_POLICY_NONE;
+    const json_t *losses = json_object_get(policy, "removes");
+    enum word heading = losses != NULL ? WORD_POLICY_REMOVES : WORD_POLICY_ADDS;
+    if (json_array_size(statements) == 0) {
+        heading = WORD_POLICY_NONE;
+    }
     printf("\n%s\n",
            error != NULL ? TOLD(r, WORD_POLICY_INVALID, error) : words_text(r->language, heading));
     for (size_t i = 0; i < json_array_size(statements); i++) {
         print_statement(json_array_get(statements, i), r);
+    }
+    if (error != NULL && losses != NULL) {
+        printf("%s\n", words_text(r->language, WORD_POLICY_REMOVES_ALL));
+    }
+    for (size_t i = 0; i < json_array_size(losses); i++) {
+        print_loss(json_array_get(losses, i), r);
     }
 }
 

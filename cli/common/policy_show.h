@@ -4,8 +4,11 @@
  *                   "readers":["bill[this.id].payer"],"lookups":["registry.mandates/latest"]}],
  *    "tests":2}
  *
- * The other kinds are `representatives`, `sensitive`, and `define`, described by its source.
- * `lookups` lists tables of other contracts. A policy that does not compile is {"error":"..."}. */
+ * The other kinds are `representatives`, `sensitive`, `only`, and `define`, described by its
+ * source. `lookups` lists tables of other contracts. A policy that does not compile is
+ * {"error":"..."}. With `access 2`, either form lists what header parties no longer read in full:
+ *
+ *   "removes":[{"role":"city","party":"ville","data":["table budget"],"events":["grant"]}] */
 #ifndef CLI_COMMON_POLICY_SHOW_H
 #define CLI_COMMON_POLICY_SHOW_H
 

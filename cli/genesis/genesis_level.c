@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/common/policy_level.h"
 #include "cli/genesis/genesis_spec.h"
 #include "ledger/state/level.h"
 
@@ -31,6 +32,12 @@ err genesis_level_given(const struct given *g, struct genesis *to, struct errtex
     to->strict_reads = to->strict_reads || given_has(g, "strict-reads");
     if (to->level < LEVEL_3 && to->strict_reads) {
         return err_fail(reterr, ERR_INVALID, "strict reads need feature level 3: add --level 3");
+    }
+    for (uint32_t i = 0; i < to->contract_count; i++) {
+        const err e = policy_level_check(to->policies[i], to->level, reterr);
+        if (failed(e)) {
+            return err_wrapf(reterr, e, "contract %u", i + 1);
+        }
     }
     if (to->level < LEVEL_3 && genesis_annex_count(to) > 0) {
         (void)complain(EXIT_DONE, "read policies were left out: they need feature level 3");

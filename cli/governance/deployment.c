@@ -3,6 +3,7 @@
 #include "cli/common/fallback.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
+#include "cli/common/policy_level.h"
 #include "cli/governance/version_list.h"
 #include "formats/template/tokens.h"
 #include "ledger/query/successors.h"
@@ -79,6 +80,16 @@ static err check_imports(struct session *s, const struct rules_policy *policy, c
     return err_ok();
 }
 
+static err read_policy(struct session *s, const char *path, uint32_t level, struct bytes *ret)
+{
+    TRY(policy_file_read(path, &s->arena, ret, &s->why));
+    if (failed(policy_level_check(*ret, level, &s->why))) {
+        complain(EXIT_REFUSED, "%s: %s", path, s->why.text);
+        return already_printed(s);
+    }
+    return err_ok();
+}
+
 static err put_policy(struct session *s, const struct rules_program *program, const char *path,
                       bool named, const struct status_reply *status, struct buf *args)
 {
@@ -90,7 +101,7 @@ static err put_policy(struct session *s, const struct rules_program *program, co
                  path);
         return already_printed(s);
     }
-    TRY(policy_file_read(path, &s->arena, &text, &s->why));
+    TRY(read_policy(s, path, status->level, &text));
     struct rules_policy *policy = policy_file_tested(program, text, path);
     if (policy == NULL) {
         return already_printed(s);
@@ -133,6 +144,11 @@ static err put_policy_beside(struct session *s, const struct rules_program *prog
     }
     TRY(ask_status(s, &status));
     if (status->level < LEVEL_3 && chosen == NULL) {
+        struct bytes text = {0};
+        if (!failed(policy_file_read(path, &s->arena, &text, &s->why)) &&
+            rules_policy_language(text) == RULES_POLICY_REMOVING) {
+            return read_policy(s, path, status->level, &text);
+        }
         complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3", path);
         return err_ok();
     }

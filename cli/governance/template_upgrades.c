@@ -143,6 +143,7 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
                         "`contract new --replaces` and `propose contract --policy`");
     }
     err e = template_build(&p->from, &step->settings, source->text, &p->in->env, &built, &s->why);
+    e = failed(e) ? e : template_check_level(p->in, &built, &s->why);
     e = failed(e) ? e : template_check_strict(s->given, &p->from, &built, &s->why);
     if (!failed(e) && warn) {
         warn_of_values(p, &built);

@@ -9,6 +9,7 @@
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
+#include "cli/common/policy_level.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "formats/template/review.h"
@@ -40,16 +41,16 @@ static const char *name_of(const char *path, struct arena *a)
     return name;
 }
 
-/* Reads NAME.conditions, if it is beside NAME.rules. */
-static err read_conditions(const char *template_path, struct arena *a, struct bytes *ret,
-                           struct errtext *reterr)
+/* Reads NAME.EXTENSION, if it is beside NAME.rules. */
+static err read_beside(const char *template_path, const char *extension, struct arena *a,
+                       struct bytes *ret, struct errtext *reterr)
 {
     const char *dot = strrchr(template_path, '.');
     if (dot == NULL || strcmp(dot, ".rules") != 0) {
         return err_ok();
     }
     const char *path =
-        arena_printf(a, "%.*s.conditions", (int)(dot - template_path), template_path);
+        arena_printf(a, "%.*s.%s", (int)(dot - template_path), template_path, extension);
     struct stat file;
     if (stat(path, &file) != 0 || file.st_size == 0) {
         return err_ok();
@@ -78,7 +79,8 @@ static err find_source(const char *name, struct arena *a, struct template_source
     delivered = template_by_hash(template_hash(text, a));
     *ret = delivered != NULL ? *delivered
                              : (struct template_source){.name = name_of(name, a), .text = text};
-    TRY(read_conditions(name, a, &ret->conditions, reterr));
+    TRY(read_beside(name, "conditions", a, &ret->conditions, reterr));
+    TRY(read_beside(name, "exact", a, &ret->exact, reterr));
     const char *policy = policy_file_beside(name, a);
     return policy == NULL ? err_ok() : policy_file_read(policy, a, &ret->policy, reterr);
 }
@@ -101,7 +103,7 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
                               struct errtext *reterr)
 {
     struct template_source source = {0};
-    uint32_t level = RULES_LEVEL_LAST;
+    uint32_t level = LEVEL_KNOWN;
     *ret = (struct template_input){.default_registry = rules_registry_default()};
     arena_init(&ret->arena, TEMPLATE_ARENA_MAX);
     TRY(find_source(name, &ret->arena, &source, reterr));
@@ -110,6 +112,7 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
         TRY(session_level(s, &level));
     }
     TRY(s != NULL ? registry_ask(s, &ret->registry) : law_registry(g, &ret->registry, reterr));
+    ret->level = level;
     ret->env = (struct rules_env){ret->registry, sha256,
                                   level < RULES_LEVEL_LAST ? level : RULES_LEVEL_LAST};
     const struct rules_env own = {source.delivered ? ret->default_registry : ret->registry, sha256,
@@ -163,6 +166,15 @@ const char *template_example_fault(const struct contract_template *from,
     struct buf unused;
     buf_init_in(&unused, from->arena, CONTRACT_BYTES_MAX);
     return template_example(from, built, &unused);
+}
+
+err template_check_level(const struct template_input *in, const struct template_build *built,
+                         struct errtext *reterr)
+{
+    const err e = policy_level_check(built->output.source.policy, in->level, reterr);
+    const bool exact =
+        template_settings_find(&built->output.settings, SETTING_EXACT_READS, "") != NULL;
+    return failed(e) && exact ? err_wrapf(reterr, e, "exact_reads") : e;
 }
 
 err template_check_strict(const struct given *g, const struct contract_template *from,

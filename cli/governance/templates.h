@@ -22,9 +22,14 @@ struct template_input {
     struct arena arena;
     struct rules_registry *registry, *default_registry;
     struct rules_env env; /* of the ledger that the output is for */
+    uint32_t level;       /* its feature level, which can be above that of the language */
     struct contract_template from;
     struct template_settings settings;
 };
+
+/* INVALID: the rendered read policy needs a higher feature level than the ledger has. */
+err template_check_level(const struct template_input *in, const struct template_build *built,
+                         struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads the first argument, --settings and --effective, and runs the template's tests. Without a
  * session, the target has the highest level and the measures of --registry. Close the result even

@@ -21,14 +21,15 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
     rows = "".join(
         f'{{"{path.stem}", {initializer(path)},\n'
         f' {initializer(path.with_suffix(".access"))},\n'
-        f' {initializer(folder / (path.stem + ".conditions"))}, true}},\n' for path in sources)
+        f' {initializer(folder / (path.stem + ".conditions"))},\n'
+        f' {initializer(path.with_suffix(".exact"))}, true}},\n' for path in sources)
     output.write_text(
         '#include "formats/template/template.h"\n'
         f"const struct template_source TEMPLATES[] = {{\n{rows}}};\n"
         f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
         encoding="ascii")
     inputs = [folder, folder / "released", *sources, *sorted(folder.rglob("*.access")),
-              *sorted(folder.glob("*.conditions"))]
+              *sorted(folder.glob("*.conditions")), *sorted(folder.rglob("*.exact"))]
     names = " ".join(str(path).replace(" ", "\\ ") for path in inputs)
     depfile.write_text(f"{output}: {names}\n", encoding="utf-8")
 

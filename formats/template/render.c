@@ -1,6 +1,7 @@
 #include "formats/template/render.h"
 
 #include "base/limits.h"
+#include "formats/template/exact.h"
 #include "formats/template/header.h"
 #include "formats/template/tokens.h"
 #include "formats/template/values.h"
@@ -196,7 +197,12 @@ static err render_contract(struct renderer *r, struct bytes *ret, struct errtext
 
 static err render_policy(struct renderer *r, struct bytes *ret, struct errtext *reterr)
 {
-    TRY(begin(r, r->from->source.policy, reterr));
+    const char *exact = value_of(r, SETTING_EXACT_READS, "");
+    struct bytes source = r->from->source.policy;
+    if (exact != NULL && strcmp(exact, "true") == 0) {
+        TRY(template_exact_policy(&r->from->source, r->arena, &source, reterr));
+    }
+    TRY(begin(r, source, reterr));
     edit_references(r);
     const size_t at = tokens_find(&r->tokens, 0, "version") + 1;
     r->edits[at] = (struct edit){arena_printf(r->arena, "%lld", (long long)r->version), at + 1};

@@ -16,7 +16,8 @@ void template_warnings(const struct contract_template *t, const struct template_
         const bool names = d->kind == SETTING_NAME || d->kind == SETTING_PARTY;
         const bool kept = s == NULL || setting_equal(s, d);
         if ((kept && (names || d->needs_review)) ||
-            (s == NULL && d->kind != SETTING_TERM && d->kind != SETTING_MEASURE)) {
+            (s == NULL && d->kind != SETTING_TERM && d->kind != SETTING_MEASURE &&
+             d->kind != SETTING_EXACT_READS)) {
             buf_printf(out, "%s has the sample's value: %s%s\n", setting_key(d, t->arena),
                        setting_display(d, t->arena), d->needs_review ? " (check before use)" : "");
         }

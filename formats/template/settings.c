@@ -8,8 +8,8 @@
 #include "base/utf8.h"
 #include "rules/rules.h"
 
-static const char *const KEYS[SETTING_KINDS] = {"name",    "title", "effective", "zone",
-                                                "parties", "terms", "uses",      "measures"};
+static const char *const KEYS[SETTING_KINDS] = {
+    "name", "title", "effective", "zone", "exact_reads", "parties", "terms", "uses", "measures"};
 
 /* ---- access ---- */
 
@@ -307,10 +307,11 @@ static err read_document(struct settings_reader *r)
             kind++;
         }
         if (kind == SETTING_KINDS) {
-            return err_fail(r->why, ERR_INVALID,
-                            "line %zu: unknown key '%s'; use name, title, effective or zone, or "
-                            "indent it with spaces under parties, terms, uses or measures",
-                            r->line, r->text);
+            return err_fail(
+                r->why, ERR_INVALID,
+                "line %zu: unknown key '%s'; use name, title, effective, zone or exact_reads, or "
+                "indent it with spaces under parties, terms, uses or measures",
+                r->line, r->text);
         }
         TRY(kind < SETTING_PARTY ? read_setting(r, kind, "") : read_section(r, kind));
         TRY(advance(r));

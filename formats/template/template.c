@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "base/utf8.h"
 #include "crypto/sha256.h"
+#include "formats/template/exact.h"
 #include "formats/template/tokens.h"
 #include "formats/template/values.h"
 #include "rules/model/compile.h"
@@ -105,6 +106,8 @@ static err add_default(struct contract_template *t, enum setting_kind kind, cons
         [SETTING_TITLE] = "Shown to voters and users.",
         [SETTING_EFFECTIVE] = "The first day to which the contract applies.",
         [SETTING_ZONE] = "The time zone of its days and deadlines.",
+        [SETTING_EXACT_READS] =
+            "If true, each role reads only its own cases. Needs feature level 4.",
         [SETTING_USES] = "the name of this contract on your ledger",
         [SETTING_MEASURE] = "another currency; amounts are not converted",
     };
@@ -181,6 +184,9 @@ static err find_defaults(struct contract_template *t, const struct source_tokens
     if (zone.size > 0) {
         TRY(add_default(t, SETTING_ZONE, "", zone, reterr));
     }
+    if (t->source.exact.size > 0) {
+        TRY(add_default(t, SETTING_EXACT_READS, "", bytes_text("false"), reterr));
+    }
     TRY(add_declarations(t, k, reterr));
     TRY(add_uses(t, k, reterr));
     if (t->source.policy.size > 0) {
@@ -246,28 +252,45 @@ static err test_result(const struct rules_test_result *r, struct errtext *reterr
                                 BYTES_ARG(r->name), r->message);
 }
 
-err template_test(const struct contract_template *t, struct errtext *reterr)
+static err test_policy(const struct rules_program *program, struct bytes text,
+                       struct errtext *reterr)
 {
     struct rules_test_result result;
     struct rules_policy *policy = NULL;
     struct rules_diag diag;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; i < t->program->test_count; i++) {
-        rules_test_run(t->program, i, &steps, &result);
-        TRY(test_result(&result, reterr));
-    }
-    if (t->source.policy.size == 0) {
-        return err_ok();
-    }
-    err e = rules_policy_compile(t->program, t->source.policy, &policy, &diag);
+    err e = rules_policy_compile(program, text, &policy, &diag);
     e = failed(e) ? compile_error(&diag, reterr) : e;
-    steps = RULES_TESTS_STEPS_MAX;
     for (size_t i = 0; !failed(e) && i < rules_policy_facts(policy)->test_count; i++) {
         rules_policy_test_run(policy, i, &steps, &result);
         e = test_result(&result, reterr);
     }
     rules_policy_free(policy);
-    return failed(e) ? err_wrapf(reterr, e, "read policy") : e;
+    return e;
+}
+
+static err test_exact_policy(const struct contract_template *t, struct errtext *reterr)
+{
+    struct bytes text = {0};
+    TRY(template_exact_policy(&t->source, t->arena, &text, reterr));
+    return test_policy(t->program, text, reterr);
+}
+
+err template_test(const struct contract_template *t, struct errtext *reterr)
+{
+    struct rules_test_result result;
+    int64_t steps = RULES_TESTS_STEPS_MAX;
+    for (size_t i = 0; i < t->program->test_count; i++) {
+        rules_test_run(t->program, i, &steps, &result);
+        TRY(test_result(&result, reterr));
+    }
+    err e =
+        t->source.policy.size > 0 ? test_policy(t->program, t->source.policy, reterr) : err_ok();
+    if (failed(e)) {
+        return err_wrapf(reterr, e, "read policy");
+    }
+    e = t->source.exact.size > 0 ? test_exact_policy(t, reterr) : err_ok();
+    return failed(e) ? err_wrapf(reterr, e, "read policy with exact_reads") : e;
 }
 
 void template_close(struct contract_template *t)

@@ -13,6 +13,7 @@ struct template_source {
     const char *name;          /* the file's stem */
     struct bytes text, policy; /* the policy may be empty */
     struct bytes conditions;   /* on its terms; may be empty */
+    struct bytes exact;        /* see exact.h; may be empty */
     bool delivered;
 };
 

@@ -179,6 +179,8 @@ static const char *expected_form(enum setting_kind kind, const char *text)
                        civil_zone_parse(bytes_text(text), &zone) == NUM_OK
                    ? NULL
                    : "an IANA time zone such as Europe/Vienna";
+    case SETTING_EXACT_READS:
+        return strcmp(text, "true") == 0 || strcmp(text, "false") == 0 ? NULL : "true or false";
     case SETTING_PARTY:
         return value_party_valid(bytes_text(text)) ? NULL
                                                    : "a party name: 1 to 64 of a-z 0-9 . _ : -";
@@ -198,6 +200,9 @@ static err refuse_unknown(const struct contract_template *t, const struct templa
     struct buf known;
     if (s->kind == SETTING_ZONE) {
         return setting_refuse(s, reterr, "the template does not use exactly one time zone");
+    }
+    if (s->kind == SETTING_EXACT_READS) {
+        return setting_refuse(s, reterr, "template %s has no stricter read policy", t->source.name);
     }
     buf_init_in(&known, t->arena, ERR_TEXT_MAX);
     for (size_t i = 0; i < t->defaults.count; i++) {

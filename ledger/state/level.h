@@ -25,13 +25,14 @@
       "contracts have definitions and parameters")                                                 \
     X(3, "0.3.0", false,                                                                           \
       "read policies and strict reads; higher limits; validated public keys; erasure of several "  \
-      "requests by one decision; all IANA time zones")
+      "requests by one decision; all IANA time zones")                                             \
+    X(4, "0.4.0", true, "read policies that remove inferred rights")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
     LEVELS(LEVEL_ENUM)
 #undef LEVEL_ENUM
-        LEVEL_KNOWN = LEVEL_3,
+        LEVEL_KNOWN = LEVEL_4,
     LEVEL_LIMIT = 1000, /* none above it is ever asked for by mistake */
     LEVELS_EVER_MAX = 16,
 };

@@ -1,5 +1,6 @@
 /* Read policies (docs/reference/read-policies.md): readers that NAME.access adds to those inferred
- * from NAME.rules (rights.h). A policy is evaluated on reads only, never by apply. A rule that
+ * from NAME.rules (rights.h), and inferred ones that it removes. A policy is evaluated on reads
+ * only, never by apply. A rule that
  * cannot be evaluated, such as a lookup of a missing row, adds no reader.
  *
  *     access 1 for version 3
@@ -21,7 +22,16 @@ enum {
     RULES_POLICY_HOPS_MAX = 4,         /* lookups that an index follows; longer chains scan */
 };
 
+/* Versions of the language: the number after `access`. */
+enum {
+    RULES_POLICY_ADDING = 1,   /* only adds readers */
+    RULES_POLICY_REMOVING = 2, /* has `only`, which nodes enforce from feature level 4 */
+};
+
 struct rules_policy;
+
+/* The version that a source declares, also if the rest does not compile; 0: it declares none. */
+uint32_t rules_policy_language(struct bytes text);
 
 /* Compiles a policy for one contract version. The result shares the declarations of `program`,
  * so after that is freed, the policy can only be freed too. It does not refer to `text`.
@@ -92,6 +102,11 @@ enum rules_reach {
 enum rules_reach rules_policy_reach(const struct rules_policy *policy,
                                     const struct rules_subject *subject,
                                     const struct rules_policy_reader *reader);
+
+/* Whether an `only` statement takes a table or account family from a party of the header. It does
+ * not if a rule opens all of it to that party, or to everybody, without a condition. */
+bool rules_policy_removes(const struct rules_policy *policy, const struct rules_subject *subject,
+                          struct bytes party);
 
 /* Whether one of the reader's listed parties represents `holder` now. Not transitive. */
 bool rules_policy_represents(const struct rules_policy *policy,

@@ -14,6 +14,7 @@ struct policy_parser {
     struct policy_checker pc;
     struct pointers statements, tests;
     size_t reader_tokens; /* parsed so far, once for each subject */
+    uint64_t language;
 };
 
 /* The source from token `first` to the current one, on one line and without comments. */
@@ -178,6 +179,31 @@ static void parse_allow(struct policy_parser *p)
     }
 }
 
+/* Emitted events and arguments have no inferred readers of their own: they follow their event. */
+static void parse_only(struct policy_parser *p)
+{
+    struct parser *x = &p->x;
+    const uint32_t first = x->at - 1;
+    if (p->language < RULES_POLICY_REMOVING) {
+        compile_fail(x->c, first, "'only' needs 'access 2' in the first line, and feature level 4");
+    }
+    begin_statement(p, POLICY_ONLY);
+    parse_subjects(p);
+    for (size_t i = 0; i < p->pc.statement->subject_count; i++) {
+        const struct rules_subject *subject = p->pc.statement->subjects[i];
+        if (subject->kind != RULES_SUBJECT_TABLE && subject->kind != RULES_SUBJECT_ACCOUNT) {
+            compile_fail(x->c, first,
+                         "'only' takes tables and accounts, not '%s %.*s'; it also hides the "
+                         "events that touch them",
+                         policy_keyword(subject->kind), BYTES_ARG(subject->name));
+        }
+        policy_find_target(p->pc.policy, subject)->only = true;
+    }
+    if (token_is(parse_peek(x), "to")) {
+        compile_fail(x->c, x->at, "'only' names no readers; add them with 'allow'");
+    }
+}
+
 static uint32_t parse_mandate_key(struct parser *x, const struct table *t)
 {
     const struct bytes name = parse_any_name(x, "a key of the table");
@@ -326,12 +352,15 @@ static void parse_policy_test(struct policy_parser *p)
 
 /* ---- the whole source ---- */
 
-static void parse_policy_header(struct parser *x)
+/* Returns the version of the language. */
+static uint64_t parse_policy_header(struct parser *x)
 {
     const struct rules_facts *contract = &x->p->facts;
     parse_expect(x, "access", "as the first word of a read policy: access 1 for version 1");
-    if (parse_int(x, "the version of the language", INT64_MAX) != 1) {
-        compile_fail(x->c, x->at - 1, "only the policy language 'access 1' is supported");
+    const uint64_t language = parse_int(x, "the version of the language", INT64_MAX);
+    if ((language != RULES_POLICY_ADDING && language != RULES_POLICY_REMOVING) ||
+        (language == RULES_POLICY_REMOVING && rules_policy_language(x->c->text) != language)) {
+        compile_fail(x->c, x->at - 1, "the policy languages are 'access 1' and 'access 2'");
     }
     parse_expect(x, "for", "then the contract version: for version 1");
     parse_expect(x, "version", "then the contract version: for version 1");
@@ -343,6 +372,7 @@ static void parse_policy_header(struct parser *x)
                      (long long)version, BYTES_ARG(contract->contract),
                      (long long)contract->version);
     }
+    return language;
 }
 
 static void parse_policy_statement(struct policy_parser *p)
@@ -356,14 +386,17 @@ static void parse_policy_statement(struct policy_parser *p)
         begin_statement(p, POLICY_SENSITIVE);
         parse_subjects(p);
         p->pc.policy->facts.sensitive = true;
+    } else if (parse_take(x, "only")) {
+        parse_only(p);
     } else if (parse_take(x, "test")) {
         parse_policy_test(p);
     } else if (token_is(parse_peek(x), "uses") || token_is(parse_peek(x), "define")) {
         compile_fail(x->c, x->at, "'uses' and 'define' come before all other statements");
     } else {
-        compile_fail(x->c, x->at,
-                     "a statement is expected here: allow, representatives, sensitive, test%s",
-                     parse_hint(x));
+        compile_fail(
+            x->c, x->at,
+            "a statement is expected here: allow, representatives, sensitive, only, test%s",
+            parse_hint(x));
     }
 }
 
@@ -436,7 +469,7 @@ static struct rules_policy *compile_policy(struct compile *c, const struct rules
                               .pc = {.k = {.c = c, .p = program}, .policy = policy}};
     p.pc.k.slots = arena_new(scratch, RULES_SLOTS_MAX, sizeof *p.pc.k.slots);
     const size_t first_definition = program->definition_count;
-    parse_policy_header(&p.x);
+    p.language = parse_policy_header(&p.x);
     parse_policy_declarations(&p.x);
     list_imports(c, policy);
     check_definitions(&p.pc.k);

@@ -350,6 +350,24 @@ enum rules_reach rules_policy_reach(const struct rules_policy *policy,
     return widest;
 }
 
+bool rules_policy_removes(const struct rules_policy *policy, const struct rules_subject *subject,
+                          struct bytes party)
+{
+    const struct policy_target *target = policy_find_target(policy, subject);
+    if (target == NULL || !target->only) {
+        return false;
+    }
+    for (size_t i = 0; i < policy->facts.route_count; i++) {
+        const struct rules_route *route = &policy->rules[i]->route;
+        if (policy->rules[i]->target == target &&
+            (route->kind == RULES_ROUTE_PUBLIC ||
+             (route->kind == RULES_ROUTE_HEADER && bytes_equal(route->party, party)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool rules_policy_represents(const struct rules_policy *policy,
                              const struct rules_policy_reader *reader, struct bytes holder)
 {

@@ -24,6 +24,7 @@ struct policy_target {
     const struct type *type;   /* of `this`: keys first */
     bool *used;                /* by field: some rule reads it */
     int64_t steps;             /* static bound of all its rules */
+    bool only;                 /* an `only` statement names it */
 };
 
 /* One `to` line for one subject. */
@@ -38,7 +39,8 @@ enum policy_statement_kind {
     POLICY_ALLOW,
     POLICY_REPRESENTATIVES,
     POLICY_SENSITIVE,
-    POLICY_DEFINE
+    POLICY_DEFINE,
+    POLICY_ONLY,
 };
 
 /* A statement as written, for descriptions. */

@@ -1,6 +1,7 @@
 #include "rules/access/rights.h"
 
 #include "base/require.h"
+#include "rules/access/policy.h"
 #include "rules/model/program.h"
 
 /* What an event touches, and whom its text lets sign where anyone may. */
@@ -175,9 +176,23 @@ static bool holds_all(const bool *has, const bool *wanted, size_t count)
     return i == count;
 }
 
-static struct rules_viewer viewer_of(const struct rules_program *p, const struct touched *by,
-                                     size_t party, struct arena *a)
+/* What a read policy takes from the parties of the header. */
+struct removal {
+    const struct rules_policy *policy; /* may be NULL */
+    bool all;
+};
+
+static bool is_removed(const struct removal *r, enum rules_subject_kind kind, struct bytes name,
+                       struct bytes party)
 {
+    const struct rules_subject subject = {.kind = kind, .name = name};
+    return r->all || (r->policy != NULL && rules_policy_removes(r->policy, &subject, party));
+}
+
+static struct rules_viewer viewer_of(const struct rules_program *p, const struct touched *by,
+                                     size_t party, const struct removal *removal, struct arena *a)
+{
+    const struct bytes text = p->parties[party]->text;
     bool *tables = arena_new(a, p->table_count + 1, sizeof(bool));
     bool *families = arena_new(a, p->family_count + 1, sizeof(bool));
     bool *events = arena_new(a, p->event_count + 1, sizeof(bool));
@@ -187,12 +202,20 @@ static struct rules_viewer viewer_of(const struct rules_program *p, const struct
             join(families, by[i].families, p->family_count);
         }
     }
+    for (size_t i = 0; i < p->table_count; i++) {
+        tables[i] =
+            tables[i] && !is_removed(removal, RULES_SUBJECT_TABLE, p->tables[i]->name, text);
+    }
+    for (size_t i = 0; i < p->family_count; i++) {
+        families[i] =
+            families[i] && !is_removed(removal, RULES_SUBJECT_ACCOUNT, p->families[i]->name, text);
+    }
     for (size_t i = 0; i < p->event_count; i++) {
         events[i] = holds_all(tables, by[i].tables, p->table_count) &&
                     holds_all(families, by[i].families, p->family_count);
     }
     return (struct rules_viewer){.name = arena_copy(a, p->parties[party]->name),
-                                 .party = arena_copy(a, p->parties[party]->text),
+                                 .party = arena_copy(a, text),
                                  .tables = tables,
                                  .families = families,
                                  .events = events};
@@ -223,7 +246,17 @@ static bool family_bears_party(const struct family *family)
 
 struct rules_rights rules_rights_of(const struct rules_program *program, struct arena *a)
 {
+    return rules_rights_under(program, bytes_text(""), NULL, a);
+}
+
+struct rules_rights rules_rights_under(const struct rules_program *program, struct bytes source,
+                                       const struct rules_policy *policy, struct arena *a)
+{
     require(program != NULL);
+    const struct removal removal = {
+        .policy = policy,
+        .all = policy == NULL && rules_policy_language(source) >= RULES_POLICY_REMOVING,
+    };
     struct rules_viewer *viewers = arena_new(a, program->party_count + 1, sizeof(*viewers));
     struct touched *by = arena_new(a, program->event_count + 1, sizeof(*by));
     bool *tables = arena_new(a, program->table_count + 1, sizeof(*tables));
@@ -232,7 +265,7 @@ struct rules_rights rules_rights_of(const struct rules_program *program, struct 
         by[i] = touched_by(program, program->events[i], a);
     }
     for (size_t i = 0; i < program->party_count; i++) {
-        viewers[i] = viewer_of(program, by, i, a);
+        viewers[i] = viewer_of(program, by, i, &removal, a);
     }
     for (size_t i = 0; i < program->table_count; i++) {
         tables[i] = bears_party(program->tables[i]->row);

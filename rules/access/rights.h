@@ -5,7 +5,8 @@
  *
  * A party may sign an event that is signed by it, or by anyone as `who` where the source says `who
  * == it`. Tables of other contracts (`uses`) grant no permission. A table whose rows refer to no
- * party is readable only by named parties. */
+ * party is readable only by named parties. A read policy's `only` removes permissions of the first
+ * kind. */
 #ifndef RULES_ACCESS_RIGHTS_H
 #define RULES_ACCESS_RIGHTS_H
 
@@ -29,5 +30,13 @@ struct rules_rights {
 
 /* All of it lives in the arena, and outlives the program. */
 struct rules_rights rules_rights_of(const struct rules_program *program, struct arena *a);
+
+struct rules_policy;
+
+/* The same, less what the program's policy removes: the data, and the decision of each event that
+ * touches it. `policy` is NULL if there is none, or if its `source` does not compile. Such a source
+ * leaves header parties nothing if its language has `only`. */
+struct rules_rights rules_rights_under(const struct rules_program *program, struct bytes source,
+                                       const struct rules_policy *policy, struct arena *a);
 
 #endif

@@ -129,9 +129,10 @@ static const char *check_assertion(const void *ctx, struct machine *m, const str
     if ((by_contract || rules_policy_allows(t->policy, &item, &reader, NULL)) == a->reads) {
         return NULL;
     }
-    return arena_printf(m->arena, "%.*s %s %.*s%s", BYTES_ARG(a->reader),
-                        a->reads ? "does not read" : "reads", BYTES_ARG(a->source),
-                        by_contract ? " by the contract itself; a policy only adds readers" : "");
+    return arena_printf(
+        m->arena, "%.*s %s %.*s%s", BYTES_ARG(a->reader), a->reads ? "does not read" : "reads",
+        BYTES_ARG(a->source),
+        by_contract ? " by the contract itself; 'only' can remove a header party's right" : "");
 }
 
 void rules_policy_test_run(const struct rules_policy *policy, size_t index, int64_t *steps,
@@ -140,7 +141,8 @@ void rules_policy_test_run(const struct rules_policy *policy, size_t index, int6
     require(policy != NULL);
     struct arena arena;
     arena_init(&arena, RULES_SIGHT_ARENA_MAX);
-    const struct rules_rights rights = rules_rights_of(policy->program, &arena);
+    const struct rules_rights rights =
+        rules_rights_under(policy->program, bytes_text(""), policy, &arena);
     const struct policy_test test = {policy, {.program = policy->program, .sight = &rights}};
     test_run_with(policy->program, index, &(struct test_assertions){check_assertion, &test}, steps,
                   ret);

@@ -9,6 +9,7 @@
 #include "ledger/query/committed.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/days.h"
+#include "ledger/state/level.h"
 #include "ledger/state/read_policies.h"
 #include "ledger/state/settings.h"
 #include "rules/access/subjects.h"
@@ -19,8 +20,9 @@
 struct cached_rights {
     struct cached_rights *next;
     uint64_t version, newest;
-    uint64_t revision;    /* of the policy */
-    uint32_t compilation; /* of the program that the policy refers to */
+    uint64_t revision, newest_revision; /* of their policies */
+    uint32_t level;                     /* of the ledger; 0: nothing is loaded */
+    uint32_t compilation;               /* of the program that the policy refers to */
     struct rules_rights rights;
     struct arena arena;          /* of the rights */
     struct rules_policy *policy; /* owned; NULL: none, or it does not compile */
@@ -50,25 +52,36 @@ void sights_done(struct sights *s)
     *s = (struct sights){.state = NULL};
 }
 
-/* If the policy cannot be read, the revision stays 0 and the next call retries. */
-static void load_policy(const struct ledger *l, const struct ledger_contract *c,
-                        struct cached_rights *cached)
+/* Compiles a version's policy, if it has a valid one, and returns the rights under it. If the
+ * policy cannot be read, *ret_revision is 0, so that the next call retries. */
+static struct rules_rights load_rights(const struct ledger *l, const struct ledger_contract *c,
+                                       struct arena *a, struct rules_policy **ret_policy,
+                                       uint64_t *ret_revision)
 {
+    const bool enforces_only = ledger_level(l) >= LEVEL_4;
     struct ledger_read_policy stored = {.revision = 0};
     struct rules_diag diag;
     struct errtext why;
-    struct arena a;
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
-    if (failed(ledger_read_policy(l, c->name, c->version, &a, &stored, &why))) {
+    *ret_policy = NULL;
+    if (failed(ledger_read_policy(l, c->name, c->version, a, &stored, &why))) {
         log_error("cannot load the read policy of %.*s: %s", (int)c->name.size,
                   (const char *)c->name.data, why.text);
+        stored.text = bytes_text(enforces_only ? "access 2" : ""); /* it may have had `only` */
+    } else if (!enforces_only && rules_policy_language(stored.text) >= RULES_POLICY_REMOVING) {
+        log_warn("the read policy of %.*s has no effect below feature level 4", (int)c->name.size,
+                 (const char *)c->name.data);
+        stored.text = bytes_text(""); /* as on a node of release 0.3 */
     } else if (stored.text.size > 0 &&
-               failed(rules_policy_compile(c->program, stored.text, &cached->policy, &diag))) {
-        log_warn("the read policy of %.*s adds no readers until it is replaced: line %u: %s",
-                 (int)c->name.size, (const char *)c->name.data, diag.line, diag.message);
+               failed(rules_policy_compile(c->program, stored.text, ret_policy, &diag))) {
+        log_warn("the read policy of %.*s adds no readers%s until it is replaced: line %u: %s",
+                 (int)c->name.size, (const char *)c->name.data,
+                 rules_policy_language(stored.text) >= RULES_POLICY_REMOVING
+                     ? ", and removes all inferred rights of the header's parties,"
+                     : "",
+                 diag.line, diag.message);
     }
-    cached->revision = stored.revision;
-    arena_done(&a);
+    *ret_revision = stored.revision;
+    return rules_rights_under(c->program, stored.text, *ret_policy, a);
 }
 
 /* Renumbers a viewer's tables and account families for the newest version. Clients read all that
@@ -100,33 +113,46 @@ static struct rules_viewer renumber(struct rules_viewer viewer, const struct rul
     return viewer;
 }
 
-static struct cached_rights *cached_new(const struct ledger_contract *in_force,
-                                        const struct ledger_contract *newest)
+static void cached_load(struct cached_rights *cached, const struct ledger *l,
+                        const struct ledger_contract *in_force,
+                        const struct ledger_contract *newest)
 {
-    struct cached_rights *cached = mem_new(1, sizeof *cached);
     struct arena *a = &cached->arena;
-    cached->version = in_force->version;
-    cached->newest = newest->version;
-    arena_init(a, (size_t)3 * RULES_SIGHT_ARENA_MAX); /* two versions and the renumbered copy */
-    cached->rights = rules_rights_of(newest->program, a);
-    if (in_force->version != newest->version) {
-        const struct rules_rights own = rules_rights_of(in_force->program, a);
-        const struct rules_book book = {newest->program, &cached->rights, NULL};
-        struct rules_viewer *viewers = arena_new(a, own.viewer_count + 1, sizeof *viewers);
-        for (size_t i = 0; i < own.viewer_count; i++) {
-            viewers[i] = renumber(own.viewers[i], in_force->program, &book, a);
-        }
-        cached->rights.viewers = viewers;
-        cached->rights.viewer_count = own.viewer_count;
+    struct rules_policy *pending_policy = NULL;
+    rules_policy_free(cached->policy);
+    arena_reset(a);
+    cached->level = ledger_level(l);
+    cached->rights = load_rights(l, in_force, a, &cached->policy, &cached->revision);
+    cached->newest_revision = cached->revision;
+    if (in_force->version == newest->version) {
+        return;
     }
-    return cached;
+    const struct rules_rights own = cached->rights;
+    cached->rights = load_rights(l, newest, a, &pending_policy, &cached->newest_revision);
+    rules_policy_free(pending_policy);
+    const struct rules_book book = {newest->program, &cached->rights, NULL};
+    struct rules_viewer *viewers = arena_new(a, own.viewer_count + 1, sizeof *viewers);
+    for (size_t i = 0; i < own.viewer_count; i++) {
+        viewers[i] = renumber(own.viewers[i], in_force->program, &book, a);
+    }
+    cached->rights.viewers = viewers;
+    cached->rights.viewer_count = own.viewer_count;
+}
+
+static bool is_current(const struct cached_rights *cached, const struct ledger *l,
+                       const struct contract_entry *in_force)
+{
+    const struct bytes name = in_force->is.name;
+    return cached->level == ledger_level(l) && cached->compilation == in_force->compilations &&
+           cached->revision == ledger_read_policy_revision(l, name, cached->version) &&
+           (cached->newest == cached->version ||
+            cached->newest_revision == ledger_read_policy_revision(l, name, cached->newest));
 }
 
 static const struct cached_rights *rights_of(struct node *n, const struct contract_entry *in_force,
                                              const struct ledger_contract *newest)
 {
     const struct ledger_contract *c = &in_force->is;
-    const uint64_t revision = ledger_read_policy_revision(n->ledger, c->name, c->version);
     struct cached_rights *first = map_get(&n->sights.contracts, c->name);
     if (first != NULL && first->newest != newest->version) {
         cached_free(first);
@@ -137,15 +163,16 @@ static const struct cached_rights *rights_of(struct node *n, const struct contra
         cached = cached->next;
     }
     if (cached == NULL) {
-        cached = cached_new(c, newest);
-        cached->next = first;
+        cached = mem_new(1, sizeof *cached);
+        *cached =
+            (struct cached_rights){.next = first, .version = c->version, .newest = newest->version};
+        /* Two versions, the renumbered copy, and the policies' sources. */
+        arena_init(&cached->arena, (size_t)4 * RULES_SIGHT_ARENA_MAX);
         (void)map_put(&n->sights.contracts, c->name, cached);
     }
-    if (cached->revision != revision || cached->compilation != in_force->compilations) {
-        rules_policy_free(cached->policy);
-        cached->policy = NULL;
+    if (!is_current(cached, n->ledger, in_force)) {
         cached->compilation = in_force->compilations;
-        load_policy(n->ledger, c, cached);
+        cached_load(cached, n->ledger, c, newest);
     }
     return cached;
 }

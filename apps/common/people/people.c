@@ -155,6 +155,7 @@ static const char *cell_text(struct reading *r, const struct row *row, enum peop
 /* A member has a row for each meter. Each may repeat her details or leave them out. */
 static void merge(struct findings *f, struct person *first, const struct person *again)
 {
+    first->repeated_at = again->at.line;
     for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         if (first->cells[c][0] == '\0') {
             first->cells[c] = again->cells[c];

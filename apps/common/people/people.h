@@ -38,7 +38,8 @@ enum people_column {
 struct person {
     const char *cells[PEOPLE_COLUMNS]; /* "": blank, or no such column */
     struct place at;                   /* of the row */
-    bool is_role;                      /* the party is named by its role; see people_bind_roles */
+    uint64_t repeated_at; /* the line of her last further row in a member list; 0: none */
+    bool is_role;         /* the party is named by its role; see people_bind_roles */
 };
 
 struct people {

@@ -64,7 +64,7 @@ export async function amend(schema: SchemaReply, { effective, terms, withdraw }:
   if (templateHash(text) !== templateHash(before)) throw new UserError(t("council.propose.custom"));
   // The read policy of that period is carried over, since it may not be the template's.
   const policy = decode(base.policy).replace(
-    /^(access\s+1\s+for\s+version)\s+\d+/m,
+    /^(access\s+\d+\s+for\s+version)\s+\d+/m,
     `$1 ${version + 1n}`,
   );
   const args = Object.entries(policy ? { policy, text } : { text }).map(([name, value]) => ({

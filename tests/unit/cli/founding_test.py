@@ -244,12 +244,15 @@ def levels(folder):
 
     check(made("--level", "1") == made(level=1) == (1, False), "level 1 is there for who asks")
     check(made("--draft") == made(level=3, draft=True) == (3, False), "--draft is passed over")
+    check(made("--level", "4", "--draft") == (4, True), "a draft level marks the ledger")
     check(made() == (3, False), "a description of the first release founds at level 3")
     for options, told in ((["--level", "2"], False), ([], True)):
         said = run("genesis", "create", "--from", "level.json", "--out", "told.bin", *options,
                    cwd=folder)
         check(("level: 1" in said) == told, "the level is explained only when it is the default")
-    check("1 to 3" in run("genesis", "create", "--from", "level.json", "--level", "4", "--draft",
+    check("add --draft" in run("genesis", "create", "--from", "level.json", "--level", "4",
+                               cwd=folder, code=2), "a draft level must be asked for")
+    check("1 to 4" in run("genesis", "create", "--from", "level.json", "--level", "5", "--draft",
                           cwd=folder, code=2), "an unknown level")
     sign("level")
     with open(f"{folder}/level.bin", "rb") as f:

@@ -84,12 +84,18 @@ static void expect_compile(struct bytes text, const char *message)
 }
 
 #define ALLOW HEADER "allow \"a\" on "
+#define ONLY "access 2 for version 1 only \"o\" on "
 
 static void errors_name_their_cause(void **unused)
 {
     static const char *const CASES[][2] = {
         {"", "'access' is expected"},
-        {"access 2", "only the policy language"},
+        {"access 3", "the policy languages are"},
+        {HEADER "only \"o\" on table file", "'only' needs 'access 2'"},
+        {ONLY "emit sent", "'only' takes tables and accounts"},
+        {ONLY "table other", "only its own contract's data"},
+        {ONLY "table file to office", "add them with 'allow'"},
+        {ONLY "table file, page, account fee", NULL},
         {"access 1 for version 2", "for version 2, but t.t is at version 1"},
         {HEADER "table x [a: int] {}", "a statement is expected"},
         {HEADER "allow \"a\\nb\"", "one line of plain text"},
@@ -297,7 +303,7 @@ static void embedded_tests_fail_with_a_reason(void **unused)
          "a does not read argument send.pin(payee: \"a\")"},
         {"then \"a\" does not read file[1]", "the row file[1] does not exist; add it with 'given'"},
         {"given staff[\"a\"] = { grade: 1 } then \"a\" does not read staff[\"a\"]",
-         "a reads staff[\"a\"] by the contract itself; a policy only adds readers"},
+         "a reads staff[\"a\"] by the contract itself; 'only' can remove a header party's right"},
     };
     for (size_t i = 0; i < COUNT(CASES); i++) {
         char text[256];

@@ -1,5 +1,6 @@
 /* Who sees what of a contract, by its text. */
 #include "helper.h"
+#include "rules/access/policy.h"
 #include "rules/access/rights.h"
 
 static const char TEXT[] =
@@ -72,8 +73,57 @@ static void test_need_to_know(void **state)
     (void)state;
 }
 
+#define ONLY "access 2 for version 1 only \"o\" on table claim, account purse "
+
+static void test_policy_removes_data_and_its_events(void **state)
+{
+    static const struct {
+        const char *policy;
+        const char *office, *clerk; /* what each reads in full */
+        bool office_reads_pay;
+    } CASES[] = {
+        {ONLY, "limit fund ", "minute limit fund ", false},
+        {ONLY "allow \"a\" on table claim, account purse to office", "claim limit purse fund ",
+         "minute limit fund ", true},
+        {ONLY "allow \"a\" on table claim to everybody", "claim limit fund ",
+         "claim minute limit fund ", false},
+        {ONLY "allow \"a\" on table claim to office if this.no > 1", "limit fund ",
+         "minute limit fund ", false},
+        /* These do not compile. */
+        {"// note\n" ONLY "\t", "", "", false},
+        {"\xEF\xBB\xBF"
+         "access // note\n 30 for version 1",
+         "", "", false},
+        {"// access 2\naccess 1 for version 9", "claim limit purse fund ",
+         "claim minute limit purse fund ", true},
+    };
+    enum { EVENT_PAY = 1, EVENT_LIMIT_IT = 2 };
+    struct law law = law_compile(TEXT);
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        const struct bytes source = bytes_text(CASES[i].policy);
+        struct rules_policy *policy = NULL;
+        struct rules_diag diag;
+        struct arena a;
+        arena_init(&a, 1 << 16);
+        assert_int_equal(failed(rules_policy_compile(law.program, source, &policy, &diag)), i >= 4);
+        const struct rules_rights s = rules_rights_under(law.program, source, policy, &a);
+        assert_named(law.program, s.viewers[0].tables, s.viewers[0].families, CASES[i].office);
+        assert_named(law.program, s.viewers[1].tables, s.viewers[1].families, CASES[i].clerk);
+        assert_int_equal(s.viewers[0].events[EVENT_PAY], CASES[i].office_reads_pay);
+        assert_int_equal(s.viewers[0].events[EVENT_LIMIT_IT], CASES[i].office[0] != '\0');
+        assert_named(law.program, s.table_bears, s.family_bears, "agreed claim purse ");
+        rules_policy_free(policy);
+        arena_done(&a);
+    }
+    law_done(&law);
+    (void)state;
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_need_to_know)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_need_to_know),
+        cmocka_unit_test(test_policy_removes_data_and_its_events),
+    };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,12 @@
+/* Refuses a read policy that a ledger would store, but not enforce. */
+#ifndef CLI_COMMON_POLICY_LEVEL_H
+#define CLI_COMMON_POLICY_LEVEL_H
+
+#include "base/bytes.h"
+#include "base/err.h"
+
+/* INVALID: the policy is `access 2` and the level is below 4. Such a policy is never left out with
+ * a notice, because more would be readable than its author intends. */
+err policy_level_check(struct bytes text, uint32_t level, struct errtext *reterr) ERR_MUST_USE;
+
+#endif
