@@ -40,6 +40,10 @@ class World:
             (c.holder, c.guardian) == (holder, agent) and c.acts and self.covers_today(c)
             for c in tables["custody"].values())
 
+    def successor(self, contract, issued):
+        row = self.tables[contract]["successor"][issued.type, issued.issuer]
+        return row.who if row.since <= self.today else None
+
     def serves(self, _this, who):
         return self.tables["care-office"]["officer"][who, ].until >= self.today
 
@@ -150,13 +154,17 @@ def local(_w, t, h):
 
 
 def mandates(w, t, _h):
-    yield "table issuer", EVERYBODY
-    yield ("table attestation suspension mandate latest custody placed consent",
+    def successor(x):
+        return w.successor("mandates", t["attestation"][x.id, ])
+
+    yield "table issuer successor", EVERYBODY
+    yield ("table attestation suspension mandate latest lineup custody placed consent",
            to(lambda x: x.holder, w.guards))
     yield ("table passed_on suspension card, emit revoked ends_soon suspended in_doubt resumed",
            to(lambda x: t["attestation"][x.id, ].holder, w.guards),
            to(lambda x: t["attestation"][x.id, ].agent),
-           to(lambda x: t["attestation"][x.id, ].issuer))
+           to(lambda x: t["attestation"][x.id, ].issuer), to(successor))
+    yield "table attestation", to(successor)
 
 
 def market(_w, t, h):
