@@ -74,6 +74,13 @@ static void add_bookings(struct search *s)
             s->other_account_day = b->day;
         }
     }
+    /* A payment that was taken out keeps its amount, so that other formats are recognized. */
+    for (struct movement *v = s->all; v < s->all + s->count; v++) {
+        const struct match_booking *b = v->cents == 0 ? match_booked(s->match, v->ref) : NULL;
+        if (b != NULL && match_booked(s->match, match_ref(s->match, v->ref, "u", 1)) != NULL) {
+            v->cents = b->cents;
+        }
+    }
     for (size_t i = 0; i < s->match->order_count; i++) {
         const struct match_order *o = &s->match->orders[i];
         struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(s->match, o->ref) : NULL;

@@ -106,7 +106,7 @@ static void take_rest(struct match *m, struct line l, int64_t returned,
     }
     const struct match_word *w = word_on(m, l.ref);
     w = w != NULL ? w : inherited;
-    if (match_take_split(m, &l, w)) {
+    if (match_take_change(m, &l, w)) {
         return;
     }
     const struct match_booking *booked = match_booked(m, l.ref);
@@ -595,7 +595,7 @@ static void take_line(struct match *m, struct line *l)
     if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL) {
         o->return_code = p->reason; /* also if an earlier import has booked the return */
     }
-    if (match_doubles_take(m, l, w, o) || match_take_split(m, l, w)) {
+    if (match_doubles_take(m, l, w, o) || match_take_change(m, l, w)) {
         return;
     }
     if (l->whole || match_booked(m, l->ref) != NULL) {

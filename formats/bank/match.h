@@ -4,7 +4,7 @@
  * An entry is booked under its reference, its payments under REF#1, REF#2, the fee in a return
  * under REF#f, a correction under REF#u1 (undone) and REF#r1 (booked again), a share of a split
  * under REF#s1 (undone: REF#v1). So the same entry gives the same references whenever it is read,
- * and what is there makes no step.
+ * and what is there makes no step. A payment that is undone and not booked again counts as skipped.
  *
  * If several contracts share the bank account, every `who` outside a struct match_contract is
  * CONTRACT/WHO. A booking that repeats another contract's is undone under REF#d.
@@ -53,6 +53,7 @@ struct match_step {
     const char *of;    /* the booking that it undoes; NULL: none */
     bool with_next;    /* both steps or none */
     bool surplus;      /* `of` repeats the booking of another contract */
+    bool removal;      /* the user takes `of` out of the books */
     const struct camt_payment *payment;
 };
 
@@ -88,9 +89,11 @@ struct match_word {
     const char *to; /* a party, an order or a batch */
     struct match_share *shares;
     bool distinct; /* it is not a duplicate */
+    bool undo;     /* it is skipped even if it is booked */
     size_t share_count;
     const char *alias; /* set: the reference that the payment has in another format */
     bool used;         /* set: the statements have this reference */
+    bool stays_booked; /* set: it was to be skipped, but is booked */
 };
 
 /* An invoice, a bill or another demand for payment. */

@@ -146,8 +146,9 @@ struct standing {
     const char *undo_refs[CORRECTIONS_MAX + 1];
     size_t count;
     int64_t cents;
-    uint32_t last_share;
+    uint32_t last_share, next_correction;
     bool booked;
+    bool removed; /* the user has taken it out */
 };
 
 static void add_standing(struct standing *s, struct match_booking *b, const char *undo_ref)
@@ -160,16 +161,21 @@ static void add_standing(struct standing *s, struct match_booking *b, const char
     }
 }
 
-static void find_standing(struct match *m, const char *ref, struct standing *s)
+static void find_standing(struct match *m, const struct line *l, struct standing *s)
 {
-    uint32_t no = 0;
-    struct match_booking *b = last_correction(m, ref, &no);
-    add_standing(s, b, match_ref(m, ref, "u", no));
-    for (no = 1; no <= CORRECTIONS_MAX && (b = match_booked(m, match_ref(m, ref, "s", no))) != NULL;
-         no++) {
-        add_standing(s, b, match_ref(m, ref, "v", no));
+    const char *ref = l->ref;
+    struct match_booking *b = last_correction(m, ref, &s->next_correction);
+    const char *undo_ref = match_ref(m, ref, "u", s->next_correction);
+    add_standing(s, b, undo_ref);
+    for (uint32_t no = 1;
+         no <= CORRECTIONS_MAX && (b = match_booked(m, match_ref(m, ref, "s", no))) != NULL; no++) {
+        undo_ref = match_ref(m, ref, "v", no);
+        add_standing(s, b, undo_ref);
         s->last_share = no;
     }
+    s->removed = s->count == 0 && match_booked(m, undo_ref) != NULL;
+    s->booked |= l->whole || (l->movement->booked && l->movement->entry->count == 1 &&
+                              strchr(ref, '#') == NULL);
 }
 
 /* Its order would stay booked, and a return could no longer be matched. */
@@ -192,7 +198,7 @@ static void match_split(struct match *m, const struct line *l, const struct matc
     char texts[2][SEPA_AMOUNT_SIZE];
     int64_t sum = 0;
     size_t same = 0;
-    find_standing(m, l->ref, &s);
+    find_standing(m, l, &s);
     for (size_t i = 0; i < count; i++) {
         sum += shares[i].cents;
         for (size_t k = 0; k < s.count; k++) {
@@ -200,9 +206,7 @@ static void match_split(struct match *m, const struct line *l, const struct matc
                     llabs(s.bookings[k]->cents) == shares[i].cents;
         }
     }
-    const bool booked =
-        s.booked || l->whole ||
-        (l->movement->booked && l->movement->entry->count == 1 && strchr(l->ref, '#') == NULL);
+    const bool booked = s.booked && !s.removed;
     if (sum != llabs(l->cents)) {
         match_leave(m, l,
                     arena_printf(&m->arena, "the shares add up to %s, but the payment is %s",
@@ -229,11 +233,60 @@ static void match_split(struct match *m, const struct line *l, const struct matc
     }
 }
 
-bool match_take_split(struct match *m, const struct line *l, const struct match_word *w)
+/* ---- payments that are taken out ---- */
+
+static void take_out(struct match *m, const struct line *l, const struct standing *s)
 {
+    if (s->cents != l->cents || settles_order(m, l) || s->next_correction > CORRECTIONS_MAX) {
+        match_leave(m, l,
+                    "an order, a batch, a return or a returned payment cannot be taken out; omit "
+                    "this --undo, or move a single payment with --assign");
+        return;
+    }
+    struct line one = *l;
+    for (size_t k = 0; k < s->count; k++) {
+        one.ref = s->undo_refs[k];
+        struct match_step *step = match_undo(m, one, s->bookings[k]);
+        step->with_next = k + 1 < s->count;
+        step->removal = true;
+    }
+    m->skipped_cents += l->cents;
+}
+
+/* It stays out until the user assigns it. `to` may be NULL. */
+static void take_removed(struct match *m, const struct line *l, const struct standing *s,
+                         const char *to)
+{
+    if (to == NULL) {
+        m->skipped_cents += l->cents;
+    } else if (map_get(&m->by_id, bytes_text(to)) != NULL ||
+               map_get(&m->by_batch, bytes_text(to)) != NULL) {
+        match_leave(m, l, "it was taken out with --undo, and can be assigned only to a party");
+    } else if (s->last_share > 0) {
+        match_split(m, l, &(struct match_share){to, llabs(l->cents)}, 1);
+    } else {
+        struct line again = *l;
+        again.ref = match_ref(m, l->ref, "r", s->next_correction);
+        match_book(m, &again, to);
+    }
+}
+
+bool match_take_change(struct match *m, const struct line *l, const struct match_word *w)
+{
+    struct standing s = {.count = 0};
+    find_standing(m, l, &s);
+    const bool skips = w != NULL && w->to == NULL && w->share_count == 0 && !w->distinct;
+    /* A skipped duplicate from another format also leads here, and its original should stay. */
+    if (skips && !w->undo && s.booked && !s.removed && duplicates_find(m, w->ref) == l->movement) {
+        m->words[w - m->words].stays_booked = true;
+    }
     if (w != NULL && w->share_count > 0) {
         match_split(m, l, w->shares, w->share_count);
-    } else if (match_booked(m, match_ref(m, l->ref, "s", 1)) == NULL) {
+    } else if (s.removed) {
+        take_removed(m, l, &s, w == NULL ? NULL : w->to);
+    } else if (skips && w->undo && s.booked) {
+        take_out(m, l, &s);
+    } else if (s.last_share == 0) {
         return false;
     } else if (w != NULL && w->to != NULL) {
         match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);

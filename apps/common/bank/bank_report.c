@@ -74,6 +74,24 @@ static json_t *report_doubles(struct report *u)
     return all;
 }
 
+/* Command lines are repeated, so a --skip must not undo what was booked after it was written. */
+static json_t *report_not_skipped(const struct match *m)
+{
+    json_t *refs = json_array();
+    for (size_t i = 0; i < m->word_count; i++) {
+        const char *ref = m->words[i].ref;
+        if (m->words[i].stays_booked) {
+            json_array_append_new(refs, json_string(ref));
+            complain(EXIT_DONE,
+                     "warning: --skip '%s' changes nothing, because that payment is already "
+                     "booked; to take it out, give --undo '%s' instead, or move it with "
+                     "--assign '%s=WHO'",
+                     ref, ref, ref);
+        }
+    }
+    return refs;
+}
+
 /* Entries of these statements that were booked earlier as one payment, and not as an order. */
 static json_t *report_correctable(struct report *u)
 {
@@ -101,8 +119,8 @@ static json_t *report_correctable(struct report *u)
 
 static void tell_step(struct report *u, const struct match_step *s)
 {
-    const char *what = (s->with_next || s->surplus) && s->of != NULL ? "undone"
-                       : s->of != NULL                               ? "returned"
+    const char *what = (s->with_next || s->surplus || s->removal) && s->of != NULL ? "undone"
+                       : s->of != NULL                                             ? "returned"
                        : s->batch != NULL     ? s->booking.cents > 0 ? "collected" : "paid"
                        : s->booking.cents > 0 ? "received"
                                               : "charged";
@@ -301,6 +319,7 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_t *report = make_report(&u);
     const bool equal = json_is_true(json_object_get(report, "equal"));
     json_object_set_new(report, "double_bookings", report_doubles(&u));
+    json_object_set_new(report, "not_skipped", report_not_skipped(outcome->match));
     json_object_set(report, "other_contracts", outcome->account->others);
     if (outcome->dry) {
         json_object_set_new(report, "correctable", report_correctable(&u));

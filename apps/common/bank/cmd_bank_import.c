@@ -20,6 +20,7 @@ static const struct option OPTIONS[] = {
     {"split", "REF=WHO:AMOUNT", "one share of a payment; the shares must add up to it", true},
     {"distinct", "REF", "book a possible duplicate as a separate payment", true},
     {"skip", "REF", "skip a duplicate or unrelated payment; 'fees' skips all fees", true},
+    {"undo", "REF", "take a booked payment out again; later imports skip it", true},
     {"column", "FIELD=HEADING",
      "a table's column, by heading or number; fields include\ndate, amount, credit, debit, name, "
      "iban and text",
@@ -112,6 +113,9 @@ static err take_words(struct importing *u)
     for (size_t i = 0; (text = given_each(g, "distinct", i)) != NULL; i++) {
         word_for(m, text)->distinct = true;
     }
+    for (size_t i = 0; (text = given_each(g, "undo", i)) != NULL; i++) {
+        m->words[m->word_count++] = (struct match_word){.ref = text, .undo = true};
+    }
     for (size_t i = 0; (text = given_each(g, "skip", i)) != NULL; i++) {
         if (strcmp(text, "fees") == 0) {
             m->skips_fees = true;
@@ -149,6 +153,9 @@ static bool words_conflict(const struct match_word *a, const struct match_word *
 {
     if (a->alias == NULL || b->alias == NULL || strcmp(a->alias, b->alias) != 0) {
         return false;
+    }
+    if (a->undo != b->undo) {
+        return true;
     }
     return a->to == NULL || b->to == NULL ? a->to != b->to : strcmp(a->to, b->to) != 0;
 }
