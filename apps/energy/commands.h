@@ -4,7 +4,7 @@
 
 #include "cli/common/command.h"
 
-extern const struct command BILL, COMMUNITY_CLOSE, COMMUNITY_NEW, IMPORT_READINGS, IMPORT_LIST,
-    IMPORT_MEMBERS;
+extern const struct command BILL, COMMUNITY_BOOKS, COMMUNITY_CLOSE, COMMUNITY_NEW, IMPORT_READINGS,
+    IMPORT_LIST, IMPORT_MEMBERS;
 
 #endif

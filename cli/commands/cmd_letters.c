@@ -7,6 +7,7 @@
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
+#include "apps/energy/books/statement.h"
 #include "apps/tax/tax.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
@@ -17,12 +18,15 @@ enum { LETTER_BYTES_MAX = 1 << 30 };
 static const struct letter_kind INVITATION = {"invitation", NULL, NULL, false};
 
 static const struct letter_kind *const KINDS[] = {
-    &INVITATION, &LETTER_REMITTANCE, &LETTER_TAX_NOTICE, &LETTER_TAX_REMINDER, NULL,
+    &INVITATION,          &LETTER_REMITTANCE, &LETTER_TAX_NOTICE,
+    &LETTER_TAX_REMINDER, &LETTER_STATEMENT,  NULL,
 };
 
 static const struct option OPTIONS[] = {
     {"people", "FILE", "people list (CSV or .xlsx); default: the sender's stored list", false},
     {"to", "PARTY", "only letters to this party", true},
+    {"member", "PARTY", "the same as --to", true},
+    {"overdue", NULL, "statements only to those with an overdue amount, as a reminder", false},
     {"date", "DATE", "date of the letters (YYYY-MM-DD); default: today", false},
     {"out", "DIR", "write one PDF file per letter to this directory", false},
     {"mail", "DIR", "write one e-mail (.eml) per letter to this directory", false},
@@ -171,6 +175,9 @@ static int write_letters(const struct given *g, struct letters *l)
         return complain(EXIT_USAGE, "unknown kind of letter '%s'; choose from: %s", g->arguments[0],
                         known);
     }
+    if (l->overdue && *kind != &LETTER_STATEMENT) {
+        return complain(EXIT_USAGE, "--overdue is only for the kind `statement`");
+    }
     if (*kind != &INVITATION) {
         l->contract = g->arguments[1];
         return write_from_ledger(g, *kind, l);
@@ -184,10 +191,14 @@ static int write_letters(const struct given *g, struct letters *l)
 static int run(const struct given *g)
 {
     struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL,
-                        .to = given_all(g, "to"),
+                        .to = given_all(g, given_has(g, "member") ? "member" : "to"),
+                        .overdue = given_has(g, "overdue"),
                         .date_given = given_has(g, "date"),
                         .local = given_has(g, "local")};
     const char *date = given_value(g, "date");
+    if (given_has(g, "member") && given_has(g, "to")) {
+        return complain(EXIT_USAGE, "--member is the same as --to: use only one of them");
+    }
     if (!reader_language(given_value(g, "lang"), &l.locale.language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
     }
@@ -219,8 +230,10 @@ const struct command LETTERS = {
     "  tax-notice CONTRACT [WHICH]  a YEAR, bill:NUMBER, or those issued since a DATE\n"
     "  tax-reminder CONTRACT [WHICH]  the same, for reminders that are still unpaid\n"
     "  remittance CONTRACT [BATCH]  the care claims in each transfer; default: open ones\n"
+    "  statement CONTRACT [PERIOD]  each account of an energy community; default: this year\n"
     "  invitation CODES [CONTRACT]  from the file that `import invitations` wrote",
     OPTIONS,
     "  concordat letters tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"
+    "  concordat letters statement solar.sonnental --overdue --mail reminders\n"
     "  concordat letters invitation codes.csv --people people.csv --pdf letters.pdf\n",
     run};

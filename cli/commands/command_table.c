@@ -27,6 +27,7 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_NEW,
     &COMMUNITY_NEW,
     &COMMUNITY_CLOSE,
+    &COMMUNITY_BOOKS,
     &CONTRACT_DEPLOY,
     &CONTRACT_POLICY,
     &CONTRACT_LIST,

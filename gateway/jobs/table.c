@@ -147,6 +147,14 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, 0},
         {"date", JOB_WORD, 0},
         {"reissue", JOB_FLAG, 0},
+        {"overdue", JOB_FLAG, 0},
+    }},
+    {"statement", JOB_ANYBODY, "letters statement --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"selection", JOB_WORD, JOB_ARGUMENT},
+        {"to", JOB_PARTY, JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
+        {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"tax-notice", JOB_ANYBODY, "letters tax-notice --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
@@ -188,6 +196,7 @@ static const struct job JOBS[] = {
         {"fees", JOB_TEXT, 0},
         {"assign", JOB_TEXT, JOB_MANY},
         {"skip", JOB_TEXT, JOB_MANY},
+        {"undo", JOB_TEXT, JOB_MANY},
         {"split", JOB_TEXT, JOB_MANY},
         {"distinct", JOB_TEXT, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
@@ -206,6 +215,15 @@ static const struct job JOBS[] = {
         {"price", JOB_WORD, 0},
         {"monthly-fee", JOB_WORD, 0},
         {"shares", JOB_WORD, 0},
+    }},
+    {"community-books", JOB_MANAGERS, "community books --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"period", JOB_WORD, JOB_ARGUMENT},
+        {"from", JOB_WORD, 0},
+        {"to", JOB_WORD, 0},
+        {"account", JOB_TEXT, JOB_MANY},
+        {"people", JOB_FILE, JOB_STORED},
+        {"lang", JOB_WORD, 0},
     }},
     {"community-close", JOB_MANAGERS, "community close --json --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -34,4 +34,7 @@ struct bytes rules_party_in_role(const struct rules_program *program, struct byt
 /* The value of a string term on a day; empty if there is none. */
 struct bytes rules_term_text(const struct rules_program *program, struct bytes name, int32_t day);
 
+/* The value of an int or amount term on a day, in its measure's quanta; 0 if there is none. */
+int64_t rules_term_number(const struct rules_program *program, struct bytes name, int32_t day);
+
 #endif

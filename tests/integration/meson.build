@@ -59,6 +59,7 @@ foreach name, call : {
   'own_community': [files('own_community.py'), []],
   'real_community_setup': [files('own_community.py'), ['--data', 'real']],
   'member_dates': [files('member_dates.py'), []],
+  'community_books': [files('community_books.py'), []],
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],

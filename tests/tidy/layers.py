@@ -34,7 +34,7 @@ SUBFOLDERS = {
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "apps/common": [".", "people", "archive", "directory", "lists", "bank", "letters"],
     "apps/ballot": ["format", "election", "."],
-    "apps/energy": ["meter", "bill", "invoice", "import", "billing", "."],
+    "apps/energy": ["meter", "bill", "invoice", "import", "billing", "books", "."],
     "cli": ["genesis", "recovery", "authoring", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }

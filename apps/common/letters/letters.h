@@ -21,6 +21,7 @@ struct letters {
     struct option_values to; /* the recipients; empty: all */
     bool local;              /* a follower may answer */
     bool date_given;
+    bool overdue;             /* only to those with an overdue amount */
     struct issuing issuing;   /* has the sender and the people list */
     struct issuing_plan plan; /* of the current letter */
     int64_t total_cents;      /* a kind adds each letter's amount, for the summary */

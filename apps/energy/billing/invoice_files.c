@@ -19,6 +19,7 @@ struct writing {
     const struct invoice_run *run;
     struct locale locale; /* its arena is reset after each invoice */
     struct journal journal;
+    struct journal_chart chart;
     struct document_output *output;
     struct buf content;
     struct errtext why;
@@ -36,22 +37,6 @@ const char *invoice_file_stem(struct arena *a, const char *period, const struct 
         id = in->short_number;
     }
     return output_stem(a, arena_printf(a, "%s-%s-%s", period, invoice_recipient(in)->party, id));
-}
-
-static err read_account(struct writing *w, const char *given)
-{
-    const char *keys = "";
-    for (enum journal_account i = 0; i < JOURNAL_ACCOUNTS; i++) {
-        const char *key = journal_account_key(i);
-        const size_t size = strlen(key);
-        if (strncmp(given, key, size) == 0 && given[size] == '=' && given[size + 1] != '\0') {
-            w->journal.numbers[i] = given + size + 1;
-            return err_ok();
-        }
-        keys = arena_printf(w->locale.arena, "%s %s", keys, key);
-    }
-    return err_fail(&w->why, ERR_INVALID, "--account %s: expected NAME=NUMBER; the names are%s",
-                    given, keys);
 }
 
 static err save(struct writing *w, const char *path)
@@ -151,7 +136,8 @@ static err write_tables(struct writing *w)
 {
     const struct invoice_run *run = w->run;
     const struct sheet lines = register_lines(run->invoices, run->count, &w->locale);
-    const struct sheet journal = journal_sheet(&w->journal, &w->locale);
+    const struct sheet journal =
+        journal_sheet(journal_entries(&w->journal, w->locale.arena), &w->chart, &w->locale);
     const struct sheet all[] = {register_documents(run->invoices, run->count, &w->locale), lines,
                                 journal};
     TRY(write_table(w, w->options->xlsx, ".xlsx", all, sizeof all / sizeof *all));
@@ -174,7 +160,7 @@ static err write_all(struct writing *w)
                         "--issued-since %s: expected a date such as 2026-07-01", since);
     }
     for (size_t i = 0; i < options->accounts.count; i++) {
-        TRY(read_account(w, options->accounts.items[i]));
+        TRY(journal_chart_set(&w->chart, options->accounts.items[i], w->locale.arena, &w->why));
     }
     TRY(output_open(&paths, &w->output, &w->why));
     TRY(output_make_folder(options->xml, &w->why));

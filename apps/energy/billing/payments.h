@@ -18,6 +18,19 @@ struct payments {
     size_t count;
 };
 
+/* The parties whose money is no member's: the present and earlier holders of two roles. */
+struct payment_roles {
+    struct law_parties community, tax_office;
+};
+
+/* The names last as long as the law. DENIED, TIMEOUT. */
+err payments_read_roles(struct law *law, struct payment_roles *ret) ERR_MUST_USE;
+enum journal_role payments_role(const struct payment_roles *roles, const char *party);
+
+/* The ledger marks a payment and its return alike. Of two such payments of one party with opposite
+ * amounts, this takes the later one for the return. It reorders the list. */
+void payments_find_reversals(struct payments all);
+
 /* Reads those that the profile may see into the month's arena. INVALID, DENIED, TIMEOUT. */
 err payments_read(struct law *law, const struct payment_query *query, struct bill_month *month,
                   struct payments *ret) ERR_MUST_USE;

@@ -1,9 +1,11 @@
-/* The community's double-entry journal: one balanced entry for each document and payment. */
+/* The community's double-entry journal: one balanced entry for each document, payment and
+ * adjustment. Amounts are in cents. */
 #ifndef APPS_ENERGY_INVOICE_JOURNAL_H
 #define APPS_ENERGY_INVOICE_JOURNAL_H
 
 #include "apps/energy/bill/sheets.h"
 #include "apps/energy/invoice/invoice.h"
+#include "base/err.h"
 
 enum journal_account {
     JOURNAL_BANK,
@@ -17,27 +19,117 @@ enum journal_account {
     JOURNAL_VAT_PAID,
     JOURNAL_SELLERS_VAT, /* collected as their agent */
     JOURNAL_EXCISE,
+    JOURNAL_EXPENSES,  /* the bank's fees, and what else the community spends for itself */
+    JOURNAL_OWN_MONEY, /* what it receives for itself, or moves to another of its accounts */
+    JOURNAL_OPENING,
+    JOURNAL_BAD_DEBTS,
+    JOURNAL_DONATIONS,
     JOURNAL_ACCOUNTS,
 };
 
+enum journal_kind {
+    ENTRY_INVOICE, /* also its credit and debit notes */
+    ENTRY_SELF_BILLED,
+    ENTRY_RECEIPT,
+    ENTRY_PAYOUT,
+    ENTRY_RETURN,  /* undoes an earlier payment */
+    ENTRY_EXPENSE, /* of the community itself */
+    ENTRY_OPENING, /* this and the following are adjustments */
+    ENTRY_WRITE_OFF,
+    ENTRY_DONATION,
+    ENTRY_SALE,
+    ENTRY_PURCHASE,
+    ENTRY_KINDS,
+};
+
+/* Whose money it is. */
+enum journal_role { ROLE_MEMBER, ROLE_TAX_OFFICE, ROLE_COMMUNITY };
+
 struct journal_payment {
     const char *party, *name, *reference;
+    enum journal_role role;
     int32_t day;
-    int64_t cents; /* positive: received from the member */
-    bool is_vat;   /* with the tax office */
+    int64_t cents; /* positive: received */
+    bool ordered;  /* it carries out an order of the contract, or returns such a payment */
+    bool undone;   /* it was returned, or is a return */
+    bool reversal; /* it is a return */
+};
+
+struct journal_adjustment {
+    const char *party, *name, *reason;
+    enum journal_kind kind;
+    int32_t day, due;  /* due: NO_DAY if at once */
+    int64_t owed, tax; /* changes of what the party owes, and of the VAT that is due */
+    int64_t rate;
+    bool reverse; /* the buyer owes the VAT */
 };
 
 struct journal {
     const struct invoice *invoices; /* drafts are skipped */
     const struct journal_payment *payments;
-    size_t invoice_count, payment_count;
-    const char *numbers[JOURNAL_ACCOUNTS]; /* in the user's chart of accounts; NULL: the key */
+    const struct journal_adjustment *adjustments;
+    size_t invoice_count, payment_count, adjustment_count;
 };
 
-/* "output-vat". */
-const char *journal_account_key(enum journal_account account);
+/* Amounts are positive if the party owes more. It refers to one item of its journal. */
+struct journal_entry {
+    enum journal_kind kind;
+    enum journal_role role;
+    const char *party, *name;
+    const char *reference; /* a document's number, the bank's reference, or "" */
+    int32_t day, due;      /* due: NO_DAY if at once */
+    int64_t owed;
+    int64_t net, tax; /* their sum is `owed`; both are 0 for a payment */
+    const struct invoice *invoice;
+    const struct journal_payment *payment;
+    const struct journal_adjustment *adjustment;
+};
 
-/* Ordered by date and document, in the locale's arena. */
-struct sheet journal_sheet(const struct journal *j, const struct locale *locale);
+struct journal_entries {
+    struct journal_entry *list;
+    size_t count;
+};
+
+struct journal_posting {
+    enum journal_account account;
+    const char *party, *name, *text;
+    int64_t cents; /* positive: a debit */
+    int64_t rate;  /* or FIGURE_UNKNOWN */
+    struct journal_posting *next;
+};
+
+/* The user's chart of accounts. NULL: the account's key. */
+struct journal_chart {
+    const char *numbers[JOURNAL_ACCOUNTS];
+};
+
+/* "output-vat"; and its number in the chart, or else that key. */
+const char *journal_account_key(enum journal_account account);
+const char *journal_account_number(const struct journal_chart *chart, enum journal_account account);
+const char *journal_account_name(const struct locale *locale, enum journal_account account);
+
+/* "write_off". Adjustments have the contract's names. */
+const char *journal_kind_key(enum journal_kind kind);
+
+/* Reads NAME=NUMBER, which must outlive the chart. INVALID. */
+err journal_chart_set(struct journal_chart *chart, const char *given, struct arena *a,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+/* Whether it belongs in a VAT return. Balances, gifts and write-offs without VAT do not. */
+bool journal_is_taxable(const struct journal_adjustment *x);
+
+/* Ordered by date, then documents, payments and adjustments; in the arena. */
+struct journal_entries journal_entries(const struct journal *j, struct arena *a);
+
+/* "Invoice"; "Write-off: moved abroad". */
+const char *journal_entry_text(const struct locale *locale, const struct journal_entry *entry);
+
+/* In the locale's arena; NULL if nothing moves. A document needs its lines. */
+const struct journal_posting *journal_postings(const struct journal_entry *entry,
+                                               const struct locale *locale);
+
+/* One row for each posting, in the locale's arena. */
+struct sheet journal_sheet(struct journal_entries entries, const struct journal_chart *chart,
+                           const struct locale *locale);
 
 #endif

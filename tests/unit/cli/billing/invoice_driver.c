@@ -78,11 +78,12 @@ static int run(const struct given *g)
         if (NUMBER("cents") == 0) {
             invoices[r.count++] = read_invoice(j, &people, &a);
         } else {
-            payments[r.payment_count++] = (struct journal_payment){.party = TEXT("party"),
-                                                                   .reference = TEXT("reference"),
-                                                                   .day = DAY("day"),
-                                                                   .cents = NUMBER("cents"),
-                                                                   .is_vat = FLAG("is_vat")};
+            payments[r.payment_count++] =
+                (struct journal_payment){.party = TEXT("party"),
+                                         .reference = TEXT("reference"),
+                                         .day = DAY("day"),
+                                         .cents = NUMBER("cents"),
+                                         .role = FLAG("is_vat") ? ROLE_TAX_OFFICE : ROLE_MEMBER};
         }
     }
     const struct bill_options options = cmd_bill_options(g);

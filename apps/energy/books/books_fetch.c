@@ -1,0 +1,481 @@
+#include "apps/energy/books/books_fetch.h"
+
+#include <stdlib.h>
+
+#include "apps/common/people/contacts.h"
+#include "apps/energy/billing/payments.h"
+#include "apps/energy/billing/seller.h"
+#include "base/limits.h"
+#include "base/require.h"
+#include "cli/common/contract_zone.h"
+#include "clients/core/state_cache.h"
+#include "rules/host/lookup.h"
+
+enum {
+    KEY_BYTES_MAX = 1 << 12,
+    DAY_S = 86400,
+    FRIDAY = 5,
+    WEEK_DAYS = 7,
+    YEAR_MIN = 2000,
+    YEAR_MAX = 2200,
+    ATTEMPTS = 3, /* the tables are read one by one, and an event may come between two */
+};
+
+/* Its lines restate the whole period, and its totals are the difference to the previous one. */
+struct revision {
+    struct invoice invoice;
+    struct invoice_line *lines;
+    size_t line_count;
+    const struct revision *previous;
+    struct revision *next;
+};
+
+struct fetch {
+    struct law *law;
+    const struct books_query *query;
+    struct bill_source source;
+    struct arena *arena;
+    struct payment_roles roles;
+    struct mirror *mirror;
+    struct map parties;   /* struct books_party, also for the roles */
+    struct map revisions; /* by their key; the latest also without its number */
+    struct revision *first, **end;
+    struct journal journal;
+    struct journal_adjustment *adjustments;
+    struct books books;
+};
+
+err books_parse_period(const char *text, struct arena *a, struct books_range *ret,
+                       const char **ret_name, struct errtext *reterr)
+{
+    struct seller_period period;
+    if (!seller_period_parse(text, &period) || civil_day_split(period.first).year < YEAR_MIN ||
+        civil_day_split(period.first).year > YEAR_MAX) {
+        return err_fail(reterr, ERR_INVALID,
+                        "a period is written 2026-07, 2026-Q3 or 2026, not '%s'", text);
+    }
+    *ret = (struct books_range){period.first, seller_month(period, period.months) - 1};
+    *ret_name = seller_period_text(a, period);
+    return err_ok();
+}
+
+int32_t books_today(const struct law *law)
+{
+    const struct civil_time now = {.seconds = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S)};
+    int32_t today = 0;
+    if (civil_time_day(now, contract_zone(law_today(law)), &today) != NUM_OK) {
+        today = (int32_t)(now.seconds / DAY_S);
+    }
+    return today;
+}
+
+/* ---- rows ---- */
+
+static const char *copy_field(struct fetch *f, struct table_row *row, const char *name)
+{
+    return field_has(row, name) ? arena_text(f->arena, bytes_text(field_text(row, name))) : NULL;
+}
+
+/* NULL if the query excludes her. */
+static struct books_party *party_named(struct fetch *f, const char *name)
+{
+    struct books_party *p = map_get(&f->parties, bytes_text(name));
+    if (p == NULL && option_selects(&f->query->options->members, name)) {
+        p = arena_new(f->arena, 1, sizeof *p);
+        p->party = arena_text(f->arena, bytes_text(name));
+        p->name = contacts_find(f->query->people, p->party, f->arena).name;
+        p->reminded = p->pay_by = NO_DAY;
+        (void)map_put(&f->parties, bytes_text(name), p);
+    }
+    return p;
+}
+
+static struct books_party *party_of(struct fetch *f, struct table_row *row)
+{
+    return party_named(f, field_text(row, "who"));
+}
+
+static void on_member(void *ctx, struct table_row *row)
+{
+    (void)party_of(ctx, row);
+}
+
+/* Revision 0 stands for the latest. */
+static struct bytes revision_key(struct fetch *f, struct table_row *row, int64_t revision)
+{
+    return bytes_text(arena_printf(f->arena, "%d %s %s %lld", field_day(row, "period"),
+                                   field_text(row, "who"), field_text(row, "side"),
+                                   (long long)revision));
+}
+
+static void on_document(void *ctx, struct table_row *row)
+{
+    struct fetch *f = ctx;
+    const struct books_party *p = party_of(f, row);
+    if (p == NULL) {
+        return;
+    }
+    struct revision *r = arena_new(f->arena, 1, sizeof *r);
+    const struct contact recipient = {.party = p->party, .name = p->name};
+    r->invoice = (struct invoice){.self_billed = strcmp(field_text(row, "side"), "made") == 0,
+                                  .number = copy_field(f, row, "number"),
+                                  .corrects = copy_field(f, row, "cites"),
+                                  .issued = field_day(row, "issued"),
+                                  .due = field_day(row, "due"),
+                                  .first = field_day(row, "period"),
+                                  .net = field_money(row, "net"),
+                                  .tax = field_money(row, "tax")};
+    *(r->invoice.self_billed ? &r->invoice.seller : &r->invoice.buyer) = recipient;
+    r->previous = map_put(&f->revisions, revision_key(f, row, 0), r);
+    (void)map_put(&f->revisions, revision_key(f, row, field_int(row, "revision")), r);
+    *f->end = r;
+    f->end = &r->next;
+    f->journal.invoice_count++;
+}
+
+static void on_line(void *ctx, struct table_row *row)
+{
+    struct fetch *f = ctx;
+    struct revision *r = map_get(&f->revisions, revision_key(f, row, field_int(row, "revision")));
+    if (r == NULL) {
+        return;
+    }
+    struct invoice_line line = {.item = ITEM_CHARGE,
+                                .text = copy_field(f, row, "text"),
+                                .net = field_money(row, "net"),
+                                .rate = field_rate(row, "rate"),
+                                .reverse = field_true(row, "reverse")};
+    for (enum invoice_item i = 0; i < INVOICE_ITEMS; i++) {
+        if (strcmp(field_text(row, "kind"), SELLER_ITEMS[i]) == 0) {
+            line.item = i;
+        }
+    }
+    r->lines = source_grow(f->arena, r->lines, r->line_count, sizeof line);
+    r->lines[r->line_count++] = line;
+}
+
+/* A late correction has the time of an invoice, and a weekend moves it to Monday. */
+static int32_t adjustment_due(const struct fetch *f, enum journal_kind kind, int32_t day)
+{
+    const int64_t due =
+        day + rules_term_number(law_today(f->law), bytes_text("payment_days"), books_today(f->law));
+    if ((kind != ENTRY_SALE && kind != ENTRY_PURCHASE) || !civil_day_valid(due)) {
+        return NO_DAY;
+    }
+    const int32_t weekday = civil_day_weekday((int32_t)due);
+    return (int32_t)due + (weekday > FRIDAY ? WEEK_DAYS + 1 - weekday : 0);
+}
+
+static void on_adjustment(void *ctx, struct table_row *row)
+{
+    struct fetch *f = ctx;
+    const struct books_party *p = party_of(f, row);
+    enum journal_kind kind = ENTRY_OPENING;
+    while (kind < ENTRY_KINDS && strcmp(journal_kind_key(kind), field_text(row, "kind")) != 0) {
+        kind++;
+    }
+    if (kind == ENTRY_KINDS) {
+        field_reject(row, "kind");
+    } else if (p != NULL) {
+        const size_t at = f->journal.adjustment_count++;
+        f->adjustments = source_grow(f->arena, f->adjustments, at, sizeof *f->adjustments);
+        f->adjustments[at] =
+            (struct journal_adjustment){.party = p->party,
+                                        .name = p->name,
+                                        .reason = copy_field(f, row, "reason"),
+                                        .kind = kind,
+                                        .day = field_day(row, "day"),
+                                        .due = adjustment_due(f, kind, field_day(row, "day")),
+                                        .owed = field_money(row, "owed"),
+                                        .tax = field_money(row, "tax"),
+                                        .rate = field_rate(row, "rate")};
+    }
+}
+
+/* An adjustment records only its rate. A party's rows come by date, so her last one decides. */
+static void on_taxation(void *ctx, struct table_row *row)
+{
+    const struct fetch *f = ctx;
+    const bool of_purchases = strcmp(field_text(row, "side"), "made") == 0;
+    for (size_t i = 0; i < f->journal.adjustment_count; i++) {
+        struct journal_adjustment *x = &f->adjustments[i];
+        const bool taxed = x->kind != ENTRY_OPENING && x->kind != ENTRY_DONATION;
+        if (taxed && (x->kind == ENTRY_PURCHASE) == of_purchases &&
+            strcmp(x->party, field_text(row, "who")) == 0 && x->day >= field_day(row, "since")) {
+            x->reverse = x->rate == 0 && field_true(row, "reverse");
+        }
+    }
+}
+
+/* Only a batch has the direction of its orders, and a member does not read it. So transfers are
+ * her open orders less her direct debits. */
+static void on_order(void *ctx, struct table_row *row)
+{
+    struct books_party *p = party_of(ctx, row);
+    if (p != NULL && strcmp(field_text(row, "state"), "open") == 0) {
+        p->being_paid += field_money(row, "amount");
+    }
+}
+
+static void on_pending_debit(void *ctx, struct table_row *row)
+{
+    struct books_party *p = party_of(ctx, row);
+    if (p != NULL) {
+        p->being_collected = field_money(row, "amount");
+        p->being_paid -= p->being_collected;
+    }
+}
+
+static void on_reminder(void *ctx, struct table_row *row)
+{
+    struct books_party *p = party_of(ctx, row);
+    if (p != NULL && field_day(row, "day") > p->reminded) {
+        p->reminded = field_day(row, "day");
+        p->pay_by = field_day(row, "pay_by");
+    }
+}
+
+static err fail_partial(struct fetch *f)
+{
+    const struct bytes organiser = rules_party_in_role(law_today(f->law), bytes_text("organiser"));
+    return err_fail(&f->law->session->why, ERR_DENIED,
+                    "this profile reads only part of the books of %s; use that of %s", f->law->name,
+                    arena_text(f->arena, organiser));
+}
+
+static err read_rows(struct fetch *f, const char *table, const char *prefix,
+                     void (*on_row)(void *, struct table_row *))
+{
+    const bool whole = f->query->whole != NULL;
+    const struct table_scan scan = {
+        f->source.newest, table, prefix, whole ? ROWS_VISIBLE : ROWS_OPTIONAL, on_row, f};
+    const err e = source_read(&f->source, &scan);
+    if (whole && (f->source.sifted || session_is_hidden(f->law->session, e))) {
+        return fail_partial(f);
+    }
+    return e;
+}
+
+static bool needs_lines(const struct fetch *f, const struct invoice *in)
+{
+    const struct books_range *range = f->query->whole;
+    return range != NULL && in->issued >= range->first && in->issued <= range->last;
+}
+
+/* Documents arrive ordered by their period. */
+static err read_lines(struct fetch *f)
+{
+    int32_t period = NO_DAY;
+    for (const struct revision *r = f->first; r != NULL; r = r->next) {
+        if (needs_lines(f, &r->invoice) && r->invoice.first != period) {
+            char key[CIVIL_DATE_TEXT_MAX];
+            period = r->invoice.first;
+            civil_day_print(period, key);
+            TRY(read_rows(f, "line", key, on_line));
+        }
+    }
+    return err_ok();
+}
+
+static err read_tables(struct fetch *f)
+{
+    const struct payment_query of_all_time = {INT32_MIN, INT32_MAX, f->query->options,
+                                              f->query->people};
+    struct payments payments;
+    TRY(payments_read_roles(f->law, &f->roles));
+    TRY(read_rows(f, "member", NULL, on_member));
+    TRY(read_rows(f, "document", NULL, on_document));
+    TRY(read_lines(f));
+    if (program_has_field(f->source.newest, "adjustment", "owed")) { /* since version 2 */
+        TRY(read_rows(f, "adjustment", NULL, on_adjustment));
+        TRY(read_rows(f, "taxation", NULL, on_taxation));
+    }
+    TRY(read_rows(f, "bank_item", NULL, on_order));
+    TRY(read_rows(f, "bank_asked", NULL, on_pending_debit));
+    TRY(read_rows(f, "reminder", NULL, on_reminder));
+    TRY(payments_read(f->law, &of_all_time, f->source.month, &payments));
+    f->journal.adjustments = f->adjustments;
+    f->journal.payments = payments.list;
+    f->journal.payment_count = payments.count;
+    return err_ok();
+}
+
+/* ---- entries ---- */
+
+/* A correction takes back the lines before it, so that a changed rate moves between totals. */
+static struct invoice with_lines(const struct revision *r, struct arena *a)
+{
+    const size_t before = r->previous == NULL ? 0 : r->previous->line_count;
+    struct invoice in = r->invoice;
+    struct invoice_line *lines = arena_new(a, r->line_count + before + 1, sizeof *lines);
+    for (size_t i = 0; i < r->line_count; i++) {
+        lines[in.line_count++] = r->lines[i];
+    }
+    for (size_t i = 0; i < before; i++) {
+        struct invoice_line *l = &lines[in.line_count++];
+        *l = r->previous->lines[i];
+        l->billed_before = true;
+        l->net = -l->net;
+    }
+    in.lines = lines;
+    return in;
+}
+
+static err make_invoices(struct fetch *f)
+{
+    struct invoice *all = arena_new(f->arena, f->journal.invoice_count + 1, sizeof *all);
+    f->journal.invoices = all;
+    for (const struct revision *r = f->first; r != NULL; r = r->next) {
+        struct invoice *in = all++;
+        *in = needs_lines(f, &r->invoice) ? with_lines(r, f->arena) : r->invoice;
+        if (needs_lines(f, in) && !invoice_adds_up(f->arena, in)) {
+            return err_fail(&f->law->session->why, ERR_CONFLICT,
+                            "the lines of %s do not add up to its totals; have %s examined",
+                            in->number, f->law->name);
+        }
+    }
+    return err_ok();
+}
+
+static void distribute_entries(struct fetch *f)
+{
+    const struct journal_entries all = f->books.entries;
+    for (size_t i = 0; i < all.count; i++) {
+        struct journal_entries *hers = &party_named(f, all.list[i].party)->entries;
+        hers->list = source_grow(f->arena, hers->list, hers->count, sizeof *hers->list);
+        hers->list[hers->count++] = all.list[i];
+    }
+}
+
+static int by_party(const void *left, const void *right)
+{
+    return strverscmp(((const struct books_party *)left)->party,
+                      ((const struct books_party *)right)->party);
+}
+
+static void list_parties(struct fetch *f)
+{
+    struct books *b = &f->books;
+    struct bytes name;
+    void *value = NULL;
+    b->parties = arena_new(f->arena, f->parties.count + 1, sizeof *b->parties);
+    for (size_t at = 0; map_next(&f->parties, &at, &name, &value);) {
+        const struct books_party *p = value;
+        if (payments_role(&f->roles, p->party) == ROLE_MEMBER) {
+            b->parties[b->party_count++] = *p;
+        }
+    }
+    qsort(b->parties, b->party_count, sizeof *b->parties, by_party);
+}
+
+/* ---- the ledger's accounts ---- */
+
+static err read_balance(struct fetch *f, const char *account, int64_t *ret)
+{
+    const struct rules_store *store = mirror_store(f->mirror);
+    struct buf key;
+    size_t family = 0;
+    buf_init_in(&key, f->arena, KEY_BYTES_MAX);
+    TRY(rules_account_key(f->source.newest, bytes_text(account), &key, &family,
+                          &f->law->session->why));
+    arena_reset(&f->law->session->arena);
+    *ret = store->balance(store->ctx, buf_bytes(&key));
+    return mirror_failure(f->mirror);
+}
+
+static const char *wallet_of(struct fetch *f, const char *party)
+{
+    return arena_printf(f->arena, "wallet[\"%s\"]", party);
+}
+
+static err check_account(struct fetch *f, const char *account, int64_t expected)
+{
+    int64_t balance = 0;
+    TRY(read_balance(f, account, &balance));
+    if (balance != expected) {
+        return err_fail(&f->law->session->why, ERR_CONFLICT,
+                        "the books do not agree with the ledger: %s/%s has %s EUR, but documents, "
+                        "payments and adjustments give %s EUR. Repeat this when nobody is billing "
+                        "or importing; if it stays, compare with the account's statement",
+                        f->law->name, account,
+                        locale_digits(f->arena, balance, EUR_DECIMALS, EUR_DECIMALS),
+                        locale_digits(f->arena, expected, EUR_DECIMALS, EUR_DECIMALS));
+    }
+    return err_ok();
+}
+
+/* A transfer leaves the wallet when it is ordered, but counts as paid only when it is booked. */
+static int64_t expected_wallet(const struct books_party *p)
+{
+    return -books_amount(p->entries, INT32_MAX, INT32_MAX).owed - p->being_paid;
+}
+
+/* Declared VAT has moved on to the tax office's wallet. */
+static err check_totals(struct fetch *f)
+{
+    int64_t vat_due = 0;
+    int64_t at_bank = 0;
+    for (size_t i = 0; i < f->books.entries.count; i++) {
+        const struct journal_entry *entry = &f->books.entries.list[i];
+        vat_due += entry->tax;
+        at_bank -= entry->payment == NULL ? 0 : entry->payment->cents;
+    }
+    for (size_t i = 0; i < f->roles.tax_office.count; i++) {
+        const struct books_party *p =
+            party_named(f, arena_text(f->arena, f->roles.tax_office.names[i]));
+        int64_t wallet = 0;
+        TRY(read_balance(f, wallet_of(f, p->party), &wallet));
+        vat_due -= wallet - expected_wallet(p);
+    }
+    TRY(check_account(f, "vat_due", vat_due));
+    return check_account(f, "at_bank", at_bank);
+}
+
+static err fetch_once(struct fetch *f)
+{
+    struct books *b = &f->books;
+    TRY(read_tables(f));
+    TRY(make_invoices(f));
+    b->partial = f->source.sifted;
+    b->today = books_today(f->law);
+    b->entries = journal_entries(&f->journal, f->arena);
+    distribute_entries(f);
+    list_parties(f);
+    for (const struct books_party *p = b->parties; p < b->parties + b->party_count; p++) {
+        TRY(check_account(f, wallet_of(f, p->party), expected_wallet(p)));
+    }
+    return f->query->whole == NULL ? err_ok() : check_totals(f);
+}
+
+err books_fetch(struct law *law, const struct books_query *query, struct bill_month *month,
+                struct books *ret)
+{
+    require(query->whole == NULL || query->options->members.count == 0);
+    if (!seller_supports(law)) {
+        return err_fail(&law->session->why, ERR_INVALID,
+                        "%s is not made from the community template; `concordat bill` writes its "
+                        "bills and journal",
+                        law->name);
+    }
+    for (int attempt = 1;; attempt++) {
+        struct fetch f = {.law = law,
+                          .query = query,
+                          .source = {.session = law->session,
+                                     .month = month,
+                                     .newest = law->programs[0],
+                                     .local = query->options->local},
+                          .arena = &month->arena,
+                          .mirror = mirror_new(law->session, law->programs[0])};
+        f.end = &f.first;
+        const err e = fetch_once(&f);
+        mirror_free(f.mirror);
+        map_done(&f.parties);
+        map_done(&f.revisions);
+        if (!failed(e)) {
+            *ret = f.books;
+        }
+        if (!err_is(e, ERR_CONFLICT) || attempt == ATTEMPTS) {
+            return e;
+        }
+    }
+}

@@ -1,0 +1,251 @@
+#include "apps/energy/books/statement.h"
+
+#include "apps/common/letters/letters.h"
+#include "apps/energy/books/books_fetch.h"
+#include "rules/host/lookup.h"
+#include "rules/model/civil.h"
+
+struct statement {
+    const struct books_party *party;
+    int32_t today;
+    struct books_range range; /* ends today at the latest */
+    struct journal_entries entries;
+    int64_t opening, closing;
+    int64_t balance; /* today */
+    struct books_request request;
+    bool is_reminder;
+};
+
+static const char *day_text(struct arena *a, int32_t day)
+{
+    char text[CIVIL_DATE_TEXT_MAX];
+    return arena_text(a, bytes_of(text, civil_day_print(day, text)));
+}
+
+/* Without a period: this year, and back to the oldest debt. */
+static struct statement statement_of(const struct books_party *p, const struct books_range *period,
+                                     int32_t today)
+{
+    struct statement st = {.party = p, .today = today, .range = {today, today}};
+    if (period != NULL) {
+        st.range = (struct books_range){period->first, period->last < today ? period->last : today};
+    } else {
+        const int32_t debt = books_oldest_debt(p->entries);
+        while (civil_day_split(st.range.first - 1).year == civil_day_split(today).year) {
+            st.range.first--;
+        }
+        st.range.first = debt != NO_DAY && debt < st.range.first ? debt : st.range.first;
+    }
+    st.entries = books_select(p->entries, st.range);
+    st.opening = books_amount(p->entries, st.range.first - 1, today).owed;
+    st.closing = books_amount(p->entries, st.range.last, today).owed;
+    st.balance = books_amount(p->entries, INT32_MAX, today).owed;
+    st.request = books_request(p, today);
+    return st;
+}
+
+/* ---- the letter ---- */
+
+static const char *word(const struct document *d, const struct translation *w)
+{
+    return locale_word(&d->locale, w);
+}
+
+static const char *entry_text(const struct document *d, const struct journal_entry *entry)
+{
+    const struct locale *locale = &d->locale;
+    if (entry->payment != NULL) {
+        const struct translation *own = entry->kind == ENTRY_RECEIPT ? SAY_RECEIVED : SAY_PAID_OUT;
+        return word(d, entry->kind == ENTRY_RETURN ? SAY_RETURNED : own);
+    }
+    const char *text = journal_entry_text(locale, entry);
+    if (entry->invoice != NULL) {
+        text = arena_printf(locale->arena, "%s %s", text, entry->reference);
+    }
+    return entry->owed <= 0 || entry->due == NO_DAY
+               ? text
+               : arena_printf(locale->arena, "%s\n%s", text,
+                              SAID(locale, SAY_DUE_ON, locale_date(locale, entry->due)));
+}
+
+static void put_balance(struct document *d, int32_t day, int64_t cents)
+{
+    DOCUMENT_ROW(d, STYLE_STRONG, SAID(&d->locale, SAY_BALANCE_ON, locale_day(&d->locale, day)),
+                 locale_money(&d->locale, cents));
+}
+
+static void put_entries(struct document *d, const struct statement *st)
+{
+    const struct locale *locale = &d->locale;
+    int64_t balance = st->opening;
+    document_table(d, "llrr");
+    DOCUMENT_ROW(d, STYLE_HEADING, word(d, LABEL_DATE), word(d, SAY_DESCRIPTION),
+                 word(d, SAY_AMOUNT), word(d, SAY_BALANCE));
+    DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_OPENING), locale_money(locale, balance));
+    for (size_t i = 0; i < st->entries.count; i++) {
+        const struct journal_entry *entry = &st->entries.list[i];
+        balance += entry->owed;
+        DOCUMENT_ROW(d, STYLE_NORMAL, locale_date(locale, entry->day), entry_text(d, entry),
+                     locale_money(locale, entry->owed), locale_money(locale, balance));
+    }
+    put_balance(d, st->range.last, st->closing);
+    if (st->balance != st->closing) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_LATER_ENTRIES),
+                     locale_money(locale, st->balance - st->closing), "");
+        put_balance(d, st->today, st->balance);
+    }
+    if (st->request.overdue > 0) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_OVERDUE),
+                     locale_money(locale, st->request.overdue));
+    }
+}
+
+static void put_amount(struct document *d, const struct translation *sentence, int64_t cents)
+{
+    if (cents > 0) {
+        document_text(d, STYLE_NORMAL, SAID(&d->locale, sentence, locale_money(&d->locale, cents)));
+    }
+}
+
+/* One amount with one deadline: what is overdue, or else what is not due yet. */
+static int64_t requested(const struct statement *st)
+{
+    return st->request.overdue > 0 ? st->request.overdue : st->request.not_due;
+}
+
+static void put_payment(struct document *d, const struct statement *st)
+{
+    const struct locale *locale = &d->locale;
+    const struct books_party *p = st->party;
+    const struct books_request *request = &st->request;
+    put_amount(d, SAY_COLLECTED, p->being_collected);
+    put_amount(d, SAY_BEING_PAID, p->being_paid);
+    if (request->pay_by != NO_DAY) {
+        document_text(d, STYLE_NORMAL,
+                      SAID(locale, SAY_REMINDED, locale_day(locale, p->reminded),
+                           locale_day(locale, request->pay_by)));
+    }
+    put_amount(d, SAY_NOT_DUE, request->not_due);
+    if (requested(st) > 0 && payment_has_mandate(d)) {
+        payment_put_debit(d, &(struct payment){requested(st), NO_DAY, NULL});
+    } else if (requested(st) > 0) {
+        const int32_t due = request->pay_by >= st->today ? request->pay_by : NO_DAY;
+        payment_put_transfer(d, &(struct payment){requested(st), due, p->party});
+    } else if (p->being_collected == 0) {
+        document_text(d, STYLE_STRONG, document_phrase(d, PHRASE_NOTHING_TO_PAY));
+    }
+    if (requested(st) > 0) {
+        document_text(d, STYLE_SMALL, word(d, SAY_PAID_MEANWHILE));
+    }
+}
+
+static void compose(struct document *d, const struct statement *st)
+{
+    const struct locale *locale = &d->locale;
+    document_title(d, word(d, st->is_reminder ? SAY_REMINDER : SAY_STATEMENT));
+    document_fact(d, document_phrase(d, PHRASE_MEMBER), st->party->party);
+    if (st->is_reminder) {
+        put_amount(d, SAY_REMINDER_LEAD, st->request.overdue);
+    }
+    document_text(d, STYLE_NORMAL,
+                  SAID(locale, SAY_STATEMENT_LEAD, locale_day(locale, st->range.first),
+                       locale_day(locale, st->range.last)));
+    put_entries(d, st);
+    put_payment(d, st);
+}
+
+/* ---- issuing ---- */
+
+/* All that the letter shows of the ledger, in any language. A stored format. */
+static const char *state_of(struct arena *a, const struct statement *st)
+{
+    const char *state =
+        arena_printf(a, "%d %d %lld %lld %lld %lld %lld %lld %d", st->range.first, st->range.last,
+                     (long long)st->opening, (long long)st->balance, (long long)st->request.overdue,
+                     (long long)st->request.not_due, (long long)st->party->being_collected,
+                     (long long)st->party->being_paid, st->request.pay_by);
+    for (size_t i = 0; i < st->entries.count; i++) {
+        const struct journal_entry *entry = &st->entries.list[i];
+        state = arena_printf(a, "%s; %d %s %lld %s", state, entry->day,
+                             journal_kind_key(entry->kind), (long long)entry->owed,
+                             entry->adjustment == NULL ? "" : entry->adjustment->reason);
+    }
+    return state;
+}
+
+/* Each day's letter is a document of its own, since a later one does not replace it. */
+static err write_statement(struct letters *l, const struct statement *st, const char *period)
+{
+    struct arena *a = &l->arena;
+    const char *party = st->party->party;
+    const char *name =
+        arena_printf(a, "%s-%s%s%s-%s", day_text(a, l->date), period, period[0] == '\0' ? "" : "-",
+                     st->is_reminder ? "reminder" : "statement", party);
+    const struct letter letter = {.id = {"statement", name, party, ""},
+                                  .state = state_of(a, st),
+                                  .asks_payment = requested(st) > 0};
+    TRY(letters_begin(l, &letter));
+    compose(&l->document, st);
+    l->total_cents += requested(st);
+    return letters_end(l, name);
+}
+
+static err check_recipients(struct letters *l, const struct books *b)
+{
+    for (size_t i = 0; i < l->to.count; i++) {
+        size_t k = 0;
+        while (k < b->party_count && strcmp(b->parties[k].party, l->to.items[i]) != 0) {
+            k++;
+        }
+        if (k == b->party_count) {
+            return err_fail(&l->session.why, ERR_NOT_FOUND,
+                            "%s has no member '%s' whose account this profile reads", l->contract,
+                            l->to.items[i]);
+        }
+    }
+    return err_ok();
+}
+
+static err write_selected(struct letters *l, struct bill_month *month)
+{
+    const struct bill_options options = {.members = l->to, .local = l->local};
+    const struct books_query query = {&options, &l->issuing.list.people, NULL};
+    struct books_range period = {NO_DAY, NO_DAY};
+    const char *period_name = "";
+    struct books b;
+    if (l->selection != NULL) {
+        TRY(books_parse_period(l->selection, &month->arena, &period, &period_name,
+                               &l->session.why));
+    }
+    TRY(books_fetch(&l->law, &query, month, &b));
+    TRY(check_recipients(l, &b));
+    if (period.first > b.today) {
+        return err_fail(&l->session.why, ERR_INVALID, "%s has not begun yet", period_name);
+    }
+    if (b.partial && l->to.count == 0) {
+        session_note_sifted(
+            "letters to other members are missing; the organiser's profile reads all");
+    }
+    const int64_t smallest_debt =
+        rules_term_number(law_today(&l->law), bytes_text("smallest_debt"), b.today);
+    for (const struct books_party *p = b.parties; p < b.parties + b.party_count; p++) {
+        struct statement st = statement_of(p, l->selection == NULL ? NULL : &period, b.today);
+        st.is_reminder = l->overdue;
+        const bool pursued = st.request.overdue > 0 && st.request.overdue >= smallest_debt;
+        if (l->overdue ? pursued : st.opening != 0 || st.entries.count > 0) {
+            TRY(write_statement(l, &st, period_name));
+        }
+    }
+    return err_ok();
+}
+
+static err write_statements(struct letters *l)
+{
+    struct bill_month month; /* for its arena */
+    bill_init(&month, 0);
+    const err e = write_selected(l, &month);
+    bill_done(&month);
+    return e;
+}
+
+const struct letter_kind LETTER_STATEMENT = {"statement", "organiser", write_statements, false};
