@@ -5,6 +5,7 @@
 
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/bill/text.h"
+#include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/recent_recovery.h"
@@ -15,6 +16,10 @@
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "bill only this member; default: all", true},
     {"dry-run", NULL, "show the totals without issuing anything", false},
+    {"strict", NULL,
+     "issue nothing and exit with 1 if readings are missing, estimated\n"
+     "or outside a membership",
+     false},
     {"as", "PARTY", "signing party; default: the one that the contract names", false},
     UNSIGNED_OPTION,
     SESSION_OPTIONS,
@@ -26,9 +31,10 @@ struct closing {
     struct seller seller;
     struct list_import parts;
     int64_t gross[BILL_SIDES];
-    json_t *incomplete; /* the parties that lack readings */
-    json_t *outside;    /* those with readings outside their membership */
-    json_t *recovery;   /* NULL unless there was one recently */
+    json_t *parties[READING_ISSUES]; /* those with each issue */
+    json_t *readings;                /* the issues by meter */
+    bool refused;                    /* by --strict */
+    json_t *recovery;                /* NULL unless there was one recently */
 };
 
 static err check(struct closing *c)
@@ -52,43 +58,56 @@ static err check(struct closing *c)
     return err_ok();
 }
 
-static err report_gaps(struct closing *c)
+/* Notes the parties with an issue, and returns their names for a message, or NULL. */
+static const char *find_parties(struct closing *c, enum reading_issue issue)
 {
     struct seller *s = &c->seller;
-    struct arena *a = &s->month.arena;
     struct name_list parties = {0};
-    TRY(seller_read_energy(s));
     for (size_t i = 0; i < s->member_count; i++) {
-        if (s->members[i]->gaps) {
-            name_list_add(&parties, s->members[i]->party, a);
-            json_array_append_new(c->incomplete, json_string(s->members[i]->party));
+        if (s->members[i]->issues[issue]) {
+            name_list_add(&parties, s->members[i]->party, &s->month.arena);
+            json_array_append_new(c->parties[issue], json_string(s->members[i]->party));
         }
     }
-    if (parties.count > 0) {
-        const char *period = seller_period_text(a, s->period);
+    return parties.count == 0 ? NULL : name_list_text(&parties, &s->month.arena);
+}
+
+static err report_readings(struct closing *c)
+{
+    struct seller *s = &c->seller;
+    const char *period = seller_period_text(&s->month.arena, s->period);
+    TRY(seller_read_energy(s));
+    for (size_t i = 0; i < s->member_count; i++) {
+        reading_issues_append(s->members[i], c->readings);
+    }
+    if (!c->law.session->given->json) {
+        reading_issues_print(c->readings);
+    }
+    const char *incomplete = find_parties(c, READING_GAPS);
+    const char *estimated = find_parties(c, READING_SUBSTITUTES);
+    const char *outside = find_parties(c, READING_OUTSIDE);
+    if (incomplete != NULL) {
         complain(EXIT_DONE,
                  "%s is incomplete, because readings are missing for %s; after importing them, "
                  "close it again to bill the difference",
-                 period, name_list_text(&parties, a));
-        if (s->period.months > 1) {
-            complain(EXIT_DONE, "once %s is closed, its months cannot be billed singly", period);
-        }
+                 period, incomplete);
+    }
+    if (incomplete != NULL && s->period.months > 1) {
+        complain(EXIT_DONE, "once %s is closed, its months cannot be billed singly", period);
+    }
+    if (estimated != NULL) {
+        complain(EXIT_DONE,
+                 "%s has estimated or provisional readings for %s; after importing the final "
+                 "ones, close it again to bill the difference",
+                 period, estimated);
+    }
+    if (outside != NULL) {
+        complain(EXIT_DONE,
+                 "%s is billed for readings outside the membership; import the meter files "
+                 "again, then close the period",
+                 outside);
     }
     return err_ok();
-}
-
-static void report_outside(struct closing *c)
-{
-    for (size_t i = 0; i < c->seller.member_count; i++) {
-        const struct seller_member *member = c->seller.members[i];
-        if (member->outside) {
-            json_array_append_new(c->outside, json_string(member->party));
-            find_notice(&c->parts.findings, NULL, bytes_of(NULL, 0),
-                        "%s is billed for readings outside the membership; import the meter files "
-                        "again, then close the period",
-                        member->party);
-        }
-    }
 }
 
 static err close_period(struct closing *c, struct session *session, struct seller_period period)
@@ -104,13 +123,13 @@ static err close_period(struct closing *c, struct session *session, struct selle
     const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check(c));
-    TRY(report_gaps(c));
+    TRY(report_readings(c));
+    c->refused = given_has(g, "strict") && json_array_size(c->readings) > 0;
     c->recovery =
         recent_recovery_warn(session, "invoice numbers issued since then may be used again; "
                                       "compare them with the invoices that were sent");
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
-    report_outside(c);
     for (size_t i = 0; i < c->seller.member_count; i++) {
         const struct seller_member *one = c->seller.members[i];
         TRY(seller_draft(&c->seller, period, one));
@@ -122,22 +141,23 @@ static err close_period(struct closing *c, struct session *session, struct selle
                                 seller_arguments(period, one->party)));
         }
     }
-    return given_has(g, "dry-run") ? err_ok() : list_import_submit(&c->parts);
+    return given_has(g, "dry-run") || c->refused ? err_ok() : list_import_submit(&c->parts);
 }
 
 static void report(struct closing *c, const struct given *g)
 {
     struct arena *a = &c->seller.month.arena;
     const char *period = seller_period_text(a, c->seller.period);
-    const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned");
+    const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned") || c->refused;
     if (g->json) {
-        show_json_line(json_pack("{ss ss sI sI sI sI sI sb sO sO sO*}", "contract", c->law.name,
-                                 "period", period, "parties", (json_int_t)c->parts.row_count,
-                                 "documents", (json_int_t)c->seller.document_count,
-                                 "invoiced_cents", (json_int_t)c->gross[BILL_USED],
-                                 "credited_cents", (json_int_t)c->gross[BILL_MADE], "rejected",
-                                 (json_int_t)c->parts.rejected, "dry_run", dry, "incomplete",
-                                 c->incomplete, "outside", c->outside, "recovery", c->recovery));
+        show_json_line(json_pack(
+            "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO*}", "contract", c->law.name, "period",
+            period, "parties", (json_int_t)c->parts.row_count, "documents",
+            (json_int_t)c->seller.document_count, "invoiced_cents", (json_int_t)c->gross[BILL_USED],
+            "credited_cents", (json_int_t)c->gross[BILL_MADE], "rejected",
+            (json_int_t)c->parts.rejected, "dry_run", dry, "refused", c->refused, "incomplete",
+            c->parties[READING_GAPS], "estimated", c->parties[READING_SUBSTITUTES], "outside",
+            c->parties[READING_OUTSIDE], "readings", c->readings, "recovery", c->recovery));
     } else if (c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
                c->parts.rejected);
@@ -165,16 +185,23 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    c.incomplete = json_array();
-    c.outside = json_array();
+    for (size_t i = 0; i < READING_ISSUES; i++) {
+        c.parties[i] = json_array();
+    }
+    c.readings = json_array();
     const err e = close_period(&c, &s, period);
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
         report(&c, g);
     }
+    if (!failed(e) && c.refused) {
+        code = complain(EXIT_REFUSED, "the readings are not final: nothing is issued");
+    }
     json_decref(c.recovery);
-    json_decref(c.incomplete);
-    json_decref(c.outside);
+    json_decref(c.readings);
+    for (size_t i = 0; i < READING_ISSUES; i++) {
+        json_decref(c.parties[i]);
+    }
     list_import_done(&c.parts);
     seller_done(&c.seller);
     law_done(&c.law);
@@ -189,10 +216,12 @@ const struct command COMMUNITY_CLOSE = {
     "Issue an energy community's invoices and credit notes\n\n"
     "PERIOD is a month (2026-07), a quarter (2026-Q3) or a year (2026). Each member\n"
     "gets one invoice and each producer one credit note, unless the amount is zero.\n"
-    "Documents cannot be deleted: check them first with `bill --draft`.\n\n"
+    "Documents cannot be deleted: check them first with `bill --draft`. Members with\n"
+    "missing or estimated readings, or readings outside their membership, are named\n"
+    "before anything is issued, also with --dry-run.\n\n"
     "Run it again after an interruption, or after a correction of readings, prices or\n"
     "charges. It issues only what is missing, and notes for the differences.",
     OPTIONS,
     "  concordat community close solar.sonnental 2026-07 --dry-run\n"
-    "  concordat community close solar.sonnental 2026-Q3\n",
+    "  concordat community close solar.sonnental 2026-Q3 --strict\n",
     run};

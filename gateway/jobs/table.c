@@ -228,6 +228,7 @@ static const struct job JOBS[] = {
     {"community-close", JOB_MANAGERS, "community close --json --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"strict", JOB_FLAG, 0},
     }},
 };
 /* clang-format on */

@@ -1,14 +1,18 @@
 #!/usr/bin/env python3
 """Whatever was imported before, the recorded energy follows the last member list."""
 import collections
+import datetime
 import json
 import random
+import re
 import shlex
+from pathlib import Path
 from typing import Any
 
 import guide
 import harness
 from harness import check, equal
+from issued_documents import text_of
 from seller import COLUMNS, Seller
 
 DAYS = range(11, 19)
@@ -23,14 +27,15 @@ def date(day: int) -> str:
 
 
 class Office(Seller):
-    def __init__(self, bench: Any, name: str, *options: str) -> None:
+    def __init__(self, bench: Any, name: str, *options: str, deploy: bool = True) -> None:
         super().__init__(bench, name, {})
         bench.run("party", "profile", self.manager, "--dir", str(self.home))
         (self.home / f"{name}.yaml").write_text(
             f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
         self.run("community", "new", name, "--dir", self.home, "--country=AT",
                  "--effective=2023-01-01", *options)
-        self.approve("ville")
+        if deploy:
+            self.approve("ville")
 
     def send(self, text: str, *more: str, code: int = 0) -> Any:
         self.list.write_text(text, "utf-8")
@@ -43,14 +48,24 @@ class Office(Seller):
             f"{who};AT000{meter};{'0.10' * (meter == PRODUCER)};{date(first)};{date(last)}\n"
             for who, meter, first, last in rows), *more, code=code)
 
-    def follows(self, rows: list[Row], what: str) -> None:
+    def read(self, rows: list[Row], provisional: int = 0, more_wh: int = 0) -> Any:
+        """The meter `provisional` has the quality L3 on the 12th, and more energy if asked."""
+        def line(day: int, minute: int, meter: int) -> str:
+            marked = (meter, day) == (provisional, 12)
+            wh = WH[meter] + more_wh * marked
+            return (f"{date(day)}T12:{minute}:00+01:00,AT000{meter},"
+                    + (f",{wh}," if meter == PRODUCER else f"{wh},,{wh}") + ",L3" * marked + "\n")
+
         path = self.home / "readings.csv"
         path.write_text("time,meter,consumption,production,allocation\n" + "".join(
-            f"{date(day)}T12:{minute}:00+01:00,AT000{meter},"
-            + (f",{WH[meter]},\n" if meter == PRODUCER else f"{WH[meter]},,{WH[meter]}\n")
+            line(day, minute, meter)
             for day in DAYS for minute in (15, 30) for meter in {row[1] for row in rows}))
-        self.run("import", "readings", path, "--contract", self.contract, *COLUMNS, "--unit=Wh",
-                 "--points", self.list, "--as", self.manager, "--stamped=start", "--plausible")
+        return self.run("import", "readings", path, "--contract", self.contract, *COLUMNS,
+                        "--unit=Wh", "--points", self.list, "--as", self.manager,
+                        "--stamped=start", "--plausible")
+
+    def follows(self, rows: list[Row], what: str) -> None:
+        self.read(rows)
         found: collections.Counter[tuple[str, str]] = collections.Counter()
         for line in self.lines("rows", self.contract, "daily"):
             _, meter, _, day = line["key"]
@@ -177,6 +192,90 @@ def opening_balances(c: Office) -> None:
         "AT0009;GENERATION;Eva;Huber;9;ACTIVATED\n", code=2), "another program's workbook")
 
 
+def provisional_readings(c: Office) -> None:
+    def found() -> Any:
+        return [(one["party"], one["days"], one["first"])
+                for one in c.close("2023-01", "--dry-run")["readings"]
+                if one["issue"] == "substitutes"]
+
+    c.state(PLAIN)
+    c.read(PLAIN, provisional=2)
+    equal(found(), [], f"{c.name}: a mark on a recorded value corrects nothing")
+    c.read(PLAIN, provisional=2, more_wh=1)
+    equal(found(), [(c.party(2), 1, date(12))], "closing names provisional readings")
+    said = c.run("community", "close", c.contract, "2023-01", "--strict", code=1).stderr
+    check(re.search(rf"{c.party(2)},.*provisional readings on 1 day, {date(12)}", said)
+          and not c.lines("rows", c.contract, "document"), "--strict issues nothing")
+    [bill] = c.lines("bill", c.contract, "2023-01", "--draft", "--member", c.party(2))
+    check("substitutes" in [notice["code"] for notice in bill["notices"]], "so does a draft")
+    c.read(PLAIN, provisional=2)
+    equal(len(found()), 1, "a new provisional value stays marked")
+    c.read(PLAIN)
+    equal(found(), [], "an equal final value clears the mark")
+
+
+def own_days(c: Office) -> None:
+    """A new tenant takes over a meter, and another meter is replaced."""
+    rows = [(1, 1, 0, 13), (1, 3, 14, 0), (2, 2, 0, 14), (3, 2, 15, 0), PLAIN[2]]
+    c.state(rows, "--remove-missing")
+    c.read(rows)
+    gaps = [(one["days"], one["last"]) for one in c.close("2023-01")["readings"]
+            if one["party"] == c.party(2)]
+    equal(gaps, [(14, date(14))], "gaps end with the membership")
+    people = c.home / "people.csv"
+    address = "Feldweg 1;4020;Linz;AT;ATU12345675"
+    people.write_text(
+        "Member number;Meter;Name;Street;Postcode;City;Country;VAT;Register;IBAN\n"
+        f"organiser;;Verein;{address};123;AT611904300234573201\n"
+        f"1;AT0001;Anna;{address}\n1;AT0003\n2;;Berta;{address}\n3;AT0002;Carla;{address}\n")
+
+    def written(member: int) -> dict[str, bytes]:
+        out = c.home / f"bill{member}"
+        c.run("bill", c.contract, "2023-01", "--member", c.party(member), "--people", people,
+              "--lang=de", "--strict", "--out", out, "--xml", out)
+        return {path.suffix: path.read_bytes() for path in out.glob(f"*{c.party(member)}*")}
+
+    sent = written(2)
+    for text in text_of(sent[".pdf"]), sent[".html"].decode():
+        check("14.01.2023" in text and "31.01.2023" not in text and "AT0002" in text,
+              "her invoice has her days and her meter's number")
+    check(b"20230114" in sent[".xml"] and b"20230131" not in sent[".xml"], "also as XML")
+    check(re.search("AT0001.*?13.01.2023", written(1)[".html"].decode()), "each meter's days")
+    c.state([(2, 2, 0, 13)])
+    check(written(2) == sent, "the archived invoice keeps its days")
+
+
+def released_contract(bench: Any) -> None:
+    """Version 1 is in force, and version 2 is deployed for later."""
+    c = Office(bench, "glen", "--price=0.12", "--shares=ledger", deploy=False)
+    path = c.home / "glen.rules"
+    newer = path.read_text("utf-8")
+    text = Path(harness.ROOT, "contracts/released/0.3/community.rules").read_text("utf-8")
+    for old, new in (("solar.community", c.contract), ("2026-07-01", "2023-01-01"),
+                     ("pmo.roquefort", c.manager), ("enedis", c.manager),
+                     ("Europe/Paris", "Europe/Vienna"), ("int = 14 ", "int = 1200 ")):
+        text = text.partition('\ntest "')[0].replace(old, new)
+    path.write_text(text, "utf-8")
+    (c.home / "glen.access").unlink(missing_ok=True)
+    bench.run("party", "add", c.manager, "--as", "ville.officer",
+              "--key", f"{c.home}/{c.manager}.key.pub")
+    bench.run("contract", "deploy", str(path))
+    c.list.write_text("Member number;Meter;Consumer price\n1;AT0001;0.07\n")
+    check("version 2" in c.run("import", "members", c.list, "--contract", c.contract).stderr,
+          "version 1 admits her, and names the upgrade")
+    c.state(PLAIN)
+    c.read(PLAIN, provisional=2)
+    later = datetime.date.today() + datetime.timedelta(62)
+    path.write_text(re.sub(r"version 1 effective \S+", f"version 2 effective {later:%Y-%m}-01 "
+                           "replaces 1", newer.partition('\ntest "')[0], count=1), "utf-8")
+    bench.run("contract", "deploy", str(path))
+    c.read(PLAIN, provisional=2)
+    equal({line["row"]["corrections"] for line in c.lines("rows", c.contract, "interval")}, {0},
+          "after an upgrade, the same file corrects nothing")
+    c.read(PLAIN, provisional=2, more_wh=1)
+    equal(c.close("2023-01", "--dry-run")["estimated"], [], "version 1 takes no marks")
+
+
 def follow_guide(c: Office) -> None:
     path = c.home / "january.csv"
     path.write_text("start;AT0001 (Wh);AT0002 (Wh);AT0009 (Wh)\n" + "".join(
@@ -198,10 +297,14 @@ def main(bench: Any, _args: Any) -> None:
         random_lists(c)
     meters(hill)
     meters(dale)
+    provisional_readings(hill)
+    provisional_readings(dale)
     prices(dale)
     consumer_prices(dale)
     opening_balances(dale)
+    own_days(dale)
     follow_guide(hill)
+    released_contract(bench)
 
 
 if __name__ == "__main__":

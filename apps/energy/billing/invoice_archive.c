@@ -39,6 +39,26 @@ static void copy_payment(struct details d, struct invoice *in)
     details_day(d, "debit_day", &in->debit_day);
 }
 
+static void copy_days(struct details d, const char *name, struct invoice_days *days)
+{
+    if (d.restoring || days->first != 0) {
+        details_day(details_part(d, name), "first", &days->first);
+        details_day(details_part(d, name), "last", &days->last);
+    }
+}
+
+/* A record without them shows the whole period. */
+static void copy_own_days(struct details d, struct invoice *in, struct arena *a)
+{
+    struct invoice_line *lines = arena_new(a, in->line_count + 1, sizeof *lines);
+    copy_days(d, "own_days", &in->own);
+    for (size_t i = 0; i < in->line_count; i++) {
+        lines[i] = in->lines[i];
+        copy_days(d, arena_printf(a, "own_days_%zu", i), &lines[i].own);
+    }
+    in->lines = lines;
+}
+
 static void copy_usage(struct details d, struct invoice *in, struct arena *a)
 {
     const struct details meters = details_part(d, "usage");
@@ -91,6 +111,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
+    copy_own_days((struct details){plan->details.state, in->archived}, in, a);
     copy_payment((struct details){plan->details.state, in->archived}, in);
     in->replaced_on = plan->replaced_on;
     in->no_payment = plan->no_payment;

@@ -256,7 +256,7 @@ static void on_stay(void *ctx, struct table_row *row)
     }
 }
 
-static bool meter_is_active(const struct seller_meter *meter, int32_t day)
+bool seller_meter_takes_part(const struct seller_meter *meter, int32_t day)
 {
     const struct seller_stay *stay = meter->stays;
     while (stay != NULL && stay->since > day) {
@@ -265,21 +265,33 @@ static bool meter_is_active(const struct seller_meter *meter, int32_t day)
     return day >= meter->since ? day < meter->until : stay != NULL && day < stay->until;
 }
 
+/* Days come in ascending order. */
+static void add_day(struct seller_days *days, int32_t day)
+{
+    days->first = days->count++ == 0 ? day : days->first;
+    days->last = day;
+}
+
 static void on_daily(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
     struct seller_meter *meter = lookup_by_field(&s->meters, row, "meter");
     const int32_t day = field_day(row, "day");
     const int32_t index = month_index(s, day);
-    if (meter != NULL && index >= 0 && field_int(row, "slots") > 0) {
-        meter->months[index].read = true;
-        meter->months[index].energy += field_quantity(row, "energy");
-        meter->months[index].local += field_quantity(row, "local");
-        meter->outside |= !meter_is_active(meter, day) && field_quantity(row, "energy") > 0;
-        if (meter_is_active(meter, day) &&
-            field_int(row, "slots") >= source_day_slots(&s->source, day)) {
-            meter->whole_days++;
-        }
+    const int32_t offset = day - s->period.first;
+    if (meter == NULL || index < 0 || offset < 0 || offset >= SELLER_DAYS_MAX ||
+        field_int(row, "slots") <= 0) {
+        return;
+    }
+    meter->months[index].read = true;
+    meter->months[index].energy += field_quantity(row, "energy");
+    meter->months[index].local += field_quantity(row, "local");
+    meter->whole[offset] = field_int(row, "slots") >= source_day_slots(&s->source, day);
+    const bool takes_part = seller_meter_takes_part(meter, day);
+    if (!takes_part && field_quantity(row, "energy") > 0) {
+        add_day(&meter->issues[READING_OUTSIDE], day);
+    } else if (takes_part && field_count(row, "substitutes") > 0) {
+        add_day(&meter->issues[READING_SUBSTITUTES], day);
     }
 }
 
@@ -448,17 +460,16 @@ static err read_balance(struct seller *s, struct seller_member *member)
     return mirror_failure(s->mirror);
 }
 
-static bool has_gaps(const struct seller *s, const struct seller_meter *meter)
+static void find_gaps(const struct seller *s, struct seller_meter *meter)
 {
-    const int32_t effective = rules_program_facts(s->source.in_force)->effective;
     const int32_t end = seller_month(s->period, s->period.months);
-    int32_t days = 0;
+    const int32_t effective = rules_program_facts(s->source.in_force)->effective;
     for (int32_t day = s->period.first; day < end && day < s->month.today; day++) {
-        if (day >= effective && meter_is_active(meter, day)) {
-            days++;
+        if (day >= effective && seller_meter_takes_part(meter, day) &&
+            !meter->whole[day - s->period.first]) {
+            add_day(&meter->issues[READING_GAPS], day);
         }
     }
-    return meter->whole_days < days;
 }
 
 err seller_read_energy(struct seller *s)
@@ -469,11 +480,10 @@ err seller_read_energy(struct seller *s)
     }
     for (size_t i = 0; i < s->member_count; i++) {
         struct seller_member *member = s->members[i];
-        for (const struct seller_meter *meter = member->meters; meter != NULL;
-             meter = meter->next) {
-            member->outside |= meter->outside;
-            if (has_gaps(s, meter)) {
-                member->gaps = true;
+        for (struct seller_meter *meter = member->meters; meter != NULL; meter = meter->next) {
+            find_gaps(s, meter);
+            for (size_t issue = 0; issue < READING_ISSUES; issue++) {
+                member->issues[issue] |= meter->issues[issue].count > 0;
             }
         }
     }

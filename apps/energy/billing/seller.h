@@ -11,7 +11,7 @@
 
 #define SELLER_EVENT "close_part"
 
-enum { SELLER_MONTHS_MAX = 12 };
+enum { SELLER_MONTHS_MAX = 12, SELLER_DAYS_MAX = 366 };
 
 /* A calendar month, quarter or year. */
 struct seller_period {
@@ -44,13 +44,25 @@ struct seller_stay {
     const struct seller_stay *earlier;
 };
 
+enum reading_issue {
+    READING_GAPS,        /* the meter takes part, but the day lacks readings */
+    READING_SUBSTITUTES, /* estimated or provisional readings */
+    READING_OUTSIDE,     /* energy on a day on which the meter does not take part */
+    READING_ISSUES,
+};
+
+/* `first` and `last` only with a count. */
+struct seller_days {
+    int32_t count, first, last;
+};
+
 struct seller_meter {
     const char *name;
     bool made;
     int32_t since, until;
     const struct seller_stay *stays;
-    bool outside; /* it has energy on a day on which it does not take part */
-    int32_t whole_days;
+    struct seller_days issues[READING_ISSUES];
+    bool whole[SELLER_DAYS_MAX]; /* by day of the period: it has all its readings */
     struct bill_day months[SELLER_MONTHS_MAX];
     struct seller_meter *next;
 };
@@ -62,9 +74,8 @@ struct seller_member {
     int64_t balance, asked;            /* today; asked: direct debits under way */
     int64_t debit;                     /* the last of those, due on debit_day */
     int32_t debit_day;
-    bool gaps;       /* a meter lacks readings */
-    bool outside;    /* a meter has energy outside its membership */
-    bool uncompared; /* the reader may not see all that a draft needs */
+    bool issues[READING_ISSUES]; /* of any of her meters */
+    bool uncompared;             /* the reader may not see all that a draft needs */
 };
 
 struct seller {
@@ -96,8 +107,11 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
  * part of a longer one, it becomes that one. */
 err seller_read(struct seller *s) ERR_MUST_USE;
 
-/* Reads only the energy, and sets each member's `gaps` and `outside`. seller_read includes it. */
+/* Reads only the energy, and sets the `issues` of members and meters. seller_read includes it. */
 err seller_read_energy(struct seller *s) ERR_MUST_USE;
+
+/* After seller_read_energy. */
+bool seller_meter_takes_part(const struct seller_meter *meter, int32_t day);
 
 /* Adds the documents that closing a period would issue to the member, even if it is not over yet.
  * DENIED: the contract would reject it, or data is hidden. */

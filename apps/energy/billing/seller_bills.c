@@ -6,13 +6,23 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/invoice_archive.h"
 #include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/billing/own_days.h"
+#include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller_payment.h"
 #include "apps/energy/import/member_points.h"
 #include "base/require.h"
 #include "cli/common/show.h"
 #include "formats/text/name_list.h"
 
-enum notice { NOTICE_OPEN, NOTICE_CORRECTED, NOTICE_GAPS, NOTICE_UNCOMPARED, NOTICES };
+enum notice {
+    NOTICE_OPEN,
+    NOTICE_CORRECTED,
+    NOTICE_GAPS,
+    NOTICE_SUBSTITUTES,
+    NOTICE_OUTSIDE,
+    NOTICE_UNCOMPARED,
+    NOTICES
+};
 
 static const struct {
     const char *code, *text;
@@ -20,6 +30,8 @@ static const struct {
     {"open", "not billed yet; close the period"},
     {"corrected", "the amounts have changed since they were billed; close the period again"},
     {"gaps", "readings are missing on some days"},
+    {"substitutes", "some readings are estimated or provisional"},
+    {"outside", "readings outside the membership are billed; import the meter files again"},
     {"uncompared", "this profile cannot check whether the documents are up to date"},
 };
 
@@ -40,7 +52,8 @@ struct output {
     struct arena *arena;
     const char *period;
     struct contact community;
-    struct map numbers; /* the meter number of each pseudonym */
+    struct points_list points; /* the meters of the member list */
+    struct map numbers;        /* their numbers by pseudonym */
     struct invoice *invoices;
     struct issuing_plan *plans; /* one for each invoice */
     struct statement *statements;
@@ -53,26 +66,33 @@ struct output {
 static void read_numbers(struct output *o)
 {
     const char *path = o->options->people;
-    struct points_list points = {0};
     struct findings unused = {0};
     if (path != NULL) {
-        (void)member_points_read(path, o->seller->law->name, true, &points, &unused);
+        (void)member_points_read(path, o->seller->law->name, true, &o->points, &unused);
     }
-    for (size_t i = 0; i < points.count; i++) {
-        (void)map_put(&o->numbers, bytes_text(points.known[i].point),
-                      arena_text(o->arena, bytes_text(points.known[i].id)));
+    for (size_t i = 0; i < o->points.count; i++) {
+        (void)map_put(&o->numbers, bytes_text(o->points.known[i].point),
+                      arena_text(o->arena, bytes_text(o->points.known[i].id)));
     }
-    points_done(&points);
     findings_done(&unused);
 }
 
-static const char *meter_number(const struct output *o, const char *name)
+/* The list may by now have the meter only in the row of its next holder. */
+static const char *meter_number(const struct output *o, const struct seller_member *owner,
+                                const char *name)
 {
     const char *number = name == NULL ? NULL : map_get(&o->numbers, bytes_text(name));
+    for (size_t i = 0; name != NULL && number == NULL && i < o->points.count; i++) {
+        const struct meter_known *k = &o->points.known[i];
+        if (member_points_is_name(name, owner->party, k->side == METER_PRODUCES, k->id)) {
+            number = arena_text(o->arena, bytes_text(k->id));
+        }
+    }
     return number == NULL ? name : number;
 }
 
-static void set_lines(const struct output *o, const struct seller_document *d, struct invoice *in)
+static struct invoice_line *set_lines(const struct output *o, const struct seller_document *d,
+                                      struct invoice *in)
 {
     const size_t before = d->previous == NULL ? 0 : d->previous->line_count;
     struct invoice_line *lines = arena_new(o->arena, d->line_count + before + 1, sizeof *lines);
@@ -87,12 +107,12 @@ static void set_lines(const struct output *o, const struct seller_document *d, s
         l->net = -l->net;
     }
     for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
-        l->meter = meter_number(o, l->meter);
         if (l->first == in->first && l->last == in->last) {
             l->first = l->last = 0;
         }
     }
     in->lines = lines;
+    return lines;
 }
 
 static struct bill_day energy_between(const struct seller *s, const struct seller_meter *m,
@@ -109,8 +129,9 @@ static struct bill_day energy_between(const struct seller *s, const struct selle
     return sum;
 }
 
-/* The readings are today's, so they are left out once they differ from the document's lines. */
-static void set_usage(const struct output *o, const struct seller_member *one, struct invoice *in)
+/* The readings are today's, so they are left out once they differ from the document's lines.
+ * Returns whether they agree. */
+static bool set_usage(const struct output *o, const struct seller_member *one, struct invoice *in)
 {
     size_t count = 0;
     int64_t difference = 0;
@@ -122,7 +143,7 @@ static void set_usage(const struct output *o, const struct seller_member *one, s
         const struct bill_day sum = energy_between(o->seller, m, in->first, in->last);
         if (m->made == in->self_billed && sum.read) {
             usage[in->usage_count++] = (struct invoice_usage){
-                .meter = meter_number(o, m->name), .total = sum.energy, .local = sum.local};
+                .meter = meter_number(o, one, m->name), .total = sum.energy, .local = sum.local};
             difference += sum.local;
         }
     }
@@ -131,6 +152,7 @@ static void set_usage(const struct output *o, const struct seller_member *one, s
     }
     in->usage = usage;
     in->usage_count = difference == 0 ? in->usage_count : 0;
+    return difference == 0;
 }
 
 static void add_statement(struct output *o, const struct seller_member *one, struct contact contact)
@@ -139,8 +161,10 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         .member = one,
         .contact = contact,
         .invoices = o->invoices + o->invoice_count,
-        .notices = {
-            [NOTICE_GAPS] = one->gaps && !one->uncompared, [NOTICE_UNCOMPARED] = one->uncompared}};
+        .notices = {[NOTICE_GAPS] = one->issues[READING_GAPS] && !one->uncompared,
+                    [NOTICE_SUBSTITUTES] = one->issues[READING_SUBSTITUTES],
+                    [NOTICE_OUTSIDE] = one->issues[READING_OUTSIDE] && !one->uncompared,
+                    [NOTICE_UNCOMPARED] = one->uncompared}};
     for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
         st.notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
         if (d->invoice.draft && !o->options->draft) {
@@ -151,8 +175,13 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         *in = d->invoice;
         in->seller = in->self_billed ? contact : o->community;
         in->buyer = in->self_billed ? o->community : contact;
-        set_lines(o, d, in);
-        set_usage(o, one, in);
+        struct invoice_line *lines = set_lines(o, d, in);
+        if (set_usage(o, one, in)) {
+            own_days_set(one, in, lines);
+        }
+        for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
+            l->meter = meter_number(o, one, l->meter);
+        }
         if (!in->draft) {
             seller_payment_set(one, d, in);
         }
@@ -167,7 +196,7 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         st.energy[m->made].local += sum.local;
     }
     if (one->documents != NULL || st.energy[BILL_USED].read || st.energy[BILL_MADE].read ||
-        one->gaps) {
+        one->issues[READING_GAPS]) {
         o->statements[o->count++] = st;
     }
 }
@@ -256,6 +285,10 @@ static json_t *statement_json(const struct output *o, const struct statement *st
     const struct seller *s = o->seller;
     const json_int_t balance = st->member->balance;
     json_t *notices = json_array();
+    json_t *readings = json_array();
+    if (!st->member->uncompared) {
+        reading_issues_append(st->member, readings);
+    }
     for (size_t i = 0; i < NOTICES; i++) {
         if (st->notices[i]) {
             json_array_append_new(notices, json_pack("{ss ss}", "code", NOTICE_TEXTS[i].code,
@@ -263,15 +296,15 @@ static json_t *statement_json(const struct output *o, const struct statement *st
         }
     }
     return json_pack(
-        "{ss so si so ss so so sI sI sI sI sI sI so so so so}", "contract", s->law->name, "period",
-        day_json(s->period.first), "months", s->period.months, "today", day_json(s->month.today),
-        "party", st->member->party, "name", text_json(st->contact.name), "notices", notices,
-        "bought_gross_cents", (json_int_t)st->gross[BILL_USED], "sold_net_cents",
-        (json_int_t)st->net[BILL_MADE], "sold_gross_cents", (json_int_t)st->gross[BILL_MADE],
-        "owed_cents", balance < 0 ? -balance : 0, "credit_cents", balance > 0 ? balance : 0,
-        "being_collected_cents", (json_int_t)st->member->asked, "used",
+        "{ss so si so ss so so sI sI sI sI sI sI so so so so so}", "contract", s->law->name,
+        "period", day_json(s->period.first), "months", s->period.months, "today",
+        day_json(s->month.today), "party", st->member->party, "name", text_json(st->contact.name),
+        "notices", notices, "bought_gross_cents", (json_int_t)st->gross[BILL_USED],
+        "sold_net_cents", (json_int_t)st->net[BILL_MADE], "sold_gross_cents",
+        (json_int_t)st->gross[BILL_MADE], "owed_cents", balance < 0 ? -balance : 0, "credit_cents",
+        balance > 0 ? balance : 0, "being_collected_cents", (json_int_t)st->member->asked, "used",
         energy_json(&st->energy[BILL_USED]), "made", energy_json(&st->energy[BILL_MADE]), "bought",
-        documents_json(o, st, false), "sold", documents_json(o, st, true));
+        documents_json(o, st, false), "sold", documents_json(o, st, true), "readings", readings);
 }
 
 /* ---- the terminal ---- */
@@ -321,6 +354,18 @@ static bool report_notice(const struct output *o, enum notice notice)
     return parties.count > 0;
 }
 
+static void report_readings(const struct output *o)
+{
+    json_t *all = json_array();
+    for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
+        if (!st->member->uncompared) {
+            reading_issues_append(st->member, all);
+        }
+    }
+    reading_issues_print(all);
+    json_decref(all);
+}
+
 static int check(const struct output *o)
 {
     const char *contract = o->seller->law->name;
@@ -340,6 +385,9 @@ static int check(const struct output *o)
     if (!any) {
         return complain(EXIT_REFUSED, "%s has no energy and no bill of %s that this profile sees",
                         contract, o->period);
+    }
+    if (o->options->draft && !o->options->json) {
+        report_readings(o);
     }
     for (enum notice n = 0; n < NOTICES; n++) {
         pending = (report_notice(o, n) && n <= NOTICE_CORRECTED) || pending;
@@ -384,6 +432,7 @@ int seller_bills_show(const struct bill_options *options, struct seller *s, stru
         add_statement(&o, s->members[i], contacts_find(people, s->members[i]->party, a));
     }
     map_done(&o.numbers);
+    points_done(&o.points);
     if (!options->json) {
         show_plain_output();
     }

@@ -68,12 +68,19 @@ static int compare_values(const void *a, const void *b)
     return order != 0 ? order : (x->inlet > y->inlet) - (x->inlet < y->inlet);
 }
 
-/* A reading that confirms a substitute is a change, where the contract keeps the mark. */
-static bool differs(const struct slot_value *v, const struct settled_reading *settled)
+/* A reading that confirms a substitute is a change, where the contract keeps the mark. Version
+ * 1 of the community template kept none, so there a mark alone does not correct a reading. */
+static bool differs(const struct import *im, const struct slot_value *v,
+                    const struct settled_reading *settled)
 {
     const struct intake_inlet *in = v->inlet->in;
-    return v->mwh != settled->mwh ||
-           (in->marks && in->record.marks && v->substitute != settled->substitute);
+    if (v->mwh != settled->mwh) {
+        return true;
+    }
+    if (!in->marks || !in->record.marks || v->substitute == settled->substitute) {
+        return false;
+    }
+    return settled->substitute || !list_import_names_meters(im->law);
 }
 
 /* Puts the settled readings of one inlet where the files have none. */
@@ -97,7 +104,7 @@ static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
                 c->cancelled++;
                 c->same = false;
             }
-        } else if (differs(v, &list[i])) {
+        } else if (differs(im, v, &list[i])) {
             c->same = false;
         }
     }
@@ -224,7 +231,7 @@ static err note_changes(struct import *im, const struct slot_event *e)
                 at++;
             }
             bool there = at < count && strcmp(list[at].party, v->party) == 0;
-            if (v->inlet == inlet && (!there || differs(v, &list[at]))) {
+            if (v->inlet == inlet && (!there || differs(im, v, &list[at]))) {
                 summary_change(&im->summary, &im->slots, v, there ? list[at].mwh : -1);
             }
         }

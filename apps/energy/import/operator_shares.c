@@ -3,8 +3,10 @@
 #include <stdlib.h>
 
 #include "apps/energy/meter/curve.h"
+#include "base/map.h"
 #include "base/mem.h"
 #include "cli/common/findings_report.h"
+#include "clients/core/rows.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
@@ -16,9 +18,18 @@ enum {
     NONE = CURVE_NONE,
 };
 
+/* Quarter-hours of a meter's day. The ledger keeps only the number of its substitutes. */
+struct marks {
+    int recorded;    /* substitutes so far */
+    int listed;      /* in the files */
+    int substitutes; /* of those */
+    int changed;     /* of the substitutes, those with a new value */
+};
+
 struct curve {
     struct curve_slot slots[CURVE_SLOTS_MAX];
     const char *recorded; /* as text; "" if there is none */
+    struct marks marks;
 };
 
 struct direction {
@@ -34,6 +45,8 @@ struct merger {
     int32_t day;
     char date[CIVIL_DATE_TEXT_MAX];
     int64_t midnight_s;
+    int32_t month;          /* whose substitutes were read last; 0: none */
+    struct map substitutes; /* the recorded count by "DATE METER", unless it is 0 */
     size_t cached, unusable;
     int128 local[2], tolerance; /* of all days */
 };
@@ -59,6 +72,34 @@ static err read_row(struct import *im, const char *place, struct arena *a, struc
     return mirror_failure(im->mirror);
 }
 
+static void on_daily(void *ctx, struct table_row *row)
+{
+    struct merger *m = ctx;
+    if (field_count(row, "substitutes") > 0) {
+        int *count = arena_new(&m->im->days.arena, 1, sizeof *count);
+        *count = (int)field_count(row, "substitutes");
+        const char *key =
+            arena_printf(&m->texts, "%s %s", field_text(row, "day"), field_text(row, "meter"));
+        (void)map_put(&m->substitutes, bytes_text(key), count);
+    }
+}
+
+/* `daily` is ordered by meter, so it is read once a month instead of once a day. */
+static err load_substitutes(struct merger *m)
+{
+    const struct rules_program *program = m->im->law->programs[0];
+    char month[CIVIL_DATE_TEXT_MAX];
+    struct rows rows;
+    if (m->month == civil_day_month(m->day) ||
+        !program_has_field(program, "daily", "substitutes")) {
+        return err_ok();
+    }
+    m->month = civil_day_month(m->day);
+    civil_day_print(m->month, month);
+    const struct table_scan scan = {program, "daily", month, ROWS_OPTIONAL, on_daily, m};
+    return rows_for_each(m->im->session, &scan, false, &rows);
+}
+
 static err load_side(struct merger *m, const struct direction *side)
 {
     for (size_t i = 0; i < side->roster->count; i++) {
@@ -75,6 +116,9 @@ static err load_side(struct merger *m, const struct direction *side)
             arena_text(&m->texts, session_text(json_string_value(json_object_get(row, "values"))));
         json_decref(row);
         curve_parse(c->recorded, c->slots);
+        const char *key = arena_printf(&m->texts, "%s %s", m->date, side->roster->list[i]);
+        const int *substitutes = map_get(&m->substitutes, bytes_text(key));
+        c->marks = (struct marks){.recorded = substitutes == NULL ? 0 : *substitutes};
     }
     return err_ok();
 }
@@ -138,6 +182,15 @@ static json_t *wh_json(int64_t mwh)
     return json_sprintf("%lld.%03lld Wh", (long long)(mwh / 1000), (long long)(mwh % 1000));
 }
 
+/* The recorded count stays as far as the files allow: quarter-hours that they lack may still be
+ * substitutes, and a mark on an unchanged value adds none. */
+static int count_substitutes(const struct marks *marks, int slots)
+{
+    const int most = marks->substitutes + (slots - marks->listed);
+    const int count = marks->recorded < most ? marks->recorded : most;
+    return count > marks->changed ? count : marks->changed;
+}
+
 /* Appends the meter's day unless it is recorded as it is. */
 static void add_meter(struct merger *m, const char *meter, const struct curve *c, json_t *list)
 {
@@ -155,10 +208,13 @@ static void add_meter(struct merger *m, const char *meter, const struct curve *c
         count++;
     }
     buf_put_u8(&text, 0);
-    if (strcmp((const char *)text.data, c->recorded) != 0) {
-        json_array_append_new(list, json_pack("{ss so so si ss}", "meter", meter, "energy",
-                                              wh_json(sum.energy), "local", wh_json(sum.local),
-                                              "slots", count, "values", (const char *)text.data));
+    const int substitutes = count_substitutes(&c->marks, count);
+    if (strcmp((const char *)text.data, c->recorded) != 0 || substitutes != c->marks.recorded) {
+        json_array_append_new(list,
+                              json_pack("{ss so so si ss so*}", "meter", meter, "energy",
+                                        wh_json(sum.energy), "local", wh_json(sum.local), "slots",
+                                        count, "values", (const char *)text.data, "substitutes",
+                                        substitutes > 0 ? json_integer(substitutes) : NULL));
     }
 }
 
@@ -204,6 +260,7 @@ static err begin_day(struct merger *m)
                         "the files begin on %s, before the first day of %s; remove those days",
                         m->date, im->law->name);
     }
+    TRY(load_substitutes(m));
     TRY(load_side(m, &m->sides[1]));
     TRY(load_side(m, &m->sides[0]));
     if (mirror_sifted(im->mirror)) {
@@ -259,9 +316,14 @@ static void merge_slot(struct merger *m)
         }
         local = missing ? 0 : local;
         local = local > v->mwh ? v->mwh : local;
+        const bool other_share = q->local != NONE && local != NONE && q->local != local;
+        const bool substitute = v->substitute && v->inlet->in->marks;
+        c->marks.listed++;
+        c->marks.substitutes += substitute;
+        c->marks.changed += substitute && (q->energy != v->mwh || other_share);
         if (q->energy != NONE && q->energy != v->mwh) {
             summary_change(&m->im->summary, s, v, q->energy);
-        } else if (q->local != NONE && local != NONE && q->local != local) {
+        } else if (other_share) {
             struct slot_value share = *v;
             share.mwh = local;
             summary_change(&m->im->summary, s, &share, q->local);
@@ -332,6 +394,7 @@ err operator_shares_plan(struct import *im)
     summary_init(&im->summary, im->plan, im->meter);
     list_import_begin(im->law, &im->plan->options.days, "allocate", &im->days);
     const err e = merge_all(&m);
+    map_done(&m.substitutes);
     arena_done(&m.texts);
     free(m.sides[0].curves);
     free(m.sides[1].curves);

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "cli/common/findings_report.h"
+#include "clients/core/row_fields.h"
 #include "clients/core/state_cache.h"
 
 enum { PLAN_ARENA = 64 << 20, PLAN_MESSAGES_MAX = 10000, PLAN_MESSAGE_BYTES_MAX = 4095 };
@@ -390,6 +391,25 @@ static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int
     return e;
 }
 
+/* A version that was in force before the newest one may not know the mark. */
+static err ask_marks(struct plan *p, struct plan_inlet *inlet, int32_t first, int32_t last)
+{
+    const char *table = arena_text(&p->arena, inlet->in->record.table);
+    inlet->first_day = first;
+    inlet->marks = arena_new(&p->arena, (size_t)(last - first) + 1, sizeof *inlet->marks);
+    for (int32_t day = first; day <= last; day++) {
+        const struct rules_program *in_force = NULL;
+        TRY(law_in_force(p->law, day, &in_force));
+        inlet->marks[day - first] = program_has_field(in_force, table, INTAKE_MARK);
+    }
+    return err_ok();
+}
+
+bool plan_marks(const struct plan_inlet *inlet, int32_t day)
+{
+    return inlet->marks == NULL || inlet->marks[day - inlet->first_day];
+}
+
 static bool ever_counts(const struct roster *r, size_t member, int32_t first, int32_t last)
 {
     while (first <= last && !roster_counts(r, member, first)) {
@@ -481,6 +501,9 @@ err plan_points(struct plan *p, const struct meter *m)
     for (size_t i = 0; i < p->inlet_count; i++) {
         if (p->inlets[i].days != NULL) {
             TRY(ask_days(p, &p->inlets[i], plan_day(p, first_s), plan_day(p, last_s)));
+        }
+        if (p->inlets[i].in->record.marks) {
+            TRY(ask_marks(p, &p->inlets[i], plan_day(p, first_s), plan_day(p, last_s)));
         }
     }
     meter_holders_check(p);

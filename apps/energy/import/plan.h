@@ -35,6 +35,8 @@ struct plan_inlet {
     bool made;                /* takes what is produced */
     size_t points;            /* of the files */
     struct intake_days *days; /* NULL: its meters count on every day */
+    int32_t first_day;        /* of the files */
+    bool *marks;              /* by day from then; see plan_marks. NULL: on every day */
 };
 
 struct plan_point {
@@ -95,6 +97,9 @@ void plan_notice(struct plan *p, const char *fmt, ...) __attribute__((format(pri
 
 /* Writes them to standard error. */
 void plan_write_messages(const struct plan_messages *list);
+
+/* Whether a substitute on that day of the files is sent with its mark. */
+bool plan_marks(const struct plan_inlet *inlet, int32_t day);
 
 /* The contract's day of an instant. */
 int32_t plan_day(const struct plan *p, int64_t start_s);

@@ -65,7 +65,7 @@ static bool gather(struct slots *s)
             const struct plan_point *p = &s->plan->points[point];
             bool counts = roster_counts(&p->inlet->roster, p->member, s->day);
             s->mwh[point] = counts ? s->ahead.mwh : -1;
-            s->estimated[point] = s->ahead.estimated;
+            s->estimated[point] = s->ahead.estimated && plan_marks(p->inlet, s->day);
             s->allocated_mwh[point] = s->ahead.has_allocation ? s->ahead.allocated_mwh : -1;
             s->outside += !counts;
         }

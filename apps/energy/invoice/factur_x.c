@@ -70,11 +70,11 @@ static void put_date(const struct writer *w, const char *element, int32_t day)
         element, date(w, day), element);
 }
 
-static void put_period(const struct writer *w, int32_t first, int32_t last)
+static void put_period(const struct writer *w, struct invoice_days days)
 {
     put_raw(w, "<ram:BillingSpecifiedPeriod>\n");
-    put_date(w, "StartDateTime", first);
-    put_date(w, "EndDateTime", last);
+    put_date(w, "StartDateTime", days.first);
+    put_date(w, "EndDateTime", days.last);
     put_raw(w, "</ram:BillingSpecifiedPeriod>\n");
 }
 
@@ -129,8 +129,9 @@ static void put_line(const struct writer *w, size_t index)
         energy != 0 ? locale_digits(w->arena, energy, KWH_DECIMALS, 3) : one);
     put_category(w, l->rate, l->reverse);
     put_raw(w, "</ram:ApplicableTradeTax>\n");
-    if (l->first != 0) {
-        put_period(w, l->first, l->last);
+    const struct invoice_days days = invoice_line_days(w->in, l);
+    if (days.first != 0) {
+        put_period(w, days);
     }
     put_in(w, "SpecifiedTradeSettlementLineMonetarySummation", "LineTotalAmount", amount(w, net));
     put_raw(w, "</ram:SpecifiedLineTradeSettlement></ram:IncludedSupplyChainTradeLineItem>\n");
@@ -284,7 +285,7 @@ static void put_settlement(const struct writer *w)
     }
     put_means(w, means, payee);
     put_taxes(w);
-    put_period(w, in->first, in->last);
+    put_period(w, invoice_supply_days(in));
     put_raw(w, "<ram:SpecifiedTradePaymentTerms>\n");
     if (in->settled_with != NULL) {
         put(w, "Description", PHRASE_WITH(d, PHRASE_SETTLED_WITH, in->settled_with));
@@ -322,7 +323,7 @@ static void put_invoice(const struct writer *w)
     put_in(w, "ContractReferencedDocument", "IssuerAssignedID", in->contract);
     put_raw(w, "</ram:ApplicableHeaderTradeAgreement>\n"
                "<ram:ApplicableHeaderTradeDelivery><ram:ActualDeliverySupplyChainEvent>\n");
-    put_date(w, "OccurrenceDateTime", in->last);
+    put_date(w, "OccurrenceDateTime", invoice_supply_days(in).last);
     put_raw(w, "</ram:ActualDeliverySupplyChainEvent></ram:ApplicableHeaderTradeDelivery>\n");
     put_settlement(w);
     put_raw(w, "</rsm:SupplyChainTradeTransaction></rsm:CrossIndustryInvoice>\n");

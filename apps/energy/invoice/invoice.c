@@ -19,6 +19,20 @@ const struct contact *invoice_recipient(const struct invoice *in)
     return in->self_billed ? &in->seller : &in->buyer;
 }
 
+struct invoice_days invoice_supply_days(const struct invoice *in)
+{
+    return in->own.first != 0 ? in->own : (struct invoice_days){in->first, in->last};
+}
+
+struct invoice_days invoice_line_days(const struct invoice *in, const struct invoice_line *l)
+{
+    if (l->own.first == 0) {
+        return (struct invoice_days){l->first, l->last};
+    }
+    const struct invoice_days all = invoice_supply_days(in);
+    return l->own.first == all.first && l->own.last == all.last ? (struct invoice_days){0} : l->own;
+}
+
 bool invoice_is_third_party(const struct invoice *in)
 {
     return in->agent != NULL && strcmp(in->agent->party, in->seller.party) != 0;

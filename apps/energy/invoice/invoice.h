@@ -22,13 +22,18 @@ enum invoice_item {
     INVOICE_ITEMS,
 };
 
+struct invoice_days {
+    int32_t first, last;
+};
+
 struct invoice_line {
     enum invoice_item item;
-    const char *text;      /* optional; replaces the item's name */
-    const char *producer;  /* optional: on whose energy a fee is charged */
-    const char *meter;     /* optional */
-    int32_t first, last;   /* optional: days of supply, if not the whole period */
-    int64_t energy, price; /* both 0 for a lump sum; energy has the sign of net */
+    const char *text;        /* optional; replaces the item's name */
+    const char *producer;    /* optional: on whose energy a fee is charged */
+    const char *meter;       /* optional */
+    int32_t first, last;     /* optional: days of supply, if not the whole period */
+    struct invoice_days own; /* optional: of those, the days of membership */
+    int64_t energy, price;   /* both 0 for a lump sum; energy has the sign of net */
     int64_t net;
     int64_t tax;        /* only if the invoice has tax_by_line */
     int64_t rate;       /* of VAT; at 0 the seller's note gives the reason */
@@ -53,7 +58,8 @@ struct invoice {
     const char *short_number; /* optional: for file names */
     const char *corrects;     /* optional: the number of the corrected document */
     int32_t issued, due;
-    int32_t first, last; /* days of supply */
+    int32_t first, last;     /* the billing period */
+    struct invoice_days own; /* optional: of those, the days of membership */
     const struct invoice_line *lines;
     size_t line_count;
     int64_t net, tax;   /* as recorded; invoice_adds_up compares them with the lines */
@@ -79,6 +85,12 @@ struct invoice {
 /* The community, and the member. */
 const struct contact *invoice_issuer(const struct invoice *in);
 const struct contact *invoice_recipient(const struct invoice *in);
+
+/* The days of supply that a document shows. */
+struct invoice_days invoice_supply_days(const struct invoice *in);
+
+/* The same for a line; all zero if it has none of its own. */
+struct invoice_days invoice_line_days(const struct invoice *in, const struct invoice_line *l);
 
 /* Whether an agent issues it for another seller than itself. */
 bool invoice_is_third_party(const struct invoice *in);

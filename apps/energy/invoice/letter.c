@@ -33,10 +33,11 @@ static void put_head(struct document *d, const struct invoice *in)
 {
     const struct locale *locale = &d->locale;
     const char *kind = invoice_kind(locale, in);
+    const struct invoice_days supply = invoice_supply_days(in);
     document_title(d, in->draft ? SAID(locale, LABEL_PAIR, word(d, SAY_DRAFT), kind)
                                 : arena_printf(locale->arena, "%s %s", kind, in->number));
     document_fact(d, word(d, SAY_ISSUED), in->draft ? "" : locale_date(locale, in->issued));
-    document_fact(d, word(d, SAY_PERIOD), days(locale, in->first, in->last));
+    document_fact(d, word(d, SAY_PERIOD), days(locale, supply.first, supply.last));
     document_fact(d, word(d, SAY_DUE),
                   in->draft || in->net + in->tax <= 0 ? "" : locale_date(locale, in->due));
     document_fact(d, document_phrase(d, PHRASE_MEMBER), d->recipient.party);
@@ -49,7 +50,7 @@ static void put_head(struct document *d, const struct invoice *in)
     const enum phrase lead = in->self_billed ? PHRASE_SELF_BILLED_LEAD : PHRASE_INVOICE_LEAD;
     document_text(d, STYLE_NORMAL,
                   PHRASE_WITH(d, in->corrects != NULL ? PHRASE_CORRECTION_LEAD : lead,
-                              period(locale, in->first, in->last), in->corrects));
+                              period(locale, supply.first, supply.last), in->corrects));
 }
 
 static void put_identifier(struct document *d, const struct translation *label, const char *id)
@@ -117,9 +118,11 @@ static const char *details(const struct locale *locale, const char *meter, const
 static void put_line(struct document *d, const struct invoice *in, const struct invoice_line *l)
 {
     const struct locale *locale = &d->locale;
-    const bool partial = l->first != 0 && (l->first != in->first || l->last != in->last);
+    const struct invoice_days own = invoice_line_days(in, l);
+    const bool partial = own.first != 0 && (own.first != in->first || own.last != in->last);
     const bool metered = l->energy != 0;
-    const char *more = details(locale, l->meter, partial ? period(locale, l->first, l->last) : "");
+    const char *more =
+        details(locale, l->meter, partial ? period(locale, own.first, own.last) : "");
     const char *name = arena_printf(locale->arena, "%s%s%s", invoice_line_name(locale, l),
                                     more[0] == '\0' ? "" : "\n", more);
     DOCUMENT_ROW(d, STYLE_NORMAL, name, metered ? bill_text_kwh(locale, l->energy) : "",

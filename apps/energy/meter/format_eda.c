@@ -222,3 +222,28 @@ bool eda_heading(struct layout *l, const struct row *row)
     }
     return true;
 }
+
+/* The portal's other report has a row for each meter and month, and no readings. */
+bool eda_sums_heading(struct layout *l, const struct row *row)
+{
+    bool has_sum = false;
+    if (row_find(row, "zahlpunktnummer|zahlpunkt") == NO_COLUMN ||
+        row_find(row, "energierichtung") == NO_COLUMN ||
+        row_find(row, "zeitraum|monat") == NO_COLUMN) {
+        return false;
+    }
+    const bool by_month =
+        row_find(row, "monat") != NO_COLUMN && row_find(row, "datenqualitat") != NO_COLUMN;
+    for (uint32_t i = 0; i < row->count; i++) {
+        char label[HEADING_MAX];
+        fold_label(row->cells[i].text, label);
+        has_sum |= strstr(label, "abrechnungsrelevant") != NULL ||
+                   (by_month && begins(label, "eigendeckung"));
+    }
+    if (has_sum) {
+        l->format = "EDA report of monthly sums";
+        l->refusal = "it has no quarter-hours; in the EDA portal, export the energy data report "
+                     "with 15-minute values, which has a sheet 'Energiedaten'";
+    }
+    return has_sum;
+}

@@ -8,20 +8,11 @@
 #include "rules/model/civil.h"
 
 table_heading *const TABLE_FORMATS[] = {
-    mapped_heading,
-    enedis_r63_heading,
-    eda_heading,
-    enedis_curve_heading,
-    enedis_history_heading,
-    enedis_sheet_heading,
-    spain_heading,
-    edc_heading,
-    netz_noe_heading,
-    fluvius_heading,
-    edistribuzione_heading,
-    eredes_heading,
-    plain_heading,
-    NULL,
+    mapped_heading,       enedis_r63_heading,   eda_heading,
+    eda_sums_heading,     enedis_curve_heading, enedis_history_heading,
+    enedis_sheet_heading, spain_heading,        edc_heading,
+    netz_noe_heading,     fluvius_heading,      edistribuzione_heading,
+    eredes_heading,       plain_heading,        NULL,
 };
 
 struct layout layout_new(const char *path, const char *sheet)

@@ -99,6 +99,7 @@ extern table_heading *const TABLE_FORMATS[];
 extern const char EDA_FORMAT[];
 
 bool eda_heading(struct layout *l, const struct row *row);
+bool eda_sums_heading(struct layout *l, const struct row *row);
 bool enedis_curve_heading(struct layout *l, const struct row *row);
 bool enedis_history_heading(struct layout *l, const struct row *row);
 bool enedis_sheet_heading(struct layout *l, const struct row *row);

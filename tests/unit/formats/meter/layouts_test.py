@@ -101,6 +101,11 @@ class Layouts(Case):
         self.reads(text, usual("c" + AT))
         self.refuses(text.replace("[Wh]", "[GJ]"), "unknown units")
 
+    def test_eda_monthly_sums(self):
+        self.refuses("Auswertungszeitraum von;01.07.2026\nZählpunktnummer;Energierichtung;Zeitraum;"
+                     "Verbrauch, abrechnungsrelevante Energiemenge [kWh];Datenqualität\n"
+                     f"{AT};VERBRAUCH;01.07.2026-31.07.2026;81,5;L1\n", "15-minute values")
+
     def test_a_gas_meter_in_kwh(self):
         text = (table("Start;Meter;Volume;Eenheid", "c01;0,5;kWh", "c01;0,25;kWh")
                 + table("", "c02;1,1;kWh", "c02;1,1;kWh") + table("", "c02;0,1;m³", "c02;0,1;m³"))
