@@ -153,8 +153,8 @@ def statements(c):
         "the reminder has the entries since the oldest debt, and the deadline")
     check(letters(c, "--overdue") == reminders, "it is reprinted from the archive")
     text = text_of(letters(c, "--member", c.party(4))[c.party(4)])
-    check("is under way" in text and "Please transfer" not in text and "We will collect" not in text,
-          "what is being collected is not requested")
+    check("is under way" in text and "Please transfer" not in text
+          and "We will collect" not in text, "what is being collected is not requested")
     text = text_of(letters(c, "2023", "--member", late)[late])
     check("Opening balance €100.00" in text and "Balance on 31 December 2023 €58.00" in text,
           "a year's statement has both balances")
