@@ -2,8 +2,8 @@ template_dep = declare_dependency(
   link_with: static_library(
     'template',
     files(
-      'build.c', 'conditions.c', 'exact.c', 'header.c', 'provenance.c', 'render.c', 'review.c',
-      'settings.c', 'template.c', 'tokens.c', 'upgrade.c', 'values.c',
+      'build.c', 'conditions.c', 'exact.c', 'header.c', 'optional.c', 'provenance.c', 'render.c',
+      'review.c', 'settings.c', 'template.c', 'tokens.c', 'upgrade.c', 'values.c',
     ),
     custom_target(
       output: 'delivered.c',

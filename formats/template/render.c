@@ -3,6 +3,7 @@
 #include "base/limits.h"
 #include "formats/template/exact.h"
 #include "formats/template/header.h"
+#include "formats/template/optional.h"
 #include "formats/template/tokens.h"
 #include "formats/template/values.h"
 #include "rules/model/compile.h"
@@ -174,7 +175,7 @@ static err write_edited(const struct renderer *r, struct bytes *ret, struct errt
                         : err_ok();
 }
 
-static err render_contract(struct renderer *r, struct bytes *ret, struct errtext *reterr)
+static err render_body(struct renderer *r, struct bytes *ret, struct errtext *reterr)
 {
     const struct rules_program *p = r->from->program;
     r->merged_signers = "";
@@ -193,6 +194,25 @@ static err render_contract(struct renderer *r, struct bytes *ret, struct errtext
         merge_signers(r, p->events[i]);
     }
     return write_edited(r, ret, reterr);
+}
+
+static err render_contract(struct renderer *r, struct bytes *ret, struct errtext *reterr)
+{
+    const struct contract_template *t = r->from;
+    if (t->optional_contract == NULL) {
+        return render_body(r, ret, reterr);
+    }
+    struct template_source source = t->source;
+    source.text = template_settings_text(r->settings, SETTING_USES, t->optional_contract) != NULL
+                      ? optional_lines_enabled(source.text, r->arena)
+                      : optional_lines_removed(source.text, r->arena);
+    struct contract_template *variant = arena_new(r->arena, 1, sizeof *variant);
+    err e = template_open(&source, &t->program->env, r->arena, variant, reterr);
+    r->from = variant;
+    e = failed(e) ? e : render_body(r, ret, reterr);
+    r->from = t;
+    template_close(variant);
+    return e;
 }
 
 static err render_policy(struct renderer *r, struct bytes *ret, struct errtext *reterr)

@@ -5,6 +5,7 @@
 #include "base/utf8.h"
 #include "crypto/sha256.h"
 #include "formats/template/exact.h"
+#include "formats/template/optional.h"
 #include "formats/template/tokens.h"
 #include "formats/template/values.h"
 #include "rules/model/compile.h"
@@ -155,6 +156,23 @@ static err add_uses(struct contract_template *t, const struct source_tokens *k,
     return err_ok();
 }
 
+static err add_optional_contract(struct contract_template *t, struct errtext *reterr)
+{
+    struct source_tokens all = {0};
+    const size_t known = t->defaults.count;
+    TRY(tokens_read(optional_lines_enabled(t->source.text, t->arena), t->arena, &all, reterr));
+    TRY(add_uses(t, &all, reterr));
+    if (t->defaults.count > known + 1) {
+        return err_fail(reterr, ERR_INVALID, "the lines marked //+ can read only one new contract");
+    }
+    if (t->defaults.count > known) {
+        t->optional_contract = t->defaults.list[known].name;
+        t->defaults.list[known].comment =
+            "its name on your ledger; omit this line to go without it";
+    }
+    return err_ok();
+}
+
 /* Empty if the contract uses no zone, or several. */
 static struct bytes only_zone(const struct source_tokens *k)
 {
@@ -189,6 +207,7 @@ static err find_defaults(struct contract_template *t, const struct source_tokens
     }
     TRY(add_declarations(t, k, reterr));
     TRY(add_uses(t, k, reterr));
+    TRY(add_optional_contract(t, reterr));
     if (t->source.policy.size > 0) {
         TRY(tokens_read(t->source.policy, t->arena, &policy, reterr));
     }

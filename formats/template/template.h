@@ -33,6 +33,7 @@ struct contract_template {
     struct rules_registry *registry; /* owned; NULL if no measure was missing */
     struct rules_program *program;   /* owned */
     const char *missing_measures;    /* lines `measure CHF to 0.01` that the environment lacks */
+    const char *optional_contract;   /* the one that its optional lines read, or NULL */
     struct template_settings defaults;
 };
 

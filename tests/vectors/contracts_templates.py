@@ -101,7 +101,7 @@ def random_events(name, source, roles):
 
 
 def same_results(path):
-    source = read(path)
+    source = re.sub(r"(?m)^( *)//\+ ", r"\1", read(path))  # the printed settings enable these lines
     roles = dict(re.findall(r'(?m)^party (\w+) *= "(.*?)"', source))
     # Length and order stay the same, because costs and tie-breaks depend on them.
     names = {party: party[:-2] + str(RNG.randrange(10, 100)) for party in roles.values()}
