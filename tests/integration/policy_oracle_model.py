@@ -60,7 +60,7 @@ EVERYBODY = None, None, None
 
 
 def care_office(w, _t, _h):
-    yield "table cap holiday, emit cap_corrected", EVERYBODY
+    yield "table cap past_cap holiday seat, emit cap_corrected", EVERYBODY
     yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(w.serves)
     yield "table excuse", anyone(w.serves)
 
@@ -70,7 +70,8 @@ def care_recovery(w, t, _h):
     yield "emit no_penalty", to(lambda x: t["penalty"][x.ref, ].holder, w.mandated)
     yield ("table recovery asked contested, account receivable, emit reminder reminder_withdrawn",
            to(lambda x: x.debtor, w.mandated), anyone(w.serves))
-    yield "emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated), anyone(w.serves)
+    yield ("table struck, emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated),
+           anyone(w.serves))
     yield "table free overdrawn revision", anyone(w.serves)
 
 
@@ -80,28 +81,37 @@ def ballot(_w, _t, _h):
 
 
 def care(w, t, h):
+    def present_funder(award):
+        if hasattr(award, "role"):
+            return getattr(h, award.role)
+        seat = w.tables["care-office"]["seat"].get((award.funder, ))
+        is_former = seat is not None and award.funder not in (h.office, h.city)
+        return getattr(h, seat.role) if is_former else award.funder
+
     def involved(budget_id):
         def holder(x):
             return t["budget"][budget_id(x), ].holder
 
         def funder(x, who):
             award = t["awarded"].get((holder(x), budget_id(x)))
-            return who if award is None or award.funder == who else None
+            return who if award is None or present_funder(award) == who else None
         return (to(holder, w.mandated), to(lambda x: funder(x, h.office)),
                 to(lambda x: funder(x, h.city)), anyone(w.serves))
 
     yield ("table budget awarded timesheet credit, account deposit arrears, argument grant",
            to(lambda x: x.holder, w.mandated))
     yield "account granted avail held spent", *involved(lambda x: x.budget)
-    yield ("table claim filing flagged filed line reason objection, emit decided overdue objected "
-           "flagged overpaid, argument propose confirm withdraw object",
+    yield ("table claim filing flagged filed line reason objection review_note report correction "
+           "overpaid, emit decided overdue objected flagged overpaid reported declined corrected, "
+           "argument propose confirm withdraw object report_mistake decline_report "
+           "confirm_correction",
            *involved(lambda x: t["claim"][x.id, ].budget))
     yield ("argument submit", to(lambda x: t["budget"][x.budget_id, ].holder, w.mandated),
            anyone(w.serves))
     yield "table monthly", to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder,
                               w.mandated)
-    yield "table budget monthly week", anyone(w.serves)
-    yield "table claim line, emit decided", to(lambda x: t["filing"][x.id, ].caregiver)
+    yield "table budget monthly week daily draft draft_line, argument correct_claim", anyone(w.serves)
+    yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield "account expense", to(h.office), to(h.city)
     yield "table credit", to(h.payer)
     yield "table payout", EVERYBODY

@@ -24,7 +24,7 @@ COST_UNIT_BYTES = 16  # a longer argument costs more steps, whatever the state
 # Whether an identifier is in use is not secret, so these arguments always name an existing row.
 # By contract: the table, the arguments for its first keys, and the events.
 IDENTIFIERS = {
-    "care": [("claim", "id", "propose confirm withdraw object flag"),
+    "care": [("claim", "id", "propose confirm withdraw object flag report_mistake"),
              ("agreement", "agreement_id", "submit hand_over send_back")],
     "care-recovery": [("recovery", "ref", "object")],
     "certificates": [("range", "lot_day id first", "move claim_for")],
