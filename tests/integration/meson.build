@@ -60,6 +60,10 @@ foreach name, call : {
   'real_community_setup': [files('own_community.py'), ['--data', 'real']],
   'member_dates': [files('member_dates.py'), []],
   'community_books': [files('community_books.py'), []],
+  'office_energy': [files('../office/energy_years.py'), ['--months', '9', '--seed', '4']],
+  'office_energy_upgrade': [
+    files('../office/energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
+  ],
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],

@@ -81,7 +81,7 @@ class Town:
         self.council = Role(self, "council", self.bench.lab.folder)  # votes for all institutions
 
     def go(self, day):
-        """It is that day's morning, for the nodes and for every command. Go at most a year at once."""
+        """It is that day's morning, for the nodes and every command. Go at most a year at once."""
         assert self.today is None or day >= self.today
         morning = datetime.datetime.combine(day, datetime.time(8), datetime.timezone.utc)
         if day != self.today:

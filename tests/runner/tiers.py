@@ -61,6 +61,7 @@ FULL_ONLY = [
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
     "*_level1", "trust_chain_raised",         # CI runs them at the default level
     "rolling_upgrade_0_2",                    # CI upgrades from the latest release
+    "office_energy_upgrade",                  # CI runs a story on this release
     "catchup", "years", "persons_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
     "demo", "real_community_demo",            # CI runs their steps in other tests

@@ -1,0 +1,100 @@
+#!/usr/bin/env python3
+"""Years of an energy community on three real nodes, told late, twice and wrongly."""
+import story
+import town
+import upgrade
+from energy import checks, facts, model
+from energy.facts import days, months_after
+from energy.office import Office
+
+RELEASE_0_3 = "d630bc42"
+QUIET_MONTHS = 4  # after the last readings: for late news, waiting accounts and reminders
+
+
+def bill(office):
+    office.tell_members()
+    office.tell_terms()
+    office.tell_own_vat()
+    office.tell_charges()
+    periods = office.close_periods(office.tell_readings())
+    numbers = office.records.read_documents() if periods else set()
+    old = [period for period in periods if not office.is_correctable(period)]
+    for period in old:
+        office.adjust_old_period(period)
+    office.refresh_adjustments()
+    for period, wanted in office.settled.items():
+        checks.period_is_billed(office, period, wanted)
+    office.send_bills(periods, numbers)
+
+
+def keep_books(office):
+    today = office.today
+    office.tell_donations()
+    office.refresh_adjustments()
+    office.chase_debts(checks.books(office, today.replace(month=1, day=1), today))
+    if today.month % 3 == 1:
+        quarter = months_after(today, -3)
+        office.refresh_adjustments()
+        office.declare_vat(quarter, checks.books(office, quarter, today.replace(day=1) - days(1)))
+
+
+def visit(office):
+    office.world = model.World(office.setting, office.story.beliefs(office.today))
+    office.town.troubled = office.payers.incident("crashes", office.today)
+    office.import_statement()
+    bill(office)
+    if office.current:
+        keep_books(office)
+    office.export_orders()
+    if office.payers.incident("repeats", office.today):
+        office.forget_what_was_done()
+        bill(office)
+        office.export_orders()
+    office.town.troubled = False
+
+
+def play(told, args):
+    setting = told.setting
+    build = upgrade.released(RELEASE_0_3) if setting.upgrade else town.BUILD
+    with town.founded(setting.start, args, build) as place:
+        office = Office(place, told)
+        office.world = model.World(setting, told.beliefs(setting.start))
+        office.found()
+        for n in range(1, setting.months + QUIET_MONTHS):
+            day = months_after(setting.start, n).replace(day=facts.VISIT_DAY)
+            if not office.current and day > setting.upgrade:
+                place.go(setting.upgrade)
+                office.upgrade(town.BUILD)
+            place.go(day)
+            if not office.payers.incident("holiday", day):
+                visit(office)
+        place.go(months_after(place.today, 1).replace(day=facts.VISIT_DAY))
+        office.import_statement()
+        office.records.read_documents()
+        office.records.read_adjustments()
+        checks.payments_are_booked(office)
+        checks.accounts_are_settled(office)
+        checks.numbers_have_no_gap(office)
+        checks.reprints_are_unchanged(office)
+        for year in range(setting.start.year, place.today.year):
+            first = place.today.replace(year, 1, 1)
+            checks.books(office, first, first.replace(month=12, day=31))
+        late = sum(a.kind in ("sale", "purchase") for a in office.records.adjustments)
+        return (f"{setting.shares} shares, {len(office.records.documents)} documents, "
+                f"{late} late corrections, {place.commands} commands, {place.killed} killed")
+
+
+def main():
+    options = story.parser(__doc__)
+    options.add_argument("--months", type=int, default=36, choices=range(3, 109, 3), metavar="N",
+                         help="months with readings, in whole quarters")
+    options.add_argument("--upgrade", action="store_true",
+                         help="begin on release 0.3.0, and upgrade in July with unpaid invoices")
+    args = options.parse_args()
+    if args.upgrade and args.months < 6:
+        options.error("--upgrade needs at least 6 months")
+    story.main(facts.invent, play, args)
+
+
+if __name__ == "__main__":
+    main()
