@@ -143,7 +143,7 @@ def consumer_prices(c: Office) -> None:
     for heading in "Bezugspreis", "Prix consommateur (EUR/kWh)", "Afnameprijs":
         [change] = c.send(f"Member number;Meter;{heading}\n1;AT0001;0,07\n", "--check")
         check(change["new"] == own and change["since"] > "2024", f"{heading}: the coming month")
-    equal(send("1;AT0001;7;2023-01-01\n"), [(None, own, "2023-01-01")], "a dated price")
+    equal(send("1;AT0001;7;2020-01-01\n"), [(None, own, "2023-01-01")], "a dated price")
     equal(usual - invoiced(), 16 * 5 * 120 // 100, "is billed, with VAT")
     equal(send("1;AT0001;7,0;2023-01-01\n") + send("1;AT0001;7;\n") + c.state(PLAIN[:2]), [],
           "once, and a list without the column keeps it")
@@ -170,6 +170,8 @@ def opening_balances(c: Office) -> None:
 
     check("Opening day" in send("12,50", "", "", code=2), "a balance needs its day")
     check("earlier row" in send("12,50", "3", "31.12.2022", code=2), "one balance for a member")
+    check("-12.50 for a credit" in send("(12,50)", "", "31.12.2022", code=2),
+          "another notation of credit is refused")
     check("future day" in send("12,50", "", "31.12.2199", code=2), "checked before admissions")
     check("12,50" in c.send("Member number;Meter;Opening balance\n8;;12,50\n", code=2),
           "a debt is not skipped with its row")

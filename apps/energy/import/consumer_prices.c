@@ -26,7 +26,7 @@ struct pricing {
     struct member_trial *trial;
     struct list_import *import;
     json_t *changes;
-    int32_t coming_month;
+    int32_t founded, coming_month;
     struct map recorded, listed; /* by meter */
     struct map with_readings;    /* the meters that have any; read on demand */
     bool knows_readings;
@@ -115,6 +115,10 @@ static err change(struct pricing *p, const struct listed_price *row, int32_t sin
         return err_ok();
     }
     TRY(member_trial_add(p->trial, event_of(row, since), &outcome));
+    if (outcome.malformed) { /* that month's version has other types than the newest */
+        find_fault(&p->import->findings, &row->at, bytes_of(NULL, 0), "%s",
+                   p->import->session->why.text);
+    }
     json_array_append_new(p->changes,
                           json_pack("{ss ss* ss ss? ss? so}", "meter", row->meter, "number",
                                     row->number, "field", "consumer_price", "old", old, "new",
@@ -127,11 +131,8 @@ static err change(struct pricing *p, const struct listed_price *row, int32_t sin
 /* The first month of the meter for which the contract takes a price. */
 static err find_first_month(struct pricing *p, const struct listed_price *row, int32_t *ret)
 {
-    const struct rules_program *earliest = NULL;
-    TRY(law_in_force(p->import->law, CIVIL_DAY_MIN, &earliest));
-    const int32_t founded = rules_program_facts(earliest)->effective;
-    const bool joins_later = row->first_day != NO_DAY && row->first_day > founded;
-    int32_t month = civil_day_month(joins_later ? row->first_day : founded);
+    const bool joins_later = row->first_day != NO_DAY && row->first_day > p->founded;
+    int32_t month = civil_day_month(joins_later ? row->first_day : p->founded);
     for (; month < p->coming_month; month = next_month(month)) {
         struct member_outcome outcome = {0};
         bool possible = false;
@@ -196,9 +197,16 @@ static err plan_row(struct pricing *p, const struct import_row *from)
         .price = json_string_value(json_object_get(from->extra, "consumer_price")),
         .since = member_list_day(m, from, json_object_get(from->extra, "price_since"), NO_DAY),
         .first_day = member_list_day(m, from, json_object_get(from->args, "since"), NO_DAY)};
+    if (row->since != NO_DAY && row->since < p->founded) {
+        row->since = p->founded;
+    }
     if (row->price != NULL) { /* the contract checks it, and gives it the ledger's notation */
         struct member_outcome outcome;
         TRY(member_trial_run(p->trial, event_of(row, p->coming_month), &outcome));
+        if (outcome.malformed) {
+            find_fault(&m->findings, &row->at, bytes_text(row->price),
+                       "expected a consumer price such as 0.095 EUR/kWh, with at most 5 decimals");
+        }
         if (!outcome.accepted) {
             return err_ok();
         }
@@ -221,7 +229,10 @@ static err plan_rows(struct pricing *p)
 {
     struct list_import *m = p->import;
     int32_t today = 0;
+    const struct rules_program *earliest = NULL;
     TRY(member_list_today(m, &today));
+    TRY(law_in_force(m->law, CIVIL_DAY_MIN, &earliest));
+    p->founded = rules_program_facts(earliest)->effective;
     p->coming_month = next_month(today - 1);
     TRY(read_table(p, "meter_price", on_price));
     for (size_t i = 0; i < m->row_count - m->derived; i++) {

@@ -51,7 +51,7 @@ err member_trial_add(struct member_trial *t, struct member_event event, struct m
     *ret = (struct member_outcome){0};
     const err e = list_import_derive(m, event.at, event.name, event.args);
     if (err_is(e, ERR_INVALID)) {
-        list_import_reject(m, &origin, bytes_text(""), bytes_text(m->session->why.text));
+        ret->malformed = true;
         return err_ok();
     }
     TRY(e);

@@ -100,6 +100,11 @@ static err read_row(struct opening *o, const struct import_row *row)
     if (cell != NULL && !is_zero(cell)) {
         TRY(member_trial_run(o->trial, event_of(account, cell, o->today), &amount));
     }
+    if (amount.malformed) {
+        find_fault(&m->findings, &row->at, session_text(cell),
+                   "expected an opening balance such as 12.50 for a debt or -12.50 for a credit, "
+                   "in EUR with at most 2 decimals");
+    }
     const bool other_amount =
         amount.value != NULL && listed->amount != NULL && strcmp(amount.value, listed->amount) != 0;
     if (other_amount || (day != NO_DAY && listed->day != NO_DAY && day != listed->day)) {
