@@ -42,6 +42,7 @@ def visit(office):
     office.world = model.World(office.setting, office.story.beliefs(office.today))
     office.town.troubled = office.payers.incident("crashes", office.today)
     office.import_statement()
+    office.withdraw_lost_orders()
     bill(office)
     if office.current:
         keep_books(office)

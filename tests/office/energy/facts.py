@@ -146,14 +146,17 @@ class Incident:
 
 
 INCIDENTS = (
-    "no funds",        # her direct debit comes back
-    "pays late",       # only when she is reminded
+    "no funds",          # her direct debit comes back
+    "pays late",         # only when she is reminded
     "pays twice",
-    "false return",    # a stranger sends a cent and quotes the id of a payout
-    "partial refund",  # a payee sends part of a payout back
-    "holiday",         # the office skips its visit
-    "crashes",         # its commands are killed and repeated
-    "repeats",         # it does its work twice
+    "false return",      # a stranger sends a cent and quotes the id of a payout
+    "partial refund",    # a payee sends part of a payout back
+    "lost files",        # the bank never gets them, and the office withdraws their orders
+    "wrong payer",       # the office books a transfer for another member at first
+    "mixed statements",  # they overlap, and the later one is imported first
+    "holiday",           # the office skips its visit
+    "crashes",           # its commands are killed and repeated
+    "repeats",           # it does its work twice
 )
 
 
@@ -272,7 +275,7 @@ FREQUENCIES = {
     Inventor.move: 8, Inventor.replacement: 2, Inventor.swap: 1, Inventor.term: 5,
     Inventor.wrong_founding: 0.7, Inventor.tariff: 4, Inventor.own_vat: 2, Inventor.charge: 3,
     Inventor.misreading: 3, Inventor.opening: 2, Inventor.donation: 1.5, Inventor.death: 0.7,
-    Inventor.new_account: 1.5, Inventor.incident: 22,
+    Inventor.new_account: 1.5, Inventor.incident: 28,
 }
 
 

@@ -46,7 +46,8 @@ class Office:
         self.own_vat = collections.defaultdict(lambda: {self.setting.start: None})
         self.charges, self.donations, self.imported, self.settled = {}, {}, {}, {}
         self.written_off = collections.Counter()
-        self.uploaded = set()
+        self.uploaded, self.lost = set(), []
+        self.statement_day = self.setting.start  # the first day of the next statement
         self.has_adjusted = False  # since the adjustments were last read
 
     @property
@@ -268,20 +269,35 @@ class Office:
 
     # ---- money ----
 
+    def statement_command(self, first, last):
+        self.payers.bank.write(self.manager.home / "statement.xml", first, last)
+        return ["bank", "import", CONTRACT, "statement.xml", f"--fees={MANAGER}",
+                *["--people=members.csv"] * (not self.current)]
+
+    def payer_of(self, entry):
+        """What the manager finds out by asking. None for an order or its return."""
+        return self.payers.unclear.get(
+            (datetime.date.fromisoformat(entry["day"]), cents_of(entry["amount"])))
+
     def import_statement(self):
-        closed = self.payers.write_statement(self.manager.home / "statement.xml", self.today)
-        command = ["bank", "import", CONTRACT, "statement.xml", f"--fees={MANAGER}",
-                   *["--people=members.csv"] * (not self.current)]
-        [report] = self.manager.do(*command, codes=(0, 1))
-        for entry in report["left"]:
-            key = datetime.date.fromisoformat(entry["day"]), cents_of(entry["amount"])
-            if key not in self.payers.unclear:
-                raise Failure("orders and returns are booked unaided", entry, self.today)
-            command.append(f"--assign={entry['ref']}={ledger_name(self.payers.unclear[key])}")
-        if report["left"] or not report["equal"]:
-            self.manager.do(*command)
+        first, last = self.statement_day, self.today - days(1)
         if self.current:  # release 0.3.0 keeps no reasons of returns
-            self.payers.closed |= closed
+            self.payers.closed |= self.payers.closed_accounts(first, last)
+        if self.payers.incident("mixed statements", self.today):
+            self.manager.do(*self.statement_command(last - days(14), last), codes=(0, 1))
+            first = max(first - days(20), self.setting.start)
+        command = self.statement_command(first, last)
+        [report] = self.manager.do(*command, codes=(0, 1))
+        if any(self.payer_of(entry) is None for entry in report["left"]):
+            raise Failure("orders and returns are booked unaided", report["left"], self.today)
+        payer = {entry["ref"]: ledger_name(self.payer_of(entry)) for entry in report["left"]}
+        if self.payers.incident("wrong payer", self.today):
+            payer |= {entry["ref"]: entry["who"] for entry in report["booked"]
+                      if self.payer_of(entry)}
+            self.manager.do(*command, *(f"--assign={ref}={ledger_name(2)}" for ref in payer))
+        if payer or not report["equal"]:
+            self.manager.do(*command, *(f"--assign={ref}={who}" for ref, who in payer.items()))
+        self.statement_day = self.today
 
     def chase_debts(self, books):
         """The debts of the dead are written off, less later credit; others get a reminder."""
@@ -314,8 +330,15 @@ class Office:
         self.manager.do("bank", "export", CONTRACT, f"--due={self.today + days(14)}",
                         "--out", folder, *["--people=members.csv"] * (not self.current))
         for path in sorted(set(folder.glob("*.xml")) - self.uploaded):
-            self.payers.execute(path, self.today)
             self.uploaded.add(path)
+            if self.payers.incident("lost files", self.today):
+                self.lost.append(path.stem)
+            else:
+                self.payers.execute(path, self.today)
+
+    def withdraw_lost_orders(self):
+        while self.lost:
+            self.manager.run("bank", "withdraw", CONTRACT, self.lost.pop())
 
     def forget_what_was_done(self):
         """Whatever can safely be repeated is then done again."""

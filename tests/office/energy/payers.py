@@ -90,11 +90,9 @@ class Payers:
                     "partial refund", today):
                 self.transfer(party, later, -payment.cents // 3, "Zu viel", order=payment.id)
 
-    def write_statement(self, path, today):
-        """From the last one to yesterday. Returns the accounts that it reports as closed."""
-        first = self.bank.told + days(1) if self.bank.told else self.truth.setting.start
-        self.bank.write(path, first, today - days(1))
-        return {payment.iban for entry in self.bank.entries if first <= entry.day < today
+    def closed_accounts(self, first, last):
+        """Those that the statement of these days reports."""
+        return {payment.iban for entry in self.bank.entries if first <= entry.day <= last
                 for payment in entry.payments if payment.reason in ("AC04", "MD07")}
 
     def paid(self, party, until):
