@@ -149,10 +149,11 @@ def documents(w, t, _h):
         document = t["document"][x.id, x.no]
         return document.issuer if document.type == "agreement" else None
 
-    yield "table issuer", EVERYBODY
-    yield "table agreement earlier", to(lambda x: x.holder, w.mandated)
+    yield "table issuer successor", EVERYBODY
+    yield "table agreement earlier correction", to(lambda x: x.holder, w.mandated)
     yield "table document act", to(issuer_of_agreement, w.mandated)
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
+    yield "table document act", to(lambda x: w.successor("documents", t["document"][x.id, x.no]))
     yield "emit changed expired", to(lambda x: x.issuer)
 
 
@@ -228,9 +229,9 @@ def transfer(_w, _t, _h):
 
 
 def trigger(_w, t, h):
-    yield "table reading, emit gap stale", to(lambda x: t["sensor"][x.sensor, ].gateway)
+    yield "table reading, emit gap stale restarted", to(lambda x: t["sensor"][x.sensor, ].gateway)
     yield "emit act", to(lambda x: x.contractor)
-    yield "table per_day, emit act held gap stale", to(h.city), to(h.deputy)
+    yield "table per_day, emit act held gap stale restarted", to(h.city), to(h.deputy)
 
 
 def vote(_w, t, h):

@@ -129,6 +129,8 @@ class Values:
         words = [*kind.words, *["active"] * 4 * ("active" in kind.words)]
         if name == "a_list_of":
             words = ["registry.directory", "unknown"]
+        # Few issuers, so that they often have a successor.
+        parties = PEOPLE[:2] if name in ("a_issuer", "a_former") else self.parties
         return {
             kind.BOOL: lambda: {"bool": choice((True, False))},
             kind.INT: lambda: {"int": choice((1, 2))},
@@ -137,7 +139,7 @@ class Values:
             kind.BYTES: lambda: {"octets": choice(("00", "ff")) * kind.max_bytes},
             kind.DATE: lambda: {"date": str(self.today + datetime.timedelta(choice(days)))},
             kind.TIMESTAMP: lambda: {"time": f"2026-07-0{choice((1, 2))}T00:00:00Z"},
-            kind.PARTY: lambda: {"text": choice(self.parties)},
+            kind.PARTY: lambda: {"text": choice(parties)},
             kind.AMOUNT: lambda: {"amount": f"1 {kind.measure}"},
             kind.LIST: lambda: {"list": [self.value(name, kind.item)]},
             kind.RECORD: lambda: {"record": self.fields(self.records[kind.record])},

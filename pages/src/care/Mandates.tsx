@@ -8,12 +8,15 @@ import { Badge, Card, Page, type Tone } from "../shell/layout";
 import { Name } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
-import { type Attestation, one, rows } from "./books";
+import { type Attestation, one, rows, rowsIfDeclared } from "./books";
 import { MANDATES } from "./contracts";
 import { mandatesHeld } from "./dossier";
 import { About, peopleExcept, useNameOf } from "./names";
 import { Asked, Doing, Go, type Screen } from "./parts";
 import { newId, sealing } from "./sealing";
+
+/** Only the court discharges these; other agents may resign. */
+const CUSTODY = ["parent", "guardian", "curator"];
 
 /** Without `parent`, the visitor gives a mandate for herself. */
 function Authorise({ today, parent }: { today: string; parent?: Attestation }) {
@@ -91,7 +94,7 @@ export function End({ standing: { today }, path: [id = ""] }: Screen) {
       given: { from_day: mandate.from > today ? mandate.from : today, reason: "end" },
       fixed: { id },
       hidden: ["id"],
-      options: { reason: ["end", "error", "fraud"] },
+      options: { reason: mandate.agent === visit().party ? ["end"] : ["end", "error", "fraud"] },
     };
   }
   return (
@@ -127,7 +130,11 @@ async function holds({ id, holder, agent, issuer, after = "" }: Attestation, tod
     return (await mandatesHeld(today)).some((it) => it.holder === holder);
   }
   const [current] = await rows<{ id: string }>(MANDATES, "mandate", [holder, agent]);
-  if (current?.id !== id) return false;
+  if (current?.id !== id) {
+    // Several offices of one agent are in force together.
+    const [pair] = await rowsIfDeclared<{ ids: string[] }>(MANDATES, "lineup", [holder, agent]);
+    return current !== undefined && pair?.ids.includes(id) === true;
+  }
   if (party !== agent || signer === undefined) {
     const placed = await rows<{ since: string }>(MANDATES, "placed", [holder]);
     return issuer !== holder || !placed.some(({ since }) => after < since && since <= today);
@@ -162,6 +169,9 @@ function List({ mandates, other }: { mandates: Mandate[]; other: "agent" | "hold
           {terms(it)}
           {it.issuer === visit().party && it.stands[1] !== "care.mandate.ended" && (
             <Go to={["end", it.id]} text={t("care.end", { agent: nameOf(it.agent) })} />
+          )}
+          {other === "holder" && !CUSTODY.includes(it.type) && it.stands[0] !== "bad" && (
+            <Go to={["end", it.id]} text={t("care.resign", { holder: nameOf(it.holder) })} />
           )}
         </div>
       ))}

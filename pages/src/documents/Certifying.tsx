@@ -27,7 +27,7 @@ interface Props {
 
 /** A version begins after the one before it. */
 function earliestDay({ kinds: [{ today }], replaces }: Props): string {
-  return replaces && replaces.from >= today ? addDays(replaces.from, 1) : today;
+  return replaces?.follows && replaces.follows >= today ? addDays(replaces.follows, 1) : today;
 }
 
 async function newReference({ contract, today }: Kind, typed: string): Promise<string> {

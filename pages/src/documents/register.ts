@@ -41,11 +41,22 @@ interface Act {
   no: bigint;
   what: "suspend" | "resume" | "revoke";
   effective: string;
+  recorded: string;
+  reason: string;
+}
+
+interface Succession {
+  type: string;
+  former: string;
+  who: string;
+  since: string;
 }
 
 export interface Version extends Row, Deployed {
   state: State;
   isLatest: boolean;
+  /** The first day of the last version that is not void. The next version begins later. */
+  follows?: string;
   stored?: Stored;
 }
 
@@ -60,31 +71,52 @@ export async function loadEntitlements(): Promise<Entitlement[]> {
   return found;
 }
 
-/** As `check_document` decides, except that a revocation shows before its first day. */
+/** As `void_versions` in the contract. */
+function isVoid({ from }: Row, acts: Act[]): boolean {
+  return acts.some(
+    ({ what, effective, recorded, reason }) =>
+      what === "revoke" && effective === from && (reason === "error" || recorded < from),
+  );
+}
+
+/** As `check_document` decides. `next` is the first later version that is not void. */
 function stateOf(row: Row, next: Row | undefined, acts: Act[], today: string): State {
-  if (acts.some(({ what }) => what === "revoke")) return "revoked";
+  const isRevoked = acts.some(({ what, effective }) => what === "revoke" && effective <= today);
+  if (isRevoked || isVoid(row, acts)) return "revoked";
   if (next && next.from <= today) return "superseded";
   if (acts.findLast(({ effective }) => effective <= today)?.what === "suspend") return "suspended";
   if (row.until && row.until <= today) return "expired";
   return row.from <= today ? "valid" : "pending";
 }
 
+async function successions(contract: string, today: string): Promise<Succession[]> {
+  const schema = (await visit().schemas()).find((one) => one.contract?.name === contract);
+  if (!schema?.tables.some(({ name }) => name === "successor")) return [];
+  return (await rows<Succession>(contract, "successor")).filter(({ since }) => since <= today);
+}
+
 /** The newest, or all versions with one reference. */
 export async function loadVersions({ contract, today }: Deployed, id = ""): Promise<Version[]> {
   const keys = id ? [id] : [];
-  const [all, acts] = await Promise.all([
+  const [all, acts, handed] = await Promise.all([
     rows<Row>(contract, "document", keys),
     rows<Act>(contract, "act", keys),
+    successions(contract, today),
   ]);
-  const own = all.filter(({ issuer, type }) => issuer === visit().party && type !== "agreement");
+  const inCharge = ({ issuer, type }: Row) =>
+    handed.find((one) => one.type === type && one.former === issuer)?.who ?? issuer;
+  const actsOn = (row: Row) => acts.filter((act) => act.id === row.id && act.no === row.no);
+  const own = all.filter((row) => inCharge(row) === visit().party && row.type !== "agreement");
   own.reverse().sort((a, b) => b.recorded.localeCompare(a.recorded));
   return Promise.all(
     own.slice(0, LISTED_MAX).map(async (row) => {
-      const next = own.find((one) => one.id === row.id && one.no === row.no + 1n);
-      const its = acts.filter((act) => act.id === row.id && act.no === row.no);
-      const state = stateOf(row, next, its, today);
+      const versions = all.filter((one) => one.id === row.id);
+      const counting = versions.filter((one) => !isVoid(one, actsOn(one)));
+      const next = counting.find((one) => one.no > row.no);
+      const state = stateOf(row, next, actsOn(row), today);
       const stored = await recall<Stored>(secretName(row.seal));
-      return { ...row, contract, today, state, isLatest: !next, stored };
+      const isLatest = versions.at(-1) === row;
+      return { ...row, contract, today, state, isLatest, follows: counting.at(-1)?.from, stored };
     }),
   );
 }
