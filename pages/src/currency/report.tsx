@@ -32,7 +32,7 @@ function holderOf({ family, keys }: Extract<Effect, { kind: "issue" }>["to"]): H
 function kindOf(action: string, effect: Effect): Movement["kind"] {
   if (effect.kind === "issue") return "issued";
   if (action === "pay") return "paid";
-  return action.startsWith("redeem") ? "redeemed" : "other";
+  return action.startsWith("redeem") || action === "close_wallet" ? "redeemed" : "other";
 }
 
 async function circulationOf(schema: SchemaReply): Promise<Circulation> {
