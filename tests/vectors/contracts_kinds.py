@@ -278,7 +278,7 @@ def kind_f(text: Text) -> Iterator[str]:
                     changed |= {(place[0], f) for f, v in (rows.get(place) or {}).items()
                                 if (row or {}).get(f) != v}
     for table, name in entered - changed:
-        if not table.startswith("bank_") and not text.says(text.tables[table], "Final"):
+        if not table.startswith("bank_") and not text.says(text.tables[table], "Final( by law)?"):
             yield f"{table}: a wrong {name} can never be put right"
 
 

@@ -64,6 +64,12 @@ def successors(name: str, release: str) -> list[Path]:
     return [new for old, new in zip(paths, paths[1:]) if old.read_bytes() != new.read_bytes()]
 
 
+def rules_of(path: Path) -> list[str]:
+    """Without version numbers, comments and tests, which need no case of their own."""
+    source = path.read_text().split('\ntest "')[0]
+    return re.sub(r"//.*|\bversion \d+ effective.*", "", source).split()
+
+
 def upgrade(ledger: Ledger, contracts: dict[str, Contract], release: str) -> list[str]:
     before = ledger.state(contracts)
     if release == "0.1":
@@ -123,7 +129,8 @@ def main() -> int:
             print(f"{path.name} from {release}: {'wrong' if wrong else 'right'}", *wrong,
                   sep="\n    ", flush=True)
         for name in DELIVERED.keys() - seen:
-            if released_text(name, release).exists() and successors(name, release):
+            old = released_text(name, release)
+            if old.exists() and rules_of(old) != rules_of(DELIVERED[name]):
                 failures += 1
                 print(f"{name}: changed since {release}, but no case in {folder} upgrades it")
     with Ledger(program) as ledger:
