@@ -17,7 +17,11 @@ def play(name: str, now: str, events: list[Event], until: str,
     `times` replaces `now` for the events that it names."""
     lines = [{"event": e, "by": [by], "now": times.get(e, now), "args": args}
              for e, by, args in events]
-    text = "".join(json.dumps(line) + "\n" for line in [*lines, {"tick": until}])
+    return play_lines(name, [*lines, {"tick": until}], refused)
+
+
+def play_lines(name: str, lines: list[dict[str, Any]], refused: int) -> list[dict[str, Any]]:
+    text = "".join(json.dumps(line) + "\n" for line in lines)
     done = subprocess.run([sys.argv[1], "rules", "run", f"{sys.argv[2]}/{name}.rules", "-"],
                           input=text, capture_output=True, text=True, check=True)
     results = [json.loads(line) for line in done.stdout.splitlines()]
@@ -40,6 +44,40 @@ def certificates() -> None:
     expiry = play("certificates", "2026-10-27T08:00:00Z", events, "2027-11-01T00:00:00Z",
                   refused=1)[-1]
     assert sum(effect[0] == "transfer" for effect in expiry["effects"]) == 8000
+
+
+def documents() -> None:
+    """Thirty years of quarterly wordings and pauses; only the 51st act in a year is refused."""
+    lines: list[dict[str, Any]] = []
+
+    def add(event: str, by: str, day: str, **args: Any) -> None:
+        lines.append({"event": event, "by": [by], "now": day + "T10:00:00Z",
+                      "args": {"id": "A", **args}})
+
+    for no in range(1, 121):
+        day = f"{2027 + (no - 1) // 4}-{1 + 3 * ((no - 1) % 4):02}-01"
+        add("register", "anna", day, no=no, type="agreement", seal=f"{no:064x}", since=day)
+        add("agree", "zorgkantoor.midden", day, no=no, holder="anna", caregiver="bob", since=day,
+            kind="formal", rate="20 EUR/h", functions=["care"], top_up=False)
+        for what in "suspend", "resume":
+            add("change", "anna", day, no=no, what=what, from_day=day, reason="request")
+    day = "2060-01-01"
+    for what in ["suspend", "resume"] * 25 + ["suspend", "revoke"]:
+        add("change", "anna", day, no=120, what=what, from_day=day, reason="request")
+    assert play_lines("documents", lines, refused=1)[-2]["outcome"]["why"] == "too many acts"
+
+
+def mandates() -> None:
+    """As many stand-ins as thirty years have weeks; a backdated revocation reaches them all."""
+    now = "2026-07-01T08:00:00Z"
+    terms = {"scope": "view", "since": "2026-07-01", "until": "2026-07-08", "evidence": "00" * 32}
+    events: list[Event] = [("attest", "noa", {"id": "M", "type": "own", "holder": "noa",
+                                              "agent": "mum", "may_pass_on": True, **terms})]
+    events += [("pass_on", "mum", {"id": f"P{n}", "parent": "M", "agent": f"a{n}", **terms})
+               for n in range(1566)]
+    events.append(("revoke", "noa", {"id": "M", "from_day": "2026-07-01", "reason": "fraud"}))
+    revoked = play("mandates", now, events, now, revoke="2026-08-01T08:00:00Z")[-1]
+    assert sum(effect[0] == "emit" for effect in revoked["effects"]) == 1567
 
 
 def market() -> None:
@@ -105,8 +143,10 @@ def vote() -> None:
 
 if __name__ == "__main__":
     certificates()
+    documents()
+    mandates()
     market()
     solar()
     solar_turnover()
     vote()
-    print("contracts_full: certificates, market, solar and vote hold what they promise")
+    print("contracts_full: the contracts hold what they promise")
