@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""Thirty years of ordinary use fill no table of the care contracts; in release 0.3 they do.
+Also runs the tests among the optional lines of care-recovery.rules.
+
+usage: contracts_care_growth.py CONCORDAT"""
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from datetime import date, timedelta
+from pathlib import Path
+
+CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
+OFFICE, CITY = "zorgkantoor.midden", "gemeente.dam"
+START, END = date(2027, 1, 4), date(2057, 1, 1)  # both Mondays
+
+
+def every(days):
+    return [START + timedelta(n) for n in range(0, (END - START).days, days)]
+
+
+def given(table, key, **row):
+    return {"given": table, "key": key, "row": row}
+
+
+def event(name, by, on, **args):
+    return {"event": name, "by": by, "now": f"{on}T10:00:00Z", "args": args}
+
+
+def weekly_claims():
+    before = END + timedelta(7)
+    yield given("agreement", ["A"], holder="noa", caregiver="els", kind="formal", rate="25 EUR/h",
+                functions=["care"], top_up=False, **{"from": START})
+    for no, monday in enumerate(every(7)):
+        yield given("filed", ["A", f"A/{no}/1"], before=monday + timedelta(7), **{"from": monday})
+        yield given("week", ["els", monday], minutes=60)
+    yield event("grant", [OFFICE], END, id="B", holder="noa", law="Wlz", since=END, before=before,
+                amount="100 EUR", any_period=True, short="full", late="reject", hours="cut")
+    yield event("submit", ["noa"], before, agreement_id="A", budget_id="B", no=9999, attempt=1,
+                since=END, before=before, handed_over=before,
+                lines=[{"day": END, "minutes": 60, "rate": "25 EUR/h", "care": "care"}])
+
+
+def six_recoveries_a_month():
+    yield given("officer", ["z"], of=OFFICE, until=END)
+    for no, _ in enumerate(every(5)):
+        yield given("asked", ["agency", f"R{no}"], matter=f"A/{no}/1")
+    yield event("propose", ["z"], END, ref="last", debtor="agency", amount="40 EUR", why="error")
+
+
+def two_rates_a_year():
+    for day in every(182):
+        for kind in "formal", "informal":
+            yield event("set_cap", [OFFICE, CITY], day, law="Wlz", kind=kind, since=day,
+                        rate="25 EUR/h")
+    yield event("correct_cap", [OFFICE, CITY, "rekenkamer"], END, law="Wlz", kind="formal",
+                since=START, rate="26 EUR/h")
+
+
+def monthly_admissions():
+    for day in every(30):
+        period = {"holder": "noa", "since": day, "until": day + timedelta(2)}
+        yield event("doubt", [CITY], day, **period)
+        yield event("note", [CITY], day, **period, what="admission")
+
+
+def is_accepted(path, lines):
+    done = subprocess.run([sys.argv[1], "rules", "run", path, "-"], capture_output=True, text=True,
+                          input="".join(json.dumps(line, default=str) + "\n" for line in lines))
+    ends = [json.loads(line)["outcome"]["end"] for line in done.stdout.splitlines()]
+    assert ends, done.stderr
+    return set(ends) == {"accepted"}
+
+
+def optional_tests():
+    """The other tests propose recoveries that name no claim, which these lines refuse."""
+    source = (CONTRACTS / "care-recovery.rules").read_text(encoding="utf-8")
+    source = re.sub(r"(?m)^( *)//\+ ", r"\1", re.sub(r"(?ms)^test .*?^}\n", "", source))
+    with tempfile.NamedTemporaryFile("w", suffix=".rules", encoding="utf-8") as file:
+        print(source, end="", file=file, flush=True)
+        assert "overpaid" in subprocess.check_output([sys.argv[1], "rules", "test", file.name],
+                                                     text=True)
+
+
+def main():
+    for name, history in (("care", weekly_claims), ("care-recovery", six_recoveries_a_month),
+                          ("care-office", two_rates_a_year), ("care-office", monthly_admissions)):
+        assert is_accepted(CONTRACTS / f"{name}.rules", history()), history.__name__
+        assert not is_accepted(CONTRACTS / f"released/0.3/{name}.rules", history()), history.__name__
+    optional_tests()
+
+
+if __name__ == "__main__":
+    main()
