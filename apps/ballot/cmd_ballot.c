@@ -30,6 +30,11 @@ static struct election_options read_options(const struct given *g)
                                        .url = given_value(g, "url"),
                                        .lang = given_value(g, "lang"),
                                        .secret = given_value(g, "secret"),
+                                       .ballots = given_value(g, "ballots"),
+                                       .reason = given_value(g, "reason"),
+                                       .save = given_value(g, "save"),
+                                       .signers = given_all(g, "as"),
+                                       .strict = given_has(g, "strict"),
                                        .trustees = given_all(g, "trustee"),
                                        .boxes = given_all(g, "box"),
                                        .from = given_all(g, "from"),
@@ -60,11 +65,13 @@ static int run(const struct given *g, err (*work)(struct election *e), enum endi
     e.contract = g->arguments[0];
     e.id = g->argument_count > 1 ? g->arguments[1] : NULL;
     err result = work(&e);
-    if (!failed(result) && ending == THEN_STATUS) {
+    const bool unfinished = e.awaits_signature;
+    if (!failed(result) && ending == THEN_STATUS && !unfinished) {
         result = election_show(&e);
     }
     election_done(&e);
-    return failed(result) ? session_fail(&s, result) : session_close(&s, EXIT_DONE);
+    return failed(result) ? session_fail(&s, result)
+                          : session_close(&s, unfinished ? EXIT_REFUSED : EXIT_DONE);
 }
 
 static const struct option NEW_OPTIONS[] = {
@@ -82,6 +89,8 @@ static const struct option NEW_OPTIONS[] = {
     {"trustee", "PARTY", "one for each institution, 3 to 7; a majority decrypts", true},
     {"box", "PARTY", "the `public_party` of a gateway that takes ballots", true},
     {"decimal", "SIGN", "point or comma, if amounts are ambiguous", false},
+    {"strict", NULL, "fail if a trustee or box is not registered, or a cost exceeds the budget",
+     false},
     AS_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -116,6 +125,7 @@ static const struct option ROLL_OPTIONS[] = {
     {"from", "LINE", "the sender: name, then address lines", true},
     {"lang", "LANGUAGE", "language if the list gives none: en, fr, nl or de; default: LANG", false},
     {"to", "VOTER", "write only the letter for this member number or party", true},
+    {"strict", NULL, "fail if a member number, or a name and address, is listed twice", false},
     AS_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -182,6 +192,36 @@ const struct command BALLOT_COUNT = {
     TRUSTEE_OPTIONS,
     "  concordat ballot count votes.lac budget-2027 --secret budget.key --node ville\n",
     run_count};
+
+static const struct option PAPER_OPTIONS[] = {
+    {"ballots", "N", "the number of valid paper ballots", false},
+    {"reason", "TEXT", "why earlier totals are replaced; it is public", false},
+    {"decimal", "SIGN", "point or comma, if numbers are ambiguous", false},
+    {"as", "PARTY", "clerk or observer; default: the profile's person, or both", true},
+    {"save", "FILE", "if a signature is missing, write the request for `concordat sign`", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_paper(const struct given *g)
+{
+    return run(g, clerk_count_paper, THEN_STATUS);
+}
+
+const struct command BALLOT_PAPER = {
+    "ballot paper",
+    "CONTRACT ELECTION TOTALS",
+    3,
+    3,
+    "Enter or correct paper totals (clerk and observer)\n\n"
+    "TOTALS is a CSV or .xlsx file with the columns name and votes, and a row for each\n"
+    "option. Winners follow from online and paper votes together, but paper is shown\n"
+    "apart, because nobody can recount it from the archive. Possible from the close\n"
+    "until certification; after the count, it restarts the objection period.",
+    PAPER_OPTIONS,
+    "  concordat ballot paper votes.lac budget-2027 paper.csv --ballots 412 \\\n"
+    "      --as greffe.lac --save paper.request\n",
+    run_paper};
 
 static const struct option READ_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 

@@ -6,7 +6,8 @@ ballot_app_dep = declare_dependency(
     files(
       'cmd_ballot.c', 'election/archive.c', 'election/board.c', 'election/box.c',
       'election/ceremony.c', 'election/clerk.c', 'election/count.c', 'election/election.c',
-      'election/registrar.c', 'election/serve.c', 'election/status.c', 'election/tool.c',
+      'election/paper.c', 'election/registrar.c', 'election/serve.c', 'election/status.c',
+      'election/ties.c', 'election/tool.c',
     ),
     dependencies: ballot_app_deps,
   ),

@@ -98,6 +98,7 @@ const struct command *const COMMANDS[] = {
     &BALLOT_STATUS,
     &BALLOT_CAST,
     &BALLOT_COUNT,
+    &BALLOT_PAPER,
     &BALLOT_EXPORT,
     &BALLOT_SERVE,
     &BALANCE,

@@ -21,10 +21,11 @@ BUILD = Path(os.environ.get("CONCORDAT_BUILD", ROOT / "build")).resolve()
 sys.path += [str(ROOT), str(ROOT / "docs/examples")]
 import recount  # noqa: E402
 from apps.ballot.election import (  # noqa: E402
-    CLERK, CONTRACT, INSTITUTIONS, OBSERVER, Election, found)
+    CLERK, CONTRACT, INSTITUTIONS, OBSERVER, REGISTRAR, Election, found)
 from apps.common.demo import Failure, Story  # noqa: E402
 
 VOTES = [[1, 1, 0], [1, 0, 0], [1, 0, 1], [0, 1, 0], [1, 1, 0], [0, 0, 1]]
+LONG_NAME = "Bänke am " + "langen " * 40 + "Weg"
 # belenios-tool may accept these. Refusing more is safe: all that we accept passes a recount.
 STRICTER = {"upper case", "leading zero", "unencrypted"}
 
@@ -86,7 +87,7 @@ def records(e):
 
 def set_up(story):
     e = Election(story, "parks")
-    usual = "--title=Parks", "--budget=3000 CHF", "--min=1", "--max=2", "--meeting"
+    usual = "--title=Parks", "--budget=3000 CHF", "--min=1", "--max=2", "--meeting", "--strict"
     for words, sheet in {
             "decimals or thousands": "name,cost\nA,1.200\nB,900",
             "such as 1200 CHF": "name,cost\nA,12 EUR\nB,9",
@@ -95,14 +96,23 @@ def set_up(story):
             "1 to 250 options": "name,cost\n" + "".join(f"p{n},1\n" for n in range(251))}.items():
         fails(words, e.create, story.write("bad.csv", sheet), *usual)
     sheet = story.write("parks.csv", '\ufeffProjekte 2027\r\nKosten;Projekt\r\n2.000,50;Bäume\r\n'
-                                     '1.500;"Teich; ""klein"""\r\n999,50;Bank\r\n')
+                                     f'1.500;"Teich; ""klein"""\r\n999,50;{LONG_NAME}\r\n')
+    fails("'B' costs more than the whole budget", e.create,
+          story.write("bad.csv", "name,cost\nA,3000\nB,3001"), *usual)
+    for words, mistake in (("trustee vile.trustee is not a registered", "--trustee=vile.trustee"),
+                           ("box vile.box is not a registered", "--box=vile.box")):
+        fails(words, e.create, sheet, *usual, mistake)
     fails("unambiguous time", e.create, sheet, *usual, "--opens=2077-10-31 02:30")
     e.create(sheet, *usual)
     assert [one["cost"] for one in e.status()["options"]] == [200050, 150000, 99950]
+    for words, row in (("listed twice", "1,Zoë Roy,1 Quai"),
+                       ("this name and address", '2,ZOE  ROY,"1, quai"')):
+        roll = story.write("twice.csv", f"member number,name,street\n1,Zoë Roy,1 Quai\n{row}\n")
+        fails(words, e.run, "roll", roll, f"--codes={e.folder}/none", "--strict", party=REGISTRAR)
     with mock.patch.dict(os.environ, BELENIOS_TOOL=str(story.folder / "absent")):
         fails("apt install belenios-tool", e.trustee, "keys", "ville")
         fails("needs 5 to", e.enrol, 4)
-        e.codes = e.enrol(8)
+        e.codes = e.enrol(8, "--strict")
     letter = e.folder / "again.html"
     assert e.enrol(8, f"--html={letter}", "--url=https://example.org/", "--to=02") == e.codes
     assert [code for code in e.codes if code in letter.read_text()] == [e.codes[1]]
@@ -215,6 +225,37 @@ def counting(e):
         *map(tracker, e.ballots), None, None]
 
 
+def paper(e):
+    """`exports` then shows that the archive is still the one that the trustees reported."""
+    def totals(*votes):
+        rows = zip((LONG_NAME, "Bäume", '"Teich; ""klein"""'), votes)
+        return e.story.write("paper.csv", "Projekt;Stimmen\n" + "".join(
+            f"{name};{count}\n" for name, count in rows))
+
+    def outcome():
+        return [(o["votes"], o["paper"], o["wins"], "tied" in o) for o in e.status()["options"]]
+
+    for words, votes in (("has no row", (0, 0)), ("whole number", (0, "", 1)),
+                         ("whole number", (0, -1, 1)), ("but --ballots is 3", (0, 0, 4)),
+                         ("add up to 7", (3, 3, 1)), ("has to sign as well", (0, 0, 3))):
+        fails(words, e.run, "paper", totals(*votes), "--ballots=3", party=CLERK)
+    request = e.folder / "paper.request"
+    fails("", e.run, "paper", totals(0, 0, 3), "--ballots=3", "--save", request, party=CLERK)
+    e.story.run("sign", request, "--as", OBSERVER, party=OBSERVER)
+    e.story.run("submit", request, party=OBSERVER)
+    assert outcome() == [(4, 0, False, False), (3, 3, True, False), (2, 0, True, False)]
+    before = records(e)
+    e.run("paper", totals(0, 0, 3), "--ballots=3", party=CLERK)
+    fails("give --reason", e.run, "paper", totals(0, 0, 1), "--ballots=3", party=CLERK)
+    assert records(e) == before
+    e.story.run("ballot", "paper", CONTRACT, e.name, totals(0, 0, 1), "--ballots=3",
+                "--reason=Miscounted", "--as", CLERK, "--as", OBSERVER)
+    assert outcome() == [(4, 0, True, True), (3, 1, False, True), (2, 0, True, False)]
+    shown = e.run("status")
+    assert re.search(r"4 +0 +4 tie .*Bäume\n +3 +1 +4 tie ", shown), shown
+    assert "decides for Bäume" in shown and "Miscounted" in shown and LONG_NAME in shown, shown
+
+
 def exports(e):
     part = ask(e, "archive")
     public = base64.b64decode(part["data"])
@@ -309,8 +350,8 @@ def main():
         try:
             found(story, public_jobs_per_s=1000)
             election = set_up(story)
-            for step in (checkers_agree, voting, cheating_box, counting, exports, tampering,
-                         privacy, low_turnout):
+            for step in (checkers_agree, voting, cheating_box, counting, paper, exports,
+                         tampering, privacy, low_turnout):
                 step(election)
                 print(f"ok: {step.__name__}", flush=True)
         finally:

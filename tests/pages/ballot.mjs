@@ -108,12 +108,29 @@ async function result(stage, tracker) {
   stage.ok("belenios-tool accepts the downloaded archive, with Chromium's ballots");
 }
 
+async function paper(stage) {
+  const { options } = await stage.json("ballot", "status", "votes.lac", "centre");
+  const signers = ["--as=greffe.lac", "--as=observateur.lac"];
+  for (const [votes, ...more] of [[3], [1, "--reason=Ein Umschlag fehlte"]]) {
+    const rows = options.map(({ name, no }) => `"${name}",${no === 2 ? votes : 0}`);
+    const totals = stage.scratch("paper.csv", ["name,votes", ...rows].join("\n"));
+    await stage.run("ballot", "paper", "votes.lac", "centre", totals, "--ballots=4", ...signers, ...more);
+  }
+  const page = await stage.visit({ lang: "de", at: BOOTH, viewport: PHONE });
+  await page.sees(/5 Stimmen \(4 online, 1 auf Papier\)/);
+  await page.sees(/Berichtigt am .*: Ein Umschlag fehlte/);
+  await page.sees("ballot.tie.against");
+  await step(stage, page, "ballot-paper");
+  stage.ok("paper totals are shown apart, with their correction and the tie that they cause");
+}
+
 await play(
   async (stage) => {
     if (stage.options.only !== "replay") {
       const tracker = await voteAgain(stage, await fromLetter(stage));
       await lyingGateway(stage);
       await result(stage, tracker);
+      await paper(stage);
     }
     if (stage.options.only !== "booth") await replay(stage);
   },

@@ -4,8 +4,12 @@
 
 #include "apps/ballot/format/code.h"
 #include "apps/ballot/format/options.h"
+#include "base/name.h"
 #include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
+#include "formats/text/locale.h"
+#include "proto/persons.h"
+#include "rules/host/lookup.h"
 
 #define ID_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-_"
 
@@ -77,7 +81,6 @@ static bool set_numbers(const struct election_options *settings, json_t *args)
 static err check_usage(struct election *e)
 {
     const struct election_options *settings = e->settings;
-    const char *decimal = settings->decimal;
     if (settings->title == NULL || settings->closes == NULL || settings->boxes.count == 0 ||
         settings->trustees.count < 3) {
         return err_fail(e->why, ERR_INVALID,
@@ -86,14 +89,73 @@ static err check_usage(struct election *e)
     if (settings->budget != NULL && settings->seats != NULL) {
         return err_fail(e->why, ERR_INVALID, "give either --budget or --seats");
     }
-    if (decimal != NULL && strcmp(decimal, "point") != 0 && strcmp(decimal, "comma") != 0) {
-        return err_fail(e->why, ERR_INVALID, "--decimal is point or comma");
-    }
+    TRY(election_check_decimal(e));
     if (e->id[0] == '\0' || e->id[strspn(e->id, ID_CHARACTERS)] != '\0') {
         return err_fail(e->why, ERR_INVALID, "'%s': an election's name has only a-z, 0-9, - and _",
                         e->id);
     }
     return err_ok();
+}
+
+/* ---- warnings; each returns how many it has printed ---- */
+
+static size_t warn_of_costs(struct election *e, const json_t *args)
+{
+    const json_t *options = json_object_get(args, "options");
+    size_t warnings = 0;
+    for (size_t i = 0; i < json_array_size(options); i++) {
+        const json_t *option = json_array_get(options, i);
+        if (row_integer(option, "cost") > row_integer(args, "budget")) {
+            complain(EXIT_DONE, "warning: '%s' costs more than the whole budget, so it cannot win",
+                     locale_plain(&e->arena, row_string(option, "name")));
+            warnings++;
+        }
+    }
+    return warnings;
+}
+
+/* A clerk may not list the keys of other institutions' parties, but she may ask whether a name is
+ * in use. One that is not, and has no role in the contract, is certainly not registered. */
+static size_t warn_of_parties(struct election *e, const char *role,
+                              const struct option_values *given)
+{
+    struct session *s = e->s;
+    size_t warnings = 0;
+    for (size_t i = 0; i < given->count; i++) {
+        struct bytes name = bytes_text(given->items[i]);
+        const struct check_names_request q = {bytes_text(e->contract), bytes_text("create"), &name,
+                                              1};
+        struct check_names_reply *reply = NULL;
+        struct bytes answer;
+        if (rules_declares_party(law_today(&e->law), name) || !name_party_valid(name)) {
+            continue;
+        }
+        check_names_request_encode(&q, &s->request);
+        if (failed(session_ask(s, METHOD_CHECK_NAMES, &answer)) ||
+            failed(check_names_reply_decode(answer, &s->arena, &reply, e->why))) {
+            complain(EXIT_DONE, "warning: cannot check whether each %s is registered: %s", role,
+                     e->why->text);
+            return warnings + 1;
+        }
+        if (reply->taken_count == 0) {
+            complain(EXIT_DONE,
+                     "warning: the %s %s is not a registered party; check the spelling, or have "
+                     "its institution register it",
+                     role, given->items[i]);
+            warnings++;
+        }
+    }
+    return warnings;
+}
+
+static err check_warnings(struct election *e, const json_t *args)
+{
+    size_t warnings = warn_of_costs(e, args);
+    warnings += warn_of_parties(e, "trustee", &e->settings->trustees);
+    warnings += warn_of_parties(e, "box", &e->settings->boxes);
+    return warnings > 0 && e->settings->strict
+               ? err_fail(e->why, ERR_INVALID, "no election was created, because of --strict")
+               : err_ok();
 }
 
 err clerk_create(struct election *e)
@@ -115,6 +177,10 @@ err clerk_create(struct election *e)
     if (json_array_size(existing) > 0) {
         return err_fail(e->why, ERR_EXISTS, "the election %s exists and cannot be changed", e->id);
     }
+    if (json_object_get(args, "full_names") != NULL) {
+        TRY(election_require_version_2(e, "names of more than 200 bytes"));
+    }
+    TRY(check_warnings(e, args));
     ballot_code_fill(uuid);
     json_object_update_new(
         args, json_pack("{ss ss ss sb sI so so}", "uuid", uuid, "title", settings->title, "rule",

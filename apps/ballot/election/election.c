@@ -1,10 +1,14 @@
 #include "apps/ballot/election/election.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "apps/ballot/format/bel.h"
 #include "base/hex.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/proofs.h"
+#include "cli/common/show.h"
+#include "clients/core/cosigners.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
 #include "rules/host/lookup.h"
@@ -60,6 +64,14 @@ bool row_flag(const json_t *row, const char *name)
     return json_is_true(json_object_get(row, name));
 }
 
+err election_check_decimal(struct election *e)
+{
+    const char *decimal = e->settings->decimal;
+    return decimal == NULL || strcmp(decimal, "point") == 0 || strcmp(decimal, "comma") == 0
+               ? err_ok()
+               : err_fail(e->why, ERR_INVALID, "--decimal is point or comma");
+}
+
 /* ---- reading ---- */
 
 /* A new object with a row's fields, and by name those of its keys that callers need. */
@@ -70,7 +82,7 @@ static json_t *flatten(const char *table, const json_t *whole)
         size_t index;
     } KEYS[] = {{"election", "id", 0},     {"option", "no", 1},      {"trustee", "who", 1},
                 {"roll", "credential", 1}, {"ballot", "tracker", 3}, {"discarded", "no", 1},
-                {"discarded", "seat", 2}};
+                {"discarded", "seat", 2},  {"paper_count", "no", 1}};
     json_t *row = json_incref(json_object_get(whole, "row"));
     for (size_t i = 0; i < sizeof KEYS / sizeof *KEYS; i++) {
         if (strcmp(KEYS[i].table, table) == 0) {
@@ -121,6 +133,9 @@ err election_load(struct election *e)
     TRY(election_load_row(e));
     TRY(election_rows(e, "option", NULL, &e->options));
     TRY(election_rows(e, "trustee", NULL, &by_name));
+    if (json_object_get(e->row, "paper") != NULL) {
+        TRY(election_rows(e, "paper_count", NULL, &e->paper_counts));
+    }
     e->trustees = election_own(e, json_array());
     for (int64_t seat = 1; seat <= ELECTION_TRUSTEES_MAX; seat++) {
         for (size_t i = 0; i < json_array_size(by_name); i++) {
@@ -135,6 +150,18 @@ err election_load(struct election *e)
 err election_load_contract(struct election *e)
 {
     return e->law.count > 0 ? err_ok() : law_load(e->s, e->contract, &e->law);
+}
+
+err election_require_version_2(struct election *e, const char *feature)
+{
+    TRY(election_load_contract(e));
+    if (rules_program_event_find(law_today(&e->law), bytes_text("count_paper")) != NULL) {
+        return err_ok();
+    }
+    return err_fail(e->why, ERR_DENIED,
+                    "%s need version 2 of the template ballot; upgrade %s with `concordat propose "
+                    "upgrades ballot`",
+                    feature, e->contract);
 }
 
 const char *election_party(struct election *e, const char *role)
@@ -270,7 +297,27 @@ struct submission {
     json_t *args;
     bool once;
     const char **receipt;
+    bool joint;
 };
+
+static err save_unfinished(struct election *e, struct bytes envelope, struct bytes missing)
+{
+    const char *path = e->settings->save;
+    const char *party = arena_text(&e->arena, missing);
+    if (path == NULL) {
+        return err_fail(e->why, ERR_INVALID,
+                        "%s has to sign as well: add --as, or --save FILE to pass it on", party);
+    }
+    TRY(proofs_write(path, envelope, e->why));
+    e->awaits_signature = true;
+    if (e->settings->json) {
+        show_json_line(json_pack("{ss ss sb}", "saved", path, "missing", party, "entered", 0));
+    } else {
+        printf("not entered yet: %s waits for the signature of %s; then `concordat submit %s`\n",
+               path, party, path);
+    }
+    return err_ok();
+}
 
 static err sign(struct election *e, const struct submission *what, struct arena *a, struct buf *ret)
 {
@@ -290,9 +337,11 @@ static err sign(struct election *e, const struct submission *what, struct arena 
     } else {
         random_bytes(body.request_id, sizeof body.request_id);
     }
+    TRY(what->joint ? cosigners_name(e->s, &e->signers, &typed.facts, &body) : err_ok());
     request_salt(e->signers.list[0].key, &body);
     request_sign(&body, &e->signers, ret);
-    return err_ok();
+    const struct bytes missing = cosigners_missing(&body, &e->signers);
+    return missing.size > 0 ? save_unfinished(e, buf_bytes(ret), missing) : err_ok();
 }
 
 static err transmit(struct election *e, const struct submission *what, struct arena *a)
@@ -302,6 +351,9 @@ static err transmit(struct election *e, const struct submission *what, struct ar
     struct buf wire;
     buf_init_in(&wire, a, ELECTION_TEXT_MAX);
     TRY(sign(e, what, a, &wire));
+    if (e->awaits_signature) {
+        return err_ok();
+    }
     const enum wait wait = what->receipt != NULL ? WAIT_COSIGNED : WAIT_COMMITTED;
     const struct submit_request q = {
         .envelope = buf_bytes(&wire), .wait = wait, .match_events = true};
@@ -335,13 +387,42 @@ static err submit(struct election *e, struct submission what)
 
 err election_submit(struct election *e, const char *action, json_t *args)
 {
-    return submit(e, (struct submission){action, args, false, NULL});
+    return submit(e, (struct submission){.action = action, .args = args});
 }
 
 err election_submit_once(struct election *e, const char *action, json_t *args,
                          const char **ret_receipt)
 {
-    return submit(e, (struct submission){action, args, true, ret_receipt});
+    return submit(e, (struct submission){
+                         .action = action, .args = args, .once = true, .receipt = ret_receipt});
+}
+
+static err sign_in_jointly(struct election *e)
+{
+    const struct option_values *given = &e->settings->signers;
+    struct profile *profile = &e->s->profile;
+    for (size_t i = 0; i < given->count; i++) {
+        TRY(signers_add_party(&e->signers, profile, given->items[i], e->why));
+    }
+    if (given->count > 0) {
+        return err_ok();
+    }
+    if (profile->party != NULL) {
+        return election_sign_in(e, NULL);
+    }
+    TRY(election_sign_in(e, "clerk"));
+    const char *observer = election_party(e, "observer");
+    return strcmp(observer, e->signers.list[0].party) == 0
+               ? err_ok()
+               : signers_add_party(&e->signers, profile, observer, e->why);
+}
+
+err election_submit_jointly(struct election *e, const char *action, json_t *args)
+{
+    election_own(e, args);
+    TRY(sign_in_jointly(e));
+    return submit(e,
+                  (struct submission){.action = action, .args = json_incref(args), .joint = true});
 }
 
 err election_submit_list(struct election *e, const char *action, const char *name,

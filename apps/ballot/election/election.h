@@ -33,6 +33,8 @@ struct election {
     const char *contract, *id;
     json_t *row;                /* of the table `election` */
     json_t *options, *trustees; /* by number and by seat, after election_load */
+    json_t *paper_counts;       /* after election_load; NULL if there are no paper totals */
+    bool awaits_signature;      /* a request was saved instead of submitted */
     uint64_t ledger_size;       /* at the last read */
     struct law law;
     struct signers signers;
@@ -54,6 +56,9 @@ const char *row_string(const json_t *row, const char *name);
 int64_t row_integer(const json_t *row, const char *name);
 bool row_flag(const json_t *row, const char *name);
 
+/* INVALID: --decimal is neither point nor comma. */
+err election_check_decimal(struct election *e) ERR_MUST_USE;
+
 /* The election's rows in a table; all rows if it has no id. `keys` is NULL or a new array of the
  * keys after the id. */
 err election_rows(struct election *e, const char *table, json_t *keys, json_t **ret) ERR_MUST_USE;
@@ -61,11 +66,14 @@ err election_rows(struct election *e, const char *table, json_t *keys, json_t **
 /* Reads `row`. NOT_FOUND. */
 err election_load_row(struct election *e) ERR_MUST_USE;
 
-/* Reads `row`, `options` and `trustees`. NOT_FOUND. */
+/* Reads `row`, `options`, `trustees` and `paper_counts`. NOT_FOUND. */
 err election_load(struct election *e) ERR_MUST_USE;
 
 /* Compiles `law`, once. */
 err election_load_contract(struct election *e) ERR_MUST_USE;
+
+/* DENIED, naming the feature, if the contract in force is still that of release 0.3. */
+err election_require_version_2(struct election *e, const char *feature) ERR_MUST_USE;
 
 /* The party that has a role in the loaded contract. */
 const char *election_party(struct election *e, const char *role);
@@ -95,6 +103,10 @@ err election_submit(struct election *e, const char *action, json_t *args) ERR_MU
 /* The same, but a repetition is recorded only once. Waits for a receipt unless that is NULL. */
 err election_submit_once(struct election *e, const char *action, json_t *args,
                          const char **ret_receipt) ERR_MUST_USE;
+
+/* Submits an event of clerk and observer, signed by each --as, else by the profile's person, else
+ * by both. If a signature is missing, it goes to the file of --save. */
+err election_submit_jointly(struct election *e, const char *action, json_t *args) ERR_MUST_USE;
 
 /* Submits a long list as the argument `name` of several events. */
 err election_submit_list(struct election *e, const char *action, const char *name,

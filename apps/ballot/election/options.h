@@ -8,12 +8,17 @@ struct election_options {
     const char *file; /* the ballot's options, the voters, the ballots, the archive or a request */
     const char *as, *node;
     bool json;
+    bool strict; /* a warning stops the command before it records anything */
 
     /* Clerk. */
     const char *title, *budget, *rule, *decimal, *opens, *closes;
     const char *seats, *min, *max, *min_votes, *min_turnout;
     struct option_values trustees, boxes;
     bool meeting;
+
+    /* Clerk and observer. */
+    const char *ballots, *reason, *save;
+    struct option_values signers;
 
     /* Registrar. */
     const char *codes, *pdf, *html, *url, *lang;

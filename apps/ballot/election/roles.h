@@ -6,6 +6,7 @@
 #include "apps/ballot/election/election.h"
 
 err clerk_create(struct election *e) ERR_MUST_USE;
+err clerk_count_paper(struct election *e) ERR_MUST_USE;
 err registrar_enrol(struct election *e) ERR_MUST_USE;
 
 /* Each takes all steps that the other trustees' progress allows. */

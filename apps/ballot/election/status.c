@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "apps/ballot/election/ties.h"
+#include "apps/ballot/format/options.h"
 #include "base/hex.h"
 #include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
@@ -25,9 +27,10 @@ json_t *election_describe(struct election *e)
 {
     json_t *all = election_own(e, json_copy(e->row));
     const char *key = row_string(e->row, "key");
-    json_object_update_new(all, json_pack("{ss ss sO sO ss*}", "contract", e->contract, "phase",
-                                          election_phase(e->row), "options", e->options, "trustees",
-                                          e->trustees, "text",
+    election_mark_ties(e);
+    json_object_update_new(all, json_pack("{sO* ss ss sO sO ss*}", "paper_counts", e->paper_counts,
+                                          "contract", e->contract, "phase", election_phase(e->row),
+                                          "options", e->options, "trustees", e->trustees, "text",
                                           key[0] != '\0' ? election_text(e, key) : NULL));
     return all;
 }
@@ -193,15 +196,65 @@ static const char *amount(struct election *e, int64_t count)
                : arena_printf(&e->arena, "%s %s", locale_digits(&e->arena, count, 2, 2), currency);
 }
 
+static const char *plain_name(struct election *e, const json_t *option)
+{
+    return locale_plain(&e->arena, ballot_option_name(option));
+}
+
+static const char *outcome_of(const struct election *e, const json_t *option)
+{
+    if (election_is(e, "annulled")) {
+        return "";
+    }
+    if (row_flag(option, "tied")) {
+        return "tie";
+    }
+    return row_flag(option, "wins") ? "wins" : "";
+}
+
 static void print_options(struct election *e)
 {
+    const bool counted = json_object_get(e->row, "counted") != NULL;
+    const bool paper = e->paper_counts != NULL;
+    if (paper) {
+        printf("%s\n", counted ? " online   paper   total" : "  paper");
+    }
     for (size_t i = 0; i < json_array_size(e->options); i++) {
         const json_t *option = json_array_get(e->options, i);
-        if (json_object_get(option, "votes") != NULL) {
-            printf("%7lld %-4s", (long long)row_integer(option, "votes"),
-                   row_flag(option, "wins") && !election_is(e, "annulled") ? "wins" : "");
+        const long long online = row_integer(option, "votes");
+        const long long on_paper = row_integer(option, "paper");
+        if (counted && paper) {
+            printf("%7lld %7lld ", online, on_paper);
         }
-        printf("%17s  %s\n", amount(e, row_integer(option, "cost")), plain(e, option, "name"));
+        if (counted || paper) {
+            printf("%7lld %-4s", online + on_paper, outcome_of(e, option));
+        }
+        printf("%17s  %s\n", amount(e, row_integer(option, "cost")), plain_name(e, option));
+    }
+}
+
+static void print_ties(struct election *e)
+{
+    for (size_t i = 0; i < json_array_size(e->options) && !election_is(e, "annulled"); i++) {
+        const json_t *option = json_array_get(e->options, i);
+        if (row_flag(option, "tied")) {
+            printf("tie:      the order on the ballot decides %s %s\n",
+                   row_flag(option, "wins") ? "for" : "against", plain_name(e, option));
+        }
+    }
+}
+
+static void print_paper(struct election *e)
+{
+    if (e->paper_counts != NULL) {
+        printf(
+            "paper:    %lld ballots, as clerk and observer report; they are not in the archive\n",
+            (long long)row_integer(e->row, "paper"));
+    }
+    for (size_t i = 1; i < json_array_size(e->paper_counts); i++) {
+        const json_t *count = json_array_get(e->paper_counts, i);
+        printf("          corrected on %s: %s\n", row_string(count, "day"),
+               plain(e, count, "reason"));
     }
 }
 
@@ -217,6 +270,7 @@ static void print_election(struct election *e, const json_t *tasks)
     printf("turnout:  %lld of %lld voters; minimum %lld\n",
            (long long)row_integer(row, counted ? "counted" : "turnout"),
            (long long)row_integer(row, "voters"), (long long)row_integer(row, "min_turnout"));
+    print_paper(e);
     printf("trustees: any %zu of", election_majority(e));
     for (size_t i = 0; i < json_array_size(e->trustees); i++) {
         printf("%s %s", i > 0 ? "," : "", row_string(json_array_get(e->trustees, i), "who"));
@@ -226,7 +280,9 @@ static void print_election(struct election *e, const json_t *tasks)
     }
     printf("\noptions:  choose %lld to %lld, for %s\n", (long long)row_integer(row, "least"),
            (long long)row_integer(row, "most"), amount(e, row_integer(row, "budget")));
+    election_mark_ties(e);
     print_options(e);
+    print_ties(e);
     printf("next:\n");
     for (size_t i = 0; i < json_array_size(tasks); i++) {
         const json_t *task = json_array_get(tasks, i);

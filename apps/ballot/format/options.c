@@ -7,14 +7,13 @@
 
 #define DIGITS "0123456789"
 
-enum { NAME_BYTES_MAX = 200, ABOUT_BYTES_MAX = 600, CURRENCY_SIZE = 3 }; /* as in the contract */
+/* As in the contract. */
+enum { NAME_BYTES_MAX = 200, FULL_NAME_BYTES_MAX = 2000, ABOUT_BYTES_MAX = 600, CURRENCY_SIZE = 3 };
 enum { AMOUNT_DIGITS_MAX = 11 }; /* sums stay exact in JavaScript */
 enum column { NAME, COST, ABOUT, COLUMNS };
 
 static const char *const HEADINGS[COLUMNS] = {
-    [NAME] =
-        ("name|title|project|project name|candidate|option|nom|titre|intitule|projet|"
-         "nom du projet|candidat|naam|titel|projectnaam|kandidaat|projekt|projektname|kandidat"),
+    [NAME] = BALLOT_HEADINGS_NAME,
     [COST] = "cost|costs|amount|budget|cout|montant|kosten|bedrag|betrag",
     [ABOUT] = "description|about|descriptif|beschrijving|omschrijving|beschreibung",
 };
@@ -24,7 +23,7 @@ struct reader {
     struct list_notation notation;
     uint32_t columns[COLUMNS];
     char currency[CURRENCY_SIZE + 1];
-    json_t *options;
+    json_t *options, *full_names;
 };
 
 static bool heads(const struct cell *cell, enum column c)
@@ -110,15 +109,28 @@ static int64_t read_amount(struct reader *r, const struct row *row, uint32_t col
     return amount;
 }
 
+/* The archive has this name. Its number keeps options with the same beginning apart. */
+static json_t *short_name(struct bytes name, size_t no)
+{
+    size_t size = NAME_BYTES_MAX - strlen("… (250)");
+    if (name.size <= NAME_BYTES_MAX) {
+        return json_stringn((const char *)name.data, name.size);
+    }
+    while (size > 0 && (name.data[size] & 0xC0) == 0x80) {
+        size--;
+    }
+    return json_sprintf("%.*s… (%zu)", (int)size, (const char *)name.data, no + 1);
+}
+
 static void read_option(struct reader *r, const struct row *row)
 {
     const struct bytes name = list_text(row, r->columns[NAME]);
     const struct bytes about = list_text(row, r->columns[ABOUT]);
     const size_t no = json_array_size(r->options);
-    if (name.size == 0 || name.size > NAME_BYTES_MAX || about.size > ABOUT_BYTES_MAX) {
+    if (name.size == 0 || name.size > FULL_NAME_BYTES_MAX || about.size > ABOUT_BYTES_MAX) {
         find_fault(r->list.findings, LIST_AT(&r->list, row), name,
                    "an option has a name of 1 to %d bytes and a description of at most %d",
-                   NAME_BYTES_MAX, ABOUT_BYTES_MAX);
+                   FULL_NAME_BYTES_MAX, ABOUT_BYTES_MAX);
         return;
     }
     for (const struct row *earlier = r->list.rows; earlier < row; earlier++) {
@@ -128,8 +140,12 @@ static void read_option(struct reader *r, const struct row *row)
         }
     }
     const int64_t cost = r->columns[COST] == NO_COLUMN ? 1 : read_amount(r, row, r->columns[COST]);
-    json_t *option = json_pack("{sI ss% sI}", "no", (json_int_t)no, "name", name.data, name.size,
+    json_t *option = json_pack("{sI so sI}", "no", (json_int_t)no, "name", short_name(name, no),
                                "cost", (json_int_t)cost);
+    if (name.size > NAME_BYTES_MAX) {
+        json_array_append_new(r->full_names, json_pack("{sI ss%}", "no", (json_int_t)no, "text",
+                                                       name.data, name.size));
+    }
     if (about.size > 0) {
         json_object_set_new(option, "about", json_stringn((const char *)about.data, about.size));
     }
@@ -167,14 +183,21 @@ static void read_options(struct reader *r)
     }
 }
 
+enum meter_decimal ballot_sheet_decimal(const struct ballot_sheet *sheet)
+{
+    if (sheet->decimal == NULL) {
+        return METER_DECIMAL_ASK;
+    }
+    return strcmp(sheet->decimal, "comma") == 0 ? METER_DECIMAL_COMMA : METER_DECIMAL_POINT;
+}
+
 json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f)
 {
-    struct reader r = {.list = {.path = "--budget", .findings = f}, .options = json_array()};
+    struct reader r = {.list = {.path = "--budget", .findings = f},
+                       .notation.decimal = ballot_sheet_decimal(sheet),
+                       .options = json_array(),
+                       .full_names = json_array()};
     json_t *arguments = json_pack("{so}", "options", r.options);
-    if (sheet->decimal != NULL) {
-        r.notation.decimal =
-            strcmp(sheet->decimal, "comma") == 0 ? METER_DECIMAL_COMMA : METER_DECIMAL_POINT;
-    }
     if (sheet->budget != NULL) {
         const struct cell typed = {.text = bytes_text(sheet->budget)};
         const struct row row = {.cells = &typed, .count = 1};
@@ -184,6 +207,17 @@ json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f
     if (f->fault_count == 0 && list_read(sheet->path, f, &r.list)) {
         read_options(&r);
     }
+    if (json_array_size(r.full_names) > 0) {
+        json_object_set(arguments, "full_names", r.full_names);
+    }
+    json_decref(r.full_names);
     list_done(&r.list);
     return arguments;
+}
+
+const char *ballot_option_name(const json_t *option)
+{
+    const char *full = json_string_value(json_object_get(option, "full_name"));
+    const char *name = full != NULL ? full : json_string_value(json_object_get(option, "name"));
+    return name != NULL ? name : "";
 }

@@ -5,6 +5,12 @@
 #include <jansson.h>
 
 #include "formats/table/findings.h"
+#include "formats/table/notation.h"
+
+/* Folded headings. */
+#define BALLOT_HEADINGS_NAME                                                                       \
+    ("name|title|project|project name|candidate|option|nom|titre|intitule|projet|"                 \
+     "nom du projet|candidat|naam|titel|projectnaam|kandidaat|projekt|projektname|kandidat")
 
 struct ballot_sheet {
     const char *path;
@@ -12,8 +18,13 @@ struct ballot_sheet {
     const char *decimal; /* "point", "comma" or NULL */
 };
 
-/* A new object with the arguments `options`, `currency` and, if given, `budget` of the contract's
- * event `create`. It is incomplete if there are faults. */
+enum meter_decimal ballot_sheet_decimal(const struct ballot_sheet *sheet);
+
+/* A new object with the arguments `options`, `currency` and, if needed, `budget` and `full_names`
+ * of the contract's event `create`. It is incomplete if there are faults. */
 json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f);
+
+/* The whole name in a row of the contract's table `option`. */
+const char *ballot_option_name(const json_t *option);
 
 #endif

@@ -10,6 +10,7 @@ import {
   fetchReceipt,
   hasResult,
   money,
+  nameOf,
   type Option,
   pendingBallot,
   seal,
@@ -35,7 +36,7 @@ function Step({ title }: { title: string }) {
 function OptionText({ election, option }: { election: Election; option: Option }) {
   return (
     <span class="ballot-text">
-      <strong>{option.name}</strong>{" "}
+      <strong>{nameOf(option)}</strong>{" "}
       {election.currency && <span>{money(election, option.cost)}</span>}{" "}
       {option.about && <small>{option.about}</small>}
     </span>

@@ -20,8 +20,14 @@ export interface Option {
   name: string;
   cost: number;
   about?: string;
+  /** Present if `name` is shortened. */
+  full_name?: string;
+  /** Online, as in the archive. */
   votes?: number;
+  paper?: number;
   wins?: boolean;
+  /** The order on the ballot has decided `wins`. */
+  tied?: boolean;
 }
 
 export interface Election extends Summary {
@@ -37,6 +43,10 @@ export interface Election extends Summary {
   options: Option[];
   text?: string;
   counted?: number;
+  /** The number of paper ballots. */
+  paper?: number;
+  /** The first entry of the paper totals, then each correction. */
+  paper_counts?: { no: number; day: string; reason: string }[];
   archive?: string;
   reason?: string;
 }
@@ -64,6 +74,8 @@ async function translated<T>(work: Promise<T>, otherwise: Word = "ballot.undecid
     throw new UserError(t(isWord(word) ? word : otherwise), { cause });
   }
 }
+
+export const nameOf = (option: Option) => option.full_name ?? option.name;
 
 export const hasResult = ({ phase }: Summary) => phase === "counted" || phase === "certified";
 

@@ -25,15 +25,22 @@ interface Part {
 type Two = Record<"before" | "after", number>;
 
 interface Statement {
-  kind: "allow" | "representatives" | "sensitive" | "define";
+  kind: "allow" | "representatives" | "sensitive" | "only" | "define";
   description: string;
   data: string[];
   readers: string[];
 }
 
+/** What a party of the contract's header no longer reads in full. */
+interface Loss {
+  role: string;
+  party: string;
+  data: string[];
+}
+
 interface Difference {
   /** Null: the contract is left without a policy. */
-  policy?: { statements?: Statement[]; error?: string } | null;
+  policy?: { statements?: Statement[]; removes?: Loss[]; error?: string } | null;
   parts?: Part[];
   /** The version that would otherwise apply, if it is not the replaced one. */
   compared_with?: number;
@@ -115,7 +122,32 @@ function Clauses({ parts }: { parts: Part[] }) {
   );
 }
 
+function Losses({ losses }: { losses: Loss[] }) {
+  if (losses.length === 0) return null;
+  return (
+    <>
+      <h3>{t("council.policy.removes")}</h3>
+      {losses.map(({ role, party, data }) => (
+        <p key={role}>
+          {t("council.policy.loses", { party })}
+          <br />
+          <code>{data.join(", ")}</code>
+        </p>
+      ))}
+    </>
+  );
+}
+
 function Readers({ policy }: Difference) {
+  return (
+    <>
+      <AddedReaders policy={policy} />
+      <Losses losses={policy?.removes ?? []} />
+    </>
+  );
+}
+
+function AddedReaders({ policy }: Difference) {
   if (policy === undefined) return null;
   if (policy?.error) {
     return <Notice tone="bad">{t("council.policy.invalid", { error: policy.error })}</Notice>;

@@ -114,6 +114,14 @@ class Options(unittest.TestCase):
         self.assertEqual(json.loads(self.read("name,description\nAnn,Baker\n"))["options"],
                          [{"no": 0, "name": "Ann", "cost": 1, "about": "Baker"}])
 
+    def test_long_names_are_kept_whole_and_shortened_apart(self):
+        names = ["ż" * 100, "ż" * 100 + "a", "ż" * 1000]
+        read = json.loads(self.read("\n".join(["name", *names])))
+        self.assertEqual([one["name"] for one in read["options"]],
+                         [names[0], "ż" * 95 + "… (2)", "ż" * 95 + "… (3)"])
+        self.assertEqual(read["full_names"], [{"no": no, "text": names[no]} for no in (1, 2)])
+        self.assertIn("1 to 2000 bytes", self.read("name\n" + "x" * 2001))
+
     def test_faults_are_named(self):
         self.assertIn("two options have this name", self.read("name\nAnn\nAnn\n"))
         self.assertIn("go together", self.read("name,cost\nBenches,12\n"))
