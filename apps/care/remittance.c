@@ -25,6 +25,7 @@ struct remittance {
     struct document *document;
     struct payout *unread;
     int64_t listed_cents;
+    bool listed_any;
     int32_t day;
     bool stands; /* neither withdrawn nor returned */
 };
@@ -85,11 +86,17 @@ static void take_credit(void *ctx, struct table_row *row)
     const int64_t cents = field_money(row, "amount");
     const int64_t minutes = field_int(row, "minutes");
     const char *client = arena_printf(a, "%s\n%s", holder, field_text(row, "id"));
+    if (field_has(row, "correction")) {
+        const char *no = locale_digits(a, field_int(row, "correction"), 0, 0);
+        client =
+            arena_printf(a, "%s\n%s", client, PHRASE_WITH(d, PHRASE_REMITTANCE_CORRECTION, no));
+    }
     const char *period = arena_printf(a, "%s – %s", locale_date(locale, field_day(row, "from")),
                                       locale_date(locale, field_day(row, "before") - 1));
     const char *hours = arena_printf(a, "%d:%02d", (int)(minutes / 60), (int)(minutes % 60));
     DOCUMENT_ROW(d, STYLE_NORMAL, client, period, hours, locale_money(locale, cents));
     r->listed_cents += cents;
+    r->listed_any = true;
 }
 
 static err read_payout(struct remittance *r, const char *table, int64_t no,
@@ -121,6 +128,7 @@ static err put_claims(struct remittance *r, const struct transfer *t)
                  document_phrase(d, PHRASE_REMITTANCE_HOURS),
                  document_phrase(d, PHRASE_REMITTANCE_AMOUNT));
     r->listed_cents = 0;
+    r->listed_any = false;
     add_payout(r, t->payout);
     while (r->unread != NULL) {
         const int64_t no = r->unread->no;
@@ -128,7 +136,7 @@ static err put_claims(struct remittance *r, const struct transfer *t)
         TRY(read_payout(r, "credit", no, take_credit));
         TRY(read_payout(r, "carried", no, take_carried));
     }
-    if (r->listed_cents == 0) {
+    if (!r->listed_any) {
         return fail_hidden(r->letters);
     }
     if (r->listed_cents != t->cents) {

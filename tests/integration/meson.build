@@ -40,6 +40,7 @@ foreach name, call : {
   'bank_issued': [files('bank_issued.py'), []],
   'bank_registered': [files('bank_registered.py'), []],
   'tax_year': [files('tax_year.py'), []],
+  'care_upgrade': [files('care_upgrade.py'), []],
   'issued_advices': [files('issued_advices.py'), []],
   'issued_documents': [files('issued_documents.py'), []],
   'bills': [files('bills.py'), []],

@@ -110,7 +110,8 @@ def care(w, t, h):
            anyone(w.serves))
     yield "table monthly", to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder,
                               w.mandated)
-    yield "table budget monthly week daily draft draft_line, argument correct_claim", anyone(w.serves)
+    yield ("table budget monthly week daily draft draft_line, argument correct_claim",
+           anyone(w.serves))
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield "account expense", to(h.office), to(h.city)
     yield "table credit", to(h.payer)

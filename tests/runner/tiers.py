@@ -80,7 +80,7 @@ APPLICATIONS = [
     "handover", "pending_versions",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
-    "issued_documents", "issued_advices",
+    "issued_documents", "issued_advices", "care_upgrade",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",

@@ -87,7 +87,8 @@ def main():
     for name, history in (("care", weekly_claims), ("care-recovery", six_recoveries_a_month),
                           ("care-office", two_rates_a_year), ("care-office", monthly_admissions)):
         assert is_accepted(CONTRACTS / f"{name}.rules", history()), history.__name__
-        assert not is_accepted(CONTRACTS / f"released/0.3/{name}.rules", history()), history.__name__
+        released = CONTRACTS / f"released/0.3/{name}.rules"
+        assert not is_accepted(released, history()), history.__name__
     optional_tests()
 
 
