@@ -2,6 +2,7 @@
 foreach name : [
   'accounts',
   'ballot',
+  'books',
   'care',
   'cases',
   'care_story',

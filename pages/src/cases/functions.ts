@@ -27,7 +27,7 @@ export async function headerParties(schema: SchemaReply): Promise<Record<string,
 /** Days since 1970 on the reader's calendar; a schema's `today` ages while a page stays open. */
 const today = () => Math.floor((+ledgerNow() / 60_000 - new Date().getTimezoneOffset()) / 1440);
 
-async function terms(source: Source): Promise<Fields> {
+export async function termsToday(source: Source): Promise<Fields> {
   const entries = source.schema.terms.map(async ({ name, type, values, parameter }) => {
     const voted = values.findLast(({ fromOpt }) => (fromOpt.value ?? 0) <= today());
     const range = {
@@ -54,7 +54,7 @@ export const GLOBALS: Record<string, (source: Source) => unknown> = {
   language,
   contract: ({ contract }) => contract,
   institution: () => site().institution,
-  term: terms,
+  term: termsToday,
   table: (source) => byName(source.schema.tables, (name) => source.rows(name)),
   account: ({ schema }) => byName(schema.families, (name) => new Place(name)),
   async party({ schema, parties }) {

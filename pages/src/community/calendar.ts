@@ -20,6 +20,10 @@ export function daysOf(month: string): string[] {
   return days.filter((day) => day.startsWith(month));
 }
 
+export function earlier(day: string, other: string): string {
+  return at(day).getTime() < at(other).getTime() ? day : other;
+}
+
 export function todayIn(community: Community): string {
   return dayOf(Date.now(), community);
 }

@@ -2,6 +2,7 @@
 
 import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { headerParties } from "../cases/functions";
 import { isSeller } from "../my/shapes";
 import { gather } from "../shell/load";
 import { type Visit, visit } from "../shell/visit";
@@ -16,6 +17,8 @@ export interface Community {
   zone: string;
   /** The community sells, not each producer. */
   isSeller?: boolean;
+  /** Version 2 of the template: also meter prices, correctable VAT rates and VAT refunds. */
+  hasAdjustments?: boolean;
 }
 
 const EVENTS = ["admit", "leave", "metering", "correct", "close"];
@@ -43,6 +46,7 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
         title: schema.contract?.title ?? "",
         organiser: signerOf(schema, "admit"),
         isSeller: isSeller(schema),
+        hasAdjustments: declares(schema.events, ["adjust"]),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
       };
@@ -122,6 +126,17 @@ export async function membersOf(c: Community): Promise<Member[]> {
     owner: one.meter,
     presence: presence.filter(({ meter }) => meter === one.meter),
   }));
+}
+
+export async function rolesOf(c: Community): Promise<Record<string, string>> {
+  return headerParties(await visit().ledger.schema(c.name));
+}
+
+/** Members, also former ones, and the buyer of the surplus. */
+export async function accountHoldersOf(c: Community): Promise<string[]> {
+  const [members, { supplier }] = await Promise.all([membersOf(c), rolesOf(c)]);
+  const owners = ownersOf(members).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  return [...new Set([...owners, ...(supplier ? [supplier] : [])])];
 }
 
 export function metersOf(members: Member[]): string[] {

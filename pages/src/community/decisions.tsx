@@ -23,17 +23,17 @@ export interface Unmatched {
   choices?: string[];
   /** By a decision, so `why` no longer applies. */
   isSettled?: boolean;
-  /** It was reopened for a correction, so it cannot be skipped. */
+  /** It was reopened for a correction, so it is taken out instead of skipped. */
   isBooked?: boolean;
 }
 
-/** A party, an order, a batch, SKIP, DISTINCT, or SPLIT with a line "PARTY AMOUNT" for each share. */
+/** A party, an order, a batch, SKIP, DISTINCT, UNDO, or SPLIT with a line "PARTY AMOUNT" for each share. */
 type Decision = string;
 /** By an entry's reference. */
 export type Decisions = Record<string, Decision>;
 type Share = { who: string; amount: string };
 
-export const [SKIP, DISTINCT, SPLIT] = [" ", " distinct", " split"];
+export const [SKIP, DISTINCT, SPLIT, UNDO] = [" ", " distinct", " split", " undo"];
 
 const PURPOSES = ["funding", "treasury", "fees"] as const;
 export const OWN_MONEY = PURPOSES.map((purpose) => `@${purpose}`);
@@ -70,6 +70,7 @@ export function optionsOf(decisions: Decisions, distinct: string[]): Record<stri
     assign: all.flatMap(([ref, to]) => (/^\S/.test(to) ? `${ref}=${to}` : [])).join("\n"),
     split: all.flatMap(([ref, to]) => splitOptions(ref, to)).join("\n"),
     skip: refs(SKIP).join("\n"),
+    undo: refs(UNDO).join("\n"),
     distinct: [...refs(DISTINCT), ...distinct.filter((ref) => decisions[ref]?.trim())].join("\n"),
   };
 }
@@ -120,7 +121,9 @@ export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
   const batches = props.batches.filter((batch) => batch !== order);
   const choices = [
     ["", t("community.decide.later")],
-    [SKIP, t(twin ? "community.decide.same" : "community.decide.skip")],
+    props.entry.isBooked
+      ? ([UNDO, t("community.decide.undo")] as const)
+      : ([SKIP, t(twin ? "community.decide.same" : "community.decide.skip")] as const),
     ...(twin || choice === DISTINCT ? [[DISTINCT, t("community.decide.distinct")] as const] : []),
     ...(order ? [[order, t("community.decide.return", { name: order })] as const] : []),
     [SPLIT, t("community.decide.split")],
@@ -133,7 +136,7 @@ export function Decide(props: Props & { entry: Unmatched; batches: string[] }) {
       <Choice
         label={`${shortDay(day)}, ${money(amount)}`}
         hint={[name, iban, text, ref].filter(Boolean).join(" · ")}
-        options={choices.filter(([one]) => !(props.entry.isBooked && one === SKIP))}
+        options={choices}
         value={choice}
         onValue={props.onValue}
       />

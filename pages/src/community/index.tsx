@@ -10,6 +10,8 @@ import { useNames } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { Adjustments } from "./adjustments";
+import { Books } from "./books";
 import { isMonth } from "./calendar";
 import { type Community, communitiesOf } from "./contract";
 import { Members } from "./members";
@@ -20,8 +22,15 @@ import { PeopleField, restoreList, useList } from "./parts";
 import { Readings } from "./readings";
 import { Statements } from "./statements";
 
-const TABS = ["month", "import", "members", "bank", "origin"] as const;
-const GRID_TABS = ["month", "import", "origin"] as const;
+function tabsOf(of: Community | undefined) {
+  const isManager = visit().party === of?.organiser;
+  return [
+    ...(["month", "import"] as const),
+    ...(isManager ? (["members", "bank"] as const) : []),
+    ...(isManager && of?.isSeller ? (["books", "adjustments"] as const) : []),
+    ...(of?.isSeller ? [] : (["origin"] as const)),
+  ];
+}
 
 function Bank({ of }: { of: Community }) {
   const list = `${of.name} people`;
@@ -43,9 +52,7 @@ function Bank({ of }: { of: Community }) {
 function Screens({ all, path }: { all: Community[]; path: string[] }) {
   const [name = all[0]?.name, tab = "month", month] = path;
   const of = all.find((one) => one.name === name);
-  const tabs = (visit().party === of?.organiser ? TABS : GRID_TABS).filter(
-    (one) => one !== "origin" || !of?.isSeller,
-  );
+  const tabs = tabsOf(of);
   // If the stored list cannot be fetched, the screens ask for the file.
   const list = useLoad(async () => of && restoreList(of.name), [of]);
   useNames();
@@ -79,6 +86,8 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
         {tab === "import" && <Readings of={of} />}
         {tab === "members" && <Members of={of} />}
         {tab === "bank" && <Bank of={of} />}
+        {tab === "books" && <Books of={of} />}
+        {tab === "adjustments" && <Adjustments of={of} />}
         {tab === "origin" && <Origin of={of} />}
       </div>
     </>

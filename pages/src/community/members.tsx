@@ -15,7 +15,16 @@ import { loadNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
-import { type Change, Changes, LIST_EVENTS, perKwh } from "./changes";
+import {
+  AMOUNT_EVENTS,
+  type Change,
+  Changes,
+  checkAmounts,
+  consumerPriceText,
+  LIST_EVENTS,
+  type ListArgs,
+  perKwh,
+} from "./changes";
 import {
   ALWAYS,
   balancesOf,
@@ -30,32 +39,40 @@ import {
 import { filesOf, runJob } from "./job";
 import { AdmitOne, SamePerson } from "./names";
 import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "./parts";
+import { Prices } from "./prices";
 import { Ambiguities } from "./questions";
 import { Recording } from "./recording";
+import type { Event } from "./requests";
 import { Terms } from "./terms";
 
-type Tariff = { meter: string; since: string; price: Amount };
+/** A consumer's own price ends with a row that has none. */
+type Tariff = { meter: string; since: string; price?: Amount };
 type Listed = Member & { balance: Amount; tariffs: Tariff[] };
 
 async function listOf(of: Community): Promise<Listed[]> {
-  const [members, tariffs] = await Promise.all([membersOf(of), rowsOf<Tariff>(of, "tariff")]);
+  const [members, producers, consumers] = await Promise.all([
+    membersOf(of),
+    rowsOf<Tariff>(of, "tariff"),
+    of.hasAdjustments ? rowsOf<Tariff>(of, "meter_price") : [],
+  ]);
+  const tariffs = { made: producers, used: consumers };
   members.sort((a, b) => a.owner.localeCompare(b.owner, "en", { numeric: true }));
   const owners = members.map(({ owner }) => owner);
   const balances = await balancesOf(visit().ledger, of.name, "wallet", owners);
   return members.map((member, index) => ({
     ...member,
     balance: balances[index] as Amount,
-    tariffs: tariffs.filter(({ meter }) => meter === member.meter),
+    tariffs: tariffs[member.side].filter(({ meter }) => meter === member.meter),
   }));
 }
 
-function priceOf({ price, tariffs }: Listed, today: string): string {
+function priceOf({ side, price, tariffs }: Listed, today: string): string {
   const now = tariffs.filter(({ since }) => since <= today).at(-1)?.price ?? price;
-  if (now === undefined) return "";
+  const text = (one?: Amount) => (side === "made" && one ? perKwh(one) : consumerPriceText(one));
   const later = tariffs
     .filter(({ since }) => since > today)
-    .map((one) => t("community.from", { what: perKwh(one.price), day: shortDay(one.since) }));
-  return [perKwh(now), ...later].join("; ");
+    .map((one) => t("community.from", { what: text(one.price), day: shortDay(one.since) }));
+  return now || later.length > 0 ? [text(now), ...later].join("; ") : "";
 }
 
 function presenceOf(member: Member, today: string): string {
@@ -98,7 +115,6 @@ function List({ of, members }: { of: Community; members: Listed[] }) {
   );
 }
 
-type Admission = { meter: string; price?: string; since?: string };
 type Report = {
   there: number;
   changes?: Change[];
@@ -126,13 +142,24 @@ async function droppedBy(of: Community, people: { party: string }[]): Promise<nu
 }
 
 /** Each event is shown itself, unless the job describes the change to its meter. */
+function admissionsOf(changes: Change[], events: Event<ListArgs>[]): ListArgs[] {
+  const amountFields = Object.values(AMOUNT_EVENTS);
+  const described = new Set(
+    changes.filter(({ field }) => !amountFields.includes(field)).map(({ meter }) => meter),
+  );
+  return events
+    .filter(({ action, args }) => !(action in AMOUNT_EVENTS) && !described.has(args.meter))
+    .map(({ args }) => args);
+}
+
 function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
   const job = { name: "import-members", actions: LIST_EVENTS, of, as: visit() };
   const [same, setSame] = useState<string[]>([]);
   const [answers, setAnswers] = useState<Record<string, string>>({});
   const load = useLoad(async () => {
     const options = { ...answers, "same-person": same.join("\n") };
-    const done = await runJob<Report, Admission>(job, { files: filesOf("list", [file]), options });
+    const done = await runJob<Report, ListArgs>(job, { files: filesOf("list", [file]), options });
+    checkAmounts(done.report?.changes ?? [], done.events);
     const people = done.report?.people ?? [];
     const dropped = await droppedBy(of, people);
     if (people.length > 0 && dropped === 0) adoptMemberList(of.name, file, people);
@@ -143,7 +170,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
     onDone();
     setAdmitted(true);
   }
-  const side = ({ price }: Admission) => t(price ? "community.made" : "community.used");
+  const side = ({ price }: ListArgs) => t(price ? "community.made" : "community.used");
   return (
     <>
       <Ambiguities
@@ -167,10 +194,9 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
             );
           }
           const changes = report.changes ?? [];
+          const admitted = admissionsOf(changes, events);
           const changed = new Set(changes.map(({ meter }) => meter));
-          const admitted = events
-            .map(({ args }) => args)
-            .filter(({ meter }) => !changed.has(meter));
+          for (const { meter } of admitted) changed.delete(meter);
           return (
             <>
               {findings.length > 0 && (
@@ -207,7 +233,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                 <Recording
                   as={job.as}
                   requests={requests}
-                  label={t(changed.size > 0 ? "community.change.sign" : "community.list.admit")}
+                  label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
                   onDone={finish}
                 />
               )}
@@ -294,6 +320,11 @@ export function Members({ of }: { of: Community }) {
           </Fold>
         )}
       </Card>
+      {of.isSeller && load.value && (
+        <Card title={t("community.prices")}>
+          <Prices of={of} version={load.value} />
+        </Card>
+      )}
       <Card title={t("community.members")}>
         <Loaded load={load}>{(all) => <List of={of} members={all} />}</Loaded>
         {members.length > 0 && (

@@ -170,6 +170,11 @@ function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
               <p>{t("community.remind.help")}</p>
               <Form {...form} event="remind" />
             </Fold>
+            {of.isSeller && (
+              <p>
+                <a href={href("community", of.name, "books")}>{t("community.books.link")}</a>
+              </p>
+            )}
             {last.length > 0 && (
               <Table
                 caption={t("community.reminders")}

@@ -36,6 +36,14 @@ export function Said(props: { tone: Tone; title: string; lines: Finding[] }) {
   );
 }
 
+export function NeedsUpgrade({ what }: { what: string }) {
+  return (
+    <Notice tone="info">
+      <p>{t("community.upgrade", { what })}</p>
+    </Notice>
+  );
+}
+
 export function Message({ line }: { line: Finding }) {
   const text = translate(line);
   return <span lang={text === line.text ? "en" : undefined}>{text}</span>;
@@ -197,6 +205,13 @@ export function Person({ party, name }: { party: string; name: string }) {
 }
 
 export const money = (text: string) => format.amount(new Amount(text));
+
+/** In words, since a sign is easily misread. */
+export function balanceText(debt: Amount): string {
+  if (debt.count === 0n) return t("community.balance.settled");
+  if (debt.count > 0n) return t("community.balance.debt", { sum: format.amount(debt) });
+  return t("community.balance.credit", { sum: format.amount(debt.negate()) });
+}
 
 export const kwh = (mwh: number, decimals = 3) =>
   format.amount(new Amount(BigInt(mwh), 6, "kWh"), { decimals });

@@ -3,22 +3,30 @@ import { euros } from "../my/bills";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { Choice } from "../shell/controls";
 import * as format from "../shell/format";
-import { Card, Facts, Notice } from "../shell/layout";
+import { Card, Facts, Notice, Table } from "../shell/layout";
 import { gather, type Load, Loaded } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
 import { type Job, runJob } from "./job";
-import { Said, withName } from "./parts";
+import { Said, shortDay, withName } from "./parts";
 import { Recording } from "./recording";
 import { insist } from "./requests";
+
+interface ReadingIssue {
+  meter: string;
+  issue: "gaps" | "substitutes" | "outside";
+  days: number;
+  first: string;
+  last: string;
+}
 
 type Report = {
   documents: number;
   invoiced_cents: number;
   credited_cents: number;
-  incomplete?: string[];
+  readings?: ReadingIssue[];
 };
 type DryRun = Job<Report, { period: string; months: number }>;
 
@@ -53,6 +61,27 @@ export async function dryRun(of: Community, period: string): Promise<DryRun | un
   return job;
 }
 
+function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
+  if (issues.length === 0) return null;
+  const span = ({ first, last }: ReadingIssue) =>
+    first === last ? shortDay(first) : `${shortDay(first)} – ${shortDay(last)}`;
+  return (
+    <>
+      <h3>{t("community.issues")}</h3>
+      <Table
+        caption={t("community.issues")}
+        rows={issues}
+        columns={[
+          { head: t("community.member"), cell: (one) => withName(one.meter) },
+          { head: t("community.what"), cell: (one) => t(`community.issues.${one.issue}`) },
+          { head: t("community.books.period"), cell: span },
+          { head: t("community.issues.days"), cell: (one) => one.days, figures: true },
+        ]}
+      />
+    </>
+  );
+}
+
 function Outcome({
   job,
   period,
@@ -70,6 +99,7 @@ function Outcome({
   return (
     <>
       {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
+      <ReadingIssues issues={report.readings ?? []} />
       {report.documents === 0 ? (
         <Notice tone={isClosed ? "good" : "info"} live="status">
           {t(isClosed ? "community.period.closed" : "community.period.empty", {
@@ -90,13 +120,6 @@ function Outcome({
               [t("community.period.credited"), euros(report.credited_cents)],
             ]}
           />
-          {!!report.incomplete?.length && (
-            <Notice tone="warn">
-              {t("community.period.incomplete", {
-                names: format.list(report.incomplete.map(withName)),
-              })}
-            </Notice>
-          )}
           <Recording
             key={job}
             as={visit()}

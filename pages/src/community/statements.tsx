@@ -8,7 +8,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownPeople } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { type Community, membersOf, ownersOf, rowsOf } from "./contract";
+import { type Community, membersOf, ownersOf, rolesOf, rowsOf } from "./contract";
 import {
   Decide,
   type Decisions,
@@ -74,18 +74,20 @@ function checkBookings({ report, events }: Booking, isShared: boolean): void {
   }
 }
 
-/** Whom money can be booked for: members, whoever was billed, and batches. */
+/** Whom money can be booked for: members, whoever was billed, the tax office, and batches. */
 async function candidatesOf(of: Community, payers: Props["payers"]) {
   if (payers) {
     const batches = await rowsOf<{ batch: string }>(of, "bank_batch");
     return { parties: await payers(), batches: batches.map(({ batch }) => batch) };
   }
-  const [members, charged, batches] = await Promise.all([
+  const [members, charged, batches, { tax_office: taxOffice }] = await Promise.all([
     membersOf(of),
     rowsOf<{ who: string }>(of, "charged"),
     rowsOf<{ batch: string }>(of, "bank_batch"),
+    rolesOf(of),
   ]);
   const parties = [...ownersOf(members), ...charged.map(({ who }) => who), of.organiser];
+  if (of.hasAdjustments && taxOffice) parties.push(taxOffice); // it refunds VAT
   return { parties: [...new Set(parties)], batches: batches.map(({ batch }) => batch) };
 }
 

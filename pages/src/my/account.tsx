@@ -9,6 +9,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
 import { Proved, Receipt } from "../shell/receipt";
+import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import {
@@ -23,7 +24,8 @@ import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } fro
 import { useLiveLoad } from "./live";
 import { periodText } from "./periods";
 import { Screen } from "./screen";
-import { nameOf } from "./shapes";
+import { isSeller, nameOf } from "./shapes";
+import { Statement } from "./statement";
 
 const PAGE = 15;
 
@@ -131,6 +133,9 @@ export function Accounts(props: {
           <Balance account={account} balance={balance} />
           <Listing accounts={[account]} before={before} at={["account", idOf(account)]} />
         </Card>
+        {isSeller(account.schema) && site().desk.includes("statement") && (
+          <Statement key={nameOf(account.schema)} schema={account.schema} />
+        )}
       </>
     );
   }

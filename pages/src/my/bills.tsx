@@ -150,10 +150,15 @@ export interface Bill {
 
 export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
 
-async function billOf(contract: string, month: string) {
+/** Has a job take names and addresses from the issuer's stored list, if there is one. */
+export async function issuerOption(contract: string): Promise<Record<string, string>> {
   const { organiser } = await headerParties(await visit().ledger.schema(contract));
   const owner = (await loadNames(contract)).owners.find((party) => party === organiser);
-  const options = { contract, month, lang: language(), ...(owner && { "list-of": owner }) };
+  return owner ? { "list-of": owner } : {};
+}
+
+async function billOf(contract: string, month: string) {
+  const options = { contract, month, lang: language(), ...(await issuerOption(contract)) };
   const [work] = await Promise.all([desk("bill", { options }), loadMessages()]);
   if (work.output === "" || work.files.length === 0) {
     throw new UserError(t("my.bill.none"), { cause: work.messages });

@@ -1,8 +1,8 @@
 /** A line of an account: all that one record has posted to it, and why. */
-import { type Amount, NotProved, type Posting, type StatementOptions } from "concordat";
+import { type Amount, type Json, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
 import { careTitle } from "../care/postings";
-import { postingTitle } from "../forms/labels";
+import { choiceOf, postingTitle } from "../forms/labels";
 import { gather } from "../shell/load";
 import { knownName } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
@@ -11,7 +11,7 @@ import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Account } from "./holdings";
 import { periodOf, periodText } from "./periods";
-import { nameOf } from "./shapes";
+import { isSeller, nameOf } from "./shapes";
 
 export interface Line {
   account: Account;
@@ -62,6 +62,20 @@ async function versionOf(today: SchemaReply, version: bigint): Promise<SchemaRep
   return schema;
 }
 
+/** The kind and the reason are keys of the row that an adjustment writes or removes. */
+async function adjustmentTitle({ account, position }: Line): Promise<Line["title"]> {
+  const contract = nameOf(account.schema);
+  const accounts = [[contract, account.family, ...account.keys] as const];
+  const range = { accounts, fromPosition: position, follow: false };
+  const [entry] = await gather(visit().ledger.watch(range), 1);
+  const effects = (entry?.position === position ? entry.effects : []) as Json[][];
+  const [action, , , keys] = effects.find(([, , table]) => table === "adjustment") ?? [];
+  if (!Array.isArray(keys)) return undefined;
+  const [, , kind, reason] = keys as [string, string, string, string];
+  const word = action === "del" ? "my.adjustment.cancelled" : "my.adjustment";
+  return () => t(word, { kind: choiceOf(contract, "kind", kind), reason });
+}
+
 /** Clauses are numbered by the version that judged, which the receipt names. */
 async function withProof(line: Line, policy: string): Promise<Line> {
   const proof = await prove(await visit().ledger.receipt(line.position), policy);
@@ -69,7 +83,11 @@ async function withProof(line: Line, policy: string): Promise<Line> {
   const { events } = await versionOf(line.account.schema, proof.record.contractVersion);
   const clause = line.postings[0]?.clause;
   const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
-  const title = await careTitle(nameOf(line.account.schema), line.position).catch(() => undefined);
+  const titling =
+    event?.name === "adjust" && isSeller(line.account.schema)
+      ? adjustmentTitle(line)
+      : careTitle(nameOf(line.account.schema), line.position);
+  const title = await titling.catch(() => undefined);
   if (event?.name !== "close_part") return { ...line, proof, event, title };
   const month = `${proof.record.legalDate?.slice(0, 7)}-01`;
   const [closed] = await gather(

@@ -21,3 +21,10 @@ export function periodText(period: string): string {
   if (quarter) return t("my.quarter", { quarter, year });
   return period.length === 4 ? period : format.month(period);
 }
+
+/** Those of two days or periods and all between them, newest first. */
+export function yearsBetween(first: string, last: string): string[] {
+  const newest = Number(last.slice(0, 4));
+  const count = newest - Number(first.slice(0, 4)) + 1;
+  return Array.from({ length: Math.max(count, 1) }, (_, back) => `${newest - back}`);
+}

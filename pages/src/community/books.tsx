@@ -1,0 +1,154 @@
+/** The treasurer's view of a range of days: VAT, open amounts, the bank, and the files. */
+import { useState } from "preact/hooks";
+import { euros } from "../my/bills";
+import { save } from "../shell/controls";
+import type { Work } from "../shell/desk";
+import { Card, Facts, Figure, Table } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { language, t, type Word } from "../shell/words";
+import { earlier, todayIn } from "./calendar";
+import type { Community } from "./contract";
+import { filesOf, runJob } from "./job";
+import { Letters } from "./letters";
+import { Person, Said, shortDay, useList } from "./parts";
+import { type Range, RangeForm, rangeText } from "./range";
+import { Vat, type VatTotal } from "./vat";
+
+interface OpenAmount {
+  party: string;
+  name: string;
+  closing_cents: number;
+  overdue_cents: number;
+  being_collected_cents: number;
+}
+
+/** docs/reference/books.md. */
+interface Report {
+  today: string;
+  from: string;
+  to: string;
+  parties: OpenAmount[];
+  vat: VatTotal[];
+  bank: Record<"opening_cents" | "in_cents" | "out_cents" | "closing_cents", number>;
+}
+
+const DOWNLOADS: [ending: string, label: Word][] = [
+  [".xlsx", "community.bills.xlsx"],
+  ["-journal.csv", "community.bills.journal"],
+];
+
+function Downloads({ files }: { files: Work["files"] }) {
+  return (
+    <div class="buttons">
+      {DOWNLOADS.map(([ending, label]) => {
+        const file = files.find(({ name }) => name.endsWith(ending));
+        return (
+          file && (
+            <button key={label} type="button" onClick={() => save(file.name, file.content)}>
+              {t(label)}
+            </button>
+          )
+        );
+      })}
+    </div>
+  );
+}
+
+function OpenAmounts({ report }: { report: Report }) {
+  const title = t("community.books.open", { day: shortDay(earlier(report.to, report.today)) });
+  const rows = report.parties.filter((one) => one.closing_cents !== 0);
+  const debt = (one: OpenAmount) => Math.max(one.closing_cents, 0);
+  const credit = (one: OpenAmount) => Math.max(-one.closing_cents, 0);
+  const overdue = (one: OpenAmount) => one.overdue_cents;
+  const sum = (cents: typeof debt) => euros(rows.reduce((all, one) => all + cents(one), 0));
+  const column = (head: Word, cents: typeof debt) => ({
+    head: t(head),
+    cell: (one: OpenAmount) => cents(one) !== 0 && euros(cents(one)),
+    figures: true,
+  });
+  if (rows.length === 0) {
+    return (
+      <Card title={title}>
+        <p>{t("community.books.settled")}</p>
+      </Card>
+    );
+  }
+  return (
+    <Card title={title}>
+      <div class="grid">
+        <Figure label={t("community.books.debts")} value={sum(debt)} />
+        <Figure label={t("community.books.overdue")} value={sum(overdue)} />
+        <Figure label={t("community.books.credits")} value={sum(credit)} />
+      </div>
+      <Table
+        caption={title}
+        rows={rows}
+        columns={[
+          { head: t("community.member"), cell: (one) => <Person {...one} /> },
+          column("community.books.debt", debt),
+          column("community.books.overdue", overdue),
+          column("community.books.collecting", (one) => one.being_collected_cents),
+          column("community.books.credit", credit),
+        ]}
+      />
+    </Card>
+  );
+}
+
+function BankMovement({ bank }: Pick<Report, "bank">) {
+  return (
+    <Card title={t("community.books.bank")}>
+      <Facts
+        items={[
+          [t("community.books.bank.opening"), euros(bank.opening_cents)],
+          [t("community.books.bank.in"), euros(bank.in_cents)],
+          [t("community.books.bank.out"), euros(bank.out_cents)],
+          [t("community.books.bank.closing"), euros(bank.closing_cents)],
+        ]}
+      />
+      <p class="hint">{t("community.books.bank.hint")}</p>
+    </Card>
+  );
+}
+
+export function Books({ of }: { of: Community }) {
+  const [range, setRange] = useState<Range>({ period: todayIn(of).slice(0, 4) });
+  const [people] = useList(`${of.name} people`);
+  const load = useLoad(
+    () =>
+      runJob<Report, object>(
+        { name: "community-books", actions: [], of, as: visit() },
+        { options: { ...range, lang: language() }, files: filesOf("people", [people]) },
+      ),
+    [range, people, language()],
+  );
+  return (
+    <>
+      <Card>
+        <RangeForm of={of} onRange={setRange} />
+      </Card>
+      <Loaded load={load}>
+        {({ exit, report, findings, files }) =>
+          exit !== 0 || !report ? (
+            <Said tone="bad" title={t("community.books.failed")} lines={findings} />
+          ) : (
+            <>
+              <Card title={t("community.books.of", { range: rangeText(range) })}>
+                <p>{t("community.books.help")}</p>
+                {findings.length > 0 && (
+                  <Said tone="warn" title={t("community.warnings")} lines={findings} />
+                )}
+                <Downloads files={files} />
+              </Card>
+              <Vat of={of} totals={report.vat} from={report.from} to={report.to} />
+              <OpenAmounts report={report} />
+              <BankMovement bank={report.bank} />
+            </>
+          )
+        }
+      </Loaded>
+      <Letters of={of} period={"period" in range ? range.period : undefined} />
+    </>
+  );
+}

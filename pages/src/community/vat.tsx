@@ -1,0 +1,117 @@
+/** The VAT totals of a range of days, and recording the return. */
+import { Amount } from "concordat";
+import { Form } from "../forms/Form";
+import { euros } from "../my/bills";
+import * as format from "../shell/format";
+import { Card, Figure, Notice, Table } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { t } from "../shell/words";
+import { addMonths, earlier, todayIn } from "./calendar";
+import { type Community, rowsOf } from "./contract";
+import { Fold, NeedsUpgrade } from "./parts";
+
+export interface VatTotal {
+  side: "sales" | "purchases";
+  vat_pct: number | string;
+  reverse_charge: boolean;
+  net_cents: number;
+  vat_cents: number;
+}
+
+type Declared = { period: string; amount: Amount };
+
+interface Props {
+  of: Community;
+  totals: VatTotal[];
+  from: string;
+  to: string;
+}
+
+/** The first days of those that have begun. */
+function monthsOf({ of, from, to }: Props): string[] {
+  const months: string[] = [];
+  const last = earlier(to, todayIn(of)).slice(0, 7);
+  for (let month = from.slice(0, 7); month <= last; month = addMonths(month, 1)) {
+    months.push(`${month}-01`);
+  }
+  return months;
+}
+
+function totalName({ side, vat_pct, reverse_charge }: VatTotal): string {
+  const rate = reverse_charge ? t("community.change.reverse") : `${format.number(vat_pct)}\u00a0%`;
+  return t(`community.vat.${side}`, { rate });
+}
+
+/** The range's sum is proposed only if none of its months has a return, so none counts twice. */
+function Return(props: { of: Community; months: string[]; cents: number }) {
+  const { of, months, cents } = props;
+  const load = useLoad(async () => {
+    const all = await rowsOf<Declared>(of, "vat_paid");
+    return all.filter(({ period, amount }) => months.includes(period) && amount.count !== 0n);
+  }, [months.join()]);
+  const proposal = { period: months[0], amount: new Amount(BigInt(cents), 2, "EUR") };
+  return (
+    <Loaded load={load}>
+      {(declared) => (
+        <>
+          {declared.map(({ period, amount }) => (
+            <p key={period}>
+              {t("community.vat.declared", {
+                month: format.month(period),
+                sum: format.amount(amount),
+              })}
+            </p>
+          ))}
+          <Fold title={t("community.vat.record")}>
+            <p>{t("community.vat.record.help")}</p>
+            {of.hasAdjustments ? (
+              <p>{t("community.vat.refund.help")}</p>
+            ) : (
+              <NeedsUpgrade what={t("community.upgrade.vat")} />
+            )}
+            <Form
+              contract={of.name}
+              event="pay_vat"
+              name={months.join()}
+              options={{ period: months.map((value) => ({ value, label: format.month(value) })) }}
+              given={declared.length === 0 ? proposal : undefined}
+              onDone={load.again}
+            />
+          </Fold>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function Vat(props: Props) {
+  const { of, totals } = props;
+  const months = monthsOf(props);
+  const cents = totals.reduce(
+    (sum, { side, vat_cents }) => sum + (side === "sales" ? vat_cents : -vat_cents),
+    0,
+  );
+  return (
+    <Card title={t("community.vat.title")}>
+      <Figure
+        label={t(cents < 0 ? "community.vat.reclaim" : "community.vat.declare")}
+        value={euros(Math.abs(cents))}
+      />
+      {totals.length > 0 && (
+        <Table
+          caption={t("community.vat.title")}
+          rows={totals}
+          columns={[
+            { head: t("community.what"), cell: totalName },
+            { head: t("community.vat.net"), cell: (one) => euros(one.net_cents), figures: true },
+            { head: t("community.vat.title"), cell: (one) => euros(one.vat_cents), figures: true },
+          ]}
+        />
+      )}
+      {totals.some((one) => one.reverse_charge && one.side === "purchases") && (
+        <Notice tone="info">{t("community.vat.reverse")}</Notice>
+      )}
+      {months.length > 0 && <Return of={of} months={months} cents={cents} />}
+    </Card>
+  );
+}

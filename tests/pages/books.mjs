@@ -1,0 +1,239 @@
+// A treasurer keeps a community's books in the pages, with her own key and under strict reads.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { copyFileSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect } from "./expect.mjs";
+import { step } from "./journey.mjs";
+import { play } from "./stage.mjs";
+
+const [CONTRACT, MANAGER, ANNA] = ["solar.hill", "hill.office", "solar.hill.m1"];
+const ADDRESS = "Main Street 1;4020;Linz;AT;ATU12345675";
+const LIST = [
+  "Member number;Name;Street;Postcode;City;Country;VAT number;IBAN;Meter;Price;" +
+    "Consumer price;Opening balance;Opening day",
+  `Community;Hill Energy;${ADDRESS};AT611904300234573201;;;;;`,
+  `1;Anna Huber;${ADDRESS};;AT0001;;0.08;31.20;2022-09-30`,
+  `2;Ben Maier;${ADDRESS};DE89370400440532013000;AT0002;;;;`,
+  `9;Sun Farm;${ADDRESS};;AT0009;0.10;;;`,
+].join("\n");
+const READINGS = `time,meter,consumption,production
+2022-10-04T12:00:00+02:00,AT0001,100,
+2022-10-04T12:00:00+02:00,AT0002,100,
+2022-10-04T12:00:00+02:00,AT0009,,200
+`;
+
+const pdfText = ({ path }) =>
+  execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
+const row = (page, name) => page.getByRole("row", { name }).first().waitFor();
+
+function shows(page, word, value) {
+  const items = page.locator(".figure, .facts > div").filter({ hasText: page.t(word) });
+  return items.filter({ hasText: value }).first().waitFor();
+}
+
+/** Goes from a filled form to its outcome. `review` runs before she signs. */
+async function sign(page, review) {
+  await page.press("forms.check");
+  await page.sees("forms.would_pass");
+  await review?.();
+  await page.press("forms.sign");
+  await page.sees("forms.accepted");
+}
+
+async function setUp(stage) {
+  await stage.party(MANAGER);
+  const yaml = `name: ${CONTRACT}\nterms: {window_months: 1200}\n`;
+  const settings = stage.scratch("hill/hill.yaml", yaml);
+  const terms = ["--country=AT", "--effective=2022-10-01", "--price=0.12", "--fee=0"];
+  await stage.run("community", "new", "hill", "--no-key", "--dir", dirname(settings), ...terms);
+  await stage.run("contract", "deploy", join(dirname(settings), "hill.rules"));
+  return stage.signIn(MANAGER, { at: `#/community/${CONTRACT}/members` });
+}
+
+async function moveIn(stage, page) {
+  await page.press("community.list");
+  await page.upload("community.list.file", stage.scratch("members.csv", LIST));
+  await row(page, /Anna Huber.*the community’s price.*own price: 0\.08/);
+  await row(page, /Anna Huber.*nothing open.*owes €31\.20.*30 Sept? 2022/);
+  const admissions = page.getByRole("table", { name: page.t("community.list.table") });
+  await expect(admissions.locator("tbody tr")).toHaveCount(3);
+  await step(stage, page, "books-list");
+  await page.press("community.change.sign");
+  await page.sees("community.recorded", { count: 5, all: 5 });
+  await page.sees("community.list.stored");
+  await row(page, /Anna Huber.*own price: 0\.08.*-€31\.20/);
+
+  await page.press("community.tab.adjustments");
+  await page.press("community:event.set_first_number");
+  await page.choose("community:arg.set_first_number.side", "used");
+  await page.enter("community:arg.set_first_number.first", "318");
+  await sign(page);
+  stage.ok("the list's own price and opening balance are shown and recorded");
+}
+
+async function close(stage, page) {
+  const headings = ["time", "meter", "consumption", "production"];
+  const columns = headings.map((one) => `--column=${one}=${one}`);
+  const layout = [...columns, "--unit=kWh", "--stamped=start", "--step=15", "--plausible"];
+  const where = ["--contract", CONTRACT, "--points", stage.scratch("members.csv"), "--as", MANAGER];
+  const profile = stage.scratch("office/profile.json");
+  await stage.run("party", "profile", MANAGER, "--dir", dirname(profile));
+  copyFileSync(await stage.party(MANAGER), join(dirname(profile), `${MANAGER}.key`));
+  const file = stage.scratch("october.csv", READINGS);
+  await stage.run("import", "readings", file, ...where, ...layout, { profile });
+  await page.press("community.tab.month");
+  await row(page, /Ben Maier.*Readings are missing.*1 Oct 2022 – 31 Oct 2022/);
+  await step(stage, page, "books-closing");
+  await page.press("community.period.close");
+  await page.sees("community.period.closed");
+  stage.ok("closing names the members with missing readings");
+}
+
+// Anna owes 31.20 + 9.60 EUR, and Ben 14.40 EUR. The invoices have 4.00 EUR of VAT.
+async function writeOff(stage, page) {
+  const forecast = (now, after) => page.sees(`Now: owes €${now}. Afterwards: owes €${after}.`);
+  await page.press("community.tab.adjustments");
+  await page.press("community:event.adjust");
+  await page.choose("community:arg.adjust.who", ANNA);
+  await page.choose("community:arg.adjust.kind", "write_off");
+  await page.enter("community:arg.adjust.amount", "12");
+  await page.enter("arg.reason", "Hardship <b>");
+  await step(stage, page, "books-adjust");
+  await sign(page, () => forecast("40.80", "28.80"));
+  await page.press("community:event.adjust");
+  await page.press(page.getByRole("button", { name: /^Change.*Hardship/ }));
+  await page.enter("community:arg.adjust.amount", "6");
+  await sign(page, async () => {
+    await forecast("28.80", "34.80");
+    await step(stage, page, "books-change");
+  });
+  await row(page, /Write-off.*Hardship <b>.*€6\.00/);
+  stage.ok("a write-off is reviewed with its effect on the balance, and changed");
+}
+
+async function readBooks(stage, page) {
+  await page.press("community.tab.books");
+  await shows(page, "community.vat.declare", "€3.00");
+  await row(page, /Sales, 20\s%.*€15\.00.*€3\.00/);
+  await row(page, /Anna Huber.*€34\.80.*€25\.20/);
+  await shows(page, "community.books.debts", "€49.20");
+  await shows(page, "community.books.credits", "€20.00");
+  assert.match(readFileSync((await page.saved("community.bills.journal")).path, "utf8"), /-0318/);
+  assert.match((await page.saved("community.bills.xlsx")).name, /^books-\d{4}\.xlsx$/);
+
+  await page.choose("community.letters.kind", "reminders");
+  await page.press("community.letters.make");
+  await page.sees("community.letters.made", { count: 1, sum: "€25.20" });
+  const reminder = pdfText(await page.saved("community.letters.save"));
+  assert.match(reminder, /Anna Huber.*Payment reminder/s);
+  await step(stage, page, "books");
+  await page.choose("community.letters.kind", "statements");
+  await page.choose("community.letters.to", `${CONTRACT}.m2`);
+  await page.press("community.letters.make");
+  await page.sees("community.letters.made", { count: 1, sum: "€14.40" });
+
+  await page.press("community.vat.record");
+  await expect(page.field("arg.amount")).toHaveValue("3.00");
+  await page.enter("arg.amount", "-1");
+  await page.enter("arg.reason", "Refund");
+  await sign(page);
+  await page.sees("community.vat.declared", { sum: "-€1.00" });
+
+  await page.choose("community.books.period", "days");
+  await page.enter("community.first_day", "2022-09-01");
+  await page.enter("arg.last_day", "2022-10-31");
+  await page.press("community.books.show");
+  await shows(page, "community.books.debts", "€31.20");
+  stage.ok("the books have the VAT, the open amounts and the letters, and record a refund");
+}
+
+async function takeOut(stage, page) {
+  const statement =
+    "Booking date;Amount;Name;IBAN;Reference\n" +
+    "2022-11-15;14.40;Ben Maier;DE89370400440532013000;Power\n";
+  const upload = () => page.upload("community.statement", stage.scratch("bank.csv", statement));
+  await page.press("community.tab.bank");
+  await upload();
+  await page.press("community.mapping.confirm");
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await upload();
+  await page.reach(page.field("community.rebook.which"));
+  await page.keyboard.press("ArrowDown");
+  await page.press("community.rebook");
+  const decision = page.getByRole("combobox", { name: /€14\.40/ });
+  await page.choose(decision, page.t("community.decide.undo"));
+  await page.press("community.check_again");
+  await row(page, /Ben Maier.*booking undone/);
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await page.press("community.tab.members");
+  await row(page, /Ben Maier.*-€14\.40/);
+  stage.ok("a booked payment is taken out again");
+}
+
+async function correctPrices(stage, page) {
+  await shows(page, "community:terms.vat", /20\s%/);
+  await page.press("community:event.set_prices");
+  await page.enter("arg.since", "1.11.2022");
+  await page.enter("arg.reason", "Typo");
+  await page.enter("community:arg.set_prices.vat_rate", "10");
+  await sign(page);
+  await page.press("community:event.set_prices");
+  await shows(page, "community:terms.vat", /10\s%/);
+  await page.press("community:event.set_meter_price");
+  const meter = page.locator("option", { hasText: /Ben Maier.*AT0002/ });
+  await page.choose("arg.meter", await meter.getAttribute("value"));
+  await page.enter("arg.since", "1.11.2022");
+  await page.enter("community:arg.set_meter_price.price", "0.09");
+  await page.enter("arg.reason", "Social tariff");
+  await sign(page);
+  await row(page, /Ben Maier.*own price: 0\.09/);
+  await step(stage, page, "books-prices");
+  stage.ok("a corrected VAT rate and a meter's own price are shown as in force");
+}
+
+async function cancel(stage, page) {
+  await page.press("community.tab.adjustments");
+  await page.press(page.getByRole("button", { name: /^Cancel.*Hardship/ }));
+  await page.sees("Now: owes €34.80. Afterwards: owes €40.80.");
+  await page.press("forms.sign");
+  await page.sees("forms.accepted");
+  await expect(page.getByRole("row", { name: /Hardship/ })).toHaveCount(0);
+
+  const member = await stage.signIn(ANNA, { lang: "fr", at: "#/my/account" });
+  await member.sees("Abandon de créance : Hardship <b>");
+  await member.sees("Annulé : Abandon de créance, Hardship <b>");
+  const statement = pdfText(await member.saved("my.statement.save"));
+  assert.match(statement, /Anna Huber.*Relevé de compte.*40,80/s);
+  await step(stage, member, "books-member");
+  await member.context().close();
+  stage.ok("an adjustment is cancelled; the member sees each reason, and saves her statement");
+}
+
+async function firstVersion(stage) {
+  await stage.party("pmo.roquefort");
+  await stage.run("contract", "deploy", join(stage.root, "contracts/released/0.3/community.rules"));
+  const member = ["--arg=owner=ann", "--arg=meter=flat", "--as", "pmo.roquefort"];
+  await stage.run("submit", "solar.community", "admit", ...member);
+  const at = "#/community/solar.community/members";
+  const page = await stage.signIn("pmo.roquefort", { lang: "nl", at });
+  await shows(page, "community:terms.vat", /20\s%/);
+  await page.press("community.tab.books");
+  await page.sees("community.books.settled");
+  await page.press("community.vat.record");
+  await page.sees("community.upgrade.vat");
+  await step(stage, page, "books-first-version");
+  await page.press("community.tab.adjustments");
+  await page.sees("community.upgrade.adjustments");
+  stage.ok("version 1 of the contract has books, and names what needs an upgrade");
+}
+
+await play(async (stage) => {
+  const page = await setUp(stage);
+  for (const task of [moveIn, close, writeOff, readBooks, takeOut, correctPrices, cancel]) {
+    await task(stage, page);
+  }
+  await firstVersion(stage);
+});
