@@ -148,7 +148,7 @@ class Office:
             wanted[gift.member, gift.day] += gift.cents
         for (member, day), cents in wanted.items():
             if day < self.today and cents != self.donations.get((member, day)):
-                self.adjust(member, "donation", cents, "Donation", day=day)
+                self.adjust(member, "donation", cents, "Donation", day=day, may_owe="true")
                 self.donations[member, day] = cents
 
     def adjust(self, party, kind, cents, reason, **more):
