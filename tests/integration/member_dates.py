@@ -145,6 +145,10 @@ def consumer_prices(c: Office) -> None:
         check(change["new"] == own and change["since"] > "2024", f"{heading}: the coming month")
     equal(send("1;AT0001;7;2020-01-01\n"), [(None, own, "2023-01-01")], "a dated price")
     equal(usual - invoiced(), 16 * 5 * 120 // 100, "is billed, with VAT")
+    c.list.write_text("Member number;Meter;Last day\n1;AT0007;\n")
+    check(f"had these prices: 2023-01-01: {own}" in c.run(
+        "import", "members", c.list, "--contract", c.contract, "--check",
+        "--remove-missing").stderr, "a corrected meter number does not lose it silently")
     equal(send("1;AT0001;7,0;2023-01-01\n") + send("1;AT0001;7;\n") + c.state(PLAIN[:2]), [],
           "once, and a list without the column keeps it")
     check(send("1;AT0001;;\n")[0][:2] == (own, None) and invoiced() < usual, "it ends next month")

@@ -133,6 +133,7 @@ static err find_first_month(struct pricing *p, const struct listed_price *row, i
 {
     const bool joins_later = row->first_day != NO_DAY && row->first_day > p->founded;
     int32_t month = civil_day_month(joins_later ? row->first_day : p->founded);
+    const int32_t first = month;
     for (; month < p->coming_month; month = next_month(month)) {
         struct member_outcome outcome = {0};
         bool possible = false;
@@ -145,6 +146,12 @@ static err find_first_month(struct pricing *p, const struct listed_price *row, i
         if (outcome.accepted) {
             break;
         }
+    }
+    if (month > first) {
+        char day[CIVIL_DATE_TEXT_MAX];
+        find_notice(&p->import->findings, &row->at, bytes_of(day, civil_day_print(month, day)),
+                    "this consumer price begins after the meter's first day, because earlier "
+                    "months can no longer get one; they are billed at the community's price");
     }
     *ret = month;
     return err_ok();

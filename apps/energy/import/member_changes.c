@@ -18,7 +18,8 @@ struct held_meter {
     const char *name, *owner;
     const char *price;  /* a producer's, which every admission must repeat; else NULL */
     const char *number; /* NULL: unknown */
-    bool recorded, cancelled;
+    const char *prices; /* its recorded prices as text, for a notice */
+    bool recorded, cancelled, has_dated_price;
     size_t row_count; /* in the list */
     struct place at;
     struct membership membership;
@@ -100,9 +101,23 @@ static void on_stay(void *ctx, struct table_row *row)
                        (struct span){field_day(row, "since"), field_day(row, "until")});
 }
 
+static void on_price(void *ctx, struct table_row *row)
+{
+    struct comparison *c = ctx;
+    struct held_meter *meter = meter_named(c, field_text(row, "meter"));
+    const char *price = field_has(row, "price") ? field_text(row, "price") : "-";
+    if (field_day(row, "since") > SPAN_ALWAYS) {
+        price = arena_printf(c->arena, "%s: %s", field_text(row, "since"), price);
+        meter->has_dated_price = true;
+    }
+    meter->prices = meter->prices == NULL ? arena_text(c->arena, bytes_text(price))
+                                          : arena_printf(c->arena, "%s; %s", meter->prices, price);
+}
+
 static void on_tariff(void *ctx, struct table_row *row)
 {
     struct comparison *c = ctx;
+    on_price(c, row);
     meter_named(c, field_text(row, "meter"))->price =
         arena_text(c->arena, bytes_text(field_text(row, "price")));
 }
@@ -125,9 +140,10 @@ static err read_ledger(struct comparison *c)
         bool per_meter;
         const char *name;
         void (*on_row)(void *ctx, struct table_row *row);
-    } TABLES[] = {{true, "point", on_point},        {true, "stay", on_stay},
-                  {true, "tariff", on_tariff},      {false, "member", on_admitted},
-                  {false, "producer", on_admitted}, {false, "presence", on_presence}};
+    } TABLES[] = {{true, "point", on_point},       {true, "stay", on_stay},
+                  {true, "tariff", on_tariff},     {true, "meter_price", on_price},
+                  {false, "member", on_admitted},  {false, "producer", on_admitted},
+                  {false, "presence", on_presence}};
     struct session *s = c->import->session;
     for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES; i++) {
         const struct table_scan scan = {c->import->law->programs[0],
@@ -137,7 +153,9 @@ static err read_ledger(struct comparison *c)
                                         TABLES[i].on_row,
                                         c};
         struct rows rows = {0};
-        if (TABLES[i].per_meter == c->per_meter) {
+        if (TABLES[i].per_meter == c->per_meter &&
+            (TABLES[i].on_row != on_price ||
+             program_has_field(c->import->law->programs[0], TABLES[i].name, "price"))) {
             TRY(rows_for_each(s, &scan, false, &rows));
         }
         if (rows.partial && c->dated) {
@@ -360,6 +378,28 @@ static void change_unlisted(struct comparison *c, struct held_meter *meter)
     }
 }
 
+/* Prices belong to a meter's name, so a corrected number starts without the earlier ones. */
+static void check_lost_prices(struct comparison *c, const struct held_meter *old)
+{
+    for (const struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
+        if (meter->recorded || strcmp(meter->owner, old->owner) != 0 ||
+            (meter->price == NULL) != (old->price == NULL)) {
+            continue;
+        }
+        for (size_t i = 0; i < meter->after.count; i++) {
+            if (spans_overlap(old->before, meter->after.items[i]) &&
+                !spans_overlap(old->after, meter->after.items[i])) {
+                find_notice(&c->import->findings, &meter->at, bytes_of(NULL, 0),
+                            "the meter that this row replaces had these prices: %s. They are not "
+                            "taken over; before you close, import the list once for each of them, "
+                            "oldest first, with its day in 'Price since'",
+                            old->prices);
+                break;
+            }
+        }
+    }
+}
+
 /* ---- results ---- */
 
 static json_t *spans_json(struct spans days)
@@ -440,6 +480,10 @@ static err plan_changes(struct comparison *c, json_t *changes)
         if (c->per_meter && meter->recorded && meter->row_count == 0 && meter->before.count > 0) {
             check_direction(c, meter);
             change_unlisted(c, meter);
+        }
+        if (meter->has_dated_price &&
+            spans_first_difference(meter->before, meter->after) != SPAN_NEVER) {
+            check_lost_prices(c, meter);
         }
         TRY(add_results(c, meter, changes));
     }

@@ -43,7 +43,8 @@ static err find_value(struct member_trial *t, const struct member_event *event,
     return err_ok();
 }
 
-err member_trial_add(struct member_trial *t, struct member_event event, struct member_outcome *ret)
+static err evaluate(struct member_trial *t, struct member_event event, bool keep,
+                    struct member_outcome *ret)
 {
     struct list_import *m = t->import;
     const struct import_row origin = {.at = event.at};
@@ -58,23 +59,28 @@ err member_trial_add(struct member_trial *t, struct member_event event, struct m
     arena_reset(&t->scratch);
     TRY(mirror_try(t->mirror, m->law, &m->rows[m->row_count - 1].typed, &t->scratch, &out));
     ret->accepted = out.end == RULES_ACCEPTED;
+    if (ret->accepted && keep) {
+        mirror_assume(t->mirror, &out);
+    } else {
+        (void)list_import_take_back(m);
+    }
     if (ret->accepted) {
         return find_value(t, &event, &out, &ret->value);
     }
-    (void)list_import_take_back(m);
     if (!event.quiet) {
         list_import_reject(m, &origin, out.clause, out.why);
     }
     return err_ok();
 }
 
+err member_trial_add(struct member_trial *t, struct member_event event, struct member_outcome *ret)
+{
+    return evaluate(t, event, true, ret);
+}
+
 err member_trial_run(struct member_trial *t, struct member_event event, struct member_outcome *ret)
 {
-    TRY(member_trial_add(t, event, ret));
-    if (ret->accepted) {
-        (void)list_import_take_back(t->import);
-    }
-    return err_ok();
+    return evaluate(t, event, false, ret);
 }
 
 void member_trial_done(struct member_trial *t)

@@ -4,9 +4,7 @@
 #define APPS_ENERGY_IMPORT_MEMBER_TRIAL_H
 
 #include "apps/common/lists/list_import.h"
-
-/* Recorded with these events. An opening balance is found again by it, so it must not change. */
-#define MEMBER_LIST_REASON "member list"
+#include "apps/energy/invoice/journal.h"
 
 struct member_trial {
     struct list_import *import;
@@ -35,7 +33,8 @@ err member_trial_open(struct list_import *m, struct member_trial *ret) ERR_MUST_
 err member_trial_run(struct member_trial *t, struct member_event event,
                      struct member_outcome *ret) ERR_MUST_USE;
 
-/* Also appends it to the import if it is accepted. Pointers to rows become invalid. */
+/* If it is accepted, also appends it to the import, and later trials see the rows that it sets.
+ * Pointers to rows become invalid. */
 err member_trial_add(struct member_trial *t, struct member_event event,
                      struct member_outcome *ret) ERR_MUST_USE;
 

@@ -17,7 +17,6 @@ struct member_account {
     struct place at; /* of her row; line 0: she is not in the list */
     struct balance listed;
     const struct balance *recorded; /* from lists; several only after a submission by hand */
-    bool has_other;                 /* an opening balance with another reason */
     struct member_account *next;    /* in the list */
 };
 
@@ -52,7 +51,6 @@ static void on_adjustment(void *ctx, struct table_row *row)
     }
     struct member_account *account = account_of(o, field_text(row, "who"));
     if (strcmp(field_text(row, "reason"), MEMBER_LIST_REASON) != 0) {
-        account->has_other = true;
         return;
     }
     struct balance *one = arena_new(a, 1, sizeof *one);
@@ -98,7 +96,8 @@ static err read_row(struct opening *o, const struct import_row *row)
         account->at = row->at;
     }
     if (cell != NULL && !is_zero(cell)) {
-        TRY(member_trial_run(o->trial, event_of(account, cell, o->today), &amount));
+        const int32_t any_day = account->recorded != NULL ? account->recorded->day : o->today;
+        TRY(member_trial_run(o->trial, event_of(account, cell, any_day), &amount));
     }
     if (amount.malformed) {
         find_fault(&m->findings, &row->at, session_text(cell),
@@ -167,12 +166,6 @@ static err plan_account(struct opening *o, const struct member_account *account)
     }
     if (old != NULL && old->next == NULL && old->day == wanted.day &&
         strcmp(old->amount, wanted.amount) == 0) {
-        return err_ok();
-    }
-    if (old == NULL && account->has_other) {
-        find_fault(f, &account->at, bytes_text(account->party),
-                   "this member has an opening balance that was not imported from a list; cancel "
-                   "that adjustment, or leave this cell empty");
         return err_ok();
     }
     return change(o, account, wanted);

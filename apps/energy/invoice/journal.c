@@ -107,6 +107,9 @@ const char *journal_entry_text(const struct locale *locale, const struct journal
     if (entry->payment != NULL) {
         return locale_word(locale, entry->payment->cents > 0 ? SAY_MONEY_IN : SAY_MONEY_OUT);
     }
+    if (strcmp(entry->adjustment->reason, MEMBER_LIST_REASON) == 0) {
+        return locale_word(locale, KINDS[entry->kind].name);
+    }
     const char *reason = locale_plain(locale->arena, entry->adjustment->reason);
     return SAID(locale, LABEL_PAIR, locale_word(locale, KINDS[entry->kind].name),
                 contact_join_lines(locale->arena, reason, " "));

@@ -55,6 +55,10 @@ struct journal_payment {
     bool reversal; /* it is a return */
 };
 
+/* The reason of the events that a member list causes. An opening balance is found again by it, so
+ * it must not change. */
+#define MEMBER_LIST_REASON "member list"
+
 struct journal_adjustment {
     const char *party, *name, *reason;
     enum journal_kind kind;
