@@ -82,7 +82,7 @@ def adjustments(c):
             (4, "2023-03-03", "donation", 40, "Spende"),
             (3, "2023-03-04", "purchase", 11.30, "Nachtrag")):
         c.submit("adjust", who=c.party(who), day=when, kind=kind, amount=f"{amount:.2f} EUR",
-                 reason=reason)
+                 reason=reason, may_owe="true")
     year = books(c, "2023")
     equal(vat(year), {("sales", "20"): (-1000, -200), ("purchases", "13"): (1000, 130)},
           "a write-off and a late purchase count for VAT; balances and donations do not")
@@ -122,6 +122,12 @@ def orders_under_way(c):
     equal((after["entries"], [p["closing_cents"] for p in after["parties"]], after["vat_due"]),
           (before["entries"], [p["closing_cents"] for p in before["parties"]], before["vat_due"]),
           "they and declared VAT are not paid yet")
+    debtor = next(p["party"] for p in after["parties"] if p["being_collected_cents"] > 1)
+    for amount, warns in ("-0.01 EUR", True), ("0 EUR", False):
+        c.submit("adjust", who=debtor, day="2023-05-01", kind="sale", amount=amount, reason="Late")
+        said = c.run("bank", "export", c.contract, "--people", c.list, "--due", DUE,
+                     "--only=collect", "--out", c.home, code=(0, 1)).stderr
+        equal(f"from {debtor}, who now owes" in said, warns, "an overtaken debit is named")
 
 
 def ranges_and_files(c):
@@ -158,6 +164,8 @@ def statements(c):
     text = text_of(letters(c, "2023", "--member", late)[late])
     check("Opening balance €100.00" in text and "Balance on 31 December 2023 €58.00" in text,
           "a year's statement has both balances")
+    text = text_of(letters(c, "2023", "--member", c.party(4))[c.party(4)])
+    check("Spende" in text and "50.00" not in text, "a payment booked by mistake is left out")
     c.run("letters", "statement", c.contract, "--member", "nobody", code=2)
 
 

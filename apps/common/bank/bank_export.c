@@ -423,6 +423,7 @@ static err finish(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
     bank_export_warn_accounts(x);
+    bank_warn_excess(b, x->report->batches);
     if (!x->keeps_plans) {
         return err_ok();
     }

@@ -22,6 +22,40 @@ static const char *day_text(struct arena *a, int32_t day)
     return arena_text(a, bytes_of(text, civil_day_print(day, text)));
 }
 
+/* Whether the office took that payment out of her account again, as REF#u1 or REF#v1. */
+static bool is_taken_out_by(const struct journal_entry *booked, const struct journal_entry *undo)
+{
+    if (booked->payment == NULL || undo->payment == NULL || !booked->payment->undone ||
+        booked->payment->reversal || !undo->payment->reversal || booked->owed != -undo->owed) {
+        return false;
+    }
+    const char *mark = strrchr(undo->payment->reference, '#');
+    const size_t size = strcspn(undo->payment->reference, "#");
+    return mark != NULL && (mark[1] == 'u' || mark[1] == 'v') &&
+           strcspn(booked->payment->reference, "#") == size &&
+           strncmp(booked->payment->reference, undo->payment->reference, size) == 0;
+}
+
+/* A payment that was booked for her by mistake was never hers, and is no business of hers. */
+static struct journal_entries without_mistakes(struct journal_entries all, struct arena *a)
+{
+    struct journal_entry *kept = arena_new(a, all.count + 1, sizeof *kept);
+    size_t count = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        size_t k = count;
+        while (k > 0 && !is_taken_out_by(&kept[k - 1], &all.list[i])) {
+            k--;
+        }
+        if (k == 0) {
+            kept[count++] = all.list[i];
+        } else {
+            memmove(&kept[k - 1], &kept[k], (count - k) * sizeof *kept);
+            count--;
+        }
+    }
+    return (struct journal_entries){.list = kept, .count = count};
+}
+
 /* Without a period: this year, and back to the oldest debt. */
 static struct statement statement_of(const struct books_party *p, const struct books_range *period,
                                      int32_t today)
@@ -60,7 +94,9 @@ static const char *entry_text(const struct document *d, const struct journal_ent
     }
     const char *text = journal_entry_text(locale, entry);
     if (entry->invoice != NULL) {
-        text = arena_printf(locale->arena, "%s %s", text, entry->reference);
+        text = arena_printf(locale->arena, "%s %s\n%s – %s", text, entry->reference,
+                            locale_date(locale, entry->invoice->first),
+                            locale_date(locale, entry->invoice->last));
     }
     return entry->owed <= 0 || entry->due == NO_DAY
                ? text
@@ -230,6 +266,7 @@ static err write_selected(struct letters *l, struct bill_month *month)
         rules_term_number(law_today(&l->law), bytes_text("smallest_debt"), b.today);
     for (const struct books_party *p = b.parties; p < b.parties + b.party_count; p++) {
         struct statement st = statement_of(p, l->selection == NULL ? NULL : &period, b.today);
+        st.entries = without_mistakes(st.entries, &month->arena);
         st.is_reminder = l->overdue;
         const bool pursued = st.request.overdue > 0 && st.request.overdue >= smallest_debt;
         if (l->overdue ? pursued : st.opening != 0 || st.entries.count > 0) {
