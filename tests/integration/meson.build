@@ -71,6 +71,7 @@ foreach name, call : {
   'handover': [files('handover.py'), []],
   'pending_versions': [files('pending_versions.py'), []],
   'templates': [files('templates.py'), []],
+  'exact_reads': [files('exact_reads.py'), []],
   'policy_commands': [files('policy_commands.py'), []],
   'catchup': [files('catchup.py'), ['--behind', '200000', '--rate', '2000', '--late-ms', '0']],
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],

@@ -19,13 +19,13 @@ from docs_examples import UNUSED, language_words  # noqa: E402
 
 # A line, and the group that each of its marked places must have.
 LINE = 'transfer round(max(a, 2 kWh) * 0.13 EUR/kWh, EUR, half_up) from w["b\\n"] to x.size() '
-LINE += 'define f(): int = weekday(l.sort(x, parameter)[0]) // note'
+LINE += 'define f(): int = weekday(l.sort(x, parameter)[0]) only "o" // note'
 PLACES = {"transfer": "rulesStatement", "round": "rulesFunction", "max(": "rulesFunction",
           "2 ": "rulesNumber", "kWh)": "rulesUnit", "0.13": "rulesNumber", "EUR/": "rulesUnit",
           "EUR,": "rulesMeasure", "half_up": "rulesMode", "from": "rulesStatement",
           "b\\n": "rulesString", "\\n": "rulesEscape", "size": "rulesFunction",
           "note": "rulesComment", "define": "rulesDeclare", "weekday": "rulesFunction",
-          "sort": "rulesFunction", "parameter": ""}
+          "sort": "rulesFunction", "parameter": "", "only": "rulesDeclare"}
 
 
 def patterns_of(node):

@@ -2,7 +2,9 @@
  * is a policy, then optionally a NUL and its contract. */
 #include <string.h>
 
+#include "base/require.h"
 #include "law.h"
+#include "rules/access/policy_model.h"
 #include "rules/tools/policy_tests.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -20,6 +22,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct rules_diag diag;
     const bool compiled =
         program != NULL && !failed(rules_policy_compile(program, text, &policy, &diag));
+    /* A node must tell from the source alone whether a policy removes rights. */
+    const uint32_t language = rules_policy_language(text);
+    for (size_t i = 0; compiled && i < policy->target_count; i++) {
+        require(!policy->targets[i]->only || language == RULES_POLICY_REMOVING);
+    }
     int64_t steps = RULES_TESTS_STEPS_MAX / 10;
     for (size_t i = 0; compiled && i < rules_policy_facts(policy)->test_count; i++) {
         struct rules_test_result result;

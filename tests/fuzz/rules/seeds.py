@@ -146,6 +146,10 @@ def pairs():
 def policies():
     for path in sorted(glob.glob(ROOT + "/contracts/*.access")):
         yield read(path) + "\0" + without_tests(read(path.removesuffix("access") + "rules"))
+    yield ('access 2 for version 1 only "o" on table a, account b allow "a" on table a to p\n'
+           'test "t" { then p does not read b }\0rules 1 contract t.t version 1 effective '
+           '2026-01-01 measure EUR to 0.01 party p = "p" table a [id: int] {} account b: EUR\n'
+           'on e() signed by p dated day(now, "UTC") { set a[1] = {} issue 1 EUR into b }')
 
 
 def seeds(target):

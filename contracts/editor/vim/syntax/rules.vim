@@ -23,6 +23,10 @@ syntax keyword rulesMode half_up half_even down up floor ceiling
 " `define` and `parameter` are names except before a declaration.
 syntax match rulesDeclare "\<\%(define\|parameter\)\ze\s\+\h\w*\s*[(:]"
 
+" Read policies: their statements are names except before a description.
+syntax match rulesDeclare "^access\ze\s\+\d"
+syntax match rulesDeclare "\<\%(allow\|only\|sensitive\|representatives\|without\)\ze\s\+\""
+
 " `round` and `max` are words of the grammar and functions: a bracket tells.
 syntax match rulesContext "\<max\ze\s\+\d"
 syntax match rulesFunction "\<\%(round\|has\|balance\|size\|min\|max\)\ze\s*("
