@@ -238,6 +238,16 @@ test(
 )
 
 test(
+  'office_care',
+  system_python,
+  args: [files('../office/care_years.py'), '--seed', '2', '--shorten', '30'],
+  suite: 'integration',
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  depends: [concordat, contracts_ledger],
+  timeout: 600,
+)
+
+test(
   'bench_tax',
   system_python,
   args: [files('../../bench/run'), 'tax', '--rolls', '250', '--build', meson.project_build_root()],

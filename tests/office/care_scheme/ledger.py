@@ -1,0 +1,112 @@
+"""The five contracts, and what the office needs of a ledger: offline.py and nodes.py provide it."""
+import abc
+import json
+import subprocess
+from datetime import date
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import play_bank
+from care_scheme.facts import START
+from story import Failure
+
+OFFICE, NEW_OFFICE, CITY, COURT = "zorgkantoor", "zorgkantoor.nieuw", "gemeente", "rechtbank"
+AUDITOR, PAYER = "rekenkamer", "betaalkantoor"
+MANDATES, DOCUMENTS, REGISTERS = "stad.mandates", "stad.documents", "stad.registers"
+CARE, RECOVERY = "stad.care", "stad.recovery"
+CARER_WEEKS = 14  # enough for an office that works once a quarter
+USES = {"registry.mandates": MANDATES, "care.office": REGISTERS}
+SETTINGS: dict[str, dict[str, Any]] = {
+    "mandates": {"name": MANDATES, "parties": {"council": CITY, "court": COURT},
+                 "terms": {"longest_years": 18}},
+    "documents": {"name": DOCUMENTS, "parties": {"council": CITY, "court": COURT, "office": OFFICE},
+                  "uses": {"registry.mandates": MANDATES}},
+    "care-office": {"name": REGISTERS,
+                    "parties": {"office": OFFICE, "city": CITY, "auditor": AUDITOR},
+                    "uses": {"registry.mandates": MANDATES}},
+    "care": {"name": CARE, "parties": {"office": OFFICE, "city": CITY, "payer": PAYER},
+             "terms": {"carer_weeks": CARER_WEEKS}, "uses": USES | {"documents.care": DOCUMENTS}},
+    "care-recovery": {"name": RECOVERY, "parties": {"office": OFFICE, "city": CITY, "payer": PAYER},
+                      "uses": USES | {"care.pgb": CARE}},
+}
+WITH_OFFICE = [template for template in SETTINGS if "office" in SETTINGS[template]["parties"]]
+
+Row = dict[str, Any]
+
+
+def euros(cents: int, unit: str = "EUR") -> str:
+    return f"{Decimal(cents) / 100:.2f} {unit}"
+
+
+def cents_of(amount: str) -> int:
+    return int(Decimal(amount.split()[0]) * 100)
+
+
+def render(command: str, templates: Path, folder: Path) -> None:
+    """Writes TEMPLATE.rules and its read policy for each contract."""
+    for template, settings in SETTINGS.items():
+        path = folder / f"{template}.yaml"
+        common = {"effective": str(START), "zone": "Europe/Amsterdam"}
+        path.write_text(json.dumps(settings | common))
+        done = subprocess.run([command, "contract", "new", templates / f"{template}.rules",
+                               "--settings", path, "--out", folder / f"{template}.rules"],
+                              capture_output=True, text=True)
+        if done.returncode != 0:
+            raise RuntimeError(done.stderr)
+
+
+class Ledger(abc.ABC):
+    def __init__(self) -> None:
+        self.today = START
+        self.repeating = False  # whether everything is sent twice
+        self.events = 0
+
+    def tell(self, signers: str | list[str], contract: str, event: str, /, **args: Any) -> None:
+        if refusal := self.attempt(signers, contract, event, **args):
+            raise Failure(f"`{event}` is refused: {refusal}",
+                          f"{signers}: {json.dumps(args, default=str)}", self.today)
+        if self.repeating:
+            self.attempt(signers, contract, event, **args)
+
+    def attempt(self, signers: str | list[str], contract: str, event: str, /, **args: Any) -> str:
+        """Why it is refused; nothing if it is accepted. Arguments that are None are left out."""
+        self.events += 1
+        given = {name: value for name, value in args.items() if value is not None}
+        return self.submit([signers] if isinstance(signers, str) else signers, contract, event,
+                           json.loads(json.dumps(given, default=str)))
+
+    def expect(self, check: str, found: Any, wanted: Any, subject: Any) -> None:
+        if found != wanted:
+            raise Failure(check, f"{subject}: {found} instead of {wanted}", self.today)
+
+    @abc.abstractmethod
+    def go(self, day: date) -> None:
+        """Moves the calendar forward."""
+
+    @abc.abstractmethod
+    def submit(self, signers: list[str], contract: str, event: str, args: Row) -> str:
+        """Why it is refused; nothing if it is accepted."""
+
+    @abc.abstractmethod
+    def rows(self, reader: str, contract: str, table: str, key: str = "") -> dict[str, Row]:
+        """By the last field of their keys. `key` is the first field."""
+
+    @abc.abstractmethod
+    def balances(self, reader: str, contract: str, accounts: list[str]) -> list[int]:
+        """In cents, of accounts such as `payable[z-els]`."""
+
+    @abc.abstractmethod
+    def hand_over(self, day: date) -> None:
+        """Votes that NEW_OFFICE is the office from that day."""
+
+    @abc.abstractmethod
+    def export_orders(self, contract: str, due: date, bank: play_bank.Bank,
+                      accounts: dict[str, str]) -> list[play_bank.Payment]:
+        """Orders what is payable, and has the bank carry it out."""
+
+    @abc.abstractmethod
+    def import_statement(self, bank: play_bank.Bank, accounts: dict[str, str],
+                         senders: dict[tuple[date, int], tuple[str, str]]) -> None:
+        """Books the bank's entries until yesterday. `senders` has the contract and party of each
+        transfer that came in, by day and amount."""

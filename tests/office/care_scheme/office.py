@@ -1,0 +1,76 @@
+"""A day at the office: the bank statement, the news, the claims, the recoveries and the payouts."""
+from care_scheme import checks, facts
+from care_scheme.claims import Claims
+from care_scheme.facts import START
+from care_scheme.ledger import CARE, RECOVERY, Ledger
+from care_scheme.model import World
+from care_scheme.money import Money
+from care_scheme.registers import Registers
+from story import Story
+
+RESERVE = 30000  # own money that a family deposits beyond what its claims lack
+
+
+class Office:
+    def __init__(self, ledger: Ledger, story: Story) -> None:
+        self.ledger, self.story = ledger, story
+        self.truth = World(story.setting, story.facts())
+        self.registers = Registers(ledger, World(story.setting, story.beliefs(START)))
+        self.money = Money(ledger, self.registers, self.truth)
+        self.families = [Claims(ledger, self.registers, family)
+                         for family in story.setting.families]
+        self.deposits: dict[Claims, int] = {}  # on no statement yet
+
+    def found(self) -> None:
+        self.registers.found()
+        self.registers.tell_mandates()
+        for claims in self.families:
+            self.registers.tell_agreement(claims.family)
+
+    def corrections(self) -> int:
+        return sum(claim.corrections for claims in self.families for claim in claims.all)
+
+    def tell_news(self) -> None:
+        registers = self.registers
+        registers.tell_office()
+        registers.tell_caps()
+        revoked = registers.tell_mandates()
+        for claims in self.families:
+            registers.tell_agreement(claims.family)
+            registers.tell_death(claims.family)
+            registers.tell_budgets(claims.family, claims.spent)
+            claims.settle()
+            for attestation in revoked:
+                claims.flag(attestation)
+        registers.close_replaced_budgets()
+
+    def move_own_money(self, care_is_over: bool) -> None:
+        for claims in self.families:
+            holder = claims.family.holder
+            if claims.lacking:
+                self.deposits[claims] = claims.lacking + RESERVE
+                self.money.transfer(holder, CARE, 4, self.deposits[claims], holder)
+            elif care_is_over and claims.own_money > 0:
+                self.ledger.tell(claims.filer, CARE, "refund", holder=holder, keep="0 EUR")
+                claims.own_money = 0
+
+    def visit(self) -> None:
+        today, money = self.ledger.today, self.money
+        self.registers.world = World(self.story.setting, self.story.beliefs(today))
+        self.ledger.repeating = money.happens("repeats")
+        money.import_statement()
+        while self.deposits:
+            claims, cents = self.deposits.popitem()
+            claims.own_money += cents
+        corrections = self.corrections()
+        self.tell_news()
+        checks.claims_are_as_recorded(self.ledger, self.registers, self.families)
+        money.uphold_objections()
+        if self.corrections() > corrections:
+            money.follow_corrections()
+        closing = today >= facts.months_after(self.story.setting.end, -4)
+        self.move_own_money(closing)
+        money.export_orders(CARE)
+        if today.month in (1, 7) or closing:
+            money.export_orders(RECOVERY)
+        self.ledger.repeating = False
