@@ -240,7 +240,9 @@ class Claims:
         for part, claim in assigned.items():
             elsewhere = {line.day for other in parts if other != part for line in other.lines}
             if any(line.day in elsewhere for line in claim.part.lines):
-                kept = tuple(line for line in claim.part.lines if line in part.lines)
+                # Cut hours stay out: until the other part is filed, the limit would let them in.
+                kept = tuple(replace(line, minutes=line.allowed) for line in claim.part.lines
+                             if line in part.lines and line.allowed)
                 self.correct(claim, replace(part, lines=kept), allow=True)
         return assigned
 
