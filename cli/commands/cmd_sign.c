@@ -6,6 +6,7 @@
 
 #include "base/hex.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/request_list.h"
 #include "cli/common/show.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
@@ -15,6 +16,7 @@ static const struct option OPTIONS[] = {
     {"key", "FILE", "sign with this key file", true},
     {"as", "PARTY", "sign with this party's key from the profile: enedis, ledger.ville", true},
     {"out", "FILE", "output file; default: overwrite FILE", false},
+    SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
 
@@ -109,6 +111,31 @@ static err read_request(const char *path, struct bytes wire, struct arena *a, st
     return failed(r) ? err_wrapf(reterr, r, "%s: no request", path) : r;
 }
 
+/* Needs a node, because the lines' arguments are typed by the deployed contract. */
+static int run_list(const struct given *g, const char *path, const char *to)
+{
+    struct session s;
+    struct signers signers = {.count = 0};
+    json_t *lines = NULL;
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = request_list_read(&s, path, &lines);
+    e = failed(e) ? e : add_keys(g, &signers, &s.why);
+    e = failed(e) ? e : request_list_sign(&s, lines, &signers);
+    if (!failed(e) && signers.count > 0) {
+        e = request_list_write(&s, lines, to);
+    }
+    for (size_t i = 0; i < json_array_size(lines) && !failed(e); i++) {
+        json_object_del(json_array_get(lines, i), "envelope");
+        show_json_line(json_incref(json_array_get(lines, i)));
+    }
+    json_decref(lines);
+    signers_done(&signers);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+}
+
 static int run(const struct given *g)
 {
     struct errtext why;
@@ -119,6 +146,9 @@ static int run(const struct given *g)
     struct signers signers = {.count = 0};
     const char *path = g->arguments[0];
     const char *to = given_value(g, "out") == NULL ? path : given_value(g, "out");
+    if (request_list_is(path)) {
+        return run_list(g, path, to);
+    }
     arena_init(&a, (size_t)2 * ENVELOPE_ARENA_MAX);
     buf_init(&wire, ENVELOPE_BYTES_MAX);
     buf_init(&out, ENVELOPE_BYTES_MAX);
@@ -154,8 +184,10 @@ const struct command SIGN = {"sign",
                              1,
                              1,
                              "Review a request file and add signatures\n\n"
-                             "Without a key, only shows the request.",
+                             "Without a key, only shows the request. FILE can also be a list of\n"
+                             "requests that --unsigned wrote; that needs a profile and a node.",
                              OPTIONS,
                              "  concordat sign deploy.request --key governance.key\n"
-                             "  concordat sign deploy.request\n",
+                             "  concordat sign deploy.request\n"
+                             "  concordat sign reliefs.jsonl --as annecy.controle\n",
                              run};

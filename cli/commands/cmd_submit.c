@@ -9,6 +9,7 @@
 #include "cli/common/events.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
+#include "cli/common/request_list.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/cosigners.h"
@@ -236,11 +237,50 @@ static err submit_events(struct submitting *u)
     return send_all(u);
 }
 
+/* Only checks the signatures, unless `send` is set. */
+static err submit_lines(struct submitting *u, const json_t *lines, bool send)
+{
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        struct envelope *e = NULL;
+        struct bytes wire = {0};
+        arena_reset(&u->events.arena);
+        err r = request_list_envelope(u->s, json_array_get(lines, i), &u->events.arena, &wire, &e);
+        if (!failed(r) && e->signature_count < e->body.signer_count) {
+            r = err_fail(&u->s->why, ERR_INVALID,
+                         "it has %u of %u signatures; use `concordat sign`", e->signature_count,
+                         e->body.signer_count);
+        }
+        if (!failed(r) && send) {
+            r = send_envelope(u->s, wire, &e->body, &u->code);
+        }
+        if (failed(r)) {
+            return err_wrapf(&u->s->why, r, "the request in line %zu", i + 1);
+        }
+    }
+    return err_ok();
+}
+
+static err submit_list(struct submitting *u, const char *path)
+{
+    json_t *lines = NULL;
+    if (given_has(u->s->given, "save") || given_has(u->s->given, "receipt")) {
+        return err_fail(&u->s->why, ERR_INVALID, "%s is a list: omit --save and --receipt", path);
+    }
+    err e = request_list_read(u->s, path, &lines);
+    e = failed(e) ? e : submit_lines(u, lines, false);
+    e = failed(e) ? e : submit_lines(u, lines, true);
+    json_decref(lines);
+    return e;
+}
+
 static err submit_file(struct submitting *u)
 {
     struct buf wire;
     struct envelope *e;
     const char *path = u->s->given->arguments[0];
+    if (request_list_is(path)) {
+        return submit_list(u, path);
+    }
     buf_init(&wire, ENVELOPE_BYTES_MAX);
     err r = keyfile_read_public(path, &wire, &u->s->why);
     if (!failed(r)) {

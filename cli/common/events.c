@@ -247,6 +247,11 @@ err events_read(struct events *u)
     return read_several(u, part);
 }
 
+err events_add_json(struct events *u, struct bytes line)
+{
+    return read_line(u, (const char *)line.data, line.size);
+}
+
 void events_done(struct events *u)
 {
     require(u != NULL);

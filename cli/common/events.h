@@ -47,6 +47,9 @@ bool events_atomic(const struct given *g);
  * Views in u. */
 err events_read(struct events *u) ERR_MUST_USE;
 
+/* Adds one event in the form of a line of --events. */
+err events_add_json(struct events *u, struct bytes line) ERR_MUST_USE;
+
 void events_done(struct events *u);
 
 #endif
