@@ -22,6 +22,9 @@ static const char *state_of(struct arena *a, const struct tax_bill *b)
     for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
         state = arena_printf(a, "%s %d=%lld", state, i->due, (long long)i->amount);
     }
+    for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
+        state = arena_printf(a, "%s corrected=%d", state, c->day);
+    }
     return state;
 }
 
@@ -69,7 +72,8 @@ static void put_changes(struct document *d, const struct tax_bill *b)
 {
     const int64_t paid = b->amount - b->relieved + b->fees + b->penalties - b->open;
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_AMOUNT, b->amount);
-    put_amount(d, STYLE_NORMAL, PHRASE_TAX_RELIEF, -b->relieved);
+    put_amount(d, STYLE_NORMAL, b->corrections == NULL ? PHRASE_TAX_RELIEF : PHRASE_TAX_CORRECTION,
+               -b->relieved);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_FEES, b->fees);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PENALTIES, b->penalties);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid);
@@ -128,6 +132,28 @@ static void put_calculation(struct document *d, const struct tax_bill *b)
     put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, b->open - b->being_debited);
 }
 
+static void put_corrections(struct document *d, const struct tax_bill *b)
+{
+    const struct locale *locale = &d->locale;
+    for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
+        const char *text =
+            PHRASE_WITH(d, c->of_tax ? PHRASE_TAX_CORRECTED : PHRASE_TAX_WAIVER_CORRECTED,
+                        locale_day(locale, c->day), locale_money(locale, c->before),
+                        locale_money(locale, c->after), c->reason);
+        document_text(d, STYLE_NORMAL, text);
+        if (c->of_tax) {
+            document_text(d, STYLE_NORMAL,
+                          PHRASE_WITH(d, PHRASE_TAX_RECALCULATED, locale_money(locale, c->base),
+                                      locale_money(locale, c->allowance),
+                                      locale_rate(locale, c->rate),
+                                      locale_money(locale, c->relief)));
+        }
+        if (c->supplement != NULL && strcmp(c->supplement, b->id) != 0) {
+            document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_BILLED_APART, c->supplement));
+        }
+    }
+}
+
 static void put_schedule(struct document *d, const struct tax_bill *b)
 {
     int64_t earlier = 0;
@@ -183,6 +209,7 @@ static err write_notice(struct letters *l, const struct tax_bill *b)
     struct document *d = &l->document;
     TRY(begin(l, b, NULL));
     put_calculation(d, b);
+    put_corrections(d, b);
     put_next_payment(d, b, letters_date(l));
     put_objection(d, b, letters_date(l));
     l->total_cents += due_through(b, NULL);
@@ -223,6 +250,7 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     put_changes(d, b);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_LATER, p.cents - due_through(b, NULL));
     put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, p.cents);
+    put_corrections(d, b);
     put_payment(d, b, p, false);
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_CONSEQUENCES));
     put_objection(d, b, letters_date(l));

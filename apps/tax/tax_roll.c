@@ -22,6 +22,7 @@ struct roll {
     int32_t since;
     struct tax_bill *first, **end;
     struct map by_id;
+    struct tax_bill *supplements; /* of the bill whose corrections are being read */
 };
 
 static err parse_selection(struct roll *r)
@@ -91,6 +92,8 @@ static void take_assessment(void *ctx, struct table_row *row)
     if (field_has(row, "of")) {
         b->supplements = text_of(ctx, row, "of");
         b->reason = text_of(ctx, row, "reason");
+    }
+    if (!field_has(row, "base_day")) {
         return;
     }
     b->base_day = field_day(row, "base_day");
@@ -104,7 +107,7 @@ static void take_instalment(void *ctx, struct table_row *row)
 {
     struct roll *r = ctx;
     struct tax_bill *b = bill_of(r, row, "id");
-    if (b == NULL) {
+    if (b == NULL || field_money(row, "amount") == 0) { /* replaced by the office */
         return;
     }
     struct tax_instalment **end = &b->instalments;
@@ -142,12 +145,82 @@ static void take_objection(void *ctx, struct table_row *row)
     }
 }
 
+static struct tax_correction *correction_of(struct roll *r, struct table_row *row, bool of_tax)
+{
+    struct tax_correction *c = arena_new(&r->arena, 1, sizeof *c);
+    *c = (struct tax_correction){.of_tax = of_tax,
+                                 .day = field_day(row, "day"),
+                                 .reason = text_of(r, row, "reason"),
+                                 .before = field_money(row, "before"),
+                                 .after = field_money(row, "after")};
+    if (of_tax) {
+        c->base = field_money(row, "base");
+        c->allowance = field_money(row, "free");
+        c->rate = field_rate(row, "part");
+        c->relief = field_money(row, "relief");
+        c->supplement = field_has(row, "supplement") ? text_of(r, row, "supplement") : NULL;
+    }
+    return c;
+}
+
+static void append_correction(struct roll *r, struct tax_bill *b, const struct tax_correction *c)
+{
+    struct tax_correction **end = &b->corrections;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_new(&r->arena, 1, sizeof **end);
+    **end = *c;
+}
+
+/* The rows of a bill arrive together and in order, so its supplements so far are known. */
+static void take_correction(void *ctx, struct table_row *row)
+{
+    struct roll *r = ctx;
+    const bool of_tax = strcmp(field_text(row, "what"), "tax") == 0;
+    if (!of_tax && strcmp(field_text(row, "what"), "waiver") != 0) {
+        return;
+    }
+    const struct tax_correction *c = correction_of(r, row, of_tax);
+    struct tax_bill *b = bill_of(r, row, "id");
+    if (b != NULL) {
+        append_correction(r, b, c);
+    }
+    if (!of_tax) {
+        return;
+    }
+    if (field_int(row, "no") == 1) {
+        r->supplements = NULL;
+    }
+    struct tax_bill *issued =
+        c->supplement == NULL ? NULL : map_get(&r->by_id, bytes_text(c->supplement));
+    if (issued != NULL) {
+        issued->reason = c->reason;
+        issued->earlier_supplement = r->supplements;
+        r->supplements = issued;
+    }
+    for (b = r->supplements; b != NULL; b = b->earlier_supplement) {
+        append_correction(r, b, c);
+    }
+}
+
 static void take_debit(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "who");
     if (b != NULL) {
         b->being_debited = field_money(row, "amount");
     }
+}
+
+static err read_corrections(struct roll *r, bool seeks)
+{
+    /* A supplement also needs the rows of the bill that it adds to. */
+    const bool only_own = seeks && r->first->supplements == NULL;
+    return letters_read(r->letters, (struct table_scan){.table = "correction",
+                                                        .on_row = take_correction,
+                                                        .view = ROWS_VISIBLE,
+                                                        .prefix = only_own ? r->id : NULL,
+                                                        .ctx = r});
 }
 
 static err read_tables(struct roll *r)
@@ -173,6 +246,9 @@ static err read_tables(struct roll *r)
         rows.ctx = r;
         TRY(letters_read(r->letters, rows));
     }
+    if (r->first != NULL && program_has_field(program, "correction", "reason")) {
+        TRY(read_corrections(r, seeks));
+    }
     if (r->id != NULL && r->first == NULL) {
         return err_fail(&l->session.why, ERR_NOT_FOUND,
                         "%s has no bill '%s' that this profile may read", l->contract, r->id);
@@ -183,7 +259,11 @@ static err read_tables(struct roll *r)
 static bool is_selected(const struct roll *r, const struct tax_bill *b, bool reminded)
 {
     if (!reminded) {
-        return b->issued >= r->since;
+        bool selected = b->issued >= r->since;
+        for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
+            selected |= c->day >= r->since;
+        }
+        return selected;
     }
     /* A reminder's date is not stored, but its term ends one month later, less a day. */
     int32_t month_later = NO_DAY;

@@ -12,6 +12,17 @@ struct tax_instalment {
     int32_t pay_by; /* the last day without a penalty; NO_DAY unless it was reminded */
 };
 
+/* A correction of the tax, with its supplements, or else of a waiver. */
+struct tax_correction {
+    struct tax_correction *next;
+    bool of_tax;
+    int32_t day;
+    const char *reason;
+    int64_t before, after;
+    int64_t base, allowance, rate, relief; /* only with of_tax */
+    const char *supplement;                /* the bill of an increase, or NULL */
+};
+
 /* Days and texts that the ledger does not have are NO_DAY and NULL. */
 struct tax_bill {
     struct tax_bill *next;
@@ -25,14 +36,16 @@ struct tax_bill {
     int64_t base, allowance, rate; /* only with base_day */
     const char *object;
     const char *supplements, *reason;
+    struct tax_correction *corrections;  /* for a supplement, those of its bill since its issue */
+    struct tax_bill *earlier_supplement; /* that a correction of the same bill issued */
     int32_t objected, answered;
     bool upheld;
     const char *answer;
 };
 
 /* Calls `write` for each bill of l->selection, ordered by number: all, "YEAR", "bill:NUMBER", or
- * a "DATE" since which it was issued. With `reminded`, only for bills that have a reminder, and
- * DATE is compared with the reminder's. INVALID, NOT_FOUND, DENIED, TIMEOUT. */
+ * a "DATE" since which it was issued or corrected. With `reminded`, only for bills that have a
+ * reminder, and DATE is compared with the reminder's. INVALID, NOT_FOUND, DENIED, TIMEOUT. */
 err tax_roll_each(struct letters *l, bool reminded,
                   err (*write)(struct letters *l, const struct tax_bill *b)) ERR_MUST_USE;
 

@@ -97,6 +97,60 @@ static void edit_term(struct renderer *r, const struct template_setting *s)
     r->edits[first] = (struct edit){setting_display(&code, r->arena), next_declaration(r, first)};
 }
 
+/* The words of "a | b | c" as an enumeration in source code. */
+static const char *enumeration_of(const char *words, struct arena *a)
+{
+    const char *code = "";
+    for (const char *at = words;; at++) {
+        at += strspn(at, " ");
+        size_t size = strcspn(at, "|");
+        const char *end = at + size;
+        while (size > 0 && at[size - 1] == ' ') {
+            size--;
+        }
+        code = arena_printf(a, "%s%s%s", code, code[0] == '\0' ? "" : " | ",
+                            setting_quote(arena_text(a, bytes_of(at, size)), a));
+        at = end;
+        if (*at == '\0') {
+            return code;
+        }
+    }
+}
+
+/* A term whose default is "a | b | c" sets the words of every enumeration with just these words.
+ * The template's tests name its own words, so a text with tests keeps those. */
+static err edit_enumerations(struct renderer *r, const struct template_setting *s,
+                             struct errtext *reterr)
+{
+    const char *sample = template_settings_text(&r->from->defaults, s->kind, s->name);
+    if (r->keep_tests || sample == NULL || strstr(sample, " | ") == NULL) {
+        return err_ok();
+    }
+    const char *old = enumeration_of(sample, r->arena);
+    const char *new = enumeration_of(s->values[0].text, r->arena);
+    if (s->count > 1) {
+        return setting_refuse(s, reterr,
+                              "cannot change once the contract is deployed, and takes "
+                              "one value like '%s'",
+                              sample);
+    }
+    if (strchr(s->values[0].text, '|') == NULL || strstr(new, "\"\"") != NULL) {
+        return setting_refuse(s, reterr, "needs two or more names, like '%s'", sample);
+    }
+    for (size_t first = 0; first < r->tokens.count; first++) {
+        size_t end = first + 1;
+        while (end + 1 < r->tokens.count && token_is(&r->tokens.at[end], "|")) {
+            end += 2;
+        }
+        const char *words = end > first + 1 ? tokens_join(&r->tokens, first, end, r->arena) : NULL;
+        if (words != NULL && strcmp(enumeration_of(words, r->arena), old) == 0) {
+            r->edits[first] = (struct edit){new, end};
+        }
+        first = end - 1;
+    }
+    return err_ok();
+}
+
 /* The language refuses `signed by a and b` if both are one party, which therefore signs once. */
 static void merge_signers(struct renderer *r, const struct event *e)
 {
@@ -188,6 +242,7 @@ static err render_body(struct renderer *r, struct bytes *ret, struct errtext *re
     for (size_t i = 0; i < r->settings->count; i++) {
         if (r->settings->list[i].kind == SETTING_TERM) {
             edit_term(r, &r->settings->list[i]);
+            TRY(edit_enumerations(r, &r->settings->list[i], reterr));
         }
     }
     for (size_t i = 0; i < p->event_count; i++) {

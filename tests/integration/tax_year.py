@@ -18,6 +18,7 @@ sys.path.insert(0, harness.ROOT)
 from apps.common.demo import Story  # noqa: E402
 
 TAX, OFFICE, LEA = "taxes.annecy", "annecy.fisc", "annecy.c1001"
+CONTROLLER = "annecy.controle"
 YEAR = datetime.date.today().year + 1
 GUIDE = Path(harness.ROOT, "docs/how-to/use/taxes.md").read_text("utf-8").replace("\\\n", "")
 
@@ -54,9 +55,9 @@ class City:
         assert done.returncode == code, (words, done)
         return done.stdout + done.stderr
 
-    def guide(self, start, code=0):
+    def guide(self, start, code=0, party=OFFICE):
         command = re.search(f"^    concordat ({start}.*)", GUIDE, re.M)[1]
-        return self.run(command.replace("2027", str(YEAR)), code)
+        return self.run(command.replace("2027", str(YEAR)), code, party)
 
     def pages(self, name):
         text = subprocess.check_output(["pdftotext", "-layout", self.work / name, "-"], text=True)
@@ -156,6 +157,29 @@ def summer(city, reference):
     says(*city.letters("tax-notice", "bill:TF-1002"), "Déjà payé -996,81", "À payer 0,00")
 
 
+def corrected_list(city):
+    """Office and controller each sign the list with their own key."""
+    city.go("08-20")
+    (city.work / "corrections.csv").write_text(
+        "id;no;base;reason\nTF-1001;1;1 200,00;Surface\nTF-1003;1;1 880,00;Garage\n")
+    city.guide("import list corrections.csv")
+    city.guide(f"sign corrections.jsonl --as {OFFICE}")
+    says(city.guide("submit corrections.jsonl", code=2), "line 1", "1 of 2 signatures")
+    signed = (city.work / "corrections.jsonl").read_text()
+    (city.work / "forged.jsonl").write_text(signed.replace("Garage", "Abri"))
+    says(city.run(f"sign forged.jsonl --as {CONTROLLER}", 2, CONTROLLER), "line 2", "changed")
+    says(city.guide(f"sign corrections.jsonl --as {CONTROLLER}", party=CONTROLLER), "Surface")
+    for _ in range(2):
+        city.guide("submit corrections.jsonl", party=CONTROLLER)
+    supplement, lower, higher = city.letters("tax-notice", f"{YEAR}-08-20")
+    says(lower, "rectifiée de 600,00 € à 290,00 €. Motif : Surface", "base 1 200,00")
+    check("Majorations" not in lower, "the lower tax was paid in time for the first penalty")
+    says(higher, "de 489,80 € à 520,80 €", "avis COR100001")
+    says(supplement, "complète l’avis TF-1003. Motif : Garage", "À payer 31,00")
+    equal(city.letters("tax-notice", "bill:COR100001"), [supplement], "also if printed alone")
+    says(*city.letters("tax-reminder", "bill:TF-1001"), "Motif : Surface")
+
+
 def main(bench, _args):
     city = City(bench)
     reference = spring(city)
@@ -163,6 +187,7 @@ def main(bench, _args):
     corrections(city)
     check(notice(city, "--original") == sent, "the original outlives a reissue and a relief")
     summer(city, reference)
+    corrected_list(city)
 
 
 if __name__ == "__main__":

@@ -136,6 +136,23 @@ async function bank(stage, office, page) {
   stage.ok("it collects by direct debit and books the statement; the taxpayer sees her payment");
 }
 
+async function correctTax(stage, office, page) {
+  await page.press("tax:event.report_mistake");
+  await page.enter("tax:arg.grounds", "La base est de 2 000 €.");
+  await submit(page);
+  await office.go(HOME);
+  await office.press(link(office, /Léa Martin/));
+  await office.press("tax:event.correct_bill");
+  await office.enter("tax:arg.base", "2000");
+  await office.enter("arg.reason", "Surface mesurée");
+  await office.press("forms.check");
+  await cosign(stage, office, "annecy.controle", "tax-correction");
+  await rowsOf(page, "tax:view.corrections").filter({ hasText: /Surface mesurée.*538,00/ }).waitFor();
+  await page.sees("454,66 €");
+  await step(stage, page, "tax-corrected");
+  stage.ok("the taxpayer reports a mistake, and sees the corrected tax with its reason");
+}
+
 async function correctList(stage, office) {
   const list = readFileSync(join(ROOT, "apps/tax/demo/people.csv"), "utf8")
     .replace("18 avenue de Genève", "81 avenue de Genève")
@@ -174,6 +191,7 @@ await play(
     await roll(stage, office);
     await correctList(stage, office);
     await bank(stage, office, page);
+    await correctTax(stage, office, page);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
   },

@@ -21,7 +21,7 @@ CONDITIONS = {
     "market": {"5": "delivery is not checked", "7": "partly filled"},
     "solar": {"11": "unless the debt is small"},
     "solar-bill": {"11": "unless the debt is small", "12": "billed", "20": "due yet or not"},
-    "tax": {"3": "still whole", "6": "shortfall is small", "22": "booking date"},
+    "tax": {"3": "What is open", "6": "shortfall is small", "22": "booking date"},
     "trigger": {"10": "Two intervals"},
     "vote": {"1.1": "chair voted yes"},
 }

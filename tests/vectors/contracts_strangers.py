@@ -31,7 +31,7 @@ IDENTIFIERS = {
     "documents": [("document", "id", "register"), ("document", "id no", "change verify")],
     "mandates": [("attestation", "id", "revoke suspend resume prolong enter_custody make_card"),
                  ("attestation", "parent", "pass_on"), ("card", "id hash", "cancel_card")],
-    "tax": [("bill", "id", "spread object")],
+    "tax": [("bill", "id", "spread object report_mistake")],
     "trigger": [("sensor", "id", "count")],
 }
 # Clients sign the first day of the claim as the legal date, so a rejection has it too.

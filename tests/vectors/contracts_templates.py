@@ -274,10 +274,24 @@ def saved_forms():
     assert read("out.rules") == clean
 
 
+def kinds_of_tax():
+    new("tax", {"name": "a", "terms": {"kinds": 'dog|  parking "permit" | land'}})
+    rates = [{"event": "set_rate", "by": ["council.dam", "tax.office"],
+              "now": "2026-02-01T10:00:00Z",
+              "args": {"kind": kind, "since": "2026-01-01", "part": "1 pct", "free": "0 EUR"}}
+             for kind in ("dog", 'parking "permit"', "waste")]
+    ends = [result["outcome"]["end"] for result in results("out.rules", rates)]
+    assert ends == ["accepted", "accepted", "rejected"], ends
+    for cause, kinds in [("two or more", "dog"), ("two or more", "dog | | cat"),
+                         ("one value", ["dog | cat", "dog | cow from 2027-01-01"])]:
+        refused(cause, "tax", {"name": "a", "terms": {"kinds": kinds}})
+
+
 def main():
     write("club.rules", SMALL)
     no_injection()
     zone_and_currency()
+    kinds_of_tax()
     stable_output()
     upgrades()
     saved_forms()

@@ -102,6 +102,8 @@ static const struct {
     {"mandates", ""},
     {"market",
      "metering(start) number= zone=Europe/Paris\n"
+     "  made: {meter, energy} max 1 of producer/0 kept in reading[START, METER].energy\n"
+     "correct_metering(start) number= zone= wants no: int wants reason: string(200)\n"
      "  made: {meter, energy} max 1 of producer/0 kept in reading[START, METER].energy\n"},
     {"solar-bill", ""},
     {"solar-keys", ""},
