@@ -82,6 +82,9 @@ static int run_events(const struct rules_program *program, const char *path)
                    ? complain(EXIT_USAGE, "%s:%zu: a line of over %d bytes", path, number,
                               LINE_BYTES_MAX)
                    : run_line(run, path, number, bytes_of(line, (size_t)size), &out);
+        if (f == stdin) { /* the sender may wait for these results */
+            fflush(stdout);
+        }
     }
     if (ferror(f)) {
         code = complain(EXIT_USAGE, "%s: cannot be read", path);

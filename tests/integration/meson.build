@@ -65,6 +65,7 @@ foreach name, call : {
   'office_energy_upgrade': [
     files('../office/energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
   ],
+  'office_tax': [files('../office/tax.py'), ['--years', '1', '--seed', '1']],
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],

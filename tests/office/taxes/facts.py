@@ -1,0 +1,202 @@
+"""Three years of a tax office: what is true, and what the office believes for a while instead.
+
+Amounts are cents, and rates are millionths. The office works on one day of each week.
+"""
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+
+from story import Episode, Story
+
+WEEK = timedelta(7)
+PUNCTUAL = ("transfer", "lump", "twice", "debit")
+NEVER = 10000  # days late
+
+
+@dataclass(frozen=True)
+class Payer:
+    """'lump' pays all her bills with one transfer, and 'twice' sends each transfer twice."""
+
+    name: str
+    habit: str
+    days_late: int = 0
+
+
+@dataclass(frozen=True)
+class City:
+    first_day: date
+    payers: tuple[Payer, ...]
+
+
+@dataclass(frozen=True)
+class Rate:
+    kind: str
+    year: int
+    part: int
+    free: int
+
+
+@dataclass(frozen=True)
+class Property:
+    name: str
+    payer: str
+    kind: str
+    year: int
+    base: int
+    instalments: int  # that the payer chooses, if the bill is large enough
+
+
+@dataclass(frozen=True)
+class Relief:
+    property: str
+    cents: int
+
+
+@dataclass(frozen=True)
+class Waiver:
+    property: str
+    cents: int
+
+
+@dataclass(frozen=True)
+class Arrangement:
+    """Instalments that the office grants. Even a late payer keeps to them."""
+
+    property: str
+    count: int
+
+
+@dataclass(frozen=True)
+class Objection:
+    property: str
+
+
+@dataclass(frozen=True)
+class WrongReference:
+    """The payer's next transfer quotes a bill of the other payer."""
+
+    payer: str
+    other: str
+    since: date
+
+
+@dataclass(frozen=True)
+class ReturnedDebit:
+    payer: str
+    since: date
+
+
+@dataclass(frozen=True)
+class NoStatements:
+    until: date
+
+
+@dataclass(frozen=True)
+class NewOffice:
+    party: str
+
+
+def first_rates(city):
+    return [Rate(kind, city.first_day.year, 50000, 0) for kind in ("land", "waste", "stay")]
+
+
+class Author:
+    def __init__(self, draw, first_day):
+        self.draw, self.first_day = draw, first_day
+        self.episodes = []
+        self.payers = [Payer(f"p{n}", habit) for n, habit in enumerate(PUNCTUAL + ("lump",), 101)]
+        self.punctual = [payer.name for payer in self.payers]
+
+    def weeks(self, day, least, most):
+        return day + WEEK * self.draw.randint(least, most)
+
+    def chance(self, percent):
+        return self.draw.randrange(100) < percent
+
+    def mistyped(self, number):
+        return self.draw.choice([number * 10, number // 10, number * 11 // 10, number * 9 // 10])
+
+    def tell(self, fact, heard, mistakes=(), longest=20):
+        """Half of the facts with possible mistakes are first told wrongly."""
+        if mistakes and self.chance(50):
+            corrected = self.weeks(heard, 1, longest)
+            self.episodes.append(Episode(fact, heard, self.draw.choice(mistakes), corrected))
+            return True
+        self.episodes.append(Episode(fact, heard))
+        return False
+
+    def wrongly(self, mistake, heard, longest):
+        self.episodes.append(Episode(None, heard, mistake, self.weeks(heard, 1, longest)))
+
+    def rate(self, kind, year, january):
+        """Returns whether bills will be issued at another rate first."""
+        rate = Rate(kind, year, self.draw.randint(30000, 90000), self.draw.choice([0, 10000]))
+        if self.chance(15):
+            self.tell(rate, self.weeks(january, 12, 24))
+            return True
+        return self.tell(rate, january, [replace(rate, part=self.mistyped(rate.part))], longest=24)
+
+    def new_property(self, payer, kind, year):
+        return Property(f"o{len(self.episodes)}", payer, kind, year,
+                        self.draw.randint(200000, 2000000), self.draw.choice([1, 1, 2, 4]))
+
+    def punctual_bill(self, payer, year, day):
+        fact = self.new_property(payer, self.draw.choice(["land", "waste"]), year)
+        if self.chance(10):
+            fact = replace(fact, instalments=12)
+        if self.chance(8):
+            self.wrongly(fact, day, 30)
+            return fact.name
+        other = replace(fact, payer=self.draw.choice(self.punctual))
+        wrong_base = replace(fact, base=self.mistyped(fact.base))
+        self.tell(fact, day, [wrong_base, wrong_base, other], longest=60)
+        if self.chance(30):
+            relief = Relief(fact.name, self.draw.randint(500, 5000))
+            self.tell(relief, self.weeks(day, 1, 30), [replace(relief, cents=relief.cents * 10)])
+        if self.chance(20):
+            plan = Arrangement(fact.name, self.draw.randint(1, 6))
+            self.tell(plan, self.weeks(day, 1, 8), [replace(plan, count=12)], longest=3)
+        return fact.name
+
+    def late_bill(self, year, day, wrong_rate):
+        """She has one bill, whose tax changes at most once: credit never makes her punctual."""
+        payer = Payer(f"p{101 + len(self.payers)}", "late", self.draw.choice([3, 20, 60, NEVER]))
+        self.payers.append(payer)
+        fact = self.new_property(payer.name, "stay", year)
+        mistakes = [] if wrong_rate else [replace(fact, base=self.mistyped(fact.base))]
+        if not self.tell(fact, day, mistakes, longest=30) and not wrong_rate:
+            self.tell(Relief(fact.name, self.draw.randint(500, 90000)), self.weeks(day, 1, 30))
+        if self.chance(30):
+            self.tell(Arrangement(fact.name, self.draw.randint(1, 4)), self.weeks(day, 1, 24))
+        if self.chance(50):
+            waiver = Waiver(fact.name, self.draw.randint(1, 2000))
+            too_much = replace(waiver, cents=waiver.cents * 100)
+            self.tell(waiver, self.weeks(day, 48, 52), [too_much], longest=6)
+
+    def year(self, year):
+        january = self.first_day + WEEK * -((self.first_day - date(year, 1, 2)) // WEEK)
+        wrong_rate = {kind: self.rate(kind, year, january) for kind in ("land", "waste", "stay")}
+        names = [self.punctual_bill(payer, year, self.weeks(january, 4, 8))
+                 for payer in self.punctual for _ in range(self.draw.randint(1, 3))]
+        for _ in range(2):
+            self.late_bill(year, self.weeks(january, 4, 8), wrong_rate["stay"])
+        meant, other = self.draw.sample(names, 2)
+        self.tell(Objection(meant), self.weeks(january, 9, 10), [Objection(other)])
+        for _ in range(2):
+            day = self.weeks(january, 8, 16)
+            payer = self.draw.choice(self.payers).name
+            other = self.draw.choice([name for name in self.punctual if name != payer])
+            self.wrongly(WrongReference(payer, other, day), day, 14)
+        day = self.weeks(january, 8, 20)
+        self.tell(ReturnedDebit(self.punctual[PUNCTUAL.index("debit")], day), day)
+        day = self.weeks(january, 8, 20)
+        self.tell(NoStatements(self.weeks(day, 1, 10)), day)
+
+
+def invent(draw, args):
+    first_day = date(date.today().year + 1, 1, 2)
+    first_day += timedelta((2 - first_day.weekday()) % 7)  # a Wednesday
+    author = Author(draw, first_day)
+    for year in range(first_day.year, first_day.year + args.years):
+        author.year(year)
+    author.tell(NewOffice("new.office"), author.weeks(first_day, 10, 40 * args.years))
+    return Story(City(first_day, tuple(author.payers)), tuple(author.episodes))
