@@ -134,7 +134,8 @@ static err edit_enumerations(struct renderer *r, const struct template_setting *
                               "one value like '%s'",
                               sample);
     }
-    if (strchr(s->values[0].text, '|') == NULL || strstr(new, "\"\"") != NULL) {
+    const bool has_empty_word = strncmp(new, "\"\"", 2) == 0 || strstr(new, "| \"\"") != NULL;
+    if (strchr(s->values[0].text, '|') == NULL || has_empty_word) {
         return setting_refuse(s, reterr, "needs two or more names, like '%s'", sample);
     }
     for (size_t first = 0; first < r->tokens.count; first++) {
