@@ -182,6 +182,8 @@ def mandates(w, t, _h):
 def market(_w, t, h):
     yield "table slot", anyone(lambda _, who: not hasattr(t["member"][who, ], "left"))
     yield "emit netted", to(lambda x: x.who)
+    yield "table correction", anyone(
+        lambda x, who: (x.start, who) in t["purchase"] and float(x.difference.split()[0]) != 0)
     yield "table bid offer withdrawal, account blocked pot position, emit netted", to(h.operator)
 
 
@@ -217,12 +219,14 @@ def solar(w, t, h):
 
 def tax(_w, t, h):
     notices = "reminder to_enforcement charges_reversed enforcement_withdrawn reminder_withdrawn"
-    yield "table rate", EVERYBODY
-    yield ("table instalment dunning decision payment receipt assessment objection, account owed, "
-           f"emit relieved {notices}, argument assess supplement relieve waive",
+    yield "table rate rate_correction", EVERYBODY
+    yield ("table instalment dunning deferred decision correction mistake payment receipt "
+           f"assessment objection, account owed, emit relieved corrected {notices}, "
+           "argument assess supplement relieve waive correct_bill correct_waiver "
+           "correct_objection grant_instalments",
            to(lambda x: t["bill"][x.id, ].payer))
     yield "table bank_entry bank_asked", to(lambda x: t["bill"][x.who, ].payer)
-    yield f"table payment dunning, emit {notices}", to(h.office), to(h.collector)
+    yield f"table payment dunning deferred, emit {notices}", to(h.office), to(h.collector)
 
 
 def transfer(_w, _t, _h):
