@@ -49,10 +49,10 @@ static err add_event(struct events *u, struct law *law, struct law_event *e)
         u->facts = mem_resize(u->facts, u->capacity, sizeof *u->facts);
     }
     u->list[u->count] = (struct event){.contract = bytes_text(law->name),
-                                         .action = arena_copy(&u->arena, e->action),
-                                         .args = e->args,
-                                         .has_legal_date = e->has_legal,
-                                         .legal_date = e->legal};
+                                       .action = arena_copy(&u->arena, e->action),
+                                       .args = e->args,
+                                       .has_legal_date = e->has_legal,
+                                       .legal_date = e->legal};
     u->facts[u->count] = e->facts;
     u->bounds[u->count++] = e->bound;
     return err_ok();
@@ -99,8 +99,7 @@ static err read_line(struct events *u, const char *text, size_t size)
         } else if (strcmp(key, "args") == 0 && json_is_object(value)) {
             args = json_dumps(value, JSON_COMPACT);
         } else {
-            r = err_fail(why, ERR_INVALID, "'%s': contract, action, args and legal are known",
-                         key);
+            r = err_fail(why, ERR_INVALID, "'%s': contract, action, args and legal are known", key);
         }
     }
     e.json = bytes_text(args == NULL ? "{}" : args);
