@@ -40,7 +40,16 @@ static const char *value_of(const struct renderer *r, enum setting_kind kind, co
 
 static const char *party_at(const struct renderer *r, size_t token)
 {
-    return value_of(r, SETTING_PARTY, arena_text(r->arena, r->tokens.at[token].text));
+    const char *role = arena_text(r->arena, r->tokens.at[token].text);
+    while (template_settings_find(r->settings, SETTING_PARTY, role) == NULL) {
+        const struct template_setting *sample =
+            template_settings_find(&r->from->defaults, SETTING_PARTY, role);
+        if (sample == NULL || sample->stand_in == NULL) {
+            break;
+        }
+        role = sample->stand_in;
+    }
+    return value_of(r, SETTING_PARTY, role);
 }
 
 /* ---- declarations of a contract ---- */

@@ -37,10 +37,11 @@ struct template_setting {
     enum setting_kind kind;
     const char *name; /* within a mapping; otherwise "" */
     const struct setting_value *values;
-    size_t count;        /* at least 1; only a term has more, in order of date */
-    size_t line;         /* in the settings file, or 0 */
-    const char *comment; /* of a template's default, or NULL */
-    bool needs_review;   /* the template says "check before use" */
+    size_t count;         /* at least 1; only a term has more, in order of date */
+    size_t line;          /* in the settings file, or 0 */
+    const char *comment;  /* of a template's default, or NULL */
+    bool needs_review;    /* the template says "check before use" */
+    const char *stand_in; /* of a role whose comment says "if omitted: ROLE", or NULL */
 };
 
 struct template_settings {

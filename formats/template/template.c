@@ -117,6 +117,20 @@ static err add_default(struct contract_template *t, enum setting_kind kind, cons
     return template_settings_put(&t->defaults, s, reterr);
 }
 
+/* A role that a later version adds must not go to the sample's party when older settings omit it.
+ * Its comment names an earlier role, whose party then has both. */
+static const char *stand_in_of(const struct contract_template *t, const char *comment)
+{
+    static const char MARK[] = "if omitted: ";
+    const char *mark = strstr(comment, MARK);
+    if (mark == NULL) {
+        return NULL;
+    }
+    const char *role = mark + strlen(MARK);
+    role = arena_printf(t->arena, "%.*s", (int)strcspn(role, " .,;\r\n"), role);
+    return template_settings_find(&t->defaults, SETTING_PARTY, role) != NULL ? role : NULL;
+}
+
 static err add_declarations(struct contract_template *t, const struct source_tokens *k,
                             struct errtext *reterr)
 {
@@ -126,6 +140,7 @@ static err add_declarations(struct contract_template *t, const struct source_tok
         s = setting_of(SETTING_PARTY, arena_text(t->arena, p->parties[i]->name),
                        arena_text(t->arena, p->parties[i]->text), t->arena);
         describe(k, p->parties[i]->token, t->arena, &s);
+        s.stand_in = stand_in_of(t, s.comment);
         TRY(template_settings_put(&t->defaults, s, reterr));
     }
     for (size_t i = 0; i < p->term_count; i++) {

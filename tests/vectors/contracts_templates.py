@@ -287,11 +287,26 @@ def kinds_of_tax():
         refused(cause, "tax", {"name": "a", "terms": {"kinds": kinds}})
 
 
+def omitted_role():
+    """The sample's controller gets no role in a market whose settings do not name one."""
+    older = {"name": "a", "parties": {"operator": "hill.office"}}
+    new(ROOT / "contracts/released/0.3/market.rules", older, out="old.rules")
+    upgrade = {"effective": "2028-01-01"}
+    for settings, more in (older, ()), (upgrade, ("--replaces", "old.rules")):
+        done = new("market", settings, *more)
+        assert 'party controller = "hill.office"' in read("out.rules")
+        assert "audit.quartier" not in read("out.rules") + done.stderr
+        assert "without a second person, for: correct_pay_in" in done.stderr, done.stderr
+    new("market", {**upgrade, "parties": {"controller": "hill.audit"}}, "--replaces", "old.rules")
+    assert 'party controller = "hill.audit"' in read("out.rules")
+
+
 def main():
     write("club.rules", SMALL)
     no_injection()
     zone_and_currency()
     kinds_of_tax()
+    omitted_role()
     stable_output()
     upgrades()
     saved_forms()
