@@ -47,6 +47,7 @@ KNOWN = [
 ]
 # No released text lets a stranger act by mistake, so that fault is planted.
 PLANTED = ("I", "tax", "spread", "bill[id].payer == who", "(bill[id].payer == who || true)")
+PLANTED_FINAL = '// Final: it is undone; see test "gone".\ntest "another" {}'
 
 
 def events(text: Text) -> Iterator[Moment]:
@@ -282,6 +283,20 @@ def kind_f(text: Text) -> Iterator[str]:
             yield f"{table}: a wrong {name} can never be put right"
 
 
+def unfounded_finals(source: str) -> Iterator[str]:
+    """A comment that switches off F names a test of the same file, or a law."""
+    tests = re.findall(r'(?m)^test "(.*?)"', source)
+    for found in re.finditer(r"// (Final\b.*(?:\n *// (?!Final\b).*)*)", source):
+        comment = re.sub(r"\n *//", "", found[1])
+        line = source.count("\n", 0, found.start()) + 1
+        if named := re.match(r'Final: \w.*?; see test "(.*?)"\.', comment):
+            if named[1] not in tests:
+                yield f'F line {line}: there is no test "{named[1]}"'
+        elif not re.match(r"Final by law: \w.*\.", comment):
+            yield (f'F line {line}: write `Final: WHY; see test "NAME".`'
+                   " or `Final by law: WHICH, AND WHY.`")
+
+
 def rolls_joined(text: Text, m: Moment) -> Iterator[tuple[str, str]]:
     """The tables in which the event enters a party that it names, for no set time."""
     named = {m.line["args"][name] for name in args_of(text, m.line, "party")}
@@ -425,6 +440,8 @@ def check_delivered(options: argparse.Namespace) -> int:
         text = Text(options.probe, path, lives + cases[path.stem])
         kinds = "".join(k for k in options.kinds if k not in EXCUSED.get(path.stem, ()))
         found = findings(text, kinds)
+        if "F" in kinds:
+            found += unfounded_finals(path.read_text())
         failures += len(found)
         print(f"{path.name}: {sum(map(len, text.histories))} steps", *found, sep="\n    ")
     return failures
@@ -446,6 +463,10 @@ def check_released(options: argparse.Namespace, folder: Path) -> int:
             if not any(what.startswith(kind) and words in what for what in found):
                 failures += 1
                 print(f"    NOT FOUND: {kind} {words}")
+    for source in (released_text("mandates", "0.3").read_text(), PLANTED_FINAL):
+        if not any(unfounded_finals(source)):
+            failures += 1
+            print("NOT FOUND: F a final table without a test")
     return failures
 
 
