@@ -11,7 +11,8 @@ import { play } from "./stage.mjs";
 
 const [CARE, DOCUMENTS] = ["rijnstad.pgb", "rijnstad.overeenkomsten"];
 const RECOVERY = "rijnstad.terugvordering";
-const [DAAN, BRAM, AUNT] = ["p-b20d58", "z-c3376f", "p-40c8d2"];
+const [NOOR, DAAN, AUNT] = ["p-7c41e9", "p-b20d58", "p-40c8d2"];
+const [BRAM, LINDE] = ["z-c3376f", "z-82be14"];
 const [OFFICE, PAYER] = ["rijnstad.zorgkantoor", "rijnstad.betaalkantoor"];
 const DUTCH = { lang: "nl", zone: "Europe/Amsterdam" };
 
@@ -35,6 +36,9 @@ async function rowsOf(party, contract, table) {
   const lines = (await stage.run("rows", contract, table, as(party))).trim().split("\n");
   return lines.filter(Boolean).map((line) => JSON.parse(line));
 }
+
+const balanceOf = async (account, party) =>
+  Number(/-?\d+\.\d\d(?= EUR)/.exec(await stage.run("balance", `${CARE}/${account}`, as(party))));
 
 /** Also waits until names have replaced all pseudonyms. */
 async function look(page, name) {
@@ -68,7 +72,9 @@ async function byLetter(party) {
   return signUp(stage, { address }, DUTCH);
 }
 
-async function usualMonth(mother) {
+async function usualMonth(mother, father) {
+  await father.press("care.check");
+  await father.sees("care.forecast");
   await comeBack(mother);
   await mother.sees("care.budget.lasts");
   await look(mother, "01-start");
@@ -80,6 +86,22 @@ async function usualMonth(mother) {
   await mother.sees("care.status.approved");
   await look(mother, "03-filed");
   stage.ok("after signing in, a usual month takes two taps and the passkey");
+
+  await father.press("care.sign.submit");
+  await father.sees("care.already");
+  await expect(father.locator("main")).not.toContainText("REPLAY");
+  await look(father, "03-already");
+  await report(father, "Dit waren toch twee zaterdagen?");
+  stage.ok("the second parent learns that the hours are approved, and reports a mistake");
+}
+
+async function report(parent, text) {
+  await parent.press("care:event.report_mistake");
+  await parent.enter("care:arg.report_mistake.grounds", text);
+  await parent.press("forms.check");
+  await parent.press("care.report.sign");
+  await parent.sees("care.report.next");
+  await look(parent, "report");
 }
 
 async function agreement(mother, office) {
@@ -214,20 +236,19 @@ async function recover(first, second) {
   await send(second, "18-recovery-decision");
 }
 
-async function decide() {
-  const first = await enter("officer");
+async function decide(first, second) {
   await first.sees("Daan Visser");
   await look(first, "16-work-list");
   await first.press(linkBeside(first, "Noor de Vries", "care:event.propose"));
   await first.sees("care:choice.ground.needed");
   await first.enter("care.field.hours", "3");
+  await first.enter("care:arg.grounds", "Drie uur was nodig");
   await send(first, "17-propose");
-  const second = await enter("second officer");
+  await home(second);
   await second.press(linkBeside(second, "Noor de Vries", "care:event.confirm"));
   await sign(second, "18-confirm");
   await second.sees("care.status.revised");
   await recover(first, second);
-  for (const page of [first, second]) await page.context().close();
   stage.ok("two officers allow three of the hours, and decide a recovery");
 }
 
@@ -369,6 +390,107 @@ async function sharedAccount(payer, iban) {
   stage.ok("one statement serves care and recoveries; funding is booked and corrected");
 }
 
+async function removeDay(first, second) {
+  await home(first);
+  await first.press(linkBeside(first, "Daan Visser", "care:event.propose"));
+  await first.press(first.getByRole("button", { name: first.t("forms.remove", { no: 1 }) }));
+  await first.press("forms.check");
+  await first.sees("care.propose.reason");
+  await first.enter("care:arg.grounds", "Die dag was de opvang dicht");
+  await send(first, "33-remove-day");
+  await home(second);
+  await second.press(linkBeside(second, "Daan Visser", "care:event.confirm"));
+  await second.sees("Die dag was de opvang dicht");
+  await sign(second, "33-confirm");
+  const daan = await byLetter(DAAN);
+  await daan.press("care.read");
+  await expect(daan.locator(".code:visible")).toHaveText([daan.t("care.review.refused") + euros(144)]);
+  await daan.sees("Die dag was de opvang dicht");
+  await look(daan, "34-reason");
+  await daan.context().close();
+  stage.ok("the letter gives the officers' reason for the 144.00 that they refuse");
+}
+
+/** Changes the first day in a filled form. Both officers see `effect` before they sign. */
+async function correct([first, second], name, { hours, reason, effect }) {
+  await expect(first.field("care.field.hours")).toHaveValue("3:00");
+  await first.enter("care.field.hours", hours);
+  await first.enter("care:arg.correct_claim.grounds", reason);
+  await look(first, `${name}-form`);
+  await first.press("forms.check");
+  await first.sees(effect);
+  await look(first, `${name}-first`);
+  await first.press("care.correct.sign");
+  await first.sees("forms.accepted");
+  await home(second);
+  await look(second, `${name}-work-list`);
+  await second.press("care:event.confirm_correction");
+  await expect(second.locator(".review .notice")).toContainText(effect);
+  await look(second, `${name}-second`);
+  await second.press(second.getByRole("button", { name: second.t("care:event.confirm_correction") }));
+  await second.sees("forms.accepted");
+}
+
+/** De Linde's two claims, at 48.00 an hour, have gone to the bank. */
+async function corrections(officers, mother) {
+  const [first] = officers;
+  const [earlier, later] = stage.story.months.map((month) => dutch(month, { month: "long", year: "numeric" }));
+  const claimOf = (page, month, name) => page.getByRole("link", { name: `${month} · ${name}` });
+  const left = await balanceOf("avail[B-1041]", OFFICE);
+  await home(first);
+  await first.sees("Dit waren toch twee zaterdagen?");
+  await look(first, "35-reports");
+  await first.press("care:event.decline_report");
+  await first.enter("care:arg.grounds", "Alle zaterdagen kloppen");
+  await first.press("forms.check");
+  await first.press(first.getByRole("button", { name: first.t("care:event.decline_report") }));
+  await first.sees("forms.accepted");
+  await home(mother);
+  await mother.sees("care.news.declined", { period: later });
+  await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
+  await mother.sees("Alle zaterdagen kloppen");
+  await look(mother, "36-declined");
+  await report(mother, "De eerste zaterdag was 5 uur");
+
+  const more = first.t("care.change.more", { amount: euros(96) });
+  await home(first);
+  await first.press("care:event.correct_claim");
+  await correct(officers, "37-up", { hours: "5", reason: "Twee uur te weinig ingevuld", effect: more });
+  assert.equal(await balanceOf(`payable[${LINDE}]`, LINDE), 96);
+
+  const less = first.t("care.change.less", { amount: euros(24) });
+  const claims = await rowsOf(OFFICE, CARE, "claim");
+  const { row } = claims.find((it) => it.row.actor === stage.story.roles["second parent"].party);
+  await first.go(`#/cases/${CARE}`);
+  const listed = first.locator("tr").filter({ hasText: dutch(row.from, { dateStyle: "long" }) });
+  const paid = listed.filter({ hasText: "Noor" }).filter({ hasText: euros(Number.parseFloat(row.paid)) });
+  await first.press(paid.getByRole("link", { name: first.t("care:event.correct_claim") }));
+  await correct(officers, "38-down", { hours: "2:30", reason: "Half uur eerder opgehaald", effect: less });
+
+  const now = await balanceOf("avail[B-1041]", OFFICE);
+  assert.equal(now.toFixed(2), (left - 96 + 24).toFixed(2));
+  const linde = await byLetter(LINDE);
+  await home(mother);
+  for (const [page, other] of [[mother, "Zorggroep De Linde"], [linde, "Noor de Vries"]]) {
+    for (const text of [more, less, "Twee uur te weinig ingevuld"]) await page.sees(text);
+    await page.sees("care.payout.due", { amount: euros(96) });
+    await look(page, page === mother ? "39-parent" : "39-caregiver");
+    if (page === mother) await expect(page.locator(".figure strong")).toHaveText(euros(now));
+    await page.press(claimOf(page, earlier, other));
+    await page.sees("care.said.corrected");
+    await page.sees("Half uur eerder opgehaald");
+    await page.sees("care.payout.excess", { amount: euros(24) });
+    await look(page, page === mother ? "40-parent-letter" : "40-caregiver-letter");
+  }
+  await mother.sees(euros(now));
+  await expect(linde.locator("main")).not.toContainText(euros(now));
+  await linde.context().close();
+  await home(mother);
+  await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
+  await mother.sees("care.report.corrected");
+  stage.ok(`paid claims are corrected by +96.00 and -24.00; the parent sees why, and ${now} left`);
+}
+
 async function budgets(office, parents) {
   await home(office);
   await office.press("care:title");
@@ -423,6 +545,60 @@ async function predictedRefusal(mother, left) {
   stage.ok("after a predicted refusal, the primary button changes the claim");
 }
 
+/** Els's month is under review on the mother's screen. Its days from the 15th get a new budget. */
+async function twoBudgets(mother) {
+  const change = dayOf(stage.story.months[1], 15);
+  const submit = (event, ...args) =>
+    stage.run("submit", CARE, event, "--as", OFFICE, ...args.map((arg) => `--arg=${arg}`), as(OFFICE));
+  await submit("amend", "id=B-1041", "amount=9000 EUR", `before=${change}`);
+  const terms = ["any_period=false", "short=partial", "late=hold", "hours=cut", "amount=5000 EUR"];
+  await submit("grant", "id=B-1044", `holder=${NOOR}`, "law=Wlz", `since=${change}`, "before=2040-01-01", ...terms);
+  await mother.reload();
+  await mother.press("forms.check");
+  await mother.sees("care.split");
+  await mother.sees("care.forecast");
+  await look(mother, "29-two-budgets");
+  await approve(mother);
+  const lines = await rowsOf(OFFICE, CARE, "line");
+  const claims = (await rowsOf(OFFICE, CARE, "claim")).filter(({ key }) => key[0].includes("Na school"));
+  const parts = claims.filter(({ row }) => row.from === stage.story.months[1]);
+  assert.deepEqual(parts.map(({ row }) => `${row.budget} ${row.status}`), ["B-1041 approved", "B-1044 approved"]);
+  const days = parts.map((claim) => lines.filter(({ key }) => key[0] === claim.key[0]));
+  assert.deepEqual(days.map((some) => [...new Set(some.map(({ key }) => key[1] < change))]), [[true], [false]]);
+  const left = [await balanceOf("avail[B-1044]", OFFICE), await balanceOf("avail[B-1041]", OFFICE)];
+  await home(mother);
+  await expect(mother.locator(".figure strong")).toHaveText(left.map(euros));
+  await look(mother, "29-both-budgets");
+  stage.ok("a month in which a budget ends is approved once, and each budget pays its own days");
+}
+
+async function inAdvance(mother, aunt) {
+  const day = dutch(new Date(Date.now() + 40 * 864e5), { dateStyle: "long" });
+  await mother.press("care.end");
+  await mother.enter("mandates:arg.revoke.from_day", day);
+  await send(mother, "41-end-later");
+  await mother.press("shell.back");
+  const leila = mother.locator(".care-item").filter({ hasText: "Leila Amrani" });
+  await expect(leila).toContainText(mother.t("care.mandate.ends_on", { day }));
+  await mother.press("mandates:event.attest");
+  await mother.press(mother.getByRole("link", { name: "Noor de Vries" }));
+  await mother.choose("mandates:arg.agent", "Leila Amrani");
+  await mother.enter("arg.since", day);
+  await send(mother, "42-give-later");
+  await mother.press("shell.back");
+  await expect(leila.locator(".badge")).toHaveText(["coming", "runs"].map((it) => mother.t(`care.mandate.${it}`)));
+  await look(mother, "43-in-advance");
+
+  await aunt.press("care.tab.mandates");
+  const running = aunt.locator(".care-item").filter({ hasText: aunt.t("care.mandate.ends_on", { day }) });
+  await expect(running.locator(".badge")).toHaveText(aunt.t("care.mandate.runs"));
+  await aunt.press(running.getByRole("link"));
+  await send(aunt, "44-resign");
+  await home(aunt);
+  await aunt.sees("care.for.coming", { day });
+  stage.ok("a mandate runs until its revocation's day, and one entered in advance waits for its own");
+}
+
 async function delegate(mother) {
   await home(mother);
   await mother.press("care.tab.mandates");
@@ -441,22 +617,28 @@ async function delegate(mother) {
   await aunt.sees("care.budget", { holder: "Noor de Vries" });
   await expect(aunt.control("care.hours")).toHaveCount(0);
   stage.ok("a relative who may only view sees the budget, and no action");
+  await inAdvance(mother, aunt);
 }
 
 async function test(given) {
   stage = given;
   const mother = await byLetter(stage.story.roles.parent.party);
-  await usualMonth(mother);
+  const father = await enter("second parent");
+  await usualMonth(mother, father);
   const office = await enter("office");
   await agreement(mother, office);
   const bram = await byLetter(BRAM);
   await firstMonth(bram, mother);
-  const father = await enter("second parent");
   await refusedInPart(bram, mother, father);
-  await decide();
+  const officers = [await enter("officer"), await enter("second officer")];
+  await decide(...officers);
   await failedOrder(mother);
   await pay(bram, mother);
+  await removeDay(...officers);
+  await corrections(officers, mother);
+  for (const page of officers) await page.context().close();
   await predictedRefusal(mother, await budgets(office, [mother, father]));
+  await twoBudgets(mother);
   await delegate(mother);
 }
 

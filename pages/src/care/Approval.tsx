@@ -7,31 +7,44 @@ import { BackLink } from "../shell/back";
 import { Choice } from "../shell/controls";
 import { Card, Notice, Page } from "../shell/layout";
 import { t } from "../shell/words";
-import { one, type Timesheet } from "./books";
+import { type Claim, isAlive, one, type Timesheet, takes } from "./books";
 import { Month } from "./Calendar";
 import { CARE } from "./contracts";
 import { period } from "./durations";
-import { type Engagement, engagementOf, isPending, nextNumbers } from "./engagement";
-import { overlap } from "./months";
+import { type Engagement, engagementOf, isPending, numbersFor } from "./engagement";
+import { overlap, sharesOf } from "./months";
 import { About } from "./names";
 import { Asked, budgetName, Doing, Go, type Screen } from "./parts";
-import { Signing } from "./Signing";
+import { Approved, Signing } from "./Signing";
 
-type Props = Omit<ComponentProps<typeof Signing>, "event" | "args"> & {
+type Props = Omit<ComponentProps<typeof Signing>, "event" | "parts"> & {
   of: Engagement;
-  sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines">;
+  sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines" | "other_care">;
 };
 
-export function ClaimSigning({ of, sheet, ...signing }: Props) {
-  const { from, before, handed_over, lines } = sheet;
+/** `splits`: the contract takes a claim for each of two budgets in one period. */
+function ByBudget({ of, sheet, splits, ...signing }: Props & { splits: boolean }) {
+  const { from, before, handed_over } = sheet;
   const current = of.budgets.filter((budget) => overlap(budget, sheet));
   const budgets = current.length > 0 ? current : of.budgets;
   const usual = budgets.find(({ id }) => id === of.claims.at(-1)?.budget) ?? budgets[0];
   const [budget, setBudget] = useState(usual?.id ?? "");
-  const ids = { agreement_id: of.terms.id, budget_id: budget, ...nextNumbers(of.claims, from) };
+  const shares = splits ? sharesOf(budgets, sheet.lines) : [];
+  const filings =
+    shares.length > 0
+      ? shares.map((it) => ({ id: it.budget.id, name: budgetName(it.budget), lines: it.lines }))
+      : [{ id: budget, name: "", lines: sheet.lines }];
+  const numbers = numbersFor(of.claims, from, filings.length);
+  const parts = filings.map(({ id, name, lines }, index) => {
+    const other = sheet.other_care?.filter(({ day }) => lines.some((it) => it.day === day));
+    const ids = { agreement_id: of.terms.id, budget_id: id, ...numbers[index] };
+    const days = { lines, ...(splits && other && { other_care: other }) };
+    return { name, args: { ...ids, since: from, before, handed_over, ...days } };
+  });
   return (
     <>
-      {budgets.length > 1 && (
+      {shares.length > 1 && <p>{t("care.split")}</p>}
+      {shares.length === 0 && budgets.length > 1 && (
         <Choice
           label={t("care.paid")}
           options={budgets.map((it) => [it.id, budgetName(it)])}
@@ -39,12 +52,16 @@ export function ClaimSigning({ of, sheet, ...signing }: Props) {
           onValue={setBudget}
         />
       )}
-      <Signing
-        {...signing}
-        event="submit"
-        args={{ ...ids, since: from, before, handed_over, lines }}
-      />
+      <Signing {...signing} event="submit" parts={parts} />
     </>
+  );
+}
+
+export function ClaimSigning(props: Props) {
+  return (
+    <Asked ask={() => takes("submit", "other_care", props.sheet.from)}>
+      {(splits) => <ByBudget {...props} splits={splits} />}
+    </Asked>
   );
 }
 
@@ -52,6 +69,7 @@ function Check({ of, from }: { of: Engagement; from: string }) {
   const { id } = of.terms;
   const sheet = of.sheets.find((it) => it.from === from);
   if (sheet === undefined) return <p>{t("care.unknown")}</p>;
+  const isCover = (claim: Claim) => isAlive(claim) && overlap(claim, sheet);
   return (
     <>
       <About {...sheet} />
@@ -63,8 +81,7 @@ function Check({ of, from }: { of: Engagement; from: string }) {
           </ClaimSigning>
         ) : (
           <Notice tone="info">
-            <p>{t("care.done.submit")}</p>
-            {sheet.claim && <Go to={["claim", sheet.claim]} text={t("care.read")} />}
+            <Approved claims={of.claims.filter((it) => it.id === sheet.claim || isCover(it))} />
           </Notice>
         )}
       </Card>

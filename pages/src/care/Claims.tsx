@@ -6,24 +6,29 @@ import * as format from "../shell/format";
 import { Badge } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import type { Claim, Timesheet } from "./books";
+import type { Budget, Claim, Timesheet } from "./books";
 import { totalOf } from "./Calendar";
+import { HistoryBadges } from "./Corrected";
 import { CARE } from "./contracts";
+import type { History } from "./corrections";
 import { period } from "./durations";
 import { byPeriod } from "./engagement";
 import { useNameOf } from "./names";
 import { Progress, paymentsOf } from "./Payments";
-import { StatusBadge } from "./parts";
+import { budgetName, StatusBadge } from "./parts";
 
 const PAGE = 24;
 
 export function Claims(props: {
   claims: Claim[];
   sheets: Timesheet[];
+  history: History;
+  /** The holder's; of several, each claim names its own. */
+  budgets?: Budget[];
   /** Whose name each item shows. */
   other: "holder" | "caregiver";
 }) {
-  const { claims, sheets, other } = props;
+  const { claims, sheets, history, budgets = [], other } = props;
   const nameOf = useNameOf();
   const [count, setCount] = useState(PAGE);
   const shown = claims.toSorted(byPeriod).reverse().slice(0, count);
@@ -58,8 +63,11 @@ export function Claims(props: {
             <a href={href("care", "claim", claim.id)}>{title(claim)}</a>
           </h3>
           <p>
-            <StatusBadge status={claim.status} />
+            <StatusBadge status={claim.status} /> <HistoryBadges id={claim.id} history={history} />
           </p>
+          {budgets.length > 1 && (
+            <p class="hint">{budgets.filter(({ id }) => id === claim.budget).map(budgetName)}</p>
+          )}
           <p>
             {t("care.claimed")}: {format.amount(claim.claimed)}
           </p>

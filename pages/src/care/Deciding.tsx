@@ -1,10 +1,13 @@
 /** For officers: what waits, proposing, and confirming another's proposal. */
+import type { Values } from "../forms/draft";
 import { href } from "../shell/area";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { asReviewer, type Claim, isOpen, numbersOf, type Standing, waiting } from "./books";
+import { asReviewer, type Claim, isOpen, numbersOf, type Standing, takes, waiting } from "./books";
+import { Grounds } from "./Corrected";
+import { OpenReports } from "./Correcting";
 import { CARE, OFFICE } from "./contracts";
 import { hoursCodec, period } from "./durations";
 import { type Case, caseOf, Decided } from "./Letter";
@@ -62,6 +65,7 @@ export function Waiting({ standing }: Screen) {
           )
         }
       </Asked>
+      {standing.corrects && <OpenReports />}
     </Card>
   );
 }
@@ -81,6 +85,7 @@ function File({ found, mayDiffer }: { found: Case; mayDiffer?: boolean }) {
       {first && pay && isOpen(found.claim) && (
         <Notice tone="info">
           <p>{t("care.proposed", { officer: nameOf(first), amount: format.amount(pay) })}</p>
+          {found.note && <Grounds label={t("care.grounds.officer")} text={found.note} />}
           {mayDiffer && <Go to={["propose", id]} text={t("care.propose.other")} />}
         </Notice>
       )}
@@ -96,9 +101,16 @@ export function Propose({ path: [id = ""] }: Screen) {
       value: day,
       label: format.day(day, { day: "numeric", month: "short" }),
     }));
+    function withReason(args: Values): Values {
+      const total = (all: { minutes: bigint }[]) => all.reduce((sum, it) => sum + it.minutes, 0n);
+      if (args.grounds || total(args.allow as { minutes: bigint }[]) >= total(held)) return args;
+      throw new UserError(t("care.propose.reason"));
+    }
+    const hasGrounds = await takes("propose", "grounds", found.claim.from);
     return {
       above: <File found={found} />,
       legalDate: found.claim.from,
+      complete: hasGrounds ? withReason : undefined,
       fixed: { id, allow: held.length === 0 ? [] : undefined },
       hidden: ["id"],
       given: { allow: held.map(({ day, minutes }) => ({ day, minutes })) },

@@ -1,15 +1,17 @@
 /** Claims outside the monthly calendar, filing again, objecting, withdrawing, and refunds. */
 import type { Values } from "../forms/draft";
+import type { Told } from "../forms/told";
 import { Card } from "../shell/layout";
+import { t } from "../shell/words";
 import type { Agreement, Budget, Claim, Line } from "./books";
-import { isAlive, one, rows, sum } from "./books";
+import { isAlive, one, rows, sum, takes } from "./books";
 import { CARE, DOCUMENTS } from "./contracts";
 import { hoursCodec, lastDayCodec, period } from "./durations";
-import { byPeriod, nextNumbers, versionsOf } from "./engagement";
+import { byPeriod, isClaimed, nextNumbers, versionsOf } from "./engagement";
 import { Hours } from "./Hours";
 import { overlap, periodsOf } from "./months";
 import { About } from "./names";
-import { Amounts, Asked, budgetName, Doing, type Screen } from "./parts";
+import { Amounts, Asked, budgetName, Doing, type Screen, tell } from "./parts";
 
 /** Without a read policy, a representative sees neither agreement nor budget, and types them. */
 export function AnyPeriod({ path: [holder = "", id], given }: Screen & { given?: Values }) {
@@ -22,11 +24,17 @@ export function AnyPeriod({ path: [holder = "", id], given }: Screen & { given?:
     const choices = budgets
       .filter((it) => it.holder === holder)
       .map((it) => ({ value: it.id, label: budgetName(it) }));
-    function complete(args: Values): Values {
+    async function complete(args: Values): Promise<Values> {
       const its = claims.filter((it) => it.agreement === args.agreement_id).sort(byPeriod);
       const span = { from: `${args.since}`, before: `${args.before}` };
       const { no, attempt } = nextNumbers(its, span.from);
-      const first = its.find((it) => isAlive(it) && overlap(it, span));
+      const spanOf = (budget: unknown) => budgets.find((it) => it.id === budget) ?? span;
+      const covering = its.filter((it) => isAlive(it) && overlap(it, span));
+      // The claim of a budget that has ended, or not begun, shares the period with this one.
+      const splits = covering.length > 0 && (await takes("submit", "other_care", span.from));
+      const first = covering.find(
+        (it) => !splits || overlap(spanOf(it.budget), spanOf(args.budget_id)),
+      );
       return { no, attempt, ...args, ...(first && { adds_to: first.id }) };
     }
     return {
@@ -53,7 +61,8 @@ export function Again({ standing, path: [id = ""] }: Screen) {
     const claim = await one<Claim>(CARE, "claim", [id]);
     const { agreement, holder = "", from, before } = claim;
     const periods = periodsOf(await versionsOf(agreement), standing.today);
-    if (periods.some((it) => it.from === from && it.before === before)) {
+    const isShared = isClaimed(agreement, claim, await rows<Claim>(CARE, "claim"));
+    if (!isShared && periods.some((it) => it.from === from && it.before === before)) {
       return <Hours standing={standing} path={[agreement, from]} />;
     }
     const filed = await rows<Line>(CARE, "line", [id]);
@@ -70,7 +79,7 @@ export function Again({ standing, path: [id = ""] }: Screen) {
   return <Asked ask={ask}>{(screen) => screen}</Asked>;
 }
 
-function OnClaim({ event, id }: { event: "object" | "withdraw"; id: string }) {
+function OnClaim({ event, id }: { event: "object" | "withdraw" | "report_mistake"; id: string }) {
   async function ask() {
     const claim = await one<Claim>(CARE, "claim", [id]);
     const above = (
@@ -79,7 +88,11 @@ function OnClaim({ event, id }: { event: "object" | "withdraw"; id: string }) {
         <Amounts decision={claim} />
       </Card>
     );
-    return { above, fixed: { id }, hidden: ["id"], legalDate: claim.from };
+    const form = { above, fixed: { id }, hidden: ["id"] };
+    if (event !== "report_mistake") return { ...form, legalDate: claim.from };
+    const next = (told: Told) =>
+      told.end === "accepted" ? <p>{t("care.report.next")}</p> : tell(told);
+    return { ...form, action: t("care.report.sign"), tell: next };
   }
   return (
     <Doing
@@ -94,6 +107,7 @@ function OnClaim({ event, id }: { event: "object" | "withdraw"; id: string }) {
 
 export const Objection = ({ path: [id = ""] }: Screen) => <OnClaim event="object" id={id} />;
 export const Withdrawal = ({ path: [id = ""] }: Screen) => <OnClaim event="withdraw" id={id} />;
+export const Mistake = ({ path: [id = ""] }: Screen) => <OnClaim event="report_mistake" id={id} />;
 
 export function Refund({ path: [holder] }: Screen) {
   const ask = async () => ({

@@ -71,7 +71,7 @@ function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: Steps
         <Signing
           {...common}
           event="hand_over"
-          args={{ agreement_id: of.terms.id, since: span.from, lines }}
+          parts={[{ args: { agreement_id: of.terms.id, since: span.from, lines } }]}
         />
       ) : (
         <ClaimSigning {...common} of={of} sheet={{ ...span, handed_over: received, lines }} />

@@ -12,9 +12,6 @@ import { type Engagement, entriesOf } from "./engagement";
 import { copyEntries, daysOf, type Period } from "./months";
 import { careName } from "./parts";
 
-/** As in the contract. */
-const DAY_MINUTES_MAX = 960n;
-
 type Work = { hours: string; care: string };
 
 /** `days` has the ticked ones, each with what differs from the usual. */
@@ -39,13 +36,15 @@ export function typedOf(entries: Entry[]): Typed {
 const agreed = ({ terms: { functions } }: Period, care: string) =>
   functions.includes(care) ? care : (functions[0] ?? "");
 
-function read(typed: Typed, span: Period): { entries: Entry[]; problem?: string } {
+function read(typed: Typed, span: Period, most: bigint): { entries: Entry[]; problem?: string } {
   const entries: Entry[] = [];
   for (const day of daysOf(span).filter((one) => one in typed.days)) {
     const work = { ...typed, ...typed.days[day] };
     try {
       const minutes = typedMinutes(work.hours);
-      if (minutes === 0n || minutes > DAY_MINUTES_MAX) throw new UserError(t("care.hours.range"));
+      if (minutes === 0n || minutes > most) {
+        throw new UserError(t("care.hours.range", { hours: spelled(most) }));
+      }
       entries.push({ day, minutes, rate: span.terms.rate, care: agreed(span, work.care) });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
@@ -111,7 +110,7 @@ export function HoursForm(props: {
 }) {
   const { of, span, typed, draft } = props;
   const { days } = typed;
-  const { entries, problem } = read(typed, span);
+  const { entries, problem } = read(typed, span, of.dayMinutesMax);
   const workOn = (day: string) => days[day] && { ...typed, ...days[day] };
   const texts = new Map(entries.map(({ day, minutes }) => [day, hours(minutes)]));
   const most = span.terms.minutes;

@@ -4,18 +4,30 @@ import { addDays } from "../forms/days";
 import { choiceOf, labelOf, titleOf } from "../forms/labels";
 import * as format from "../shell/format";
 import { Contact } from "../shell/institution";
-import { Card, Notice, Page, Table } from "../shell/layout";
+import { Card, Facts, Notice, Page, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import type { Claim, Line, Reason, Standing } from "./books";
-import { follows, isOpen, lastDay, rows, rowsIfDeclared } from "./books";
+import type { Budget, Claim, Line, Reason, Standing } from "./books";
+import { follows, fundsOf, isDecided, isOpen, lastDay, rows, rowsIfDeclared } from "./books";
+import { Corrections, Grounds, Reported, ReportLink } from "./Corrected";
 import { CARE } from "./contracts";
+import { type History, historyOf } from "./corrections";
 import { mandatesHeld, mayActFor } from "./dossier";
 import { hours, period } from "./durations";
 import { timesheetsOf } from "./engagement";
 import { About, useNameOf } from "./names";
 import { Progress, paymentsOf } from "./Payments";
-import { Amounts, Asked, Code, Go, hourlyRate, Reasons, type Screen, StatusBadge } from "./parts";
+import {
+  Amounts,
+  Asked,
+  budgetName,
+  Code,
+  Go,
+  hourlyRate,
+  Reasons,
+  type Screen,
+  StatusBadge,
+} from "./parts";
 
 export interface Case {
   claim: Claim;
@@ -23,18 +35,28 @@ export interface Case {
   lines: Line[];
   /** Of the objection. */
   ground?: string;
+  /** The officers' reason for their latest proposal or decision. */
+  note?: string;
+  history: History;
 }
 
 export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined> {
-  const [[claim], reasons, lines, [filing], [objection]] = await Promise.all([
+  const [[claim], reasons, lines, [filing], [objection], [note], history] = await Promise.all([
     rows<Claim>(CARE, "claim", [id], by),
     rows<Reason>(CARE, "reason", [id], by),
     rows<Line>(CARE, "line", [id], by),
-    rowsIfDeclared<{ caregiver: string }>(CARE, "filing", [id], by),
+    rowsIfDeclared<{ caregiver: string; day: string }>(CARE, "filing", [id], by),
     rowsIfDeclared<{ ground: string }>(CARE, "objection", [id], by),
+    rowsIfDeclared<{ reason: string }>(CARE, "review_note", [id], by),
+    historyOf(id, by),
   ]);
-  const caregiver = filing?.caregiver;
-  return claim && { claim: { ...claim, caregiver }, reasons, lines, ground: objection?.ground };
+  if (claim === undefined) return undefined;
+  return {
+    claim: { ...claim, caregiver: filing?.caregiver, filed: filing?.day },
+    ...{ reasons, lines, history },
+    ground: objection?.ground,
+    note: note?.reason,
+  };
 }
 
 /** A caregiver reads the reasons that concern her own days, not those about the client. */
@@ -76,12 +98,18 @@ function Days({ claim, lines }: Case) {
 
 /** What was decided and why; `cure`: for the one who can do something about it. */
 export function Decided(props: Case & { cure?: boolean }) {
-  const { claim, reasons, lines, ground } = props;
+  const { claim, reasons, lines, ground, history } = props;
   const nameOf = useNameOf();
   const byLine =
     reasons.length === 0 && claim.status !== "approved" && claim.caregiver === visit().party;
   const isFirst = !["objected", "upheld", "revised"].includes(claim.status);
   const day = format.day(claim.decided);
+  const isCorrected =
+    isFirst && isDecided(claim) && history.corrections.at(-1)?.day === claim.decided;
+  const isProposed = isOpen(claim) && claim.first !== undefined;
+  const note = props.note && !isProposed && (
+    <Grounds label={t("care.grounds.officers")} text={props.note} />
+  );
   return (
     <>
       <About {...claim} />
@@ -95,23 +123,30 @@ export function Decided(props: Case & { cure?: boolean }) {
         })}
       </p>
       <h2>{t("care.letter.what")}</h2>
-      <p>{t(`care.said.${claim.status}`, { day })}</p>
+      <p>{t(`care.said.${isCorrected ? "corrected" : claim.status}`, { day })}</p>
       <Amounts decision={claim} />
       {claim.by.length > 0 && (
         <p>{t("care.letter.by", { officers: format.list(claim.by.map(nameOf)) })}</p>
       )}
+      {!isFirst && note}
       {ground && (
         <p>
           {labelOf({ contract: CARE, event: "object" }, "ground")}:{" "}
           {choiceOf(CARE, "ground", ground)}
         </p>
       )}
+      <Corrections corrections={history.corrections} />
       {(reasons.length > 0 || byLine) && (
         <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>
       )}
-      <Reasons decision={claim} reasons={reasons} cure={props.cure && isFirst} />
+      <Reasons decision={claim} reasons={reasons} cure={props.cure && isFirst}>
+        {isFirst && note}
+      </Reasons>
       {byLine && <LineReasons {...props} />}
       {lines.length > 0 && <Days {...props} />}
+      {history.reports.map((report) => (
+        <Reported key={report.id} report={report} />
+      ))}
       {claim.overdue && isOpen(claim) && (
         <Notice tone="warn">
           <Code code="R22" cure={props.cure} />
@@ -141,12 +176,13 @@ function Again({ id, until, today }: { id: string; until: string; today: string 
   );
 }
 
-function Remedies(props: { standing: Standing; claim: Claim; handedOver?: string; later?: Claim }) {
-  const { standing, claim, later } = props;
+function Remedies(props: Case & { standing: Standing; handedOver?: string; later?: Claim }) {
+  const { standing, claim, later, history } = props;
   const { id, status } = claim;
   if (later) return <Go to={["claim", later.id]} text={t("care.can.later")} />;
   const mayObject = status === "approved_cut" || status === "rejected";
   const mayAgain = status === "rejected" || status === "withdrawn";
+  const mayReport = standing.corrects && isDecided(claim) && history.reports[0]?.state !== "open";
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
   const objection = until >= standing.today ? "care.can.object" : "care.can.object_late";
   const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
@@ -156,7 +192,9 @@ function Remedies(props: { standing: Standing; claim: Claim; handedOver?: string
       {(status === "upheld" || status === "revised") && <p>{t("care.can.court")}</p>}
       {mayAgain && <Again id={id} until={again} today={standing.today} />}
       {mayObject && <p>{t(objection, { day: format.day(until) })}</p>}
+      {mayReport && <p>{t("care.can.report")}</p>}
       <div class="buttons">
+        {mayReport && <ReportLink id={id} />}
         {mayObject && (
           <Go to={["object", id]} text={titleOf({ contract: CARE, event: "object" })} />
         )}
@@ -166,6 +204,19 @@ function Remedies(props: { standing: Standing; claim: Claim; handedOver?: string
       </div>
     </>
   );
+}
+
+/** Nothing for a caregiver, who may not read the budget. */
+async function budgetFacts(id: string): Promise<() => [string, string][]> {
+  const [budget] = await rows<Budget>(CARE, "budget", [id]);
+  const funds = budget && (await fundsOf([id])).get(id);
+  return () =>
+    budget && funds
+      ? [
+          [t("care.letter.budget"), budgetName(budget)],
+          [t("care.letter.left"), format.amount(funds.left)],
+        ]
+      : [];
 }
 
 async function letterOf(standing: Standing, id: string) {
@@ -178,6 +229,7 @@ async function letterOf(standing: Standing, id: string) {
   if (found === undefined) throw new UserError(t("care.unknown"));
   const { claim } = found;
   const sheet = (await timesheetsOf(claim.agreement)).find((it) => it.claim === id);
+  const budget = await budgetFacts(claim.budget);
   const later = claims.findLast((other) => follows(other.id, id));
   const mayAct = mayActFor(claim.holder ?? claim.actor, held);
   return () => (
@@ -185,8 +237,14 @@ async function letterOf(standing: Standing, id: string) {
       <Decided {...found} cure={mayAct && !later} />
       {payments.length > 0 && <h2>{t("care.letter.payment")}</h2>}
       <Progress id={id} payments={payments} />
+      {budget().length > 0 && <Facts items={budget()} />}
       <h2>{t("care.letter.can")}</h2>
-      {mayAct && <Remedies {...{ standing, claim, later }} handedOver={sheet?.handed_over} />}
+      {mayAct && <Remedies {...found} {...{ standing, later }} handedOver={sheet?.handed_over} />}
+      {standing.officerOf && standing.corrects && isDecided(claim) && (
+        <div class="buttons">
+          <Go to={["correct", id]} text={titleOf({ contract: CARE, event: "correct_claim" })} />
+        </div>
+      )}
       <p>{t("care.letter.ask")}</p>
       <Contact />
       <p class="hint">

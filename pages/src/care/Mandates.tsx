@@ -5,18 +5,22 @@ import { href } from "../shell/area";
 import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Badge, Card, Page, type Tone } from "../shell/layout";
+import { useLoad } from "../shell/load";
 import { Name } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
-import { type Attestation, one, rows, rowsIfDeclared } from "./books";
+import { type Attestation, declares, one, rows, rowsIfDeclared } from "./books";
 import { MANDATES } from "./contracts";
 import { mandatesHeld } from "./dossier";
 import { About, peopleExcept, useNameOf } from "./names";
 import { Asked, Doing, Go, type Screen } from "./parts";
 import { newId, sealing } from "./sealing";
 
-/** Only the court discharges these; other agents may resign. */
-const CUSTODY = ["parent", "guardian", "curator"];
+/** One agent can hold these at once. */
+const OFFICES = ["administrator", "mentor", "manager"];
+
+/** In earlier versions, a revocation acts at once and an agent cannot resign. */
+const endsOnItsDay = () => declares(MANDATES, "lineup");
 
 /** Without `parent`, the visitor gives a mandate for herself. */
 function Authorise({ today, parent }: { today: string; parent?: Attestation }) {
@@ -88,7 +92,7 @@ export function End({ standing: { today }, path: [id = ""] }: Screen) {
             <Name party={mandate.agent} />
           </h2>
           <About holder={mandate.holder} />
-          {terms(mandate)}
+          {terms(mandate, today)}
         </Card>
       ),
       given: { from_day: mandate.from > today ? mandate.from : today, reason: "end" },
@@ -98,16 +102,32 @@ export function End({ standing: { today }, path: [id = ""] }: Screen) {
     };
   }
   return (
-    <Doing contract={MANDATES} event="revoke" lead="care.end.lead" back={["mandates"]} ask={ask} />
+    <Asked ask={endsOnItsDay}>
+      {(isDated) => (
+        <Doing
+          contract={MANDATES}
+          event="revoke"
+          lead={isDated ? "care.end.lead_dated" : "care.end.lead"}
+          back={["mandates"]}
+          ask={ask}
+        />
+      )}
+    </Asked>
   );
 }
 
-function terms({ type, scope, from, until, limit, effective }: Attestation) {
-  if (effective) {
+const isOver = ({ state, until }: Attestation, today: string) =>
+  state === "revoked" || until < today;
+
+function terms(mandate: Attestation, today: string) {
+  const { type, scope, from, until, limit, effective } = mandate;
+  // A revocation from a later day has shortened `until`, unless it ended the mandate at once.
+  if (effective && isOver(mandate, today)) {
     const days = { from: format.day(from), day: format.day(effective) };
+    const word = from > today ? "cancelled" : effective > today ? "revoked" : "ended_on";
     return (
       <p>
-        {choiceOf(MANDATES, "type", type)}. {t("care.mandate.ended_on", days)}
+        {choiceOf(MANDATES, "type", type)}. {t(`care.mandate.${word}`, days)}
       </p>
     );
   }
@@ -115,26 +135,30 @@ function terms({ type, scope, from, until, limit, effective }: Attestation) {
     <p>
       {choiceOf(MANDATES, "type", type)}.{" "}
       {t(`care.mandate.${scope}`, { from: format.day(from), until: format.day(until) })}{" "}
-      {limit && t("care.mandate.limit", { amount: format.amount(limit) })}
+      {limit && t("care.mandate.limit", { amount: format.amount(limit) })}{" "}
+      {effective && t("care.mandate.ends_on", { day: format.day(effective) })}
     </p>
   );
 }
 
 type Mandate = Attestation & { stands: [Tone, Word] };
 
+async function isOneOfSeveralOffices({ id, type, holder, agent }: Attestation): Promise<boolean> {
+  if (!OFFICES.includes(type)) return false;
+  const [lineup] = await rowsIfDeclared<{ ids: string[] }>(MANDATES, "lineup", [holder, agent]);
+  return !!lineup?.ids.includes(id);
+}
+
 /** A mandate also falls with the one it was passed on from, or when its holder becomes a ward. */
-async function holds({ id, holder, agent, issuer, after = "" }: Attestation, today: string) {
+async function holds(mandate: Attestation, today: string) {
+  const { id, holder, agent, issuer, after = "" } = mandate;
   const { party, signer } = visit();
   // Whoever passed it on may not read more of it than the attestation.
   if (party === issuer && party !== holder) {
     return (await mandatesHeld(today)).some((it) => it.holder === holder);
   }
   const [current] = await rows<{ id: string }>(MANDATES, "mandate", [holder, agent]);
-  if (current?.id !== id) {
-    // Several offices of one agent are in force together.
-    const [pair] = await rowsIfDeclared<{ ids: string[] }>(MANDATES, "lineup", [holder, agent]);
-    return current !== undefined && pair?.ids.includes(id) === true;
-  }
+  if (current?.id !== id && !(await isOneOfSeveralOffices(mandate))) return false;
   if (party !== agent || signer === undefined) {
     const placed = await rows<{ since: string }>(MANDATES, "placed", [holder]);
     return issuer !== holder || !placed.some(({ since }) => after < since && since <= today);
@@ -145,7 +169,7 @@ async function holds({ id, holder, agent, issuer, after = "" }: Attestation, tod
 }
 
 async function judged(it: Attestation, today: string): Promise<Mandate> {
-  if (it.state === "revoked" || it.until < today) {
+  if (isOver(it, today)) {
     return { ...it, stands: ["bad", "care.mandate.ended"] };
   }
   if (it.suspended) return { ...it, stands: ["warn", "care.mandate.suspended"] };
@@ -157,8 +181,12 @@ async function judged(it: Attestation, today: string): Promise<Mandate> {
   };
 }
 
-function List({ mandates, other }: { mandates: Mandate[]; other: "agent" | "holder" }) {
+function List(props: { mandates: Mandate[]; other: "agent" | "holder"; today: string }) {
+  const { mandates, other, today } = props;
   const nameOf = useNameOf();
+  const isDated = useLoad(endsOnItsDay, []).value;
+  const mayResign = (it: Mandate) =>
+    isDated && other === "holder" && !["parent", "guardian", "curator"].includes(it.type);
   return (
     <>
       {mandates.map((it) => (
@@ -166,11 +194,11 @@ function List({ mandates, other }: { mandates: Mandate[]; other: "agent" | "hold
           <h3>
             {nameOf(it[other])} <Badge tone={it.stands[0]}>{t(it.stands[1])}</Badge>
           </h3>
-          {terms(it)}
-          {it.issuer === visit().party && it.stands[1] !== "care.mandate.ended" && (
+          {terms(it, today)}
+          {it.issuer === visit().party && !isOver(it, today) && (
             <Go to={["end", it.id]} text={t("care.end", { agent: nameOf(it.agent) })} />
           )}
-          {other === "holder" && !CUSTODY.includes(it.type) && it.stands[0] !== "bad" && (
+          {mayResign(it) && !isOver(it, today) && (
             <Go to={["end", it.id]} text={t("care.resign", { holder: nameOf(it.holder) })} />
           )}
         </div>
@@ -196,7 +224,7 @@ export function Mandates({ standing }: Screen) {
         <>
           {held.length > 0 && (
             <Card title={t("care.mandates.held")}>
-              <List mandates={held} other="holder" />
+              <List mandates={held} other="holder" today={standing.today} />
             </Card>
           )}
           {holders.map((holder) => (
@@ -206,7 +234,11 @@ export function Mandates({ standing }: Screen) {
                 holder: nameOf(holder),
               })}
             >
-              <List mandates={others.filter((it) => it.holder === holder)} other="agent" />
+              <List
+                mandates={others.filter((it) => it.holder === holder)}
+                other="agent"
+                today={standing.today}
+              />
             </Card>
           ))}
           {held.length + others.length === 0 && <p>{t("care.mandates.none")}</p>}

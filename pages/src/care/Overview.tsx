@@ -13,6 +13,7 @@ import { BudgetCard, Totals } from "./Budget";
 import { type Claim, follows, lastDay, type Standing, type Timesheet, worthOf } from "./books";
 import { totalOf } from "./Calendar";
 import { Claims } from "./Claims";
+import { News } from "./Corrected";
 import { CARE } from "./contracts";
 import { type Dossier, loadDossier, mayActFor } from "./dossier";
 import { period } from "./durations";
@@ -37,7 +38,7 @@ function ToApprove({ sheet, standing }: { sheet: Timesheet; standing: Standing }
 
 function Refused({ claim, standing }: { claim: Claim; standing: Standing }) {
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
-  if (until < standing.today) return null;
+  if (until < standing.today || claim.claimed.count === claim.paid.count) return null;
   const amount = format.amount(claim.claimed.subtract(claim.paid));
   return (
     <Card title={t("care.todo.refused", { amount, period: period(claim.from, claim.before) })}>
@@ -73,6 +74,7 @@ function Attention({ dossier, standing }: { dossier: Dossier; standing: Standing
         .map((claim) => (
           <Refused key={claim.id} claim={claim} standing={standing} />
         ))}
+      <News dossier={dossier} standing={standing} />
     </>
   );
 }
@@ -112,7 +114,7 @@ function Person({ dossier, holder }: { dossier: Dossier; holder: string }) {
           </>
         )}
         {claims.length + sheets.length === 0 && deposit.value && <p>{t("care.claims.none")}</p>}
-        <Claims claims={claims} sheets={sheets} other="caregiver" />
+        <Claims {...{ claims, sheets, budgets }} history={dossier.history} other="caregiver" />
         {isClosed && mayAct && <Go to={["file", holder]} text={t("care.file.for", name)} primary />}
       </Card>
       <Agreements dossier={dossier} holder={holder} mayAct={mayAct} />
@@ -143,9 +145,11 @@ function Shown({ dossier, standing }: { dossier: Dossier; standing: Standing }) 
         <Person key={holder} dossier={dossier} holder={holder} />
       ))}
       {isCaregiver && <Work dossier={dossier} standing={standing} />}
-      {lapsed.map(({ holder }) => (
+      {lapsed.map(({ holder, begins }) => (
         <Notice key={holder} tone="info">
-          {t("care.for.lapsed", { holder: nameOf(holder) })}
+          {begins
+            ? t("care.for.coming", { holder: nameOf(holder), day: format.day(begins) })
+            : t("care.for.lapsed", { holder: nameOf(holder) })}
         </Notice>
       ))}
       <Income standing={standing} />

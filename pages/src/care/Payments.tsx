@@ -11,28 +11,47 @@ interface Payout {
   next?: bigint;
 }
 
-/** What one decision on the claim `id` owes the caregiver. */
+/** What one transfer pays the caregiver for the claim `id`, or what transfers have paid too much. */
 export interface Payment {
   id: string;
   amount: Amount;
   /** Absent until it is ordered. */
   progress?: Payout;
+  isExcess?: boolean;
 }
 
-async function progressOf(no: bigint): Promise<Payout | undefined> {
+/** Follows failed payouts to the one that has taken them over. */
+async function progressOf(no: bigint): Promise<{ last: bigint; progress?: Payout }> {
   const [payout] = await rows<Payout>(CARE, "payout", [no]);
-  return (payout?.next === undefined ? undefined : await progressOf(payout.next)) ?? payout;
+  if (payout?.next === undefined) return { last: no, progress: payout };
+  const { last, progress = payout } = await progressOf(payout.next);
+  return { last, progress };
 }
 
 export async function paymentsOf(claims: { id: string }[]): Promise<Payment[]> {
   const ids = new Set(claims.map(({ id }) => id));
-  const all = await rowsIfDeclared<Payment & { payout: bigint }>(CARE, "credit");
+  const [all, overpaid] = await Promise.all([
+    rowsIfDeclared<Payment & { payout: bigint }>(CARE, "credit"),
+    rowsIfDeclared<Payment>(CARE, "overpaid"),
+  ]);
   const credits = all.filter(({ id }) => ids.has(id));
   // Without the read policy, a payout that is hidden would look like one that is not ordered.
   if (credits.length === 0 || (await isFiltered("payout", "0"))) return [];
   const numbers = [...new Set(credits.map(({ payout }) => payout))];
   const states = await Promise.all(numbers.map(progressOf));
-  return credits.map((it) => ({ ...it, progress: states[numbers.indexOf(it.payout)] }));
+  // A correction can lower a failed payout by a negative credit in the next one.
+  const transfers = new Map<string, Payment>();
+  for (const { id, payout, amount } of credits) {
+    const { last, progress } = states[numbers.indexOf(payout)] ?? {};
+    const earlier = transfers.get(`${last} ${id}`);
+    transfers.set(`${last} ${id}`, {
+      id,
+      amount: earlier ? earlier.amount.add(amount) : amount,
+      progress: progress ?? earlier?.progress,
+    });
+  }
+  const excess = overpaid.filter(({ id }) => ids.has(id)).map((it) => ({ ...it, isExcess: true }));
+  return [...transfers.values(), ...excess].filter(({ amount }) => amount.count > 0n);
 }
 
 export function Progress({ id, payments }: { id: string; payments: Payment[] }) {
@@ -40,9 +59,9 @@ export function Progress({ id, payments }: { id: string; payments: Payment[] }) 
     <>
       {payments
         .filter((payment) => payment.id === id)
-        .map(({ amount, progress }, index) => (
+        .map(({ amount, progress, isExcess }, index) => (
           <p key={index}>
-            {t(`care.payout.${progress?.state ?? "due"}`, {
+            {t(`care.payout.${isExcess ? "excess" : (progress?.state ?? "due")}`, {
               amount: format.amount(amount),
               day: progress ? format.day(progress.day) : "",
             })}

@@ -57,7 +57,7 @@ function Client({ terms, dossier, standing }: Props & { terms: Agreement }) {
 }
 
 export function Work(props: Props) {
-  const { agreements, claims, sheets } = props.dossier;
+  const { agreements, claims, sheets, history } = props.dossier;
   const isOwn = ({ caregiver }: { caregiver?: string }) => caregiver === visit().party;
   return (
     <>
@@ -68,7 +68,12 @@ export function Work(props: Props) {
       </Card>
       {[...claims, ...sheets].some(isOwn) && (
         <Card title={t("care.work")}>
-          <Claims claims={claims.filter(isOwn)} sheets={sheets.filter(isOwn)} other="holder" />
+          <Claims
+            claims={claims.filter(isOwn)}
+            sheets={sheets.filter(isOwn)}
+            history={history}
+            other="holder"
+          />
         </Card>
       )}
     </>

@@ -43,6 +43,8 @@ export interface Claim extends Decision {
   holder?: string;
   /** Not in the row: from its agreement or filing. */
   caregiver?: string;
+  /** Not in the row: the day of its filing. */
+  filed?: string;
   decided: string;
   by: string[];
   first?: string;
@@ -84,6 +86,7 @@ export interface Timesheet {
   caregiver: string;
   handed_over: string;
   lines: Entry[];
+  other_care?: { day: string }[];
   returned?: string;
   claim?: string;
 }
@@ -94,6 +97,7 @@ export interface Budget {
   law: string;
   from: string;
   before: string;
+  hours: "cut" | "hold";
 }
 
 export interface Award {
@@ -145,6 +149,18 @@ export function rows<T>(contract: string, table: string, keys: Key[] = [], by = 
   return gather(by.rows<T>(contract, table, keys));
 }
 
+/** Whether today's version of the contract has this table. */
+export async function declares(contract: string, table: string): Promise<boolean> {
+  const schema = (await visit().schemas()).find((it) => it.contract?.name === contract);
+  return !!schema?.tables.some(({ name }) => name === table);
+}
+
+/** Filing and review follow the version of a claim's first day, which may lack an argument. */
+export async function takes(event: string, argument: string, legalDate: string): Promise<boolean> {
+  const { events } = await visit().ledger.schema(CARE, { legalDate });
+  return events.some((it) => it.name === event && it.arguments.some((a) => a.name === argument));
+}
+
 /** For tables that earlier versions of the contracts lack. */
 export async function rowsIfDeclared<T>(
   contract: string,
@@ -152,10 +168,7 @@ export async function rowsIfDeclared<T>(
   keys: Key[] = [],
   by?: Ledger,
 ) {
-  const schema = (await visit().schemas()).find((it) => it.contract?.name === contract);
-  return schema?.tables.some(({ name }) => name === table)
-    ? rows<T>(contract, table, keys, by)
-    : [];
+  return (await declares(contract, table)) ? rows<T>(contract, table, keys, by) : [];
 }
 
 /** Whether the visitor may read only part of a table. `key` is any first key that has no row. */
@@ -197,7 +210,11 @@ export async function fundsOf(ids: string[]): Promise<Map<string, Funds>> {
   return found;
 }
 
-export const isOpen = ({ status }: Decision): boolean => status === "held" || status === "objected";
+type HasStatus = Pick<Decision, "status">;
+
+export const isOpen = ({ status }: HasStatus): boolean =>
+  status === "held" || status === "objected";
+export const isDecided = (it: HasStatus): boolean => !isOpen(it) && it.status !== "withdrawn";
 export const waiting = (it: Decision): Amount =>
   isOpen(it) ? it.taken.subtract(it.paid) : sum([]);
 
@@ -235,6 +252,10 @@ export interface Standing {
   payer: string;
   /** The contract's version has timesheets. */
   takesHours: boolean;
+  /** It has reports of mistakes, and corrections. */
+  corrects: boolean;
+  /** The longest day that it accepts. */
+  dayMinutesMax: bigint;
 }
 
 export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
@@ -257,6 +278,8 @@ export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standi
     isInstitution: signs(scheme.care, "pay_in") || signs(scheme.office, "set_cap"),
     payer: schema.events.find(({ name }) => name === "pay_in")?.signers?.parties[0] ?? "",
     takesHours: schema.events.some(({ name }) => name === "hand_over"),
+    corrects: schema.events.some(({ name }) => name === "correct_claim"),
+    dayMinutesMax: schema.terms.some(({ name }) => name === "daily_minutes") ? 1440n : 960n,
   };
 }
 

@@ -3,14 +3,20 @@ import { visit } from "../shell/visit";
 import type { Attestation, Award, Budget, Claim, Paper } from "./books";
 import { fundsOf, rows } from "./books";
 import { CARE, DOCUMENTS, MANDATES } from "./contracts";
+import { historyOf } from "./corrections";
 import { isPending, timesheetsOf, versionsOf } from "./engagement";
 import { recoveriesOf } from "./Recoveries";
 
-/** The people for whom she has a mandate today; the ledger decides on each act. */
-export async function mandatesHeld(today: string): Promise<Attestation[]> {
+/** Her mandates that are in force or still to begin. */
+async function mandatesAhead(today: string): Promise<Attestation[]> {
   return (await rows<Attestation>(MANDATES, "attestation"))
     .filter((it) => it.agent === visit().party && it.state === "active" && !it.suspended)
-    .filter((it) => it.from <= today && today <= it.until);
+    .filter((it) => today <= it.until);
+}
+
+/** The people for whom she has a mandate today; the ledger decides on each act. */
+export async function mandatesHeld(today: string): Promise<Attestation[]> {
+  return (await mandatesAhead(today)).filter((it) => it.from <= today);
 }
 
 export function mayActFor(holder: string | undefined, held: Attestation[]): boolean {
@@ -28,18 +34,20 @@ async function budgetsOf(holder: string): Promise<(Award & Budget)[]> {
 
 export async function loadDossier(today: string) {
   // One call for each contract first: calls that begin together would each fetch its schema.
-  const [filed, versions, held] = await Promise.all([
+  const [filed, versions, ahead] = await Promise.all([
     rows<Claim>(CARE, "claim"),
     versionsOf(),
-    mandatesHeld(today),
+    mandatesAhead(today),
   ]);
+  const held = ahead.filter((it) => it.from <= today);
   const people = [...new Set([visit().party, ...held.map(({ holder }) => holder)])];
-  const [budgets, papers, sheets, recoveries, links] = await Promise.all([
+  const [budgets, papers, sheets, recoveries, links, history] = await Promise.all([
     Promise.all(people.map(budgetsOf)).then((each) => each.flat()),
     rows<Paper>(DOCUMENTS, "document"),
     timesheetsOf(),
     recoveriesOf(people),
     rows<{ holder: string; agent: string }>(MANDATES, "latest"),
+    historyOf(),
   ]);
   const newest = new Map(versions.map((terms) => [terms.id, terms]));
   const claims = filed.map((claim): Claim => {
@@ -47,9 +55,14 @@ export async function loadDossier(today: string) {
     const terms = its.findLast(({ from }) => from <= claim.from) ?? its[0];
     return { ...claim, holder: claim.holder ?? terms?.holder, caregiver: terms?.caregiver };
   });
+  const firstDayFor = (holder: string) =>
+    ahead.flatMap((it) => (it.holder === holder ? it.from : [])).sort()[0];
   return {
-    ...{ today, held, people, budgets, claims, recoveries },
-    lapsed: links.filter((it) => it.agent === visit().party && !people.includes(it.holder)),
+    ...{ today, held, people, budgets, claims, recoveries, history },
+    /** Those for whom she cannot act today, with the day on which a mandate begins. */
+    lapsed: links
+      .filter((it) => it.agent === visit().party && !people.includes(it.holder))
+      .map(({ holder }) => ({ holder, begins: firstDayFor(holder) })),
     agreements: [...newest.values()],
     funds: await fundsOf(budgets.map(({ id }) => id)),
     sheets: sheets.filter((sheet) => isPending(sheet, claims)),

@@ -13,6 +13,7 @@ export interface Engagement {
   /** By period, then attempt. */
   claims: Claim[];
   budgets: Budget[];
+  dayMinutesMax: bigint;
 }
 
 /** All versions of one or all agreements; those of one agreement are in order. */
@@ -23,8 +24,10 @@ export async function versionsOf(...id: string[]): Promise<Agreement[]> {
 }
 
 export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]> {
-  const all = await rowsIfDeclared<Timesheet & { since: string }>(CARE, "timesheet", agreement);
-  return all.map((sheet) => ({ ...sheet, from: sheet.since }));
+  type Row = Timesheet & { since: string; again?: string };
+  const all = await rowsIfDeclared<Row>(CARE, "timesheet", agreement);
+  // The holder's term runs from the latest handover.
+  return all.map((it) => ({ ...it, from: it.since, handed_over: it.again ?? it.handed_over }));
 }
 
 export function isClaimed(agreement: string, span: Span, claims: Claim[]): boolean {
@@ -37,7 +40,8 @@ export const isPending = (sheet: Timesheet, claims: Claim[]) =>
 export const byPeriod = (a: Claim, b: Claim) =>
   a.from.localeCompare(b.from) || a.id.localeCompare(b.id, "en", { numeric: true });
 
-export async function engagementOf(id: string, { today }: Standing): Promise<Engagement> {
+export async function engagementOf(id: string, standing: Standing): Promise<Engagement> {
+  const { today, dayMinutesMax } = standing;
   const [versions, sheets, all, budgets] = await Promise.all([
     versionsOf(id),
     timesheetsOf(id),
@@ -51,6 +55,7 @@ export async function engagementOf(id: string, { today }: Standing): Promise<Eng
     terms,
     sheets,
     claims,
+    dayMinutesMax,
     open: periodsOf(versions, today).filter((span) => !isClaimed(id, span, claims)),
     budgets: budgets.filter(({ holder }) => holder === terms.holder),
   };
@@ -61,8 +66,12 @@ export async function entriesOf({ sheets, claims }: Engagement, { from }: Span):
   const sheet = sheets.find((it) => it.from === from);
   const claim = claims.findLast((it) => it.from === from);
   if (claim === undefined || (sheet && isPending(sheet, claims))) return sheet?.lines ?? [];
-  const lines = await rows<Line>(CARE, "line", [sheet?.claim ?? claim.id]);
-  return lines.map(({ day, filed, asked }) => {
+  // A month that two budgets pay has a claim for each.
+  const alive = claims.filter((it) => it.from === from && isAlive(it)).map(({ id }) => id);
+  const ids = alive.length > 0 ? alive : [sheet?.claim ?? claim.id];
+  const lines = await Promise.all(ids.map((id) => rows<Line>(CARE, "line", [id])));
+  const byDay = new Map(lines.flat().map((line) => [line.day, line]));
+  return [...byDay.values()].map(({ day, filed, asked }) => {
     const { care = "" } = sheet?.lines.find((entry) => entry.day === day) ?? {};
     return { day, minutes: filed, rate: asked, care };
   });
@@ -75,4 +84,13 @@ export function nextNumbers(claims: Claim[], from: string): { no: bigint; attemp
   const last = claims.findLast((claim) => claim.from === from);
   const no = last && !isAlive(last) ? numbersOf(last.id).no : after(used.map((it) => it.no));
   return { no, attempt: after(used.filter((it) => it.no === no).map((it) => it.attempt)) };
+}
+
+/** The numbers of `count` claims that are filed together for one period. */
+export function numbersFor(claims: Claim[], from: string, count: number) {
+  const highest = claims.reduce((most, { id }) => Math.max(most, Number(numbersOf(id).no)), 0);
+  const first = nextNumbers(claims, from);
+  const free = Math.max(highest, Number(first.no)) + 1;
+  const others = Array.from({ length: count - 1 }, (_, index) => BigInt(free + index));
+  return [first, ...others.map((no) => ({ no, attempt: 1n }))];
 }

@@ -12,9 +12,10 @@ import { t } from "../shell/words";
 import { Agree, Register } from "./Agreements";
 import { Approval, SendBack } from "./Approval";
 import { type Standing, standingOf } from "./books";
+import { ConfirmCorrection, Correct, Decline, Drop } from "./Correcting";
 import { CARE, type Scheme, schemesOf, showScheme } from "./contracts";
 import { Confirm, Excuse, Propose, Waiting } from "./Deciding";
-import { Again, AnyPeriod, Objection, Refund, Withdrawal } from "./Filing";
+import { Again, AnyPeriod, Mistake, Objection, Refund, Withdrawal } from "./Filing";
 import { Hours } from "./Hours";
 import { Letter } from "./Letter";
 import { End, Give, Mandates } from "./Mandates";
@@ -40,6 +41,11 @@ const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
   ["propose", Propose],
   ["confirm", Confirm],
   ["excuse", Excuse],
+  ["report", Mistake],
+  ["decline", Decline],
+  ["correct", Correct],
+  ["recheck", ConfirmCorrection],
+  ["drop", Drop],
   ["refund", Refund],
   ["agree", Agree],
 ]);

@@ -38,6 +38,23 @@ export function periodsOf(versions: Agreement[], today: string): Period[] {
   return periods;
 }
 
+/**
+ * Where one budget follows another, the days that each pays; a day outside all goes to the first.
+ * Empty if budgets run side by side, since then the holder chooses.
+ */
+export function sharesOf<B extends Span>(budgets: B[], entries: Entry[]) {
+  const covers = ({ from, before }: Span, day: string) => from <= day && day < before;
+  const used = budgets
+    .filter((budget) => entries.some(({ day }) => covers(budget, day)))
+    .sort((a, b) => a.from.localeCompare(b.from));
+  if (used.some((a) => used.some((b) => a !== b && overlap(a, b)))) return [];
+  const payerOf = (day: string) => used.find((budget) => covers(budget, day)) ?? used[0];
+  return used.map((budget) => ({
+    budget,
+    lines: entries.filter(({ day }) => payerOf(day) === budget),
+  }));
+}
+
 /** Each day takes the hours of a multiple of four weeks earlier, so weekdays stay the same. */
 export function copyEntries(entries: Entry[], source: Span, target: Span): Entry[] {
   return daysOf(target).flatMap((day) => {
@@ -53,8 +70,10 @@ export function forecast(budget: Budget, left: bigint, claims: Claim[], agreemen
   const paces = agreements.flatMap(({ id, until }) => {
     const its = claims.filter((claim) => claim.agreement === id && isAlive(claim));
     if (its.length === 0) return [];
-    const from = earliest(...its.map((claim) => claim.from));
     const before = latest(...its.map((claim) => claim.before));
+    const claimed = earliest(...its.map((claim) => claim.from));
+    // The first month may have begun under the previous budget.
+    const from = budget.from < before ? latest(budget.from, claimed) : claimed;
     const cost = its.reduce((all, claim) => all + claim.paid.add(waiting(claim)).count, 0n);
     return [{ from: before, until, daily: Number(cost) / lengthOf({ from, before }) }];
   });

@@ -19,6 +19,7 @@ import {
   type Reason,
   type Standing,
   type Status,
+  sum,
   waiting,
 } from "./books";
 import { CARE, CURRENCY } from "./contracts";
@@ -144,16 +145,47 @@ export function Code(props: { code: string; cost?: string; cure?: boolean }) {
   );
 }
 
-export function Reasons(props: { decision: Decision; reasons: Reason[]; cure?: boolean }) {
-  const cost = ({ amount, hold }: Reason) =>
-    hold && amount.count === 0n && isOpen(props.decision)
-      ? t("care.reason.waits")
-      : format.amount(amount);
+/** `children`: the officers' own words. */
+export function Reasons(props: {
+  decision: Decision;
+  reasons: Reason[];
+  cure?: boolean;
+  children?: ComponentChildren;
+}) {
+  const { decision, reasons, cure } = props;
+  // The contract books what officers refuse under the code that held it, which is not their reason.
+  const refused = sum(reasons.filter(({ hold }) => hold).map(({ amount }) => amount));
+  const isReviewed = !isOpen(decision) || refused.count > 0n;
+  const past = reasons.filter(({ hold }) => hold && isReviewed);
   return (
     <>
-      {props.reasons.map((one) => (
-        <Code key={one.code} code={one.code} cost={cost(one)} cure={props.cure} />
-      ))}
+      {reasons
+        .filter((one) => !past.includes(one))
+        .map(({ code, hold, amount }) => (
+          <Code
+            key={code}
+            code={code}
+            cost={hold ? t("care.reason.waits") : format.amount(amount)}
+            cure={cure}
+          />
+        ))}
+      {refused.count > 0n && (
+        <div class="code">
+          <p>
+            <span>{t("care.review.refused")}</span>
+            <strong>{format.amount(refused)}</strong>
+          </p>
+        </div>
+      )}
+      {props.children}
+      {past.length > 0 && (
+        <details>
+          <summary>{t("care.review.why")}</summary>
+          {past.map(({ code }) => (
+            <Code key={code} code={code} />
+          ))}
+        </details>
+      )}
     </>
   );
 }

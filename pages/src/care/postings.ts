@@ -3,10 +3,15 @@ import type { Json } from "concordat";
 import { knownName, loadNames } from "../shell/names";
 import { isKindOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { t, type Word } from "../shell/words";
 import { period, spelled } from "./durations";
 
 type Credit = { holder: string; from: string; before: string; minutes: number | bigint };
+
+const TITLES: Record<string, Word> = {
+  confirm: "care.posting.review",
+  confirm_correction: "care.posting.corrected",
+};
 
 /** Returns a function, so that the title follows a change of language. */
 export async function careTitle(contract: string, position: bigint) {
@@ -19,7 +24,7 @@ export async function careTitle(contract: string, position: bigint) {
   const { holder, from, before, minutes } = row as Credit;
   await loadNames(contract);
   return () =>
-    t(outcome.action === "confirm" ? "care.posting.review" : "care.posting", {
+    t(TITLES[outcome.action] ?? "care.posting", {
       holder: knownName(holder, contract),
       period: period(from, before),
       hours: spelled(BigInt(minutes)),

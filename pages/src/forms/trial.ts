@@ -31,6 +31,8 @@ export interface Tried {
   legalDate?: string;
   /** Absent: this signer may not try it. */
   told?: Told;
+  /** Of each event of a batch, as far as it came. */
+  each: Told[];
 }
 
 /** For dry runs. With a true signature, the node that is asked could record the request. */
@@ -46,9 +48,11 @@ export async function trial(act: Act): Promise<Tried> {
   const tried = await request.simulate({ language: language() }).catch((error) => {
     if (!(error instanceof Refused)) throw error;
   });
-  const own = tried?.events.findLast(({ timer }) => !timer); // a batch ends at its rejection
+  const own = tried?.events.filter(({ timer }) => !timer) ?? [];
+  const each = own.map((event) => toldOf(event.outcome, act.args, true, event));
   return {
     legalDate: day === undefined ? undefined : dateOf(day),
-    told: own && toldOf(own.outcome, act.args, true, own),
+    told: each.at(-1), // a batch ends at its rejection
+    each,
   };
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Amount } from "concordat";
 import { showScheme } from "pages/care/contracts";
-import { copyEntries, forecast, nextMonth, overlap, periodsOf } from "pages/care/months";
+import { copyEntries, forecast, nextMonth, overlap, periodsOf, sharesOf } from "pages/care/months";
 import { addMonths, daysOf, ranges } from "pages/community/calendar";
 
 const JANUARY = { from: "2024-01-01", before: "2024-02-01" };
@@ -54,4 +54,15 @@ test("a budget runs out on the first day that it cannot pay", () => {
 
 test("consecutive days are joined", () => {
   assert.equal(ranges([1, 2, 3, 7].map((day) => `2024-01-0${day}`)), "1–\u20603, 7");
+});
+
+test("each day goes to the budget that covers it, unless budgets run side by side", () => {
+  const old = { id: "old", from: "2024-01-03", before: "2024-01-15" };
+  const next = { id: "next", from: "2024-01-15", before: "2025-01-01" };
+  const entries = ["2024-01-02", "2024-01-14", "2024-01-15"].map((day) => ({ day }));
+  const shares = (budgets, some) =>
+    sharesOf(budgets, some).map(({ budget, lines }) => [budget.id, lines.length]);
+  assert.deepEqual(shares([next, old], entries), [["old", 2], ["next", 1]]);
+  assert.deepEqual(shares([old, next], entries.slice(2)), [["next", 1]]);
+  assert.deepEqual(shares([old, { ...next, from: "2024-01-10" }], entries), []);
 });

@@ -1,0 +1,126 @@
+/** Reports of mistakes and corrections of claims. Earlier versions of the contract have neither. */
+import { Amount, type Ledger } from "concordat";
+import { gather } from "../shell/load";
+import { type Claim, type Entry, type Line, rowsIfDeclared } from "./books";
+import { CARE } from "./contracts";
+
+export interface Report {
+  id: string;
+  by: string;
+  day: string;
+  reason: string;
+  state: "open" | "corrected" | "declined";
+  /** Why it was declined. */
+  answer?: string;
+  answered?: string;
+}
+
+/** What the caregiver is due for a claim, from the budget and own money together. */
+export interface Change {
+  before: Amount;
+  after: Amount;
+  /** The part of a decrease that had gone to the bank. Below zero: an increase that offsets it. */
+  overpaid?: Amount;
+}
+
+export interface Correction extends Change {
+  id: string;
+  no: bigint;
+  day: string;
+  reason: string;
+}
+
+/** A correction that waits for a second officer. */
+export interface Draft extends Change {
+  id: string;
+  no: bigint;
+  first: string;
+  first_of: string;
+  budget: string;
+  reason: string;
+}
+
+export type DraftLine = Pick<Line, "day" | "filed" | "minutes" | "rate" | "code">;
+
+export interface History {
+  reports: Report[];
+  /** Those of one claim are in order. */
+  corrections: Correction[];
+}
+
+/** Of one claim, or of all that the visitor may read. */
+export async function historyOf(id?: string, by?: Ledger): Promise<History> {
+  const keys = id === undefined ? [] : [id];
+  const [reports, corrections] = await Promise.all([
+    rowsIfDeclared<Report>(CARE, "report", keys, by),
+    rowsIfDeclared<Correction>(CARE, "correction", keys, by),
+  ]);
+  return { reports, corrections };
+}
+
+/** From a row among the effects of an event. */
+export function changeOf({ before, after, overpaid }: Record<string, unknown>): Change {
+  return {
+    before: new Amount(`${before}`),
+    after: new Amount(`${after}`),
+    overpaid: overpaid === undefined ? undefined : new Amount(`${overpaid}`),
+  };
+}
+
+/** The codes that a correction applies again. */
+const REPEATED_CODES = ["R07", "R08", "R09", "R11", "R13"];
+
+interface Known {
+  claim: Pick<Claim, "by" | "status">;
+  lines: Line[];
+  /** Of an objection. */
+  ground?: string;
+  /** The budget cuts hours above those agreed, instead of having them reviewed. */
+  cutsHours: boolean;
+  /** The kind of care by day. */
+  kinds: Map<string, string>;
+}
+
+/**
+ * The arguments of a correction that changes nothing. A correction does not repeat a review, so
+ * hours that officers have removed are left out, and their exceptions are listed in `allow`.
+ */
+export function unchangedDays({ claim, lines, ground, cutsHours, kinds }: Known) {
+  const isReviewed = claim.by.length > 0;
+  const wasContested = claim.status === "revised" || ground !== undefined;
+  const isCutAgain = ({ code = "" }: Line) =>
+    REPEATED_CODES.includes(code) && (code !== "R11" || cutsHours);
+  const isException = (line: Line) =>
+    isReviewed && isCutAgain(line) && line.minutes > 0n && (line.code !== "R11" || wasContested);
+  const [usualKind] = kinds.values();
+  const days: Partial<Entry>[] = lines.map((line) => ({
+    day: line.day,
+    minutes: isReviewed && !isCutAgain(line) ? line.minutes : line.filed,
+    rate: line.asked,
+    care: kinds.get(line.day) ?? usualKind,
+  }));
+  return {
+    lines: days.filter(({ minutes }) => minutes !== 0n),
+    allow: lines.filter(isException).map(({ day, minutes }) => ({ day, minutes })),
+  };
+}
+
+/**
+ * The kind of care by day. Only the record of the filing has it, and the budget's postings of that
+ * day lead to the record. Empty if the filing took nothing from this budget.
+ */
+export async function kindsFiled(claim: Claim, ledger: Ledger): Promise<Map<string, string>> {
+  const day = claim.filed ?? claim.decided;
+  const days = { since: day, until: day };
+  const postings = await gather(ledger.statement(CARE, "held", [claim.budget], days));
+  const accounts = [[CARE, "held", claim.budget] as const];
+  for (const { position, amount } of postings) {
+    if (amount.count <= 0n) continue;
+    const range = { accounts, fromPosition: position, follow: false };
+    const [entry] = await gather(ledger.watch(range), 1);
+    const { agreement_id, no, attempt, lines } = entry?.args ?? {};
+    if (`${agreement_id}/${no}/${attempt}` !== claim.id) continue;
+    return new Map((lines as { day: string; care: string }[]).map((it) => [it.day, it.care]));
+  }
+  return new Map();
+}
