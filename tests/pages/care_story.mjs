@@ -453,10 +453,11 @@ async function corrections(officers, mother) {
   await report(mother, "De eerste zaterdag was 5 uur");
 
   const more = first.t("care.change.more", { amount: euros(96) });
+  const payable = await balanceOf(`payable[${LINDE}]`, LINDE); // Daan's claim was decided later
   await home(first);
   await first.press("care:event.correct_claim");
   await correct(officers, "37-up", { hours: "5", reason: "Twee uur te weinig ingevuld", effect: more });
-  assert.equal(await balanceOf(`payable[${LINDE}]`, LINDE), 96);
+  assert.equal(await balanceOf(`payable[${LINDE}]`, LINDE), payable + 96);
 
   const less = first.t("care.change.less", { amount: euros(24) });
   const claims = await rowsOf(OFFICE, CARE, "claim");
