@@ -141,6 +141,7 @@ def test(bench: harness.Bench, args: object) -> None:
         needs_level(bench, grown)
         names_released(bench, "0.1")
         bench.raise_level()
+        bench.wait_migrated()  # a paused node would still report level 1
         names_released(bench, "0.2")
         names_released(bench, "0.3")
     bench.run("contract", "deploy", grown)

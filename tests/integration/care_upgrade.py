@@ -2,6 +2,7 @@
 """Care contracts of release 0.3 with a paid and an open claim are upgraded. The paid claim is
 corrected both ways and recovered, and a repaired template reaches the open one."""
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -40,7 +41,7 @@ def file_claims(story):
     """Returns a paid claim of 270.00 EUR with its lines, and one that a wrong rate has cut."""
     for template in TEMPLATES:
         settings = (story.files / f"{template}.yaml").read_text(encoding="utf-8")
-        settings = settings.replace(f"  care.pgb: {CARE}\n", "")
+        settings = re.sub(r"(?m)^(  care\.pgb|exact_reads): .*\n", "", settings)
         story.deploy(f"released/0.3/{template}", story.write(f"old-{template}.yaml", settings))
     since, before = care.month(story, -1), care.month(story, 0)
     story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind="formal", rate="6 EUR/h",

@@ -54,7 +54,8 @@ def main(bench, _args):
           "an edited copy is not replaced")
 
     bench.raise_level()
-    bench.run("contract", "deploy", OFFICE)
+    for office in RELEASED.parent / "0.3" / "care-office.rules", OFFICE:
+        bench.run("contract", "deploy", str(office))
     check(NOTICE in bench.run("contract", "deploy", RECOVERY).stderr
           and bench.run("contract", "get", "care.recovery").stdout
           == (RELEASED / "care-recovery.rules").read_text(encoding="utf-8"),

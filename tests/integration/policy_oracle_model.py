@@ -77,7 +77,7 @@ def care_recovery(w, t, _h):
 
 def ballot(_w, _t, _h):
     yield ("table election option trustee ballot_box message roll ballot discarded reported "
-           "holiday, argument cast", EVERYBODY)
+           "holiday paper_count, argument cast count_paper", EVERYBODY)
 
 
 def care(w, t, h):
@@ -127,8 +127,8 @@ def certificates(_w, t, h):
 
 
 def community(_w, t, h):
-    yield "table energy_price member_fee monthly_fee surplus_price closed series", EVERYBODY
-    yield "table vat producer_vat fee_exempt", EVERYBODY
+    yield ("table energy_price member_fee monthly_fee surplus_price vat producer_vat fee_exempt "
+           "closed series", EVERYBODY)
     yield "table meter_price", to(lambda x: t["point"]["used", x.meter].owner)
     yield "table reading curve daily", to(lambda x: t["point"][x.side, x.meter].owner)
     yield ("table monthly tariff stay", to(lambda x: t["point"]["used", x.meter].owner),
@@ -176,7 +176,7 @@ def mandates(w, t, _h):
            to(lambda x: t["attestation"][x.id, ].holder, w.guards),
            to(lambda x: t["attestation"][x.id, ].agent),
            to(lambda x: t["attestation"][x.id, ].issuer), to(successor))
-    yield "table attestation", to(successor)
+    yield "table attestation", to(lambda x: successor(x) and t["successor"][x.type, x.issuer].who)
 
 
 def market(_w, t, h):
