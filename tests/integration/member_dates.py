@@ -154,6 +154,8 @@ def consumer_prices(c: Office) -> None:
     check(send("1;AT0001;;\n")[0][:2] == (own, None) and invoiced() < usual, "it ends next month")
     equal(send("1;AT0001;;2023-01-01\n"), [(own, None, "2023-01-01")], "or from the past")
     equal(invoiced(), usual, "the community's price is back")
+    equal([len(send("1;AT0001;9;\n")) for _ in range(2)], [1, 0], "next month's price stays")
+    send("1;AT0001;;\n")
     check("statutes" in send("5;AT0005;700;\n", code=2), "a newcomer's price is checked first")
     check("first of a month" in send("1;AT0001;7;2023-01-14\n", code=2), "and so is the day")
     equal(send("5;AT0005;7;\n", "--check"), [(None, own, "2023-01-01")], "hers applies at once")
@@ -181,6 +183,7 @@ def opening_balances(c: Office) -> None:
           "a debt is not skipped with its row")
     send("12,50", "12,5", "31.12.2022")
     equal(send("12,50", "", "") + send("", "", ""), [], "a repeated or missing balance stays")
+    equal(send("12,50", "", "", "--remove-missing"), [], "a repeated one is not missing")
     equal(recorded(), [("2022-12-31", "12.50 EUR")], "a former member's debt counts once")
     [change] = send("-1.200,00", "", "", "--arg=opening_day=2023-01-01")
     equal((change["old"], change["old_since"], change["new"]),

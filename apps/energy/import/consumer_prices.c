@@ -193,6 +193,14 @@ static err plan_dated(struct pricing *p, const struct listed_price *row,
 
 /* ---- rows ---- */
 
+/* One after all of the meter's prices, so that a trial changes a row. */
+static int32_t unused_month(const struct pricing *p, const struct listed_price *row)
+{
+    const struct recorded_price *newest = map_get(&p->recorded, bytes_text(row->meter));
+    const int32_t last = row->since > p->coming_month ? row->since : p->coming_month;
+    return next_month(newest != NULL && newest->since > last ? newest->since : last);
+}
+
 static err plan_row(struct pricing *p, const struct import_row *from)
 {
     struct list_import *m = p->import;
@@ -209,7 +217,7 @@ static err plan_row(struct pricing *p, const struct import_row *from)
     }
     if (row->price != NULL) { /* the contract checks it, and gives it the ledger's notation */
         struct member_outcome outcome;
-        TRY(member_trial_run(p->trial, event_of(row, p->coming_month), &outcome));
+        TRY(member_trial_run(p->trial, event_of(row, unused_month(p, row)), &outcome));
         if (outcome.malformed) {
             find_fault(&m->findings, &row->at, bytes_text(row->price),
                        "expected a consumer price such as 0.095 EUR/kWh, with at most 5 decimals");

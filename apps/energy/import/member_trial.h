@@ -23,7 +23,7 @@ struct member_event {
 struct member_outcome {
     bool accepted;
     bool malformed;    /* an argument has not its type; the caller reports which cell that is */
-    const char *value; /* of the field, in the ledger's notation and the import's arena; or NULL */
+    const char *value; /* of the field, in the ledger's notation; NULL if its row is unchanged */
 };
 
 /* After member_list_compare. The caller frees *ret either way. DENIED, TIMEOUT. */

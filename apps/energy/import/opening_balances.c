@@ -96,8 +96,10 @@ static err read_row(struct opening *o, const struct import_row *row)
         account->at = row->at;
     }
     if (cell != NULL && !is_zero(cell)) {
-        const int32_t any_day = account->recorded != NULL ? account->recorded->day : o->today;
-        TRY(member_trial_run(o->trial, event_of(account, cell, any_day), &amount));
+        /* For the ledger's notation. Unlike an opening balance, a sale always changes a row. */
+        const struct member_event probe = event_of(account, cell, o->today);
+        json_object_set_new(probe.args, "kind", json_string("sale"));
+        TRY(member_trial_run(o->trial, probe, &amount));
     }
     if (amount.malformed) {
         find_fault(&m->findings, &row->at, session_text(cell),
