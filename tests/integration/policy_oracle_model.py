@@ -108,8 +108,8 @@ def care(w, t, h):
            *involved(lambda x: t["claim"][x.id, ].budget))
     yield ("argument submit", to(lambda x: t["budget"][x.budget_id, ].holder, w.mandated),
            anyone(w.serves))
-    yield "table monthly", to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder,
-                              w.mandated)
+    yield ("table monthly timesheet",
+           to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder, w.mandated))
     yield ("table budget monthly week daily draft draft_line, argument correct_claim",
            anyone(w.serves))
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
