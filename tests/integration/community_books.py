@@ -157,6 +157,7 @@ def statements(c):
         "Payment reminder", "Altbestand", "Write-off: =Kulanz", "Your payment", "Our reminder of",
         "Please transfer €58.00 by", c.bills("2022-Q4")[late]["bought"][0]["number"])),
         "the reminder has the entries since the oldest debt, and the deadline")
+    check("01/10/2022 – 31/12/2022" in text, "an invoice's line has its period")
     check(letters(c, "--overdue") == reminders, "it is reprinted from the archive")
     text = text_of(letters(c, "--member", c.party(4))[c.party(4)])
     check("is under way" in text and "Please transfer" not in text

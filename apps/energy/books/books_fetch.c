@@ -117,12 +117,16 @@ static void on_document(void *ctx, struct table_row *row)
     }
     struct revision *r = arena_new(f->arena, 1, sizeof *r);
     const struct contact recipient = {.party = p->party, .name = p->name};
+    const int64_t months = field_int(row, "months");
+    const struct seller_period period = {
+        field_day(row, "period"), months == 3 || months == SELLER_MONTHS_MAX ? (int32_t)months : 1};
     r->invoice = (struct invoice){.self_billed = strcmp(field_text(row, "side"), "made") == 0,
                                   .number = copy_field(f, row, "number"),
                                   .corrects = copy_field(f, row, "cites"),
                                   .issued = field_day(row, "issued"),
                                   .due = field_day(row, "due"),
-                                  .first = field_day(row, "period"),
+                                  .first = period.first,
+                                  .last = seller_month(period, period.months) - 1,
                                   .net = field_money(row, "net"),
                                   .tax = field_money(row, "tax")};
     *(r->invoice.self_billed ? &r->invoice.seller : &r->invoice.buyer) = recipient;
