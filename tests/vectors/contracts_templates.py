@@ -287,6 +287,19 @@ def kinds_of_tax():
         refused(cause, "tax", {"name": "a", "terms": {"kinds": kinds}})
 
 
+def laws_of_care():
+    laws = {"laws": "SGB XI | SGB IX"}
+    new("care-office", {"name": "care.office", "terms": laws}, out="office.rules")
+    new("care", {"name": "a", "terms": laws})
+    assert "Wlz" not in read("office.rules") + read("out.rules")
+    terms = {"holder": "anna", "since": "2026-01-01", "before": "2027-01-01", "amount": "100 EUR",
+             "any_period": False, "short": "full", "late": "hold", "hours": "cut"}
+    grants = [{"event": "grant", "by": ["gemeente.dam"], "now": "2026-02-01T10:00:00Z",
+               "args": {"id": law, "law": law, **terms}} for law in ("SGB XI", "Wlz")]
+    ends = [result["outcome"]["end"] for result in results("out.rules", grants)]
+    assert ends == ["accepted", "rejected"], ends
+
+
 def omitted_role():
     """The sample's controller gets no role in a market whose settings do not name one."""
     older = {"name": "a", "parties": {"operator": "hill.office"}}
@@ -306,6 +319,7 @@ def main():
     no_injection()
     zone_and_currency()
     kinds_of_tax()
+    laws_of_care()
     omitted_role()
     stable_output()
     upgrades()
