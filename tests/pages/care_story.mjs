@@ -124,6 +124,8 @@ async function agreement(mother, office) {
   await office.choose("arg.kind", "informal");
   await office.enter("documents:arg.rate", "20");
   await office.choose("forms.row", "Begeleiding");
+  await office.press("forms.add");
+  await office.choose(office.getByRole("combobox", { name: office.t("forms.row", { no: 2 }) }), "Verpleging");
   await office.enter("care.field.monthly", "6");
   await send(office, "06-agree");
   stage.ok("an agreement is registered under a label in use, and approved from the work list");
@@ -189,7 +191,14 @@ async function refusedInPart(bram, mother, father) {
   await expect(box(bram, copied)).toBeChecked();
   await bram.press(box(bram, dayOf(month, 25)));
   await bram.press("care.hours.exceptions");
-  await bram.enter(bram.getByRole("textbox", { name: dayName(dayOf(month, 25)) }), "4:30");
+  const day = dayName(dayOf(month, 25));
+  const textbox = (name) => bram.getByRole("textbox", { name, exact: true });
+  const nursing = textbox(bram.t("care.hours.other.field", { care: "Verpleging", day }));
+  await bram.enter(textbox(day), "4:30");
+  await bram.enter(nursing, "4:30");
+  await bram.press("forms.check");
+  await bram.sees("care.hours.other.range");
+  await bram.enter(nursing, "1");
   await bram.sees("care.hours.above");
   await look(bram, "11-copied");
   await handOver(bram);
@@ -197,6 +206,7 @@ async function refusedInPart(bram, mother, father) {
   await home(mother);
   await mother.press("care.check");
   await mother.sees("care:code.R11");
+  await mother.sees("care.hours.other", { day, hours: "1 uur", care: "Verpleging" });
   await look(mother, "12-cut");
   await approve(mother);
   await home(bram);
@@ -216,26 +226,6 @@ async function refusedInPart(bram, mother, father) {
   stage.ok("a copied month with extra hours is cut by 90.00, and the second parent objects");
 }
 
-async function recover(first, second) {
-  for (const contract of [CARE, DOCUMENTS, RECOVERY]) {
-    await first.go(`#/cases/${contract}/check`);
-    await first.sees("cases.valid");
-  }
-  await first.go(`#/cases/${CARE}`);
-  await first.sees("care:view.decided");
-  await look(first, "18-decided");
-  await first.go(`#/cases/${RECOVERY}`);
-  await first.press("care-recovery:event.propose");
-  await first.choose("care-recovery:arg.debtor", "Noor de Vries");
-  await first.enter("arg.amount", "45");
-  await first.press("care-recovery:choice.double");
-  await send(first, "18-recovery");
-  await home(second);
-  await second.press("care-recovery:event.decide");
-  await second.press("forms.yes");
-  await send(second, "18-recovery-decision");
-}
-
 async function decide(first, second) {
   await first.sees("Daan Visser");
   await look(first, "16-work-list");
@@ -248,8 +238,14 @@ async function decide(first, second) {
   await second.press(linkBeside(second, "Noor de Vries", "care:event.confirm"));
   await sign(second, "18-confirm");
   await second.sees("care.status.revised");
-  await recover(first, second);
-  stage.ok("two officers allow three of the hours, and decide a recovery");
+  for (const contract of [CARE, DOCUMENTS, RECOVERY]) {
+    await first.go(`#/cases/${contract}/check`);
+    await first.sees("cases.valid");
+  }
+  await first.go(`#/cases/${CARE}`);
+  await first.sees("care:view.decided");
+  await look(first, "18-decided");
+  stage.ok("two officers allow three of the hours");
 }
 
 /** An order that is withdrawn first: the advice of the next one must still list its claims. */
@@ -326,8 +322,6 @@ async function pay(bram, mother) {
   await payer.press("community.book");
   await payer.sees("community.recorded");
   await step(stage, payer, "care-22-statement");
-  await sharedAccount(payer, /<IBAN>(\w+)/.exec(xml)[1]);
-  await payer.context().close();
   for (const page of [mother, bram]) {
     await home(page);
     await page.sees("care.payout.paid", { amount: euros(180) });
@@ -341,6 +335,7 @@ async function pay(bram, mother) {
   await bram.sees("care.posting", { holder: "Noor de Vries", hours: "6 uur" });
   await look(bram, "24-account");
   stage.ok("300.00 is in the bank file and the advice, and both sides see it paid");
+  return { payer, iban: /<IBAN>(\w+)/.exec(xml)[1] };
 }
 
 /** The bank's MT940 statement for a file of transfers. */
@@ -355,7 +350,7 @@ function statementOf(xml) {
 }
 
 /** Funding, a fee and a repaid recovery on the account that care and recoveries share. */
-async function sharedAccount(payer, iban) {
+async function sharedAccount({ payer, iban }) {
   const later = Date.now() + 3 * 86_400_000; // today's payouts are on another statement
   const day = new Date(later).toISOString().slice(2, 10).replaceAll("-", "");
   const [debtor] = /p-[0-9a-f]{6}/.exec(await stage.run("rows", RECOVERY, "recovery", as(PAYER)));
@@ -388,6 +383,7 @@ async function sharedAccount(payer, iban) {
   assert.match(await balance(`${CARE}/office_money[fees]`), /-7\.00 EUR/);
   assert.match(await balance(`${RECOVERY}/bank`), /-5\.00 EUR/);
   stage.ok("one statement serves care and recoveries; funding is booked and corrected");
+  await payer.context().close();
 }
 
 async function removeDay(first, second) {
@@ -490,6 +486,30 @@ async function corrections(officers, mother) {
   await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
   await mother.sees("care.report.corrected");
   stage.ok(`paid claims are corrected by +96.00 and -24.00; the parent sees why, and ${now} left`);
+}
+
+async function recover(first, second) {
+  const open = async () => {
+    await first.go(`#/cases/${CARE}`);
+    await first.press("care:event.recover");
+  };
+  await open();
+  await expect(first.field("arg.amount")).toHaveValue(/^24,00/);
+  await first.choose("care-recovery:arg.debtor", "Noor de Vries");
+  await first.press("care-recovery:choice.error");
+  await first.enter("arg.amount", "25");
+  await first.press("forms.check");
+  await first.sees("te veel is betaald");
+  await first.press("forms.change");
+  await first.enter("arg.amount", "24");
+  await send(first, "41-recovery");
+  await home(second);
+  await second.press("care-recovery:event.decide");
+  await second.press("forms.yes");
+  await send(second, "41-recovery-decision");
+  await open();
+  await first.sees("care.recover.done");
+  stage.ok("two officers ask back the overpaid 24.00, and no more");
 }
 
 async function budgets(office, parents) {
@@ -634,9 +654,11 @@ async function test(given) {
   const officers = [await enter("officer"), await enter("second officer")];
   await decide(...officers);
   await failedOrder(mother);
-  await pay(bram, mother);
+  const bank = await pay(bram, mother);
   await removeDay(...officers);
   await corrections(officers, mother);
+  await recover(...officers);
+  await sharedAccount(bank);
   for (const page of officers) await page.context().close();
   await predictedRefusal(mother, await budgets(office, [mother, father]));
   await twoBudgets(mother);

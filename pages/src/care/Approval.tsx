@@ -11,7 +11,13 @@ import { type Claim, isAlive, one, type Timesheet, takes } from "./books";
 import { Month } from "./Calendar";
 import { CARE } from "./contracts";
 import { period } from "./durations";
-import { type Engagement, engagementOf, isPending, numbersFor } from "./engagement";
+import {
+  daysAsArguments,
+  type Engagement,
+  engagementOf,
+  isPending,
+  numbersFor,
+} from "./engagement";
 import { overlap, sharesOf } from "./months";
 import { About } from "./names";
 import { Asked, budgetName, Doing, Go, type Screen } from "./parts";
@@ -19,7 +25,7 @@ import { Approved, Signing } from "./Signing";
 
 type Props = Omit<ComponentProps<typeof Signing>, "event" | "parts"> & {
   of: Engagement;
-  sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines" | "other_care">;
+  sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines">;
 };
 
 /** `splits`: the contract takes a claim for each of two budgets in one period. */
@@ -36,9 +42,8 @@ function ByBudget({ of, sheet, splits, ...signing }: Props & { splits: boolean }
       : [{ id: budget, name: "", lines: sheet.lines }];
   const numbers = numbersFor(of.claims, from, filings.length);
   const parts = filings.map(({ id, name, lines }, index) => {
-    const other = sheet.other_care?.filter(({ day }) => lines.some((it) => it.day === day));
     const ids = { agreement_id: of.terms.id, budget_id: id, ...numbers[index] };
-    const days = { lines, ...(splits && other && { other_care: other }) };
+    const days = daysAsArguments(lines, splits);
     return { name, args: { ...ids, since: from, before, handed_over, ...days } };
   });
   return (

@@ -83,6 +83,11 @@ export function totalOf(entries: Entry[]): string {
 export function Month({ span, entries }: { span: Span; entries: Entry[] }) {
   const texts = new Map(entries.map(({ day, minutes }) => [day, hours(minutes)]));
   const kinds = entries.map(({ care, rate }) => `${careName(care)}, ${hourlyRate(rate)}`);
+  const others = entries.flatMap(({ day, others = [] }) =>
+    others.map(({ minutes, care }) =>
+      t("care.hours.other", { day: dayName(day), hours: spelled(minutes), care: careName(care) }),
+    ),
+  );
   return (
     <>
       <Calendar span={span} textOf={(day) => texts.get(day)} />
@@ -91,6 +96,9 @@ export function Month({ span, entries }: { span: Span; entries: Entry[] }) {
         <br />
         {[...new Set(kinds)].join("; ")}
       </p>
+      {others.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
     </>
   );
 }

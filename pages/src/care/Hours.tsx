@@ -13,7 +13,7 @@ import type { Entry } from "./books";
 import { Month } from "./Calendar";
 import { CARE } from "./contracts";
 import { period } from "./durations";
-import { type Engagement, engagementOf, entriesOf } from "./engagement";
+import { daysAsArguments, type Engagement, engagementOf, entriesOf } from "./engagement";
 import { HoursForm, type Typed, typedOf } from "./HoursForm";
 import type { Period } from "./months";
 import { About } from "./names";
@@ -71,7 +71,9 @@ function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: Steps
         <Signing
           {...common}
           event="hand_over"
-          parts={[{ args: { agreement_id: of.terms.id, since: span.from, lines } }]}
+          parts={[
+            { args: { agreement_id: of.terms.id, since: span.from, ...daysAsArguments(lines) } },
+          ]}
         />
       ) : (
         <ClaimSigning {...common} of={of} sheet={{ ...span, handed_over: received, lines }} />

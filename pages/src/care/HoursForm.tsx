@@ -12,7 +12,8 @@ import { type Engagement, entriesOf } from "./engagement";
 import { copyEntries, daysOf, type Period } from "./months";
 import { careName } from "./parts";
 
-type Work = { hours: string; care: string };
+/** `others`: by kind of care, how many of the hours were of that kind instead. */
+type Work = { hours: string; care: string; others?: Record<string, string> };
 
 /** `days` has the ticked ones, each with what differs from the usual. */
 export type Typed = Work & { days: Record<string, Partial<Work>>; received?: string };
@@ -23,32 +24,56 @@ function commonest(texts: string[]): string {
 }
 
 export function typedOf(entries: Entry[]): Typed {
-  const all = entries.map(({ day, minutes, care }) => ({ day, hours: hours(minutes), care }));
+  const all = entries.map(({ day, minutes, care, others = [] }) => ({
+    day,
+    hours: hours(minutes),
+    care,
+    others: Object.fromEntries(others.map((part) => [part.care, hours(part.minutes)])),
+  }));
   const usual = {
     hours: commonest(all.map((it) => it.hours)),
     care: commonest(all.map((it) => it.care)),
   };
-  const own = (it: Work, key: keyof Work) => (it[key] === usual[key] ? {} : { [key]: it[key] });
-  const days = all.map((it) => [it.day, { ...own(it, "hours"), ...own(it, "care") }]);
+  const own = (it: Work, key: keyof typeof usual) =>
+    it[key] === usual[key] ? {} : { [key]: it[key] };
+  const days = all.map((it) => [
+    it.day,
+    { ...own(it, "hours"), ...own(it, "care"), others: it.others },
+  ]);
   return { ...usual, days: Object.fromEntries(days) };
 }
 
 const agreed = ({ terms: { functions } }: Period, care: string) =>
   functions.includes(care) ? care : (functions[0] ?? "");
 
+const otherKinds = (span: Period, work: Work) =>
+  span.terms.functions.filter((care) => care !== agreed(span, work.care));
+
+function readOthers(work: Work, span: Period, total: bigint): Entry["others"] {
+  const others = otherKinds(span, work)
+    .map((care) => ({ care, minutes: typedMinutes(work.others?.[care]?.trim() || "0") }))
+    .filter(({ minutes }) => minutes > 0n);
+  if (others.reduce((all, { minutes }) => all + minutes, 0n) >= total) {
+    throw new UserError(t("care.hours.other.range", { hours: spelled(total) }));
+  }
+  return others;
+}
+
 function read(typed: Typed, span: Period, most: bigint): { entries: Entry[]; problem?: string } {
   const entries: Entry[] = [];
   for (const day of daysOf(span).filter((one) => one in typed.days)) {
     const work = { ...typed, ...typed.days[day] };
+    let field = typed.days[day]?.hours === undefined ? t("care.hours.usual") : dayName(day);
     try {
       const minutes = typedMinutes(work.hours);
       if (minutes === 0n || minutes > most) {
         throw new UserError(t("care.hours.range", { hours: spelled(most) }));
       }
-      entries.push({ day, minutes, rate: span.terms.rate, care: agreed(span, work.care) });
+      field = dayName(day);
+      const others = readOthers(work, span, minutes);
+      entries.push({ day, minutes, rate: span.terms.rate, care: agreed(span, work.care), others });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      const field = typed.days[day]?.hours === undefined ? t("care.hours.usual") : dayName(day);
       return { entries, problem: `${field}: ${error.message}` };
     }
   }
@@ -59,9 +84,11 @@ function WorkFields(props: {
   span: Period;
   day?: string;
   work: Work;
+  /** The day can have several kinds of care. */
+  isMixed?: boolean;
   onWork(change: Partial<Work>): void;
 }) {
-  const { span, day, work, onWork } = props;
+  const { span, day, work, isMixed, onWork } = props;
   const kind = labelOf({ contract: CARE, event: "submit" }, "care");
   return (
     <>
@@ -80,6 +107,17 @@ function WorkFields(props: {
           onValue={(care) => onWork({ care })}
         />
       )}
+      {day &&
+        isMixed &&
+        otherKinds(span, work).map((care) => (
+          <Field
+            key={care}
+            label={t("care.hours.other.field", { care: careName(care), day: dayName(day) })}
+            autocomplete="off"
+            value={work.others?.[care] ?? ""}
+            onValue={(text) => onWork({ others: { ...work.others, [care]: text } })}
+          />
+        ))}
     </>
   );
 }
@@ -110,7 +148,7 @@ export function HoursForm(props: {
 }) {
   const { of, span, typed, draft } = props;
   const { days } = typed;
-  const { entries, problem } = read(typed, span, of.dayMinutesMax);
+  const { entries, problem } = read(typed, span, of.takesWholeDays ? 1440n : 960n);
   const workOn = (day: string) => days[day] && { ...typed, ...days[day] };
   const texts = new Map(entries.map(({ day, minutes }) => [day, hours(minutes)]));
   const most = span.terms.minutes;
@@ -141,7 +179,8 @@ export function HoursForm(props: {
           const work = workOn(day);
           const onWork = (change: Partial<Work>) =>
             draft.edit({ days: { ...days, [day]: { ...days[day], ...change } } });
-          return work && <WorkFields key={day} {...{ span, day, work, onWork }} />;
+          const isMixed = of.takesWholeDays;
+          return work && <WorkFields key={day} {...{ span, day, work, isMixed, onWork }} />;
         })}
       </details>
       {props.children}

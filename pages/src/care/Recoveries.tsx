@@ -9,7 +9,7 @@ import { RECOVERY } from "./contracts";
 import { useNameOf } from "./names";
 import { Doing, Go, type Screen, StatusBadge } from "./parts";
 
-interface Recovery {
+export interface Recovery {
   ref: string;
   debtor: string;
   amount: Amount;

@@ -76,6 +76,8 @@ export interface Entry {
   minutes: bigint;
   rate: Amount;
   care: string;
+  /** Of these minutes, those that were another kind of care. */
+  others?: { minutes: bigint; care: string }[];
 }
 
 export interface Timesheet {
@@ -86,7 +88,6 @@ export interface Timesheet {
   caregiver: string;
   handed_over: string;
   lines: Entry[];
-  other_care?: { day: string }[];
   returned?: string;
   claim?: string;
 }
@@ -254,8 +255,8 @@ export interface Standing {
   takesHours: boolean;
   /** It has reports of mistakes, and corrections. */
   corrects: boolean;
-  /** The longest day that it accepts. */
-  dayMinutesMax: bigint;
+  /** It accepts days of up to 24 hours, with several kinds of care. */
+  takesWholeDays: boolean;
 }
 
 export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
@@ -279,7 +280,7 @@ export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standi
     payer: schema.events.find(({ name }) => name === "pay_in")?.signers?.parties[0] ?? "",
     takesHours: schema.events.some(({ name }) => name === "hand_over"),
     corrects: schema.events.some(({ name }) => name === "correct_claim"),
-    dayMinutesMax: schema.terms.some(({ name }) => name === "daily_minutes") ? 1440n : 960n,
+    takesWholeDays: schema.terms.some(({ name }) => name === "daily_minutes"),
   };
 }
 

@@ -13,7 +13,7 @@ export interface Engagement {
   /** By period, then attempt. */
   claims: Claim[];
   budgets: Budget[];
-  dayMinutesMax: bigint;
+  takesWholeDays: boolean;
 }
 
 /** All versions of one or all agreements; those of one agreement are in order. */
@@ -24,10 +24,26 @@ export async function versionsOf(...id: string[]): Promise<Agreement[]> {
 }
 
 export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]> {
-  type Row = Timesheet & { since: string; again?: string };
+  type Row = Timesheet & { since: string; again?: string; other_care?: Omit<Entry, "rate">[] };
   const all = await rowsIfDeclared<Row>(CARE, "timesheet", agreement);
-  // The holder's term runs from the latest handover.
-  return all.map((it) => ({ ...it, from: it.since, handed_over: it.again ?? it.handed_over }));
+  return all.map(({ other_care = [], ...sheet }) => ({
+    ...sheet,
+    from: sheet.since,
+    handed_over: sheet.again ?? sheet.handed_over, // the holder's term runs from the latest one
+    lines: sheet.lines.map((line) => ({
+      ...line,
+      others: other_care.filter(({ day }) => day === line.day),
+    })),
+  }));
+}
+
+/** The days as arguments of `hand_over` and `submit`. */
+export function daysAsArguments(entries: Entry[], withOtherCare = true) {
+  const lines = entries.map(({ day, minutes, rate, care }) => ({ day, minutes, rate, care }));
+  const parts = entries.flatMap(({ day, others = [] }) =>
+    others.map(({ minutes, care }) => ({ day, minutes, care })),
+  );
+  return withOtherCare && parts.length > 0 ? { lines, other_care: parts } : { lines };
 }
 
 export function isClaimed(agreement: string, span: Span, claims: Claim[]): boolean {
@@ -41,7 +57,7 @@ export const byPeriod = (a: Claim, b: Claim) =>
   a.from.localeCompare(b.from) || a.id.localeCompare(b.id, "en", { numeric: true });
 
 export async function engagementOf(id: string, standing: Standing): Promise<Engagement> {
-  const { today, dayMinutesMax } = standing;
+  const { today, takesWholeDays } = standing;
   const [versions, sheets, all, budgets] = await Promise.all([
     versionsOf(id),
     timesheetsOf(id),
@@ -55,7 +71,7 @@ export async function engagementOf(id: string, standing: Standing): Promise<Enga
     terms,
     sheets,
     claims,
-    dayMinutesMax,
+    takesWholeDays,
     open: periodsOf(versions, today).filter((span) => !isClaimed(id, span, claims)),
     budgets: budgets.filter(({ holder }) => holder === terms.holder),
   };
@@ -72,8 +88,8 @@ export async function entriesOf({ sheets, claims }: Engagement, { from }: Span):
   const lines = await Promise.all(ids.map((id) => rows<Line>(CARE, "line", [id])));
   const byDay = new Map(lines.flat().map((line) => [line.day, line]));
   return [...byDay.values()].map(({ day, filed, asked }) => {
-    const { care = "" } = sheet?.lines.find((entry) => entry.day === day) ?? {};
-    return { day, minutes: filed, rate: asked, care };
+    const { care = "", others } = sheet?.lines.find((entry) => entry.day === day) ?? {};
+    return { day, minutes: filed, rate: asked, care, others };
   });
 }
 

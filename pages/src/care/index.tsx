@@ -22,6 +22,7 @@ import { End, Give, Mandates } from "./Mandates";
 import { Overview } from "./Overview";
 import type { Screen } from "./parts";
 import { Contest } from "./Recoveries";
+import { Recover } from "./Recovering";
 
 const TABS = { decide: Waiting, own: Overview, mandates: Mandates };
 
@@ -46,6 +47,7 @@ const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
   ["correct", Correct],
   ["recheck", ConfirmCorrection],
   ["drop", Drop],
+  ["recover", Recover],
   ["refund", Refund],
   ["agree", Agree],
 ]);
