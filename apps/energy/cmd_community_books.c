@@ -24,6 +24,7 @@ static const struct option OPTIONS[] = {
     {"out", "DIR", "write the tables to this directory, as CSV and as one workbook", false},
     {"journal", "FILE", "write the double-entry journal (CSV)", false},
     {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
+    {"summary", NULL, "with --json: leave out the entries", false},
     {"people", "FILE", "people list (CSV or .xlsx); default: the organiser's stored list", false},
     {"lang", "LANGUAGE", "language of the files: en, fr, nl or de; default: LANG", false},
     DIRECTORY_OPTION,
@@ -141,7 +142,10 @@ static void print_report(struct bookkeeping *k, const struct books_report *r, in
     if (k->given->json) {
         json_t *all = json_pack("{ss so sO}", "contract", k->law.name, "today",
                                 books_json_day(today), "files", k->files);
-        json_object_update_new(all, books_json(r, &k->chart, &k->locale));
+        json_object_update_new(all, books_json_summary(r, &k->chart, &k->locale));
+        if (!given_has(k->given, "summary")) {
+            json_object_set_new(all, "entries", books_json_entries(r, &k->chart, &k->locale));
+        }
         show_json_line(all);
         return;
     }

@@ -216,7 +216,7 @@ static const struct job JOBS[] = {
         {"monthly-fee", JOB_WORD, 0},
         {"shares", JOB_WORD, 0},
     }},
-    {"community-books", JOB_MANAGERS, "community books --json --out out", {
+    {"community-books", JOB_MANAGERS, "community books --json --summary --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"period", JOB_WORD, JOB_ARGUMENT},
         {"from", JOB_WORD, 0},

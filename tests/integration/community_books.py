@@ -135,6 +135,7 @@ def ranges_and_files(c):
     parts = [books(c, *words, "--lang=en", "--account=members=2000")
              for words in (["--to=2022-12-31"], ["2023"], ["--from=2024-01-01"])]
     equal([e for part in parts for e in part["entries"]], whole["entries"], "ranges add up")
+    equal(whole.keys() - books(c, "--summary").keys(), {"entries"}, "a summary has no entries")
     [journal] = (Path(name) for name in whole["files"] if name.endswith("journal.csv"))
     rows = list(csv.DictReader(journal.read_text("utf-8-sig").splitlines()))
     equal(sum(round(100 * (float(row["Debit (EUR)"]) - float(row["Credit (EUR)"])))

@@ -119,7 +119,12 @@ async function readBooks(stage, page) {
   await row(page, /Anna Huber.*€34\.80.*€25\.20/);
   await shows(page, "community.books.debts", "€49.20");
   await shows(page, "community.books.credits", "€20.00");
-  assert.match(readFileSync((await page.saved("community.bills.journal")).path, "utf8"), /-0318/);
+  const journal = async () => readFileSync((await page.saved("community.bills.journal")).path, "utf8");
+  assert.match(await journal(), /-0318/);
+  await page.press("community.books.numbers");
+  await page.enter(page.getByRole("textbox", { name: "Members", exact: true }), "2000");
+  await page.press("community.books.numbers.save");
+  await expect.poll(journal).toMatch(/,2000,Members,/);
   assert.match((await page.saved("community.bills.xlsx")).name, /^books-\d{4}\.xlsx$/);
 
   await page.choose("community.letters.kind", "reminders");

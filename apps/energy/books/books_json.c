@@ -76,13 +76,23 @@ static json_t *flow_json(const struct books_flow *flow, const char *added, const
                      (json_int_t)flow->closing);
 }
 
-json_t *books_json(const struct books_report *r, const struct journal_chart *chart,
-                   const struct locale *locale)
+json_t *books_json_entries(const struct books_report *r, const struct journal_chart *chart,
+                           const struct locale *locale)
+{
+    json_t *entries = json_array();
+    for (size_t i = 0; i < r->entries.count; i++) {
+        json_array_append_new(entries, entry_json(&r->entries.list[i], chart, locale));
+    }
+    return entries;
+}
+
+json_t *books_json_summary(const struct books_report *r, const struct journal_chart *chart,
+                           const struct locale *locale)
 {
     json_t *parties = json_array();
     json_t *vat = json_array();
     json_t *accounts = json_array();
-    json_t *entries = json_array();
+    json_t *names = json_object();
     for (size_t i = 0; i < r->balance_count; i++) {
         json_array_append_new(parties, balance_json(&r->balances[i]));
     }
@@ -90,16 +100,15 @@ json_t *books_json(const struct books_report *r, const struct journal_chart *cha
         json_array_append_new(vat, vat_json(locale->arena, &r->vat[i]));
     }
     for (enum journal_account i = 0; i < JOURNAL_ACCOUNTS; i++) {
+        json_object_set_new(names, journal_account_key(i),
+                            text_json(journal_account_name(locale, i)));
         if (r->accounts[i] != 0) {
             json_array_append_new(accounts, account_json(chart, i, r->accounts[i]));
         }
     }
-    for (size_t i = 0; i < r->entries.count; i++) {
-        json_array_append_new(entries, entry_json(&r->entries.list[i], chart, locale));
-    }
     return json_pack("{so so so so so so so so}", "from", books_json_day(r->range.first), "to",
                      books_json_day(r->range.last), "parties", parties, "vat", vat, "vat_due",
                      flow_json(&r->vat_due, "charged_cents", "paid_cents"), "bank",
-                     flow_json(&r->bank, "in_cents", "out_cents"), "accounts", accounts, "entries",
-                     entries);
+                     flow_json(&r->bank, "in_cents", "out_cents"), "accounts", accounts,
+                     "account_names", names);
 }

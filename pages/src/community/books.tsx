@@ -7,6 +7,7 @@ import { Card, Facts, Figure, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t, type Word } from "../shell/words";
+import { AccountNumbers, useAccountNumbers } from "./account-numbers";
 import { earlier, todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, runJob } from "./job";
@@ -30,6 +31,7 @@ interface Report {
   to: string;
   parties: OpenAmount[];
   vat: VatTotal[];
+  account_names: Record<string, string>;
   bank: Record<"opening_cents" | "in_cents" | "out_cents" | "closing_cents", number>;
 }
 
@@ -115,13 +117,17 @@ function BankMovement({ bank }: Pick<Report, "bank">) {
 export function Books({ of }: { of: Community }) {
   const [range, setRange] = useState<Range>({ period: todayIn(of).slice(0, 4) });
   const [people] = useList(`${of.name} people`);
+  const [numbers, setNumbers] = useAccountNumbers(of.name);
+  const account = Object.entries(numbers)
+    .map(([name, number]) => `${name}=${number}`)
+    .join("\n");
   const load = useLoad(
     () =>
       runJob<Report, object>(
         { name: "community-books", actions: [], of, as: visit() },
-        { options: { ...range, lang: language() }, files: filesOf("people", [people]) },
+        { options: { ...range, account, lang: language() }, files: filesOf("people", [people]) },
       ),
-    [range, people, language()],
+    [range, people, account, language()],
   );
   return (
     <>
@@ -140,6 +146,11 @@ export function Books({ of }: { of: Community }) {
                   <Said tone="warn" title={t("community.warnings")} lines={findings} />
                 )}
                 <Downloads files={files} />
+                <AccountNumbers
+                  names={report.account_names}
+                  numbers={numbers}
+                  onSave={setNumbers}
+                />
               </Card>
               <Vat of={of} totals={report.vat} from={report.from} to={report.to} />
               <OpenAmounts report={report} />
