@@ -463,6 +463,9 @@ err rules_args_from_json(const struct rules_program *program, struct bytes event
 bool rules_args_to_json(const struct rules_program *program, struct bytes event, struct bytes args,
                         struct buf *ret);
 
+/* Appends them as JSON without knowing their event. False: they are malformed or do not fit. */
+bool rules_args_print(struct bytes args, struct buf *out);
+
 /* ---- tests in the text, and streams of events against an own state ---- */
 
 struct rules_test_result {

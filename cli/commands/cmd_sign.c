@@ -12,6 +12,8 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 
+enum { ARGUMENT_TEXT_FACTOR = 6 }; /* a control character takes six bytes in JSON */
+
 static const struct option OPTIONS[] = {
     {"key", "FILE", "sign with this key file", true},
     {"as", "PARTY", "sign with this party's key from the profile: enedis, ledger.ville", true},
@@ -48,6 +50,19 @@ static void describe_args(json_t *j, struct bytes args, bool inner)
     }
 }
 
+/* All of them, with amounts, dates and lists; null if they are malformed or a name repeats. */
+static json_t *all_arguments(struct bytes args)
+{
+    struct buf text;
+    buf_init(&text, (size_t)ARGUMENT_TEXT_FACTOR * ENVELOPE_BYTES_MAX);
+    json_t *all = rules_args_print(args, &text)
+                      ? json_loadb((const char *)text.data, text.size,
+                                   JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL)
+                      : NULL;
+    buf_done(&text);
+    return all == NULL ? json_null() : all;
+}
+
 /* What one puts one's name to. */
 static json_t *describe(const struct body *b, uint32_t signatures)
 {
@@ -60,6 +75,9 @@ static json_t *describe(const struct body *b, uint32_t signatures)
                               show_text(e->action), "args_bytes", (int)e->args.size, "args_sha256",
                               show_hex(bytes_of(digest, sizeof digest)));
         describe_args(j, e->args, false);
+        if (!bytes_equal(e->contract, bytes_text("ledger"))) {
+            json_object_set_new(j, "arguments", all_arguments(e->args));
+        }
         json_array_append_new(events, j);
     }
     json_t *all =

@@ -6,7 +6,7 @@ import os
 
 import harness
 import lab_client
-from harness import check
+from harness import check, equal
 
 OFFICE, CITY = "zorgkantoor.midden", "gemeente.dam"
 
@@ -57,7 +57,9 @@ def main(bench, args):
     check(f"waits for the signature of {CITY}" in early.stdout, early.stdout.strip())
     again = bench.run("submit", path, code=(1, 2))
     check("NOT_A_SIGNER" in again.stderr, "sent too early it is refused")
-    bench.run("sign", path, "--as", CITY)
+    [shown] = json.loads(bench.run("sign", path, "--as", CITY).stdout)["events"]
+    equal(shown["arguments"], {"free_day": "2099-05-05", "name": "liberation"},
+          "the second signer sees every argument")
     one_less(bench, path)
     done = bench.run("submit", path)
     check("accepted" in done.stdout, "and with both signatures it is accepted")

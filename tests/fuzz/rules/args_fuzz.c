@@ -54,5 +54,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct rules_arg arg;
     while (more && !failed(rules_args_next(bytes_of(data, size), &at, &arg, &more))) {
     }
+    struct buf json;
+    buf_init(&json, (size_t)1 << 24);
+    (void)rules_args_print(bytes_of(data, size), &json);
+    buf_done(&json);
     return 0;
 }

@@ -258,6 +258,29 @@ static void test_host_fields(void **state)
     buf_done(&args);
 }
 
+static void test_print(void **state)
+{
+    static const char json[] =
+        "{\"b\":false,\"i\":-3,\"s\":\"a\\\"b\",\"y\":\"00ff\",\"d\":\"2026-07-01\","
+        "\"t\":\"2026-07-01T10:20:30Z\",\"u\":\"90s\",\"a\":\"300.50 EUR\",\"l\":[1,2],"
+        "\"r\":{\"k\":\"anna\",\"e\":\"0.001 Wh\"}}";
+    struct law law = law_compile(law_text);
+    struct buf args;
+    struct buf printed;
+    struct errtext why;
+    buf_init(&args, 4096);
+    buf_init(&printed, 4096);
+    assert_false(
+        failed(rules_args_from_json(law.program, bytes_text("go"), bytes_text(json), &args, &why)));
+    assert_true(rules_args_print(buf_bytes(&args), &printed));
+    assert_int_equal(printed.size, strlen(json));
+    assert_memory_equal(printed.data, json, printed.size);
+    assert_false(rules_args_print(bytes_of(args.data, 3), &printed));
+    buf_done(&printed);
+    buf_done(&args);
+    law_done(&law);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -265,6 +288,7 @@ int main(void)
         cmocka_unit_test(test_wire),
         cmocka_unit_test(test_depth),
         cmocka_unit_test(test_host_fields),
+        cmocka_unit_test(test_print),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
