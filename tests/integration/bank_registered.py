@@ -43,6 +43,14 @@ def refused(desk: Desk, what: str, *options: str) -> None:
           and not os.path.exists(desk.path("refused")), f"{what} is refused: {done.stderr.strip()}")
 
 
+def registered_by_another(desk: Desk) -> None:
+    check("not checked" not in warnings(desk), "an unregistered list alone causes no warning")
+    desk.bench.run("directory", "store", desk.people, "--contract", SOLAR, "--owner", CHECKER,
+                   "--register", "--directory", desk.path("checker"))
+    check(f"{CHECKER} has registered its people list, but {OWN} has not" in warnings(desk),
+          "another role's registration does not pass for the exporter's")
+
+
 def unsigned_changes(desk: Desk) -> None:
     report = desk.bench.json("bank", "export", SOLAR, "--due", str(desk.day), "--dry-run")
     equal(set(ordered(report)), {"bakery", "home", "roof"},
@@ -194,6 +202,7 @@ def main(bench: Any, _args: object) -> None:
     bench.up(3, parties=HOMES)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "directory.rules"))
     desk = open_desk(bench)
+    registered_by_another(desk)
     store(desk, "--register", "--checker", CHECKER)
     unsigned_changes(desk)
     waiting(desk)

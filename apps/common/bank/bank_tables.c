@@ -12,6 +12,7 @@
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/table/decimal.h"
+#include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
 #define BOOKS_ARENA ((size_t)4 << 30)
@@ -615,6 +616,26 @@ static err warn_if_replaced(struct bank_tables *b)
     return err_ok();
 }
 
+/* An office that has registered its list may think that this protects its collector's orders. */
+static void warn_if_only_others_registered(struct bank_tables *b)
+{
+    const struct rules_program *program = law_today(&b->law);
+    for (size_t i = 0; rules_role_name(program, i).size > 0; i++) {
+        const char *party =
+            arena_text(&b->arena, rules_party_in_role(program, rules_role_name(program, i)));
+        bool registered = false;
+        if (strcmp(party, b->issuer) != 0 &&
+            !failed(issuer_list_is_registered(&b->law, party, &registered)) && registered) {
+            complain(
+                EXIT_DONE,
+                "warning: these accounts are not checked against the ledger: %s has registered "
+                "its people list, but %s has not; use `concordat directory store --register`",
+                party, b->issuer);
+            return;
+        }
+    }
+}
+
 static err load_people(struct bank_tables *b)
 {
     struct errtext *why = &b->session.why;
@@ -645,6 +666,9 @@ static err load_people(struct bank_tables *b)
                         "%s has no stored list here, so this command needs --people FILE, the list "
                         "with names and IBANs",
                         b->issuer);
+    }
+    if (b->settings.for_orders && !b->holders.source.registered) {
+        warn_if_only_others_registered(b);
     }
     return find_own(b);
 }
