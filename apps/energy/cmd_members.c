@@ -191,6 +191,10 @@ static err import(struct list_import *m, json_t *names, struct storing *storing,
     if (json_array_size(m->taken) > 0) {
         return err_ok();
     }
+    if (given_has(g, "unsigned") && !m->by_state && !g->json) {
+        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
+                    "only the values were checked; the contract can still reject a signed row");
+    }
     if (!given_has(g, "check") || given_has(g, "unsigned")) {
         TRY(list_import_submit(m));
     } else if (!m->by_state) {

@@ -135,7 +135,9 @@ static void put_calculation(struct document *d, const struct tax_bill *b)
 static void put_corrections(struct document *d, const struct tax_bill *b)
 {
     const struct locale *locale = &d->locale;
+    bool lowered = false;
     for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
+        lowered |= c->of_tax && c->after < c->before;
         const char *text =
             PHRASE_WITH(d, c->of_tax ? PHRASE_TAX_CORRECTED : PHRASE_TAX_WAIVER_CORRECTED,
                         locale_day(locale, c->day), locale_money(locale, c->before),
@@ -151,6 +153,9 @@ static void put_corrections(struct document *d, const struct tax_bill *b)
         if (c->supplement != NULL && strcmp(c->supplement, b->id) != 0) {
             document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_BILLED_APART, c->supplement));
         }
+    }
+    if (lowered && b->open <= b->being_debited) {
+        document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_EXCESS));
     }
 }
 

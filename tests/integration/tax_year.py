@@ -162,7 +162,7 @@ def corrected_list(city):
     city.go("08-20")
     (city.work / "corrections.csv").write_text(
         "id;no;base;reason\nTF-1001;1;1 200,00;Surface\nTF-1003;1;1 880,00;Garage\n")
-    city.guide("import list corrections.csv")
+    says(city.guide("import list corrections.csv"), "only the values were checked")
     city.guide(f"sign corrections.jsonl --as {OFFICE}")
     says(city.guide("submit corrections.jsonl", code=2), "line 1", "1 of 2 signatures")
     signed = (city.work / "corrections.jsonl").read_text()
@@ -173,6 +173,7 @@ def corrected_list(city):
         city.guide("submit corrections.jsonl", party=CONTROLLER)
     supplement, lower, higher = city.letters("tax-notice", f"{YEAR}-08-20")
     says(lower, "rectifiée de 600,00 € à 290,00 €. Motif : Surface", "base 1 200,00")
+    check("excédent" not in higher, "only a lowered tax speaks of a refund")
     check("Majorations" not in lower, "the lower tax was paid in time for the first penalty")
     says(higher, "de 489,80 € à 520,80 €", "avis COR100001")
     says(supplement, "complète l’avis TF-1003. Motif : Garage", "À payer 31,00")
