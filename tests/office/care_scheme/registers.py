@@ -165,7 +165,7 @@ class Registers:
         self.ledger.tell(self.office, DOCUMENTS, "correct_agreement", since=since,
                          no=self.corrections[family.holder], instead_of=instead_of,
                          document_no=len(self.versions[family.holder]), reason="As signed",
-                         **self.terms(family, wording))
+                         until=date.max, **self.terms(family, wording))
 
     def tell_agreement(self, family: Family) -> None:
         """A wording that never held cannot be removed. It gets the terms of the one before it."""
