@@ -161,6 +161,20 @@ static err edit_enumerations(struct renderer *r, const struct template_setting *
     return err_ok();
 }
 
+/* `define exact_reads(): bool = false` tells the contract of that setting. */
+static void edit_exact_reads(struct renderer *r)
+{
+    enum { NAME_TO_VALUE = 6 }; /* exact_reads ( ) : bool = */
+    const char *exact = template_settings_text(r->settings, SETTING_EXACT_READS, "");
+    const struct source_tokens *k = &r->tokens;
+    for (size_t i = 1; exact != NULL && i + NAME_TO_VALUE < k->count; i++) {
+        if (token_is(&k->at[i - 1], "define") && token_is(&k->at[i], "exact_reads") &&
+            token_is(&k->at[i + NAME_TO_VALUE], "false")) {
+            r->edits[i + NAME_TO_VALUE] = (struct edit){exact, i + NAME_TO_VALUE + 1};
+        }
+    }
+}
+
 /* The language refuses `signed by a and b` if both are one party, which therefore signs once. */
 static void merge_signers(struct renderer *r, const struct event *e)
 {
@@ -246,6 +260,7 @@ static err render_body(struct renderer *r, struct bytes *ret, struct errtext *re
     TRY(begin(r, r->from->source.text, reterr));
     edit_references(r);
     edit_heading(r);
+    edit_exact_reads(r);
     for (size_t i = 0; i < p->party_count; i++) {
         edit_party(r, p->parties[i]);
     }

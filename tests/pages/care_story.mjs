@@ -655,7 +655,8 @@ async function test(given) {
   await decide(...officers);
   await failedOrder(mother);
   const bank = await pay(bram, mother);
-  await removeDay(...officers);
+  await removeDay(...officers.toReversed());
+  assert.deepEqual(await rowsOf("rijnstad.gemeente", CARE, "claim"), [], "the city reads the office's claims");
   await corrections(officers, mother);
   await recover(...officers);
   await sharedAccount(bank);

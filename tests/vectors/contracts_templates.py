@@ -300,6 +300,13 @@ def laws_of_care():
     assert ends == ["accepted", "rejected"], ends
 
 
+def exact_care():
+    """Under exact reads, a claim must not name the other funder, who would then read it."""
+    for exact in True, False:
+        new("care", {"name": "a", "exact_reads": exact})
+        assert f"define exact_reads(): bool = {str(exact).lower()}\n" in read("out.rules")
+
+
 def omitted_role():
     """The sample's controller gets no role in a market whose settings do not name one."""
     older = {"name": "a", "parties": {"operator": "hill.office"}}
@@ -320,6 +327,7 @@ def main():
     zone_and_currency()
     kinds_of_tax()
     laws_of_care()
+    exact_care()
     omitted_role()
     stable_output()
     upgrades()

@@ -35,7 +35,6 @@ export interface Draft extends Change {
   id: string;
   no: bigint;
   first: string;
-  first_of: string;
   budget: string;
   reason: string;
 }
