@@ -16,7 +16,7 @@ import time
 from typescript_package import harness
 from typescript_vectors import as_a_user, run
 
-CHROMIUM = ["chromium", "--headless", "--disable-gpu", "--disable-quic", "--no-first-run",
+CHROMIUM = ["chromium-headless-shell", "--disable-gpu", "--disable-quic", "--no-first-run",
             "--disable-background-networking", "--disable-component-update", "--disable-sync",
             "--no-proxy-server", *(["--no-sandbox"] if os.geteuid() == 0 else [])]
 POLICY = "default-src 'none'; script-src 'self'; connect-src 'self' http://127.0.0.1:*"
@@ -102,8 +102,8 @@ def found(bench):
 
 
 def in_chromium(bench, folder, site, profile):
-    if shutil.which("chromium") is None:
-        print("SKIP: the page: chromium is not installed")
+    if shutil.which("chromium-headless-shell") is None:
+        print("SKIP: the page: chromium-headless-shell is not installed")
         return
     with open(os.path.join(folder, "profile.json"), "w", encoding="utf-8") as f:
         json.dump({name: profile[name] for name in ("origin", "ledger_id", "nodes")}, f)

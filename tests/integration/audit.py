@@ -14,7 +14,7 @@ import harness
 from harness import check
 
 CONTRACT = community.CONTRACT
-BROWSER = ["chromium", "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
+BROWSER = ["chromium-headless-shell", "--no-sandbox", "--disable-gpu", "--disable-quic",
            "--no-first-run", "--disable-background-networking", "--disable-component-update",
            "--disable-sync", "--virtual-time-budget=600000"]
 
@@ -159,8 +159,8 @@ def page(folder, fragment, shot=None):
 
 
 def in_browser(bench, folder, shot):
-    if shutil.which("chromium") is None:
-        print("SKIP: the page: chromium is not installed")
+    if shutil.which("chromium-headless-shell") is None:
+        print("SKIP: the page: chromium-headless-shell is not installed")
         return
     with open(glob.glob(f"{folder}/page/decisions/0.js")[0], encoding="utf-8") as f:
         request = re.search(r'"enedis","([0-9a-f]{32})"', f.read()).group(1)

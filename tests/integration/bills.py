@@ -326,10 +326,10 @@ def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> 
 
 
 def check_print(town: Community, page: str) -> None:
-    if shutil.which("chromium") is None:
-        harness.skip_part("printing the bill", "chromium is not installed")
+    if shutil.which("chromium-headless-shell") is None:
+        harness.skip_part("printing the bill", "chromium-headless-shell is not installed")
         return
-    subprocess.run(["chromium", "--headless", "--no-sandbox", "--disable-gpu",
+    subprocess.run(["chromium-headless-shell", "--no-sandbox", "--disable-gpu",
                     "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND",
                     "--user-data-dir=" + town.path("browser"),
                     "--print-to-pdf=" + town.path("page.pdf"), page],

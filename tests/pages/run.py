@@ -90,8 +90,8 @@ def main() -> int:
         return build(pages, check=True)
     if not os.path.exists(os.path.join(HERE, args.name + ".mjs")):
         parser.error(f"there is no tests/pages/{args.name}.mjs")
-    if args.name != "unit" and shutil.which("chromium") is None:
-        print("SKIP: chromium is not installed; deploy/setup installs it")
+    if args.name != "unit" and shutil.which("chromium-headless-shell") is None:
+        print("SKIP: chromium-headless-shell is not installed; deploy/setup installs it")
         return SKIP
     return build(pages) or play(args.name + ".mjs", options, programs, pages)
 

@@ -14,6 +14,8 @@ const DESKTOP = { width: 1280, height: 800 };
 export const PHONE = { width: 360, height: 740 };
 const LOCALES = { en: "en-GB", fr: "fr-FR", nl: "nl-NL", de: "de-DE" };
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
+// The whole browser draws its own window for each page, which takes a third more CPU time.
+const BROWSER = "chromium-headless-shell";
 const FLAGS = ["--disable-gpu", "--disable-quic", "--no-proxy-server"];
 const NO_NAMES = "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost";
 
@@ -72,7 +74,7 @@ class Stage extends Lab {
   }
 
   browser() {
-    const paths = process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium"));
+    const paths = process.env.PATH.split(delimiter).map((folder) => join(folder, BROWSER));
     const options = { executablePath: paths.find(existsSync), timeout: PATIENCE_MS };
     this.#browser ??= chromium.launch({ ...options, args: [...FLAGS, NO_NAMES] });
     return this.#browser;
