@@ -49,13 +49,13 @@ def tiers_and_skips(root):
     expect(root, "", 0, "1 passed, 0 failed, 1 skipped", "slowest tests", " s  plain: small",
            "SKIPPED plain: varies (in part): the proxy: no nginx")
     assert (root / "build/small").exists() and not (root / "build-test").exists()
-    expect(root, "--ci", 1, "3 passed, 1 failed, 1 skipped", "SKIPPED plain: data: no data",
+    expect(root, "--ci", 1, "2 passed, 1 failed, 1 skipped", "SKIPPED plain: data: no data",
            "FAILED plain: varies (skip not declared", "| the proxy: no nginx", "asan: small")
     assert not list(root.glob("build*/long")), "only what a tier needs is built"
-    expect(root, "--full --without-ci", 0, "3 passed, 0 failed, 0 skipped", "plain: long",
-           "asan: long", "platforms | fresh root")
+    expect(root, "--full --without-ci", 0, "4 passed, 0 failed, 0 skipped", "plain: long",
+           "plain: small", "asan: long", "platforms | fresh root")
     output = expect(root, "--full small long", 0, "4 passed, 0 failed, 0 skipped")
-    first, _, rest = output.partition("0 of 2 tests failed")
+    first, _, rest = output.partition("0 of 1 tests failed")
     assert "small" in first and "long" not in first and "long" in rest, output
     assert len(expect(root, "--full --list", 0, "platforms").splitlines()) == 8
     expect(root, "--stages asan --suites integration --list", 0, "varies", "new")

@@ -59,13 +59,21 @@ QUICK = [
 FULL_ONLY = [
     "product_bug_*", "driver_without_*",      # planted bugs: they test the simulators
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
-    "*_level1", "trust_chain_raised",         # CI runs them at the default level
-    "rolling_upgrade_0_2",                    # CI upgrades from the latest release
+    "*_level[12]", "*_level_1", "*_raised",   # CI runs them at the default level
+    "clients_open_books", "receipts_unsalted",
+    "rolling_upgrade_0_2", "policy_upgrade",  # CI builds only the latest release, and opens
+    "upgrade", "layout",                      # the stored data of all in `compat`
+    "product_51", "product_101", "product_151",  # more seeds of `product_1`
+    "rules_matrix",                           # builds with other compilers
     "office_energy_upgrade",                  # CI runs a story on this release
     "catchup", "years", "persons_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
-    "demo", "real_community_demo",            # CI runs their steps in other tests
+    "demo",                                   # CI runs its steps in other tests
+    "real_community_*",                       # CI runs them with generated readings
     "decades", "slow_disk", "idle",           # minutes of waiting
+    # A minute or two of CPU time each. CI keeps a browser test of most applications.
+    "library_reads", "pages_accounts", "pages_ballot", "pages_card", "pages_care", "pages_cases",
+    "pages_community", "pages_my", "pages_outbox", "pages_own_community", "pages_signin",
 ]
 
 # The application, demo and guide tests, among those of the suite `integration`. `--date` runs them,
@@ -89,12 +97,12 @@ APPLICATIONS = [
     "guide_*", "tutorial_*", "clients_page", "contract_tutorial", "founding", "personal_data",
 ]
 
-# The ci tier runs slow tests in one stage only: these in the plain one, and the rest of the suite
-# `sanitized` under ASan.
+# The ci tier runs a test in one stage only: these in the plain one, and the rest of the suites
+# `unit` and `sanitized` under ASan. The quick tier's tests with nodes run in both.
 SLOW_UNDER_ASAN = [
     "snapshot", "server_layout", "cli_founding", "cli_manual", "storage_logfault", "*_property",
     "audit", "audit_export", "ledger_accounts", "ledger_capacity", "ledger_erasures",
-    "ledger_proposals", "ledger_restart",
+    "ledger_proposals", "ledger_restart", "bills", "import_files", "members",
 ]
 
 # The only skips that the ci and full tiers accept: a test, and words of its SKIP line.
@@ -127,7 +135,8 @@ def suites_of(tier: str, stage: str) -> tuple[str, ...]:
 
 def left_to_another_stage(stage: str, test: Test) -> bool:
     if stage == "plain":
-        return "sanitized" in test.suites and not matches(test.name, QUICK + SLOW_UNDER_ASAN)
+        return (not test.suites.isdisjoint(STAGES["asan"].ci_suites)
+                and not matches(test.name, QUICK + SLOW_UNDER_ASAN))
     return stage == "asan" and matches(test.name, SLOW_UNDER_ASAN)
 
 
