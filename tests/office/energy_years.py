@@ -6,6 +6,7 @@ import upgrade
 from energy import checks, facts, model
 from energy.facts import days, months_after
 from energy.office import Office
+from energy.records import CONTRACT
 
 RELEASE_0_3 = "d630bc42"
 QUIET_MONTHS = 4  # after the last readings: for late news, waiting accounts and reminders
@@ -39,6 +40,7 @@ def keep_books(office):
 
 
 def visit(office):
+    office.manager.wait_for_today(CONTRACT)
     office.world = model.World(office.setting, office.story.beliefs(office.today))
     office.town.troubled = office.payers.incident("crashes", office.today)
     office.import_statement()

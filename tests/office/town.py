@@ -54,6 +54,13 @@ class Role:
         out = self.run(*words, "--json", codes=codes).stdout
         return [json.loads(line) for line in out.splitlines()]
 
+    def wait_for_today(self, contract):
+        """The ledger's time follows the clocks by a heartbeat, and due timers fire first. This
+        role must sign the contract's `bank_withdraw`, which is sent to be rejected."""
+        harness.wait_for(lambda: self.lines(
+            "submit", contract, "bank_withdraw", "--as", self.name, "--arg=batch=none",
+            "--arg=who=none", codes=(1,))[0]["time"] >= str(self.town.today), "the ledger's day")
+
     def do(self, *words, codes=(0,)):
         """Like lines(), for a command that must be safe to repeat. On a troubled day it is first
         killed at a random moment, which may be after its end."""

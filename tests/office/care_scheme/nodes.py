@@ -29,6 +29,7 @@ class Nodes(ledger.Ledger):
     def go(self, day: date) -> None:
         self.today = day
         self.town.go(day)
+        self.role(PAYER).wait_for_today(CARE)
 
     def submit(self, signers: list[str], contract: str, event: str, args: Row) -> str:
         first, *others = map(self.role, signers)

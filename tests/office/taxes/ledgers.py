@@ -10,7 +10,6 @@ from decimal import Decimal
 import town
 from story import Failure
 
-import harness  # isort: skip
 import play_bank  # isort: skip
 
 CONTRACT = "city.tax"
@@ -188,15 +187,11 @@ class Nodes(Ledger):
         self.today, self.stale, self.acted = day, self.acted, False
 
     def catch_up(self):
-        """The ledger's time follows the clocks with the next request, and timers fire first."""
         if self.town.today == self.today:
             return
         self.town.go(self.today)
         self.town.troubled = self.town.draw.random() < 0.1
-        collector = ROLES["collector"]
-        harness.wait_for(lambda: self.roles[collector].lines(
-            "submit", CONTRACT, "bank_withdraw", "--as", collector, "--arg=batch=none",
-            "--arg=who=none", codes=(1,))[0]["time"] >= str(self.today), "the ledger's day")
+        self.roles[ROLES["collector"]].wait_for_today(CONTRACT)
 
     def read(self):
         if not self.stale:
