@@ -11,6 +11,7 @@ from taxes.model import of_type
 
 OFFICE, TWO, COUNCIL = ["office"], ["office", "controller"], ["office", "council"]
 JOINT_ACCOUNT = play_bank.iban("DE", 1)  # on no list, so only the reference identifies a transfer
+CLOSING_WEEKS = 44  # with the last ones, enough for twelve direct debits of a late bill
 LAST_WEEKS = 16  # in which every remaining debt is paid and all credit refunded
 
 
@@ -79,6 +80,7 @@ class Office(Books):
         self.city = city
         self.rates, self.rate_corrections = {}, Counter()
         self.cases, self.objections, self.issued = {}, set(), 0
+        self.excused = 0
 
     def work(self, beliefs):
         self.set_rates(of_type(facts.Rate, beliefs))
@@ -184,6 +186,13 @@ class Office(Books):
             self.ledger.submit(TWO, "correct_waiver", repeat=True, id=case.bill, reason="Mistyped",
                                no=self.next_number(case.bill, "waiver"), amount=eur(wanted))
         case.waived = wanted
+
+    def excuse(self, payers):
+        """A stranger's payment has stood on these payers' bills, and may have misled them."""
+        for bill in (bill for payer in sorted(payers) for bill in self.bills(payer)):
+            if self.charges(bill) > 0:
+                self.ledger.submit(TWO, "waive", id=bill, reason="Our wrong booking")
+                self.excused += 1
 
     def hear(self, bills):
         """Objections come by letter on the day of the notice, and are answered a week later."""
@@ -340,7 +349,7 @@ def check(story, ledger, payments):
 def play(story, args):
     city = story.setting
     told = {day for e in story.episodes for day in (e.heard, e.corrected) if day}
-    closing = max(told, default=city.first_day) + 20 * WEEK
+    closing = max(told, default=city.first_day) + CLOSING_WEEKS * WEEK
     with opened(city, args) as ledger:
         office, payments = Office(ledger, city), Payments(ledger, city)
         for week in range((closing - city.first_day) // WEEK + LAST_WEEKS):
@@ -354,6 +363,9 @@ def play(story, args):
             if week == 0 or today in told or today - WEEK in told:
                 office.work(beliefs)
             ledger.read()
+            if today >= closing:
+                office.excuse({t.mistake.other for t in payments.transfers if t.mistake})
+                ledger.read()
             for payer in city.payers:
                 if payer.habit != "debit":
                     payments.pay(payer, beliefs, today >= closing)
@@ -364,4 +376,4 @@ def play(story, args):
         ledger.go(today + WEEK)
         ledger.forget()
         ledger.read()
-        return check(story, ledger, payments)
+        return f"{check(story, ledger, payments)}, {office.excused} excused"
