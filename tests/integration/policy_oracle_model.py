@@ -170,7 +170,7 @@ def mandates(w, t, _h):
         return w.successor("mandates", t["attestation"][x.id, ])
 
     yield "table issuer successor", EVERYBODY
-    yield ("table attestation suspension mandate latest lineup custody placed consent",
+    yield ("table attestation suspension mandate latest lineup custody placed consent death",
            to(lambda x: x.holder, w.guards))
     yield ("table passed_on suspension card, emit revoked ends_soon suspended in_doubt resumed",
            to(lambda x: t["attestation"][x.id, ].holder, w.guards),
@@ -227,6 +227,7 @@ def tax(_w, t, h):
            to(lambda x: t["bill"][x.id, ].payer))
     yield "table bank_entry bank_asked", to(lambda x: t["bill"][x.who, ].payer)
     yield f"table payment dunning deferred, emit {notices}", to(h.office), to(h.collector)
+    yield "table bank_asked, account office_money", to(h.office)
 
 
 def transfer(_w, _t, _h):

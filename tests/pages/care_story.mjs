@@ -494,9 +494,9 @@ async function recover(first, second) {
     await first.press("care:event.recover");
   };
   await open();
-  await expect(first.field("arg.amount")).toHaveValue(/^24,00/);
+  await expect(first.field("arg.amount")).toHaveValue(/^24\b/);
   await first.choose("care-recovery:arg.debtor", "Noor de Vries");
-  await first.press("care-recovery:choice.error");
+  await first.choose("care-recovery:arg.why", "error");
   await first.enter("arg.amount", "25");
   await first.press("forms.check");
   await first.sees("te veel is betaald");
