@@ -7,6 +7,7 @@
 #include "gateway/job_queue.h"
 #include "gateway/public_queue.h"
 #include "gateway/response.h"
+#include "gateway/security_events.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
 
@@ -114,6 +115,9 @@ static void on_end(void *ctx, const struct grpc_result *result)
     c->upstream = NULL;
     if (c->party != NULL && result->status == GRPC_OK) {
         note_session(c, result->message);
+        security_note(c, SECURITY_SIGN_IN, bytes_text(""));
+    } else if (result->status == GRPC_OK && strcmp(c->method->path, METHOD_CLOSE) == 0) {
+        security_note(c, SECURITY_SIGN_OUT, bytes_text(""));
     }
     response_result(c, result);
 }

@@ -17,6 +17,7 @@ struct call {
     struct gateway *gateway;
     struct web_exchange *exchange;
     const struct descriptor_method *method; /* NULL: none was found, or it is a page */
+    const char *job_name;                   /* static; NULL: it is no job */
     enum call_form form;
     bool json;
     const char *origin;    /* that CORS allows; NULL: none */
@@ -32,7 +33,8 @@ struct call {
     struct watch *watch; /* owned; of Ledger.Watch */
     struct loop_timer beat;
     struct public_task *public_task;
-    bool auditor; /* the kind of session that it opens */
+    bool auditor;   /* the kind of session that it opens */
+    bool is_public; /* a public job, of which nothing is logged */
     bool counted, responded, ended;
 };
 

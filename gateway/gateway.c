@@ -44,6 +44,7 @@ static void on_refresh(struct loop_timer *timer)
 {
     struct gateway *g = timer->ctx;
     tokens_poll(&g->tokens);
+    security_log_second(&g->security_log);
 }
 
 static void on_sweep(struct loop_timer *timer)
@@ -79,6 +80,7 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
 err gateway_open(struct gateway *g, const struct settings *settings, struct errtext *reterr)
 {
     *g = (struct gateway){.settings = settings};
+    g->security_log.lines_per_s = settings->security_log_per_s;
     rate_limit_init(
         &g->callers,
         (struct rate_limit_options){settings->person_calls_per_s, settings->person_streams},

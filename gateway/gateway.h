@@ -11,6 +11,7 @@
 
 #include <sys/queue.h>
 
+#include "base/security_log.h"
 #include "crypto/sha256.h"
 #include "gateway/http/web.h"
 #include "gateway/issuer.h"
@@ -36,6 +37,7 @@ struct gateway {
     struct tokens tokens;
     struct settings reloaded; /* by SIGHUP, for the tokens alone */
     struct rate_limit callers;
+    struct security_log security_log;
     struct map managers; /* party > owned uint64_t: when its check expires */
     LIST_HEAD(, call) streams;
     size_t stream_count;

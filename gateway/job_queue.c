@@ -9,6 +9,7 @@
 #include "gateway/jobs/process.h"
 #include "gateway/managers.h"
 #include "gateway/response.h"
+#include "gateway/security_events.h"
 #include "proto/methods.h"
 
 enum task_state { TASK_WAITING, TASK_ASKING, TASK_RUNNING };
@@ -141,9 +142,22 @@ static void run(struct pool_job *job)
     t->outcome = job_process_run(&t->work, &t->answer, &t->why);
 }
 
+static void note_security(const struct call *c, const struct job *job)
+{
+    if (job->callers == JOB_REGISTRAR) {
+        security_note(c, SECURITY_KEY_CHANGE, bytes_text(""));
+    }
+    for (const struct job_input *input = job->inputs; input->name != NULL; input++) {
+        if ((input->flags & JOB_RETURNED) != 0) {
+            security_note(c, SECURITY_LIST_DOWNLOAD, bytes_text(""));
+        }
+    }
+}
+
 static void tell(struct call *c, const struct job_queue_task *t)
 {
     if (!failed(t->outcome)) {
+        note_security(c, t->work.order.job);
         response_work(c, buf_bytes(&t->answer));
     } else if (err_is(t->outcome, ERR_INVALID)) {
         response_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);

@@ -6,6 +6,7 @@
 #include "base/require.h"
 #include "gateway/http/limits.h"
 #include "gateway/json/json.h"
+#include "gateway/security_events.h"
 
 enum { FRAME_END = 2, FRAME_HEAD_SIZE = 5, ERROR_BYTES_MAX = 16 << 10 };
 
@@ -198,6 +199,7 @@ static bool ends_in_stream(const struct call *c, const struct verdict *v)
 static void conclude(struct call *c, const struct verdict *v)
 {
     struct buf b;
+    security_note_error(c, v->trailers[TRAILER_REASON]);
     buf_init(&b, ERROR_BYTES_MAX);
     if (!ends_in_stream(c, v)) {
         put_error(v, &b);

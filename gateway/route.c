@@ -424,6 +424,7 @@ static size_t body_max(void *ctx, const struct web_exchange *x)
 
 static void serve_public(struct call *c, const struct public_job *job, enum web_trouble trouble)
 {
+    c->is_public = true;
     if (trouble == WEB_LONG_BODY) {
         response_refuse(c, 413, REASON_TOO_LARGE, "%s takes a body of at most %zu bytes", job->name,
                         job->body_bytes_max);
@@ -439,6 +440,7 @@ static void serve_desk(struct call *c, const struct job *job, enum web_trouble t
     c->allow = "POST";
     (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
     const struct public_job *public_job = find_public_job(c->gateway, c->exchange);
+    c->job_name = job != NULL ? job->name : NULL;
     if (public_job == NULL && !job_queue_offers(c->gateway->desk, job)) {
         response_refuse(c, 404, REASON_MALFORMED,
                         "this gateway offers no such job; /profile.json names those that it does");

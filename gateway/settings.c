@@ -80,6 +80,13 @@ static const struct config_key KEYS[] = {
      "out, sign-up is disabled"},
     {AT(person_calls_per_s), NUMBER, false, 1000000, "100",
      "rate limit per party in calls per second; a burst may be twice as large"},
+    {.name = "security_log_per_s",
+     offsetof(struct settings, security_log_per_s),
+     NUMBER,
+     false,
+     10000,
+     "0",
+     "lines per second of each kind in the security log; 0 disables it"},
     {AT(person_streams), NUMBER, false, 65536, "16", "maximum open streams per party"},
     {AT(address_calls_per_s), NUMBER, false, 1000000, "100",
      "rate limit per address in calls per second, for callers without a token or a session opened "

@@ -46,6 +46,7 @@ struct settings {
     uint32_t person_calls_per_s, person_streams;
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;
+    uint32_t security_log_per_s;
     const char *public_party, *public_party_key, *credential_key; /* NULL: none */
     struct settings_contracts check_mandates, check_documents, ballots;
     uint32_t public_jobs_per_s;

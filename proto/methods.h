@@ -11,6 +11,7 @@
 #define METHOD_WATCH "/concordat.v1.Ledger/Watch"
 #define METHOD_CHALLENGE "/concordat.v1.Persons/Challenge"
 #define METHOD_OPEN "/concordat.v1.Persons/Open"
+#define METHOD_CLOSE "/concordat.v1.Persons/Close"
 #define METHOD_LOOKS "/concordat.v1.Persons/Looks"
 #define METHOD_CHECK_NAMES "/concordat.v1.Persons/CheckNames"
 #define METHOD_CLASSIFY "/concordat.v1.Persons/Classify"

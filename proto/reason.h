@@ -64,6 +64,13 @@ uint32_t reason_grpc_status(enum reason r);
 /* Whether the same bytes may succeed at another time or node; later for such a number. */
 enum retry reason_retry(enum reason r);
 
+/* Whether the caller's credentials or rights were refused. */
+static inline bool reason_is_denial(enum reason r)
+{
+    return r == REASON_DENIED || r == REASON_OTHERS_DATA || r == REASON_UNKNOWN_KEY ||
+           r == REASON_KEY_REVOKED || r == REASON_BAD_SIGNATURE;
+}
+
 /* "yes", "later" or "never": static text. */
 const char *retry_name(enum retry r);
 

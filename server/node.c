@@ -252,6 +252,8 @@ static void each_second(struct loop_timer *timer)
     credentials_second(n);
     expiry_second(n);
     submit_sweep(n);
+    sessions_second(n);
+    security_log_second(&n->security_log);
     reads_sweep(n);
     watch_second(n);
     looks_second(n);

@@ -15,6 +15,7 @@
 #include "server/access/access_control.h"
 #include "server/access/access_log.h"
 #include "server/access/party_index.h"
+#include "server/access/security_events.h"
 #include "server/access/sessions.h"
 #include "server/chain.h"
 #include "server/checkpoint/checkpoint.h"
@@ -36,6 +37,7 @@
 #include "server/request/abandoned.h"
 #include "server/request/deferred_refusals.h"
 #include "server/request/inflight.h"
+#include "server/request/person_quota.h"
 #include "server/request/outcome.h"
 #include "server/request/queue.h"
 #include "server/request/verify.h"
@@ -126,6 +128,7 @@ struct node {
 
     /* submit.c */
     struct inflight_table inflight;
+    struct person_quotas quotas;
     struct block_queue queue; /* QUEUED */
     struct loop_task pump_task;
     bool proposing;   /* inside consensus_submit: signatures are verified already */
@@ -163,6 +166,7 @@ struct node {
     struct sights sights;
     struct party_index index;
     struct sessions sessions;
+    struct security_log security_log;
     struct looks looks;
 
     /* watch.c */

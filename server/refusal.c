@@ -28,9 +28,10 @@ struct refusal refusal_of(enum reason reason, const char *fmt, ...)
 void refusal_mark(struct grpc_call *call, enum reason reason, enum retry retry)
 {
     count_refusal(grpc_call_server_ctx(call), reason);
+    security_note_refusal(call, reason);
     grpc_call_trailer(call, "concordat-reason", reason_name(reason));
     grpc_call_trailer(call, "concordat-retry", retry_name(retry));
-    if (reason == REASON_BUSY || reason == REASON_RATE_LIMITED) {
+    if ((reason == REASON_BUSY || reason == REASON_RATE_LIMITED) && retry != RETRY_NEVER) {
         grpc_call_trailer(call, "grpc-retry-pushback-ms", "200");
     }
 }

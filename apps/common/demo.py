@@ -22,6 +22,10 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
 LAST_SAFE_TIME = datetime.time(23, 59, 45)
+PUBLIC_PARTIES = ",".join(f"{institution}.{service}" for service in ("box", "checker")
+                          for institution in ("ville", "energie", "social"))
+PROTECTIONS = ("--set=person_quota_mib=8", f"--set=service_parties={PUBLIC_PARTIES}",
+               "--set=security_log_per_s=20", "--set-gateway=security_log_per_s=20")
 
 AddOptions = Callable[[argparse.ArgumentParser], None]
 
@@ -90,7 +94,8 @@ class Story:
         self.step("Start a ledger of three institutions, with strict reads")
         self._zone = zone = self.zone_override or zone
         self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
-                 "--gateways", "--gateway-host", "localhost", *self._lab_options, *options,
+                 "--gateways", "--gateway-host", "localhost", *PROTECTIONS, *self._lab_options,
+                 *options,
                  "--directory", *(f"--manager={party}" for party in managers))
 
     def configure_gateway(self, institution: str = "ville", **settings: object) -> None:

@@ -326,8 +326,10 @@ static void on_end(void *ctx, const struct grpc_result *r)
         !failed(grpc_client_trailer(r->call, "concordat-reason", &name))) {
         snprintf(reason_text, sizeof reason_text, "%.*s", (int)name.size, (const char *)name.data);
         has_reason = reason_parse(name, &reason);
-        if (!has_reason && !failed(grpc_client_trailer(r->call, "concordat-retry", &retry))) {
-            /* A newer node's reason: its retry says enough. */
+        if ((!has_reason || reason == REASON_RATE_LIMITED) &&
+            !failed(grpc_client_trailer(r->call, "concordat-retry", &retry)) &&
+            (!has_reason || bytes_equal(retry, bytes_text("never")))) {
+            /* A newer node's reason, or a daily quota: its retry says enough. */
             has_reason = true;
             reason = bytes_equal(retry, bytes_text("never")) ? REASON_BAD_REQUEST : REASON_BUSY;
         }

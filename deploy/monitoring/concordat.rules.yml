@@ -332,6 +332,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}timer-refused: a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it until it is retried or abandoned"
           remedy: "`concordat timers --refused` shows the cause; fix it (for example, fund the account), then run `concordat timers retry CONTRACT POSITION --as OFFICER` or `concordat timers abandon`"
+      - alert: ConcordatPersonQuota
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='person-quota'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}person-quota: the named node, as leader, refuses a party that has reached its daily quota"
+          remedy: "look at the party's records (`concordat watch --party`); revoke its key if they are abuse, or else raise `person_quota_mib` or list it in `service_parties` on all nodes"
       - alert: ConcordatLogContradicted
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='log-contradicted'}) == 1"
         for: 0s

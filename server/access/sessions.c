@@ -1,6 +1,7 @@
 #include "server/access/sessions.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/mem.h"
 #include "base/name.h"
@@ -17,27 +18,61 @@ static const struct {
     const char *path;
     bool person, auditor;
 } OPENS[] = {
-    {METHOD_BALANCE, true, true},          {METHOD_BALANCES, true, true},
-    {METHOD_STATEMENT, true, true},        {METHOD_ROWS, true, true},
-    {METHOD_PROVE_STATEMENT, true, true},  {METHOD_WATCH, true, true},
-    {METHOD_EXPLAIN, true, true},          {METHOD_GET_OUTCOME, true, true},
-    {METHOD_GET_RECEIPT, true, true},      {METHOD_SUBMIT, true, false},
-    {METHOD_SIMULATE, true, false},        {METHOD_LOOKS, true, false},
-    {METHOD_TRIAL_BALANCE, false, true},   {METHOD_BLOCKS, false, true},
-    {METHOD_GET_POLICY, true, true},       {METHOD_GET_CONSISTENCY, true, true},
-    {METHOD_GENESIS, true, true},          {METHOD_HEADS, true, true},
-    {METHOD_ERASURE, true, true},          {METHOD_LIST_CONTRACTS, true, true},
-    {METHOD_GET_CONTRACT, true, true},     {METHOD_SCHEMA, true, true},
-    {METHOD_MEASURES, true, true},         {METHOD_LIST_PROPOSALS, true, true},
-    {METHOD_STATUS, true, true},           {METHOD_NODES, true, true},
-    {METHOD_INSTITUTIONS, true, true},     {METHOD_CHARTER, true, true},
-    {METHOD_HEALTH_CHECK, true, true},     {METHOD_REFLECTION, true, true},
-    {METHOD_REFLECTION_ALPHA, true, true}, {METHOD_KEYS, true, false},
-    {METHOD_CHECK_NAMES, true, false},     {METHOD_CLASSIFY, true, false},
+    {METHOD_BALANCE, true, true},
+    {METHOD_BALANCES, true, true},
+    {METHOD_STATEMENT, true, true},
+    {METHOD_ROWS, true, true},
+    {METHOD_PROVE_STATEMENT, true, true},
+    {METHOD_WATCH, true, true},
+    {METHOD_EXPLAIN, true, true},
+    {METHOD_GET_OUTCOME, true, true},
+    {METHOD_GET_RECEIPT, true, true},
+    {METHOD_SUBMIT, true, false},
+    {METHOD_SIMULATE, true, false},
+    {METHOD_LOOKS, true, false},
+    {METHOD_TRIAL_BALANCE, false, true},
+    {METHOD_BLOCKS, false, true},
+    {METHOD_GET_POLICY, true, true},
+    {METHOD_GET_CONSISTENCY, true, true},
+    {METHOD_GENESIS, true, true},
+    {METHOD_HEADS, true, true},
+    {METHOD_ERASURE, true, true},
+    {METHOD_LIST_CONTRACTS, true, true},
+    {METHOD_GET_CONTRACT, true, true},
+    {METHOD_SCHEMA, true, true},
+    {METHOD_MEASURES, true, true},
+    {METHOD_LIST_PROPOSALS, true, true},
+    {METHOD_STATUS, true, true},
+    {METHOD_NODES, true, true},
+    {METHOD_INSTITUTIONS, true, true},
+    {METHOD_CHARTER, true, true},
+    {METHOD_HEALTH_CHECK, true, true},
+    {METHOD_REFLECTION, true, true},
+    {METHOD_REFLECTION_ALPHA, true, true},
+    {METHOD_KEYS, true, false},
+    {METHOD_CHECK_NAMES, true, false},
+    {METHOD_CLASSIFY, true, false},
+    {METHOD_CLOSE, true, true},
 };
+
+enum { CLOSED_KEY_SIZE = sizeof(uint32_t) + NAME_BYTES_MAX, CLOSED_SWEEP_S = 60 };
+
+static void forget_closed_before(struct sessions *s, uint64_t before_ns)
+{
+    struct bytes key;
+    void *closed_ns = NULL;
+    for (size_t at = 0; map_next(&s->closed, &at, &key, &closed_ns);) {
+        if (*(uint64_t *)closed_ns < before_ns) {
+            free(map_remove(&s->closed, key));
+            at--;
+        }
+    }
+}
 
 void sessions_done(struct sessions *s)
 {
+    forget_closed_before(s, UINT64_MAX);
+    map_done(&s->closed);
     secret_free(s->key, sizeof *s->key);
     s->key = NULL;
 }
@@ -50,6 +85,7 @@ static const struct hmac *own_key(struct sessions *s)
         s->key = secret_new(sizeof *s->key);
         hmac_init(s->key, bytes_of(seed, sizeof seed));
         mem_wipe(seed, sizeof seed);
+        map_init(&s->closed, random_u64(), random_u64());
     }
     return s->key;
 }
@@ -80,6 +116,21 @@ static uint64_t end_ns(const struct node *n, const struct pass *p)
     return p->since_ns + (uint64_t)n->config.session_s * NS_PER_S;
 }
 
+static struct bytes closed_key(const struct pass *p, uint8_t ret[CLOSED_KEY_SIZE])
+{
+    const size_t size = strlen(p->party);
+    memcpy(ret, &p->key, sizeof p->key);
+    memcpy(ret + sizeof p->key, p->party, size);
+    return bytes_of(ret, sizeof p->key + size);
+}
+
+static bool is_closed(const struct node *n, const struct pass *p)
+{
+    uint8_t key[CLOSED_KEY_SIZE];
+    const uint64_t *closed_ns = map_get(&n->sessions.closed, closed_key(p, key));
+    return closed_ns != NULL && p->since_ns <= *closed_ns;
+}
+
 const char *sessions_ended(const struct node *n, const struct pass *p)
 {
     struct ledger_party party;
@@ -91,6 +142,9 @@ const char *sessions_ended(const struct node *n, const struct pass *p)
     }
     if (loop_now_ns(n->loop) >= end_ns(n, p)) {
         return "the session's time is over; open another one";
+    }
+    if (is_closed(n, p)) {
+        return "the session was closed by signing out; open another one";
     }
     return p->kind == PASS_AUDITOR && !is_appointed(n, party.name)
                ? "the party's last grant has ended; the institutions vote on another (sight_grant)"
@@ -200,6 +254,10 @@ static struct refusal take_party(const struct node *n, const struct open_request
     p->kind = q->auditor ? PASS_AUDITOR : PASS_PERSON;
     p->key = i;
     memcpy(p->party, q->party.data, q->party.size);
+    if (is_closed(n, p)) { /* or a recorded request would open the session again */
+        return refusal_of(REASON_SESSION_ENDED,
+                          "the challenge is older than a sign-out; ask for another one");
+    }
     return (struct refusal){.reason = REASON_NONE};
 }
 
@@ -260,11 +318,46 @@ void sessions_open_call(struct grpc_call *call, struct bytes message)
         no = refusal_of(REASON_BUSY, "too many open a session at once; try later, or another node");
     } else {
         no = judge(n, q, &p);
+        if (no.reason == REASON_NONE || reason_is_denial(no.reason)) {
+            security_note_session(
+                call, no.reason == REASON_NONE ? SECURITY_SIGN_IN : SECURITY_SIGN_IN_FAILED,
+                q->party, no.reason);
+        }
     }
     arena_done(&a);
     if (no.reason != REASON_NONE) {
         refusal_send(call, &no);
     } else {
         answer_opened(n, call, &p);
+    }
+}
+
+/* ---- closing ---- */
+
+void sessions_close_call(struct grpc_call *call, struct bytes message)
+{
+    struct node *n = grpc_call_server_ctx(call);
+    uint8_t key[CLOSED_KEY_SIZE];
+    struct pass p;
+    (void)message; /* It has no fields. */
+    if (!sessions_find(call, &p)) {
+        const struct refusal no =
+            refusal_of(REASON_BAD_REQUEST, "this call has no session to close");
+        refusal_send(call, &no);
+        return;
+    }
+    uint64_t *closed_ns = mem_new(1, sizeof *closed_ns);
+    *closed_ns = loop_now_ns(n->loop);
+    free(map_put(&n->sessions.closed, closed_key(&p, key), closed_ns));
+    security_note_session(call, SECURITY_SIGN_OUT, bytes_text(p.party), REASON_NONE);
+    grpc_call_reply(call, bytes_text(""));
+}
+
+void sessions_second(struct node *n)
+{
+    const uint64_t now_ns = loop_now_ns(n->loop);
+    const uint64_t lifetime_ns = (uint64_t)n->config.session_s * NS_PER_S;
+    if (now_ns / NS_PER_S % CLOSED_SWEEP_S == 0 && now_ns > lifetime_ns) {
+        forget_closed_before(&n->sessions, now_ns - lifetime_ns);
     }
 }

@@ -4,6 +4,7 @@
 #ifndef SERVER_ACCESS_SESSIONS_H
 #define SERVER_ACCESS_SESSIONS_H
 
+#include "base/map.h"
 #include "net/grpc.h"
 #include "server/access/session_token.h"
 #include "server/refusal.h"
@@ -11,9 +12,10 @@
 struct node;
 
 struct sessions {
-    struct hmac *key; /* owned, secret; NULL before the first challenge */
-    uint64_t second;  /* of loop time, in which ... */
-    uint32_t checked; /* ... so many signatures of strangers were checked */
+    struct hmac *key;  /* owned, secret; NULL before the first challenge */
+    uint64_t second;   /* of loop time, in which ... */
+    uint32_t checked;  /* ... so many signatures of strangers were checked */
+    struct map closed; /* by key and party: the loop time of the latest sign-out; owned */
 };
 
 void sessions_done(struct sessions *s);
@@ -24,6 +26,12 @@ void sessions_open_call(struct grpc_call *call, struct bytes message);
 
 /* Whether the method is one of these two, which anybody may call. */
 bool sessions_is_door(const struct grpc_method *method);
+
+/* Persons.Close. */
+void sessions_close_call(struct grpc_call *call, struct bytes message);
+
+/* Forgets the sign-outs whose sessions have expired anyway. */
+void sessions_second(struct node *n);
 
 /* Whether the call has a session. One that this node did not make is a person's without a name,
  * which has ended. */

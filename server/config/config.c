@@ -61,6 +61,19 @@ static bool next_fallback(const char **list, struct bytes *ret_node, struct byte
     return size > 0;
 }
 
+bool config_is_service_party(const struct config *c, struct bytes party)
+{
+    for (const char *at = c->service_parties; at != NULL && *at != '\0';) {
+        at += strspn(at, ", ");
+        const size_t size = strcspn(at, ", ");
+        if (size > 0 && bytes_equal(bytes_of(at, size), party)) {
+            return true;
+        }
+        at += size;
+    }
+    return false;
+}
+
 struct bytes config_peer_fallback(const struct config *c, struct bytes node)
 {
     struct bytes name;
@@ -163,7 +176,8 @@ static bool is_live(const struct config_key *k)
 #define AT(name) offsetof(struct config, name)
     static const size_t live[] = {AT(certificate),  AT(private_key),   AT(log_level),
                                   AT(disk_low_mib), AT(disk_stop_mib), AT(scrub_rate_mib),
-                                  AT(snapshot_rate)};
+                                  AT(snapshot_rate), AT(person_quota_mib), AT(service_parties),
+                                  AT(security_log_per_s)};
 #undef AT
     for (size_t i = 0; i < sizeof live / sizeof *live; i++) {
         if (live[i] == k->offset) {

@@ -23,6 +23,8 @@ struct config {
     char *metrics;   /* host:port; NULL: none */
     char *backups;   /* directory of `concordat backup`; NULL: not known */
     char *peer_fallbacks;
+    char *service_parties; /* NULL: none */
+    uint32_t person_quota_mib, security_log_per_s;
     uint32_t election_timeout_ms, heartbeat_ms;
     uint32_t workers;
     uint32_t clients_max;
@@ -45,6 +47,8 @@ void config_take(struct config *now, struct config *fresh, char *ret, size_t siz
 
 /* The address of that node in peer_fallbacks, as a view; empty if it has none. */
 struct bytes config_peer_fallback(const struct config *c, struct bytes node);
+
+bool config_is_service_party(const struct config *c, struct bytes party);
 
 /* Frees the texts; accepts an all-zero struct. */
 void config_done(struct config *c);

@@ -187,6 +187,10 @@
       "`concordat timers --refused` shows the cause; fix it (for example, fund the account), "     \
       "then run `concordat timers retry CONTRACT POSITION --as OFFICER` or `concordat timers "     \
       "abandon`")                                                                                  \
+    X(PERSON_QUOTA, "person-quota", QUIET,                                                         \
+      "the named node, as leader, refuses a party that has reached its daily quota",               \
+      "look at the party's records (`concordat watch --party`); revoke its key if they are "       \
+      "abuse, or else raise `person_quota_mib` or list it in `service_parties` on all nodes")      \
     X(PEER_LIES, "log-contradicted", MEMBER, "a node contradicts the committed log",               \
       "stop that node and examine its disk")
 

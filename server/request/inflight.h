@@ -58,6 +58,7 @@ struct inflight {
     bool decree;                  /* needs a block of its own */
     struct queue_party *party;    /* queue.h: QUEUED, PROPOSED */
     struct inflight_source *source;
+    uint64_t quota_events; /* person_quota.h: those counted as undecided */
 };
 
 struct inflight_table {

@@ -33,6 +33,9 @@ static void answer_call(struct node *n, const struct waiter *w, const struct led
     if (call == NULL) {
         return;
     }
+    if (!duplicate) {
+        security_note_request(call, id->party, a);
+    }
     if (w->cosigned) {
         receipts_wait(n, call, id, a, duplicate);
         return;
@@ -73,8 +76,10 @@ void submit_refuse_waiter(struct node *n, const struct waiter *w, const struct r
     }
 }
 
-static void take_out(struct node *n, struct inflight *r)
+/* `recorded` is NULL unless the request was recorded now. */
+static void take_out(struct node *n, struct inflight *r, const struct ledger_answer *recorded)
 {
+    person_quota_settle(n, r, recorded);
     queue_release(&n->queue, r);
     inflight_take(&n->inflight, r);
 }
@@ -90,7 +95,7 @@ static struct refusal postpone_match(const struct waiter *w, const struct refusa
 
 void submit_refuse(struct node *n, struct inflight *r, const struct refusal *refusal)
 {
-    take_out(n, r);
+    take_out(n, r, NULL);
     for (struct waiter *w = r->waiters; w != NULL; w = w->next) {
         const struct refusal no = postpone_match(w, refusal);
         submit_refuse_waiter(n, w, &no);
@@ -103,7 +108,7 @@ void submit_answer(struct node *n, struct inflight *r, const struct ledger_answe
 {
     struct ledger_request_id id = {.party = inflight_party(r)};
     memcpy(id.id, inflight_id(r), sizeof id.id);
-    take_out(n, r);
+    take_out(n, r, duplicate ? NULL : a);
     for (struct waiter *w = r->waiters; w != NULL; w = w->next) {
         if (w->peer == 0) {
             answer_call(n, w, &id, a, duplicate);
@@ -139,6 +144,7 @@ static void request_checked(struct verify_job *job)
     struct node *n = check->node;
     struct inflight *r = check->request;
     bool valid = job->items[0].valid;
+    struct refusal over_quota;
     free(check);
     verify_job_free(job);
     require(r->state == INFLIGHT_VERIFYING);
@@ -148,6 +154,8 @@ static void request_checked(struct verify_job *job)
     } else if (n->role != CONSENSUS_LEADER) {
         struct refusal no = refusal_of(REASON_NO_LEADER, "this node lost leadership; retry");
         submit_refuse(n, r, &no);
+    } else if (!person_quota_charge(n, r, &over_quota)) {
+        submit_refuse(n, r, &over_quota);
     } else {
         enqueue(n, r);
     }
@@ -343,6 +351,12 @@ static bool admit(struct node *n, struct bytes envelope, struct waiter w,
         return true;
     }
     const bool governance = is_governance(a);
+    if (a->governance && !governance && n->config.person_quota_mib > 0) {
+        /* Its rejection would be a record of governance: public, and never erased. */
+        *no = refusal_of(REASON_DENIED, "only an officer or a governance key submits to the "
+                                        "contract 'ledger'; ask your institution");
+        return false;
+    }
     return !(n->role == CONSENSUS_LEADER && disk_refuses(n, governance, no)) &&
            !lies_refuse(n, governance, no) && take_on(n, a, envelope, w, no);
 }
@@ -613,6 +627,7 @@ void submit_init(struct node *n)
      * life. */
     n->inflight.token_last = random_u64() >> 1;
     queue_init(&n->queue, seeds[1], seeds[0]);
+    person_quotas_init(&n->quotas, seeds[0], seeds[1]);
     loop_task_init(&n->pump_task, builder_pump, n);
     buf_init(&n->block, BLOCK_BYTES_MAX);
 }
@@ -621,5 +636,6 @@ void submit_done(struct node *n)
 {
     queue_done(&n->queue);
     inflight_done(&n->inflight);
+    person_quotas_done(&n->quotas);
     buf_done(&n->block);
 }

@@ -32,6 +32,7 @@ OPEN = ("Archive/Erasure", "Contracts/Schema",
         "Proposals/List", "Proposals/Trial",
         "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in persons.py
         "Persons/CheckNames", "Persons/Classify",  # likewise
+        "Persons/Close",  # in protections.py
         "Query/Timers")  # and timers.py this one
 
 

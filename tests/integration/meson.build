@@ -142,6 +142,7 @@ foreach name, call : {
   'procedures': [files('procedures.py'), ['--seed', '87']], # a seed with every kind of procedure
   'process': [files('process.py'), []],
   'proposals': [files('proposals.py'), []],
+  'protections': [files('protections.py'), []],
   'python_library': [files('python_library.py'), []],
   'recover': [files('recover.py'), []],
   'recover_again': [files('recover_again.py'), []],

@@ -286,6 +286,13 @@ def transfer(tools, way):
         time.sleep(0.2)
 
 
+def sign_out(tools, way):
+    session = tools.answer("Persons/Open", opening(tools))["session"]
+    equal(way(V1 + "Persons/Close", {}, session), [{}], f"{way.__name__} signs out")
+    ended = tools.grpcio(V1 + "Persons/Looks", {}, session)
+    equal(ended["code"], "unauthenticated", "the session has ended")
+
+
 def check_methods(tools, requests, session):
     with ThreadPoolExecutor(2) as pool:
         list(pool.map(tools.compare, requests, requests.values()))
@@ -295,8 +302,9 @@ def check_methods(tools, requests, session):
     tools.compare(V1 + "Operator/Transfer", {}, session, code="permission_denied")
     for way in tools.ways:
         transfer(tools, way)
+        sign_out(tools, way)
     wanted = {path for path, m in tools.described.methods.items() if not m.client_streaming}
-    left_out = wanted - tools.compared - {V1 + "Operator/Transfer"}
+    left_out = wanted - tools.compared - {V1 + "Operator/Transfer", V1 + "Persons/Close"}
     assert not left_out, f"cases() has no request for {left_out}"
     print(f"ok: {len(tools.ways)} ways to call get the same of all {len(wanted)} methods")
 

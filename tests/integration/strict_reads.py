@@ -121,7 +121,7 @@ def attempts(d, claimed, request_id):
             "Query/Timers", "Query/TrialBalance", "Archive/Genesis", "Archive/Heads",
             "Contracts/List", "Contracts/Measures", "Ledger/GetConsistency", "Ledger/GetPolicy",
             "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Persons/Challenge",
-            "Persons/Open", "Persons/Looks", "Proposals/List")),
+            "Persons/Open", "Persons/Close", "Persons/Looks", "Proposals/List")),
     ]
     missing = set(d.schema.calls) - {call for call, _ in refused + filtered}
     check(not missing, f"every call has a row: {sorted(missing)}")

@@ -236,6 +236,13 @@ export class Caller {
     }
   }
 
+  /** Calls end first, or they would open new sessions. */
+  async signOut(): Promise<void> {
+    this.open.abort("the Ledger was closed");
+    await Promise.all(this.nodes.links.map((link) => link.signOut()));
+    this.close();
+  }
+
   close(): void {
     this.open.abort("the Ledger was closed");
     for (const link of this.nodes.links) link.close();

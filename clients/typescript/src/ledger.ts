@@ -301,6 +301,14 @@ export class BaseLedger {
     return this.#with(options).caller.call(method, input);
   }
 
+  /**
+   * Like `close`, and also ends this key's sessions at the nodes that were used, so that a copied
+   * session reads nothing. At an unreachable or older node they last until they expire.
+   */
+  signOut(): Promise<void> {
+    return this.#context.caller.signOut();
+  }
+
   /** Ends connections, calls and watches. */
   close(): void {
     this.#context.caller.close();

@@ -140,6 +140,19 @@ export class Link {
     return (await this.#ready(limit))[1];
   }
 
+  /** Ends the key's sessions at this node, if it has one here. An unreachable node is left. */
+  async signOut(): Promise<void> {
+    const session = this.#session;
+    if (session === undefined) return;
+    const { close } = Persons.method;
+    await new Limit(LIFE_MS, this.#closing)
+      .during(async (limit) => {
+        const token = await awaited(session.token, limit);
+        await only(session.channel.call(close, create(close.input), token, limit.signal));
+      })
+      .catch(() => {});
+  }
+
   close(): void {
     this.#closing.abort("the connection was closed");
     this.#channel?.close();

@@ -141,13 +141,19 @@ export class Visit {
   close(): void {
     for (const ledger of [this.ledger, ...this.#others]) ledger.close();
   }
+
+  /** Also ends her sessions at the nodes. */
+  async signOut(): Promise<void> {
+    await Promise.all([this.ledger, ...this.#others].map((ledger) => ledger.signOut()));
+  }
 }
 
 let current: Visit | undefined;
 let ended: unknown;
 
 function become(next: Visit | undefined, why?: unknown): void {
-  current?.close();
+  if (next) current?.close();
+  else void current?.signOut();
   [current, ended] = [next, why];
   dispatchEvent(new Event("visit"));
 }

@@ -1,0 +1,58 @@
+#include "base/security_log.h"
+
+#include "base/log.h"
+#include "base/require.h"
+
+enum { VALUE_BYTES_MAX = 160, FIELD_SIZE = sizeof " about=" + VALUE_BYTES_MAX };
+
+static const char *const NAMES[SECURITY_EVENTS] = {
+    [SECURITY_SIGN_IN] = "sign-in",       [SECURITY_SIGN_IN_FAILED] = "sign-in-failed",
+    [SECURITY_SIGN_OUT] = "sign-out",     [SECURITY_DENIED] = "denied",
+    [SECURITY_KEY_CHANGE] = "key-change", [SECURITY_LIST_DOWNLOAD] = "list-download",
+};
+
+/* A caller chooses some values, so none may contain what would begin another field. */
+static const char *field(const char *label, struct bytes value, char ret[FIELD_SIZE])
+{
+    size_t size = value.size == 0 ? 0 : strlen(label);
+    memcpy(ret, label, size);
+    for (size_t i = 0; i < value.size && i < VALUE_BYTES_MAX; i++) {
+        const uint8_t c = value.data[i];
+        ret[size++] = (char)(c > ' ' && c <= '~' && c != '=' ? c : '?');
+    }
+    ret[size] = '\0';
+    return ret;
+}
+
+void security_log_write(struct security_log *log, enum security_event event,
+                        struct security_line line)
+{
+    require(event < SECURITY_EVENTS);
+    if (log->lines_per_s == 0) {
+        return;
+    }
+    if (log->written[event] >= log->lines_per_s) {
+        log->omitted[event]++;
+        return;
+    }
+    char who[FIELD_SIZE];
+    char from[FIELD_SIZE];
+    char what[FIELD_SIZE];
+    char about[FIELD_SIZE];
+    log->written[event]++;
+    log_info("security: %s%s%s%s%s", NAMES[event], field(" who=", line.who, who),
+             field(" from=", line.from, from), field(" what=", line.what, what),
+             field(" about=", line.about, about));
+}
+
+void security_log_second(struct security_log *log)
+{
+    for (size_t event = 0; event < SECURITY_EVENTS; event++) {
+        if (log->omitted[event] > 0) {
+            log_warn("security: omitted what=%s count=%llu", NAMES[event],
+                     (unsigned long long)log->omitted[event]);
+        }
+        log->written[event] = 0;
+        log->omitted[event] = 0;
+    }
+}

@@ -1,0 +1,41 @@
+/* Log lines about sign-ins, denials, key changes and downloads (docs/reference/security-log.md).
+ * Each kind has its own rate limit, so a flood of one hides no other. One thread. */
+#ifndef BASE_SECURITY_LOG_H
+#define BASE_SECURITY_LOG_H
+
+#include <stdint.h>
+
+#include "base/bytes.h"
+
+enum security_event {
+    SECURITY_SIGN_IN,
+    SECURITY_SIGN_IN_FAILED,
+    SECURITY_SIGN_OUT,
+    SECURITY_DENIED,
+    SECURITY_KEY_CHANGE,
+    SECURITY_LIST_DOWNLOAD,
+    SECURITY_EVENTS,
+};
+
+/* All-zero is a log that is off. */
+struct security_log {
+    uint32_t lines_per_s; /* of each kind; 0: none are written */
+    uint32_t written[SECURITY_EVENTS];
+    uint64_t omitted[SECURITY_EVENTS];
+};
+
+/* No field may hold a secret. Empty ones are left out. */
+struct security_line {
+    struct bytes who;   /* a party, a certificate's identity, or what a caller claims to be */
+    struct bytes from;  /* the caller's address */
+    struct bytes what;  /* a method, job or action */
+    struct bytes about; /* a reason, a contract or a position */
+};
+
+void security_log_write(struct security_log *log, enum security_event event,
+                        struct security_line line);
+
+/* Call it once a second. It reports how many lines were omitted, and renews the limits. */
+void security_log_second(struct security_log *log);
+
+#endif

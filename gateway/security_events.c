@@ -1,0 +1,52 @@
+#include "gateway/security_events.h"
+
+#include "proto/methods.h"
+#include "proto/reason.h"
+
+static bool opens_session(const struct call *c)
+{
+    return c->method != NULL && strcmp(c->method->path, METHOD_OPEN) == 0;
+}
+
+static const char *caller_of(const struct call *c)
+{
+    struct rate_limit_session known;
+    if (opens_session(c)) {
+        return c->party != NULL ? c->party : "";
+    }
+    if (c->session != NULL) {
+        return rate_limit_know(&c->gateway->callers, bytes_text(c->session), &known) ? known.party
+                                                                                     : "";
+    }
+    return c->token != NULL ? c->token->files.certificate : "";
+}
+
+static const char *target_of(const struct call *c)
+{
+    if (c->job_name != NULL) {
+        return c->job_name;
+    }
+    return c->method != NULL && !opens_session(c) ? c->method->path : "";
+}
+
+void security_note(const struct call *c, enum security_event event, struct bytes about)
+{
+    if (c->is_public) {
+        return;
+    }
+    char address[ADDRESS_TEXT_SIZE];
+    web_origin(c->exchange, address);
+    security_log_write(&c->gateway->security_log, event,
+                       (struct security_line){.who = bytes_text(caller_of(c)),
+                                              .from = bytes_text(address),
+                                              .what = bytes_text(target_of(c)),
+                                              .about = about});
+}
+
+void security_note_error(const struct call *c, struct bytes reason)
+{
+    enum reason parsed = REASON_NONE;
+    if (reason_parse(reason, &parsed) && reason_is_denial(parsed)) {
+        security_note(c, opens_session(c) ? SECURITY_SIGN_IN_FAILED : SECURITY_DENIED, reason);
+    }
+}

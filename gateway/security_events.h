@@ -1,0 +1,15 @@
+/* What a gateway writes to its security log (base/security_log.h). Unlike its node, it knows the
+ * caller's address. Nothing is written for a public job. */
+#ifndef GATEWAY_SECURITY_EVENTS_H
+#define GATEWAY_SECURITY_EVENTS_H
+
+#include "base/security_log.h"
+#include "gateway/call.h"
+
+/* `about` may be empty. */
+void security_note(const struct call *c, enum security_event event, struct bytes about);
+
+/* Any call that ends with an error, by the name of its reason. */
+void security_note_error(const struct call *c, struct bytes reason);
+
+#endif

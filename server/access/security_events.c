@@ -1,0 +1,84 @@
+#include "server/access/security_events.h"
+
+#include <stdio.h>
+
+#include "ledger/state/contracts.h"
+#include "server/parts.h"
+
+enum { IDENTITY_TEXT_SIZE = 2 * NAME_BYTES_MAX + 2 };
+
+static void write_line(const struct grpc_call *call, enum security_event event,
+                       struct security_line line)
+{
+    struct node *n = grpc_call_server_ctx(call);
+    line.from = bytes_text(grpc_call_address(call));
+    n->security_log.lines_per_s = n->config.security_log_per_s; /* a reload may have changed it */
+    security_log_write(&n->security_log, event, line);
+}
+
+/* A gateway's public party signs in for each ballot and each public check. */
+static bool is_service(const struct grpc_call *call, struct bytes party)
+{
+    const struct node *n = grpc_call_server_ctx(call);
+    return config_is_service_party(&n->config, party);
+}
+
+void security_note_session(const struct grpc_call *call, enum security_event event,
+                           struct bytes party, enum reason reason)
+{
+    if (event == SECURITY_SIGN_IN_FAILED || !is_service(call, party)) {
+        const char *about = reason == REASON_NONE ? "" : reason_name(reason);
+        write_line(call, event, (struct security_line){.who = party, .about = bytes_text(about)});
+    }
+}
+
+void security_note_refusal(const struct grpc_call *call, enum reason reason)
+{
+    const struct grpc_method *method = grpc_call_method(call);
+    const struct tls_peer *peer = grpc_call_peer(call);
+    char identity[IDENTITY_TEXT_SIZE] = "";
+    struct pass pass;
+    if (!reason_is_denial(reason) || method == NULL || sessions_is_door(method)) {
+        return;
+    }
+    if (peer != NULL && peer->has_identity) {
+        snprintf(identity, sizeof identity, "%s/%s", peer->identity.institution,
+                 peer->identity.name);
+    }
+    const struct bytes who = bytes_text(sessions_find(call, &pass) ? pass.party : identity);
+    if (!is_service(call, who)) {
+        write_line(call, SECURITY_DENIED,
+                   (struct security_line){.who = who,
+                                          .what = bytes_text(method->path),
+                                          .about = bytes_text(reason_name(reason))});
+    }
+}
+
+static bool changes_keys(const struct ledger_outcome *o)
+{
+    static const char *const ACTIONS[] = {"party_add", "key_add", "key_revoke"};
+    if (o->end != LEDGER_ACCEPTED || !bytes_equal(o->contract, bytes_text(GOVERNANCE_CONTRACT))) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof ACTIONS / sizeof *ACTIONS; i++) {
+        if (bytes_equal(o->action, bytes_text(ACTIONS[i]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void security_note_request(const struct grpc_call *call, struct bytes party,
+                           const struct ledger_answer *answer)
+{
+    for (size_t i = 0; i < answer->outcome_count; i++) {
+        const struct ledger_outcome *o = &answer->outcomes[i];
+        char position[sizeof "18446744073709551615"];
+        if (changes_keys(o)) {
+            snprintf(position, sizeof position, "%llu", (unsigned long long)o->position);
+            write_line(call, SECURITY_KEY_CHANGE,
+                       (struct security_line){
+                           .who = party, .what = o->action, .about = bytes_text(position)});
+        }
+    }
+}

@@ -1,0 +1,22 @@
+/* What a node writes to its security log (base/security_log.h). Loop thread only. */
+#ifndef SERVER_ACCESS_SECURITY_EVENTS_H
+#define SERVER_ACCESS_SECURITY_EVENTS_H
+
+#include "base/security_log.h"
+#include "net/grpc.h"
+#include "proto/reason.h"
+
+struct ledger_answer;
+
+/* A sign-in, its failure or a sign-out of that party. `reason` is NONE unless it failed. */
+void security_note_session(const struct grpc_call *call, enum security_event event,
+                           struct bytes party, enum reason reason);
+
+/* Any refused call; only a denial is logged. */
+void security_note_refusal(const struct grpc_call *call, enum reason reason);
+
+/* Any request that this call has had recorded; only changes of keys are logged. */
+void security_note_request(const struct grpc_call *call, struct bytes party,
+                           const struct ledger_answer *answer);
+
+#endif
