@@ -120,8 +120,9 @@ class Build:
         began = time.monotonic()
         say(f"== {self.stage}: building in {os.path.relpath(self.folder)}")
         clock = [on_date.LIBRARY] if self.date else []
-        code, output = execute(["nice", f"-n{niceness}", "ninja", "-C", self.folder,
-                                *self.targets(), *clock], NINJA_STATUS="[step] ")
+        targets = [*self.targets(), *clock] or ["build.ninja"]  # with none, ninja builds all
+        code, output = execute(["nice", f"-n{niceness}", "ninja", "-C", self.folder, *targets],
+                               NINJA_STATUS="[step] ")
         if code == 0:
             say(f"== {self.stage}: built in {time.monotonic() - began:.0f} s")
             return None
