@@ -1,6 +1,7 @@
 #include "base/security_log.h"
 
-#include "base/log.h"
+#include <stdio.h>
+
 #include "base/require.h"
 
 enum { VALUE_BYTES_MAX = 160, FIELD_SIZE = sizeof " about=" + VALUE_BYTES_MAX };
@@ -24,35 +25,41 @@ static const char *field(const char *label, struct bytes value, char ret[FIELD_S
     return ret;
 }
 
-void security_log_write(struct security_log *log, enum security_event event,
-                        struct security_line line)
+bool security_log_line(struct security_log *log, enum security_event event,
+                       struct security_line line, char ret[SECURITY_LINE_SIZE])
 {
     require(event < SECURITY_EVENTS);
     if (log->lines_per_s == 0) {
-        return;
+        return false;
     }
     if (log->written[event] >= log->lines_per_s) {
         log->omitted[event]++;
-        return;
+        return false;
     }
     char who[FIELD_SIZE];
     char from[FIELD_SIZE];
     char what[FIELD_SIZE];
     char about[FIELD_SIZE];
     log->written[event]++;
-    log_info("security: %s%s%s%s%s", NAMES[event], field(" who=", line.who, who),
-             field(" from=", line.from, from), field(" what=", line.what, what),
-             field(" about=", line.about, about));
+    snprintf(ret, SECURITY_LINE_SIZE, "security: %s%s%s%s%s", NAMES[event],
+             field(" who=", line.who, who), field(" from=", line.from, from),
+             field(" what=", line.what, what), field(" about=", line.about, about));
+    return true;
 }
 
-void security_log_second(struct security_log *log)
+bool security_log_second(struct security_log *log, char ret[SECURITY_LINE_SIZE])
 {
+    bool any = false;
+    size_t size = (size_t)snprintf(ret, SECURITY_LINE_SIZE, "security: omitted");
     for (size_t event = 0; event < SECURITY_EVENTS; event++) {
         if (log->omitted[event] > 0) {
-            log_warn("security: omitted what=%s count=%llu", NAMES[event],
-                     (unsigned long long)log->omitted[event]);
+            any = true;
+            size += (size_t)snprintf(ret + size, SECURITY_LINE_SIZE - size, " %s=%llu",
+                                     NAMES[event], (unsigned long long)log->omitted[event]);
+            require(size < SECURITY_LINE_SIZE);
         }
         log->written[event] = 0;
         log->omitted[event] = 0;
     }
+    return any;
 }

@@ -32,10 +32,13 @@ struct security_line {
     struct bytes about; /* a reason, a contract or a position */
 };
 
-void security_log_write(struct security_log *log, enum security_event event,
-                        struct security_line line);
+enum { SECURITY_LINE_SIZE = 768 };
 
-/* Call it once a second. It reports how many lines were omitted, and renews the limits. */
-void security_log_second(struct security_log *log);
+/* The line for the caller to log. False: the log is off, or this second's lines are used up. */
+bool security_log_line(struct security_log *log, enum security_event event,
+                       struct security_line line, char ret[SECURITY_LINE_SIZE]);
+
+/* Call it once a second to renew the limits. True: lines were omitted, and `ret` counts them. */
+bool security_log_second(struct security_log *log, char ret[SECURITY_LINE_SIZE]);
 
 #endif

@@ -15,6 +15,7 @@
 #include "gateway/public_queue.h"
 #include "gateway/response.h"
 #include "gateway/route.h"
+#include "gateway/security_events.h"
 #include "gateway/tls_files.h"
 #include "net/grpc.h"
 
@@ -44,7 +45,7 @@ static void on_refresh(struct loop_timer *timer)
 {
     struct gateway *g = timer->ctx;
     tokens_poll(&g->tokens);
-    security_log_second(&g->security_log);
+    security_renew_limits(&g->security_log);
 }
 
 static void on_sweep(struct loop_timer *timer)

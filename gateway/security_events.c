@@ -1,5 +1,6 @@
 #include "gateway/security_events.h"
 
+#include "base/log.h"
 #include "proto/methods.h"
 #include "proto/reason.h"
 
@@ -31,16 +32,27 @@ static const char *target_of(const struct call *c)
 
 void security_note(const struct call *c, enum security_event event, struct bytes about)
 {
-    if (c->is_public) {
+    if (c->is_public || c->gateway->security_log.lines_per_s == 0) {
         return;
     }
     char address[ADDRESS_TEXT_SIZE];
+    char text[SECURITY_LINE_SIZE];
     web_origin(c->exchange, address);
-    security_log_write(&c->gateway->security_log, event,
-                       (struct security_line){.who = bytes_text(caller_of(c)),
-                                              .from = bytes_text(address),
-                                              .what = bytes_text(target_of(c)),
-                                              .about = about});
+    const struct security_line line = {.who = bytes_text(caller_of(c)),
+                                       .from = bytes_text(address),
+                                       .what = bytes_text(target_of(c)),
+                                       .about = about};
+    if (security_log_line(&c->gateway->security_log, event, line, text)) {
+        log_info("%s", text);
+    }
+}
+
+void security_renew_limits(struct security_log *log)
+{
+    char text[SECURITY_LINE_SIZE];
+    if (security_log_second(log, text)) {
+        log_warn("%s", text);
+    }
 }
 
 void security_note_error(const struct call *c, struct bytes reason)

@@ -6,6 +6,9 @@
 #include "base/security_log.h"
 #include "gateway/call.h"
 
+/* Call it once a second. */
+void security_renew_limits(struct security_log *log);
+
 /* `about` may be empty. */
 void security_note(const struct call *c, enum security_event event, struct bytes about);
 

@@ -253,7 +253,7 @@ static void each_second(struct loop_timer *timer)
     expiry_second(n);
     submit_sweep(n);
     sessions_second(n);
-    security_log_second(&n->security_log);
+    security_events_second(n);
     reads_sweep(n);
     watch_second(n);
     looks_second(n);

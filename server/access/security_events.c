@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/log.h"
 #include "ledger/state/contracts.h"
 #include "server/parts.h"
 
@@ -11,9 +12,20 @@ static void write_line(const struct grpc_call *call, enum security_event event,
                        struct security_line line)
 {
     struct node *n = grpc_call_server_ctx(call);
+    char text[SECURITY_LINE_SIZE];
     line.from = bytes_text(grpc_call_address(call));
     n->security_log.lines_per_s = n->config.security_log_per_s; /* a reload may have changed it */
-    security_log_write(&n->security_log, event, line);
+    if (security_log_line(&n->security_log, event, line, text)) {
+        log_info("%s", text);
+    }
+}
+
+void security_events_second(struct node *n)
+{
+    char text[SECURITY_LINE_SIZE];
+    if (security_log_second(&n->security_log, text)) {
+        log_warn("%s", text);
+    }
 }
 
 /* A gateway's public party signs in for each ballot and each public check. */

@@ -7,6 +7,10 @@
 #include "proto/reason.h"
 
 struct ledger_answer;
+struct node;
+
+/* Call it once a second. */
+void security_events_second(struct node *n);
 
 /* A sign-in, its failure or a sign-out of that party. `reason` is NONE unless it failed. */
 void security_note_session(const struct grpc_call *call, enum security_event event,

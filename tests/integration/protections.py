@@ -89,7 +89,7 @@ def node_log(town):
 
     def counted():
         log = bench.log("social")
-        omitted = sum(map(int, re.findall(r"security: omitted what=denied count=(\d+)", log)))
+        omitted = sum(map(int, re.findall(r"security: omitted denied=(\d+)", log)))
         return omitted + log.count("security: denied who=eva") - 1, omitted
     _, omitted = wait_for(counted, "every denial is logged or counted", lambda c: c[0] == denials)
     check(omitted > 0, "a flood is counted instead of logged")
