@@ -12,6 +12,7 @@
 #include "base/require.h"
 
 enum { FILE_BYTES_MAX = 1 << 20, TEXT_BYTES_MAX = 4096, KEYS_MAX = 64, COLUMNS = 78 };
+enum { DEPTH_MAX = 32 };
 
 struct loader {
     const struct config_schema *schema;
@@ -282,6 +283,42 @@ static err load_stream(struct loader *l, yaml_parser_t *parser, void *target)
     return err_ok();
 }
 
+/* libyaml's time grows with the square of the depth, so this stops it early. Syntax errors are
+ * left to the loader. */
+static err check_depth(const struct loader *l, struct bytes text)
+{
+    yaml_parser_t parser;
+    yaml_event_t event;
+    size_t depth = 0;
+    size_t line = 0;
+    require(yaml_parser_initialize(&parser));
+    yaml_parser_set_input_string(&parser, text.data, text.size);
+    for (bool more = true; more && depth <= DEPTH_MAX && yaml_parser_parse(&parser, &event);) {
+        depth += event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
+        depth -= event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
+        more = event.type != YAML_STREAM_END_EVENT;
+        line = event.start_mark.line + 1;
+        yaml_event_delete(&event);
+    }
+    yaml_parser_delete(&parser);
+    if (depth > DEPTH_MAX) {
+        return err_fail(l->reterr, ERR_INVALID, "%s:%zu: nested more than %d levels deep", l->path,
+                        line, DEPTH_MAX);
+    }
+    return err_ok();
+}
+
+static err load_text(struct loader *l, struct bytes text, void *target)
+{
+    yaml_parser_t parser;
+    TRY(check_depth(l, text));
+    require(yaml_parser_initialize(&parser));
+    yaml_parser_set_input_string(&parser, text.data, text.size);
+    const err e = load_stream(l, &parser, target);
+    yaml_parser_delete(&parser);
+    return e;
+}
+
 err config_file_load(const struct config_schema *schema, const char *path, void *target,
                      struct arena *arena, struct errtext *reterr)
 {
@@ -298,11 +335,7 @@ err config_file_load(const struct config_schema *schema, const char *path, void 
     } else if (size > FILE_BYTES_MAX) {
         e = err_fail(reterr, ERR_LIMIT, "%s: longer than %d bytes", path, FILE_BYTES_MAX);
     } else {
-        yaml_parser_t parser;
-        require(yaml_parser_initialize(&parser));
-        yaml_parser_set_input_string(&parser, text, size);
-        e = load_stream(&l, &parser, target);
-        yaml_parser_delete(&parser);
+        e = load_text(&l, bytes_of(text, size), target);
     }
     free(text);
     fclose(file);

@@ -97,6 +97,7 @@ static void bad_files_are_refused_with_line_and_reason(void **state)
         {WHOLE "workers:\n", ":10: "},
         {WHOLE "workers: [1, 2]\n", ":10: only 'key: value' lines"},
         {WHOLE "workers: {a: 1}\n", ":10: a nested mapping is not expected"},
+        {WHOLE "workers: [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[\n", ":10: nested more than 32 levels"},
         {WHOLE "\"workers\n", ": not YAML:"},
         {"ville\n", ":1: expected 'key: value' lines"},
         {"", "the key 'institution' is missing"},
