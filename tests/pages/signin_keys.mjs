@@ -145,6 +145,34 @@ async function withoutPrf(stage, party) {
   stage.ok("without PRF the stored key stays; the paper code also works with 16 unknown keys");
 }
 
+/** Imitates an authenticator whose `create` or `get` gives no PRF result. */
+function hidePrf(ceremony) {
+  const original = navigator.credentials[ceremony].bind(navigator.credentials);
+  navigator.credentials[ceremony] = async (options) => {
+    const credential = await original(options);
+    credential.getClientExtensionResults = () => ({ prf: {} });
+    return credential;
+  };
+}
+
+async function partialPrf(stage, party) {
+  const page = await openInvitation(stage, await invite(stage, party));
+  await page.press("entry.code.go");
+  await page.sees("keys.evictable");
+  const before = await keysOf(stage, party);
+  await page.evaluate(hidePrf, "get");
+  await page.press("passkey.create");
+  await page.sees("passkey.unsupported");
+  assert.deepEqual(await keysOf(stage, party), before);
+
+  await page.evaluate(() => delete navigator.credentials.get);
+  await page.evaluate(hidePrf, "create");
+  await page.press("passkey.create");
+  await page.sees("passkey.created");
+  await page.close();
+  stage.ok("a passkey counts only if an assertion yields its key, whatever its creation said");
+}
+
 /** `stage.signIn` stores a key as release 0.2 did. */
 async function storedEarlier(stage, party) {
   const page = await stage.signIn(party, { at: "#/keys" });
@@ -181,6 +209,7 @@ async function oldBrowser(stage) {
 export async function keys(stage, village) {
   await lasting(stage, village);
   await withoutPrf(stage, village.fresh("bram"));
+  await partialPrf(stage, village.fresh("noor"));
   await storedEarlier(stage, "p1");
   await oldBrowser(stage);
 }

@@ -77,10 +77,12 @@ export async function createPasskey(party: string, displayName: string) {
     authenticatorSelection: { residentKey: "required", userVerification: "required" },
   };
   const created = await ceremony(navigator.credentials.create({ publicKey }));
-  const { prf } = created.getClientExtensionResults();
-  // Security keys evaluate the PRF only in an assertion.
-  const evaluated = prf?.enabled && !prf.results ? await authenticate(created.rawId) : created;
-  return { signer: await signerOf(party, evaluated), passkey: created.rawId };
+  if (created.getClientExtensionResults().prf?.enabled === false) {
+    throw new UserError(t("passkey.unsupported"));
+  }
+  // Only an assertion shows that she can sign in later; some authenticators answer only one of them.
+  const signer = await signerOf(party, await authenticate(created.rawId));
+  return { signer, passkey: created.rawId };
 }
 
 export async function signInWithPasskey(): Promise<void> {
