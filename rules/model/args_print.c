@@ -51,10 +51,10 @@ static bool put_record(struct buf *out, const struct raw *v, struct arena *a)
     return valid;
 }
 
-static void put_octets(struct buf *out, struct bytes octets, struct arena *a)
+static void put_hex(struct buf *out, struct bytes value, struct arena *a)
 {
-    char *text = arena_new(a, 2 * octets.size + 1, 1);
-    hex_encode(octets, text);
+    char *text = arena_new(a, 2 * value.size + 1, 1);
+    hex_encode(value, text);
     put_text(out, text);
 }
 
@@ -90,7 +90,7 @@ static bool put_value(struct buf *out, const struct raw *v, struct arena *a)
         canon_put_string(out, v->as.text);
         return true;
     case RAW_OCTETS:
-        put_octets(out, v->as.text, a);
+        put_hex(out, v->as.text, a);
         return true;
     case RAW_AMOUNT:
         return put_amount(out, v, a);
