@@ -173,6 +173,25 @@ async function partialPrf(stage, party) {
   stage.ok("a passkey counts only if an assertion yields its key, whatever its creation said");
 }
 
+/** A copy of the page's session then reads nothing. */
+async function signOut(page) {
+  const closing = page.waitForResponse(
+    (response) => response.url().endsWith("Persons/Close") && response.request().method() === "POST",
+  );
+  await page.press("shell.sign_out");
+  const closed = await closing;
+  assert.equal(closed.status(), 200);
+  const headers = {
+    "content-type": "application/json",
+    "concordat-session": await closed.request().headerValue("concordat-session"),
+  };
+  const reason = await page.evaluate(
+    async ([url, init]) => (await fetch(url, init)).headers.get("concordat-reason"),
+    [closed.url().replace("Close", "Looks"), { method: "POST", headers, body: "{}" }],
+  );
+  assert.equal(reason, "SESSION_ENDED");
+}
+
 /** `stage.signIn` stores a key as release 0.2 did. */
 async function storedEarlier(stage, party) {
   const page = await stage.signIn(party, { at: "#/keys" });
@@ -186,7 +205,7 @@ async function storedEarlier(stage, party) {
     const raw = new Uint8Array(await crypto.subtle.exportKey("raw", own.keys.publicKey));
     await result(store().put(own, `own/ed25519:${btoa(String.fromCharCode(...raw))}`));
   });
-  await page.press("shell.sign_out");
+  await signOut(page);
   await page.press("entry.kept.go");
   await page.press("keys.title");
   await page.sees("keys.kind.browser");
