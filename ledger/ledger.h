@@ -33,6 +33,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/limits.h"
+#include "proto/key_attributes.h"
 #include "proto/reason.h"
 #include "proto/record.h"
 
@@ -167,6 +168,7 @@ struct ledger_admission {
     uint8_t request_hash[32];
     struct ledger_cost cost;
     bool governance;           /* every event is of the reserved contract `ledger` */
+    bool key_change;           /* its only event is a `key_change` that would be accepted */
     bool decree, raises_draft; /* it needs a block of its own, of version 2 (decree.h), */
     uint32_t raises_to;        /* and raises the level to that; 0: it does not */
     /* OK: what a worker has still to verify before the request may be proposed. */
@@ -651,7 +653,14 @@ struct ledger_key {
     uint64_t added_height;   /* counts from the next block on; genesis keys: 0, count at once */
     uint64_t revoked_height; /* 0: not revoked; else it counts no more from the next block on (may
                                 be that of the block being applied) */
+    struct key_attributes attributes;
 };
+
+/* Neither revoked, the block being applied included, nor expired. */
+static inline bool ledger_key_valid(const struct ledger_key *key, uint64_t now_ns)
+{
+    return key->revoked_height == 0 && !key_attributes_expired(&key->attributes, now_ns);
+}
 
 struct ledger_party {
     struct bytes name, institution;

@@ -47,6 +47,27 @@ static bool answered(const struct ledger *l, const struct body *body, struct req
     return !failed(e);
 }
 
+/* A decree or a `key_change` that would be rejected is refused instead, and leaves no record. */
+static err try_change(const struct ledger *l, const struct request *request,
+                      struct ledger_admission *ret, struct errtext *reterr)
+{
+    const struct body *body = &request->envelope->body;
+    if (govern_is_key_change(l, request)) {
+        TRY(govern_try_key_change(l, request, reterr));
+        ret->key_change = true;
+    }
+    ret->decree = decree_asked(body);
+    if (ret->decree && recovery_asked(body)) {
+        return err_fail(reterr, ERR_DENIED,
+                        "a recovery is for new nodes: begin them with `concordat recover start`");
+    }
+    if (ret->decree) {
+        TRY(govern_would_accept(l, request, reterr));
+        ret->raises_to = govern_raise_asked(&body->events[0], &ret->raises_draft);
+    }
+    return err_ok();
+}
+
 void ledger_admit(const struct ledger *l, struct bytes envelope, uint64_t now_ns, struct arena *a,
                   struct ledger_admission *ret)
 {
@@ -92,23 +113,12 @@ void ledger_admit(const struct ledger *l, struct bytes envelope, uint64_t now_ns
         admit_refuse(ret);
         return;
     }
-    ret->decree = decree_asked(&request.envelope->body);
     struct errtext why = {{0}};
-    if (ret->decree && recovery_asked(&request.envelope->body)) {
-        ret->refusal.reason = REASON_CHANGE_REFUSED;
-        (void)snprintf(ret->refusal.text, sizeof(ret->refusal.text),
-                       "a recovery is for new nodes: begin them with `concordat recover start`");
-        admit_refuse(ret);
-        return;
-    }
-    if (ret->decree && failed(govern_would_accept(l, &request, &why))) {
+    if (failed(try_change(l, &request, ret, &why))) {
         ret->refusal.reason = REASON_CHANGE_REFUSED;
         (void)snprintf(ret->refusal.text, sizeof(ret->refusal.text), "%.200s", why.text);
         admit_refuse(ret);
         return;
-    }
-    if (ret->decree) {
-        ret->raises_to = govern_raise_asked(&request.envelope->body.events[0], &ret->raises_draft);
     }
     admit_accept(&request, ret);
 }

@@ -13,6 +13,7 @@
 
 #define ARG(name) (UINT64_C(1) << ARG_##name)
 #define ARGS_NEW_NODE (ARG(NAME) | ARG(PEER) | ARG(CLIENT) | ARG(TRANSPORT) | ARG(HEAD))
+#define ARGS_KEY_ATTRIBUTES (ARG(PURPOSE) | ARG(LABEL) | ARG(EXPIRES))
 
 static void raise(struct deed *d);
 
@@ -21,10 +22,13 @@ static const struct action_form ACTIONS[] = {
     {"policy_set", ACTION_POLICY_SET, BY_MAJORITY, LEVEL_3, govern_policy_set,
      ARG(CONTRACT) | ARG(VERSION) | ARG(POLICY), 0},
     {"party_add", ACTION_PARTY_ADD, BY_OFFICER, LEVEL_1, govern_party_add, ARG(PARTY) | ARG(KEY),
-     0},
-    {"key_add", ACTION_KEY_ADD, BY_OFFICER, LEVEL_1, govern_key_add, ARG(PARTY) | ARG(KEY), 0},
+     ARGS_KEY_ATTRIBUTES},
+    {"key_add", ACTION_KEY_ADD, BY_OFFICER, LEVEL_1, govern_key_add, ARG(PARTY) | ARG(KEY),
+     ARGS_KEY_ATTRIBUTES},
     {"key_revoke", ACTION_KEY_REVOKE, BY_OFFICER, LEVEL_1, govern_key_revoke, ARG(PARTY) | ARG(KEY),
      0},
+    {"key_change", ACTION_KEY_CHANGE, BY_PARTY, LEVEL_4, govern_key_change, 0,
+     ARG(KEY) | ARGS_KEY_ATTRIBUTES | ARG(REVOKE)},
     {"certificate_revoke", ACTION_CERTIFICATE_REVOKE, BY_OFFICER, LEVEL_2,
      govern_certificate_revoke, ARG(CERTIFICATE), 0},
     {"authority_add", ACTION_AUTHORITY_ADD, BY_INSTITUTION, LEVEL_2, govern_authority_add,
@@ -108,11 +112,16 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_POSITIONS] = {"positions", RULES_ARG_TEXT, 0},
     [ARG_VERSION] = {"version", RULES_ARG_INT, 0},
     [ARG_POLICY] = {"policy", RULES_ARG_TEXT, 0},
+    [ARG_PURPOSE] = {"purpose", RULES_ARG_TEXT, 0},
+    [ARG_LABEL] = {"label", RULES_ARG_TEXT, 0},
+    [ARG_EXPIRES] = {"expires", RULES_ARG_INT, 0},
+    [ARG_REVOKE] = {"revoke", RULES_ARG_OCTETS, 0},
 };
 
 uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
 {
-    const uint64_t later = level < LEVEL_3 ? ARG(AUTHORITIES) | ARG(POLICY) : 0;
+    const uint64_t later = (level < LEVEL_3 ? ARG(AUTHORITIES) | ARG(POLICY) : 0) |
+                           (level < LEVEL_4 ? ARGS_KEY_ATTRIBUTES : 0);
     return (form->needed | form->optional) & ~later;
 }
 
@@ -418,6 +427,8 @@ static bool authorised(struct deed *d, enum authority by)
     switch (by) {
     case BY_OFFICER:
         return officer_authorised(d);
+    case BY_PARTY:
+        return true; /* on_behalf signs every request */
     case BY_INSTITUTION:
         return institution_authorised(d);
     case BY_VOTE:
@@ -495,6 +506,29 @@ err govern_would_accept(const struct ledger *l, const struct request *request,
     return d.clause == NULL
                ? err_ok()
                : err_fail(reterr, ERR_DENIED, "clause %s: %.200s", d.clause, d.why.text);
+}
+
+bool govern_is_key_change(const struct ledger *l, const struct request *request)
+{
+    const struct body *body = &request->envelope->body;
+    return request->governance && body->event_count == 1 && ledger_level(l) >= LEVEL_4 &&
+           deed_action(body->events[0].action) == ACTION_KEY_CHANGE;
+}
+
+err govern_try_key_change(const struct ledger *l, const struct request *request,
+                          struct errtext *reterr)
+{
+    require(govern_is_key_change(l, request));
+    struct deed d = {.l = (struct ledger *)(uintptr_t)l, /* nothing is made */
+                     .request = request,
+                     .trial = true,
+                     .action = ACTION_KEY_CHANGE};
+    if (deed_arguments(&d, request->envelope->body.events[0].args)) {
+        deed_decide(&d);
+    }
+    return d.clause == NULL ? err_ok()
+                            : err_fail(reterr, ERR_DENIED, "clause %s: %.*s", d.clause,
+                                       (int)deed_why(&d).size, d.why.text);
 }
 
 uint32_t govern_raise_asked(const struct event *event, bool *ret_draft)

@@ -75,6 +75,9 @@ void govern_key_add(struct deed *d);
 void govern_key_revoke(struct deed *d);
 void govern_certificate_revoke(struct deed *d);
 
+/* govern_key_change.c */
+void govern_key_change(struct deed *d);
+
 /* govern_institutions.c */
 void govern_authority_add(struct deed *d);
 void govern_authority_end(struct deed *d);

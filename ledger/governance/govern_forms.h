@@ -18,6 +18,7 @@ enum govern_action {
     ACTION_PARTY_ADD,
     ACTION_KEY_ADD,
     ACTION_KEY_REVOKE,
+    ACTION_KEY_CHANGE,
     ACTION_NODE_ADD,
     ACTION_NODE_PROMOTE,
     ACTION_NODE_DEMOTE,
@@ -85,6 +86,10 @@ enum govern_arg {
     ARG_POSITIONS,
     ARG_VERSION,
     ARG_POLICY,
+    ARG_PURPOSE,
+    ARG_LABEL,
+    ARG_EXPIRES,
+    ARG_REVOKE,
     ARGS_COUNT,
 };
 
@@ -92,6 +97,7 @@ enum govern_arg {
 enum authority {
     BY_MAJORITY,
     BY_OFFICER,
+    BY_PARTY,       /* the one on whose behalf it is */
     BY_INSTITUTION, /* a governance key of the one concerned */
     BY_VOTE,        /* a majority, by a proposal alone */
     BY_DECREE,      /* a majority, in a decree; elsewhere it is no action */

@@ -5,30 +5,11 @@
 #include "base/name.h"
 #include "base/require.h"
 #include "crypto/public_key.h"
-#include "ledger/governance/govern_deed.h"
+#include "ledger/governance/govern_keys.h"
 #include "ledger/state/level.h"
 #include "ledger/state/names.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/revoked.h"
-
-static bool key_available(struct deed *d)
-{
-    if (deed_key_valid(d, d->args[ARG_KEY].data) && deed_key_taken(d, d->args[ARG_KEY].data)) {
-        deed_reject(d, "3.4", "the key is a party's already");
-    }
-    return d->clause == NULL;
-}
-
-static void effect_party(struct deed *d, const char *name, const char *clause)
-{
-    buf_printf(&d->effects, "[[\"%s\",\"%s\",0,", name, clause);
-    json_put_string(&d->effects, d->args[ARG_PARTY]);
-    buf_put_u8(&d->effects, ',');
-    json_put_string(&d->effects, bytes_text(d->institution));
-    buf_put_u8(&d->effects, ',');
-    json_put_hex(&d->effects, d->args[ARG_KEY]);
-    buf_put_text(&d->effects, "]]");
-}
 
 static bool at_level_2(const struct deed *d)
 {
@@ -92,7 +73,9 @@ void govern_party_add(struct deed *d)
                     owner);
         return;
     }
-    if (!party_fits(d, officer) || !key_available(d)) {
+    struct key_attributes attributes;
+    if (!party_fits(d, officer) || !deed_key_available(d) ||
+        !deed_key_attributes(d, officer ? PARTY_OFFICER : PARTY_PLAIN, &attributes)) {
         return;
     }
     uint64_t height = d->l->apply.head.height;
@@ -103,9 +86,10 @@ void govern_party_add(struct deed *d)
                          .name = name,
                          .institution = (char *)(uintptr_t)d->institution};
     struct party *party = parties_add(parties, &form);
-    parties_add_key(parties, party, d->args[ARG_KEY].data, height);
-    parties_put(parties, d->l->batch, party);
-    effect_party(d, "party_add", "2");
+    struct ledger_key *key = parties_add_key(parties, party, d->args[ARG_KEY].data, height);
+    key->attributes = attributes;
+    deed_key_effect(d, "party_add", "2", party, key);
+    deed_keys_store(d, party);
 }
 
 /* The party of a key action, which must be the officer's institution's. From level 2 on an
@@ -130,40 +114,40 @@ static struct party *party_own(struct deed *d)
     return party;
 }
 
-/* Level 1 counts revoked keys, too. Below level 3 all parties have no more keys than the ledger
- * gives them; those of institutions, which are few, always find room. */
-static bool has_room(struct deed *d, const struct party *party)
+/* With a purpose, `key_add` also takes a key that the party has had without attributes. So
+ * passkeys and paper codes from before level 4 can sign `key_change`. */
+static struct ledger_key *key_to_adopt(const struct deed *d, struct party *party,
+                                       const struct key_attributes *attributes)
 {
-    const size_t all = (size_t)PARTIES_MAX * PARTY_KEYS_MAX;
-    if (!at_level_2(d) && party->key_count >= PARTY_KEYS_MAX) {
-        deed_reject(d, "3.3", "the party has %d keys, revoked ones included", PARTY_KEYS_MAX);
-    } else if (party_keys_counting(party) >= PARTY_KEYS_MAX) {
-        deed_reject(d, "3.3", "the party has %d keys that count: revoke one first", PARTY_KEYS_MAX);
-    } else if (party->key_count >= PARTY_KEYS_EVER_MAX) {
-        deed_reject(d, "3.3", "the party has had %d keys: register another party",
-                    PARTY_KEYS_EVER_MAX);
-    } else if (party->kind == PARTY_PLAIN && ledger_level(d->l) < LEVEL_3 &&
-               d->l->parties.cache->by_key.count >= all) {
-        deed_reject(d, "3.3", "the ledger has given out its %zu keys of parties", all);
-    }
-    return d->clause == NULL;
+    const size_t index = party_key_index(party, d->args[ARG_KEY].data);
+    const bool adopts = index < party->key_count && attributes->purpose != KEY_PURPOSE_NONE &&
+                        party->keys[index].revoked_height == 0 &&
+                        !key_attributes_any(&party->keys[index].attributes);
+    return adopts ? &party->keys[index] : NULL;
 }
 
 void govern_key_add(struct deed *d)
 {
     struct party *party = party_own(d);
-    if (party == NULL) {
+    struct key_attributes attributes;
+    bool replaced[PARTY_KEYS_EVER_MAX] = {false};
+    if (party == NULL || !deed_key_attributes(d, party->kind, &attributes)) {
         return;
     }
-    if (!has_room(d, party)) {
-        return;
+    struct ledger_key *key = key_to_adopt(d, party, &attributes);
+    if (key == NULL) {
+        deed_keys_replaced(party, &attributes, replaced);
+        if (!deed_key_room(d, party, deed_keys_freed(d, party, replaced)) ||
+            !deed_key_available(d)) {
+            return;
+        }
+        deed_keys_revoke(d, party, replaced);
+        key =
+            parties_add_key(&d->l->parties, party, d->args[ARG_KEY].data, d->l->apply.head.height);
     }
-    if (!key_available(d)) {
-        return;
-    }
-    parties_add_key(&d->l->parties, party, d->args[ARG_KEY].data, d->l->apply.head.height);
-    parties_put(&d->l->parties, d->l->batch, party);
-    effect_party(d, "key_add", "3");
+    key->attributes = attributes;
+    deed_key_effect(d, "key_add", "3", party, key);
+    deed_keys_store(d, party);
 }
 
 /* An institution that has no governance key can decide nothing any more, nor get another one. */
@@ -206,7 +190,6 @@ static struct party *party_to_revoke(struct deed *d)
                     party->institution);
         return NULL;
     }
-    d->institution = party->institution;
     return party;
 }
 
@@ -216,11 +199,7 @@ void govern_key_revoke(struct deed *d)
     if (party == NULL) {
         return;
     }
-    size_t index = 0;
-    while (index < party->key_count &&
-           memcmp(party->keys[index].public_key, d->args[ARG_KEY].data, SIGN_PUBLIC_SIZE) != 0) {
-        index++;
-    }
+    const size_t index = party_key_index(party, d->args[ARG_KEY].data);
     if (index == party->key_count) {
         deed_reject(d, "4.1", "the party has no such key");
         return;
@@ -238,8 +217,8 @@ void govern_key_revoke(struct deed *d)
         return;
     }
     parties_revoke_key(party, index, d->l->apply.head.height);
-    parties_put(&d->l->parties, d->l->batch, party);
-    effect_party(d, "key_revoke", "4");
+    deed_key_effect(d, "key_revoke", "4", party, &party->keys[index]);
+    deed_keys_store(d, party);
 }
 
 /* ["certificate_revoke","13",0,"ville","5e..."] */

@@ -12,6 +12,7 @@ static const char *const TITLES[] = {
     [ACTION_PARTY_ADD] = "Registers a party with its first Ed25519 key",
     [ACTION_KEY_ADD] = "Gives a party another key",
     [ACTION_KEY_REVOKE] = "Revokes a key of a party",
+    [ACTION_KEY_CHANGE] = "Adds a key of the signing party, or revokes some of its keys, or both",
     [ACTION_NODE_ADD] = "Adds a node",
     [ACTION_NODE_PROMOTE] = "Gives a node a vote",
     [ACTION_NODE_DEMOTE] = "Takes a node's vote away",
@@ -45,6 +46,8 @@ static enum schema_signed signers_of(enum authority authority)
     switch (authority) {
     case BY_OFFICER:
         return SCHEMA_BY_OFFICER;
+    case BY_PARTY:
+        return SCHEMA_BY_ANYONE;
     case BY_INSTITUTION:
         return SCHEMA_BY_INSTITUTION;
     case BY_VOTE:

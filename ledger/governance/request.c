@@ -166,10 +166,26 @@ static enum reason named_check(const struct request *request, struct ledger_refu
     return REASON_NONE;
 }
 
-static enum reason signers_check(const struct ledger *l, uint64_t height, struct request *request,
-                                 struct ledger_refusal *refusal)
+static enum reason attributes_check(const struct ledger *l, const struct request *request,
+                                    const struct key_attributes *key, uint64_t now_ns,
+                                    struct ledger_refusal *refusal)
+{
+    if (key_attributes_expired(key, now_ns)) {
+        return refuse(refusal, REASON_KEY_REVOKED, "signatures: a signing key has expired");
+    }
+    if (key->purpose == KEY_PURPOSE_INVITATION &&
+        (request->signer_count != 1 || !govern_is_key_change(l, request))) {
+        return refuse(refusal, REASON_NOT_A_SIGNER,
+                      "signatures: an invitation signs only its own exchange, `key_change`");
+    }
+    return REASON_NONE;
+}
+
+static enum reason signers_check(const struct ledger *l, const struct request_input *input,
+                                 struct request *request, struct ledger_refusal *refusal)
 {
     const struct envelope *envelope = request->envelope;
+    const uint64_t height = input->height;
     enum reason reason = request_signers(l, height, request, refusal);
     if (reason != REASON_NONE) {
         return reason;
@@ -182,6 +198,10 @@ static enum reason signers_check(const struct ledger *l, uint64_t height, struct
             return refuse(refusal, REASON_KEY_REVOKED,
                           "signatures[%u].key_id: revoked in block %llu", i,
                           (unsigned long long)key->revoked_height);
+        }
+        reason = attributes_check(l, request, &key->attributes, input->now_ns, refusal);
+        if (reason != REASON_NONE) {
+            return reason;
         }
     }
     if (is_among(envelope->body.on_behalf, request->signers, request->signer_count)) {
@@ -259,7 +279,7 @@ enum reason request_check(const struct ledger *l, const struct request_input *in
 {
     require(l != NULL);
     require(request->envelope != NULL);
-    enum reason reason = signers_check(l, input->height, request, refusal);
+    enum reason reason = signers_check(l, input, request, refusal);
     if (reason != REASON_NONE) {
         return reason;
     }

@@ -11,6 +11,9 @@
  *   key_revoke {party: text, key: octets}    likewise; keys of officers, and governance keys
  *                                            themselves, with a governance key of the institution
  *                                            (from level 2 on)
+ *   key_change {[key: octets, purpose, label: text, expires: int, revoke: octets]}
+ *                                            the party itself (level 4, where party_add and key_add
+ *                                            also take purpose, label and expires)
  *
  *   certificate_revoke {certificate: octets}  officer of the institution that issued it (from level
  *                                            2 on; ledger/state/revoked.h)
@@ -46,7 +49,7 @@
  *   withdraw {proposal: int}                 of the institution that opened it
  *
  * From level 3 on, a majority can also sign or vote key_revoke for a party of a former member.
- * The clauses of level 3 are in docs/reference/formats/governance.md.
+ * The clauses of levels 3 and 4 are in docs/reference/formats/governance.md.
  *
  * By such a vote alone:
  *   keys_restore {institution: text, key: octets}    for one that has lost its governance keys: it
@@ -101,6 +104,13 @@ bool govern_is_decree(struct bytes action);
  * Changes nothing. */
 err govern_would_accept(const struct ledger *l, const struct request *request,
                         struct errtext *reterr) ERR_MUST_USE;
+
+/* Whether the request's only event is a `key_change`, at a level that has it. */
+bool govern_is_key_change(const struct ledger *l, const struct request *request);
+
+/* Whether such a request, whose keys were found, would be accepted: DENIED with the reason. */
+err govern_try_key_change(const struct ledger *l, const struct request *request,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 /* The level that the action of a decree asks for, and whether as a draft; 0: it asks for none. */
 uint32_t govern_raise_asked(const struct event *event, bool *ret_draft);

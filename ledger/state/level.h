@@ -26,7 +26,9 @@
     X(3, "0.3.0", false,                                                                           \
       "read policies and strict reads; higher limits; validated public keys; erasure of several "  \
       "requests by one decision; all IANA time zones")                                             \
-    X(4, "0.4.0", true, "read policies that remove inferred rights")
+    X(4, "0.4.0", true,                                                                            \
+      "read policies that remove inferred rights; keys with a purpose and an expiry, which their " \
+      "party changes")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

@@ -11,8 +11,8 @@
 #include "ledger/tables/families.h"
 #include "ledger/tables/range.h"
 
-enum { PARTY_VERSION = 1, PARTY_VALUE_BYTES_MAX = 32 << 10 };
-static_assert(64 + NAME_BYTES_MAX + PARTY_KEYS_EVER_MAX * 48 <= PARTY_VALUE_BYTES_MAX,
+enum { PARTY_VERSION = 1, PARTY_VERSION_ATTRIBUTES = 2, PARTY_VALUE_BYTES_MAX = 32 << 10 };
+static_assert(64 + NAME_BYTES_MAX + PARTY_KEYS_EVER_MAX * 58 <= PARTY_VALUE_BYTES_MAX,
               "a party fits");
 
 #define KEY_PREFIX "key/"
@@ -198,11 +198,21 @@ void parties_move(struct parties *p, struct party *party, const char *institutio
     party->institution = mem_text(institution);
 }
 
-size_t party_keys_counting(const struct party *party)
+size_t party_key_index(const struct party *party, const uint8_t public_key[32])
+{
+    size_t index = 0;
+    while (index < party->key_count &&
+           memcmp(party->keys[index].public_key, public_key, SIGN_PUBLIC_SIZE) != 0) {
+        index++;
+    }
+    return index;
+}
+
+size_t party_keys_counting(const struct party *party, uint64_t now_ns)
 {
     size_t count = 0;
     for (size_t i = 0; i < party->key_count; i++) {
-        count += party->keys[i].revoked_height == 0;
+        count += ledger_key_valid(&party->keys[i], now_ns);
     }
     return count;
 }
@@ -240,14 +250,15 @@ static void key_append(const struct parties *p, struct party *party, const struc
     party->key_count++;
 }
 
-void parties_add_key(struct parties *p, struct party *party, const uint8_t public_key[32],
-                     uint64_t height)
+struct ledger_key *parties_add_key(struct parties *p, struct party *party,
+                                   const uint8_t public_key[32], uint64_t height)
 {
     require(p != NULL);
     require(party != NULL);
     struct ledger_key key = {.added_height = height};
     memcpy(key.public_key, public_key, sizeof(key.public_key));
     key_append(p, party, &key);
+    return &party->keys[party->key_count - 1];
 }
 
 void parties_revoke_key(struct party *party, size_t index, uint64_t height)
@@ -306,14 +317,26 @@ void parties_write(struct parties *p, struct kv_batch *batch)
     }
 }
 
-/* u8 version | u8 kind | u64 added | sized institution | u32 count | count x { 32 | u64 | u64 } */
+static bool has_attributes(const struct party *party)
+{
+    for (size_t i = 0; i < party->key_count; i++) {
+        if (key_attributes_any(&party->keys[i].attributes)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* u8 version | u8 kind | u64 added | sized institution | u32 count | count x { 32 | u64 | u64 }
+ * In version 2, which only a party with attributes has, each key ends in u8 | u8 | u64. */
 void parties_put(const struct parties *p, struct kv_batch *batch, struct party *party)
 {
     require(p != NULL);
     require(party != NULL);
+    const bool attributes = has_attributes(party);
     struct buf value;
     buf_init(&value, PARTY_VALUE_BYTES_MAX);
-    buf_put_u8(&value, PARTY_VERSION);
+    buf_put_u8(&value, attributes ? PARTY_VERSION_ATTRIBUTES : PARTY_VERSION);
     buf_put_u8(&value, (uint8_t)party->kind);
     buf_put_u64(&value, party->added_height);
     buf_put_sized(&value, bytes_text(party->institution));
@@ -322,6 +345,11 @@ void parties_put(const struct parties *p, struct kv_batch *batch, struct party *
         buf_put(&value, party->keys[i].public_key, 32);
         buf_put_u64(&value, party->keys[i].added_height);
         buf_put_u64(&value, party->keys[i].revoked_height);
+        if (attributes) {
+            buf_put_u8(&value, (uint8_t)party->keys[i].attributes.purpose);
+            buf_put_u8(&value, party->keys[i].attributes.label);
+            buf_put_u64(&value, (uint64_t)party->keys[i].attributes.expires_s);
+        }
     }
     require(!value.overflow);
     kv_batch_put(batch, p->kv, FAMILY_PARTIES, bytes_text(party->name), buf_bytes(&value));
@@ -329,42 +357,64 @@ void parties_put(const struct parties *p, struct kv_batch *batch, struct party *
     keys_index(p, batch, party);
 }
 
+static bool key_decode(struct cursor *c, uint8_t version, struct ledger_key *ret)
+{
+    *ret = (struct ledger_key){.added_height = 0};
+    cursor_copy(c, ret->public_key, sizeof(ret->public_key));
+    ret->added_height = cursor_u64(c);
+    ret->revoked_height = cursor_u64(c);
+    if (version == PARTY_VERSION_ATTRIBUTES) {
+        ret->attributes.purpose = (enum key_purpose)cursor_u8(c);
+        ret->attributes.label = cursor_u8(c);
+        ret->attributes.expires_s = (int64_t)cursor_u64(c);
+    }
+    return cursor_ok(c) && ret->attributes.purpose < KEY_PURPOSES &&
+           ret->attributes.label < KEY_LABELS && ret->attributes.expires_s >= 0;
+}
+
+bool stored_party_decode(struct bytes value, struct stored_party *ret)
+{
+    struct cursor c = cursor_of(value);
+    const uint8_t version = cursor_u8(&c);
+    const uint8_t kind = cursor_u8(&c);
+    ret->kind = (enum party_kind)kind;
+    ret->added_height = cursor_u64(&c);
+    ret->institution = cursor_sized(&c, NAME_BYTES_MAX);
+    ret->key_count = cursor_u32(&c);
+    bool sound = cursor_ok(&c) && version >= PARTY_VERSION && version <= PARTY_VERSION_ATTRIBUTES &&
+                 kind >= PARTY_PLAIN && kind <= PARTY_OFFICER &&
+                 ret->key_count <= PARTY_KEYS_EVER_MAX;
+    for (size_t i = 0; sound && i < ret->key_count; i++) {
+        sound = key_decode(&c, version, &ret->keys[i]);
+    }
+    return sound && cursor_done(&c);
+}
+
 /* Into the cache. NULL: it does not decode. */
 static struct party *party_read(const struct parties *p, struct bytes name, struct bytes value)
 {
-    struct cursor c = cursor_of(value);
-    uint8_t version = cursor_u8(&c);
-    uint8_t kind = cursor_u8(&c);
-    uint64_t added_height = cursor_u64(&c);
-    struct bytes institution = cursor_sized(&c, NAME_BYTES_MAX);
-    uint32_t count = cursor_u32(&c);
-    if (!cursor_ok(&c) || version != PARTY_VERSION || kind < PARTY_PLAIN || kind > PARTY_OFFICER ||
-        count > PARTY_KEYS_EVER_MAX || name.size > 3 * NAME_BYTES_MAX ||
-        cursor_left(&c) != (size_t)count * 48) {
+    struct stored_party stored;
+    if (!stored_party_decode(value, &stored) || name.size > 3 * NAME_BYTES_MAX) {
         return NULL;
     }
     char name_text[3 * NAME_BYTES_MAX + 1] = {0};
     char institution_text[NAME_BYTES_MAX + 1] = {0};
     memcpy(name_text, name.data, name.size);
-    memcpy(institution_text, institution.data, institution.size);
-    struct party form = {.kind = (enum party_kind)kind,
-                         .added_height = added_height,
+    memcpy(institution_text, stored.institution.data, stored.institution.size);
+    struct party form = {.kind = stored.kind,
+                         .added_height = stored.added_height,
                          .name = name_text,
                          .institution = institution_text};
     struct party *party = cache_add(p, &form);
-    for (uint32_t i = 0; i < count; i++) {
-        struct ledger_key key;
-        cursor_copy(&c, key.public_key, sizeof(key.public_key));
-        key.added_height = cursor_u64(&c);
-        key.revoked_height = cursor_u64(&c);
+    for (size_t i = 0; i < stored.key_count; i++) {
         uint8_t id[32];
-        sign_key_id(key.public_key, id);
+        sign_key_id(stored.keys[i].public_key, id);
         if (map_get(&p->cache->by_key, bytes_of(id, sizeof(id))) != NULL) {
             return NULL;
         }
-        key_append(p, party, &key);
+        key_append(p, party, &stored.keys[i]);
     }
-    party->indexed_count = p->indexed ? count : 0;
+    party->indexed_count = p->indexed ? stored.key_count : 0;
     return party;
 }
 

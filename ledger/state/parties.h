@@ -91,18 +91,32 @@ struct party *parties_add(struct parties *p, const struct party *party);
 /* The party belongs to another institution from now on. */
 void parties_move(struct parties *p, struct party *party, const char *institution);
 
-/* How many of its keys are not revoked, the block so far included. */
-size_t party_keys_counting(const struct party *party);
+/* How many of its keys are neither revoked nor expired, the block so far included. */
+size_t party_keys_counting(const struct party *party, uint64_t now_ns);
+
+/* key_count if the party never had this key. */
+size_t party_key_index(const struct party *party, const uint8_t public_key[32]);
 
 /* Adds a key, which no party has yet, to a party with fewer than PARTY_KEYS_EVER_MAX. */
-void parties_add_key(struct parties *p, struct party *party, const uint8_t public_key[32],
-                     uint64_t height);
+struct ledger_key *parties_add_key(struct parties *p, struct party *party,
+                                   const uint8_t public_key[32], uint64_t height);
 
 /* Revokes key `index` from the next block on. */
 void parties_revoke_key(struct party *party, size_t index, uint64_t height);
 
 /* Adds the party's stored form to the batch. */
 void parties_put(const struct parties *p, struct kv_batch *batch, struct party *party);
+
+struct stored_party {
+    enum party_kind kind;
+    uint64_t added_height;
+    struct bytes institution; /* a view of the value */
+    struct ledger_key keys[PARTY_KEYS_EVER_MAX];
+    size_t key_count;
+};
+
+/* Of a value in FAMILY_PARTIES. */
+bool stored_party_decode(struct bytes value, struct stored_party *ret);
 
 /* Whether the key counts in the block of that height. */
 static inline bool party_key_known(const struct ledger_key *key, uint64_t height)

@@ -17,7 +17,7 @@ foreach path : [
   'language',
   'apply/admit', 'apply/apply', 'apply/explain', 'apply/restart',
   'governance/govern', 'governance/proposals', 'governance/proposals_property',
-  'governance/keys', 'governance/restore',
+  'governance/keys', 'governance/key_change', 'governance/restore',
   'query/backtest', 'query/examine', 'query/prove', 'query/query',
   'state/days', 'state/erasures', 'state/grants', 'state/institutions',
   'state/institutions_property', 'state/level', 'state/measures', 'state/names', 'state/nodes',
