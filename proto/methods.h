@@ -16,6 +16,7 @@
 #define METHOD_CHECK_NAMES "/concordat.v1.Persons/CheckNames"
 #define METHOD_CLASSIFY "/concordat.v1.Persons/Classify"
 #define METHOD_KEYS "/concordat.v1.Persons/Keys"
+#define METHOD_PARTIES "/concordat.v1.Persons/Parties"
 #define METHOD_BALANCE "/concordat.v1.Query/Balance"
 #define METHOD_BALANCES "/concordat.v1.Query/Balances"
 #define METHOD_ROWS "/concordat.v1.Query/Rows"

@@ -56,8 +56,8 @@ static const struct shape_field FIELDS_keys_request[] = {
 SHAPE(keys_request);
 
 static const struct shape_field FIELDS_held_key[] = {
-    F_EXACT(held_key, public_key),
-    F_VALUE(held_key, added_ns),
+    F_EXACT(held_key, public_key), F_VALUE(held_key, added_ns),   F_VALUE(held_key, purpose),
+    F_VALUE(held_key, label),      F_VALUE(held_key, expires_ns),
 };
 SHAPE(held_key);
 
@@ -66,6 +66,25 @@ static const struct shape_field FIELDS_keys_reply[] = {
     F_LIST(keys_reply, keys, key_count, &SHAPE_held_key),
 };
 SHAPE(keys_reply);
+
+static const struct shape_field FIELDS_parties_request[] = {
+    F_VALUE(parties_request, page_token),
+};
+SHAPE(parties_request);
+
+static const struct shape_field FIELDS_registered_party[] = {
+    F_VALUE(registered_party, name),
+    F_VALUE(registered_party, institution),
+    F_LIST(registered_party, keys, key_count, &SHAPE_held_key),
+};
+SHAPE(registered_party);
+
+static const struct shape_field FIELDS_parties_reply[] = {
+    F_LIST(parties_reply, parties, party_count, &SHAPE_registered_party),
+    F_VALUE(parties_reply, next_page_token),
+    F_VALUE(parties_reply, partial),
+};
+SHAPE(parties_reply);
 
 static const struct shape_field FIELDS_check_names_request[] = {
     F_VALUE(check_names_request, contract),

@@ -54,12 +54,31 @@ struct keys_request {
 struct held_key {
     uint8_t public_key[32];
     uint64_t added_ns;
+    struct bytes purpose, label;
+    uint64_t expires_ns;
 };
 
 struct keys_reply {
     struct bytes institution;
     struct held_key *keys;
     size_t key_count;
+};
+
+struct parties_request {
+    struct bytes page_token;
+};
+
+struct registered_party {
+    struct bytes name, institution;
+    struct held_key *keys;
+    size_t key_count;
+};
+
+struct parties_reply {
+    struct registered_party *parties;
+    size_t party_count;
+    struct bytes next_page_token;
+    bool partial;
 };
 
 enum { CHECK_NAMES_MAX = 128 }; /* the longest names still fit into one query */
@@ -114,6 +133,8 @@ struct classify_reply {
     X(check_names_reply)                                                                           \
     X(classify_request)                                                                            \
     X(classify_reply)                                                                              \
+    X(parties_request)                                                                             \
+    X(parties_reply)                                                                               \
     X(keys_request)                                                                                \
     X(keys_reply)
 

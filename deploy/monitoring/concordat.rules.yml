@@ -338,7 +338,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}person-quota: the named node, as leader, refuses a party that has reached its daily quota"
-          remedy: "look at the party's records (`concordat watch --party`); revoke its key if they are abuse, or else raise `person_quota_mib` or list it in `service_parties` on all nodes"
+          remedy: "ask the party's institution what it submits, and revoke its keys if that is abuse (`concordat key list`); or else raise `person_quota_mib` or list it in `service_parties` on all nodes"
       - alert: ConcordatLogContradicted
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='log-contradicted'}) == 1"
         for: 0s

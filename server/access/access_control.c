@@ -325,6 +325,11 @@ struct bytes sight_effects(const struct sight *s, struct bytes contract, struct 
     return kept;
 }
 
+bool sight_registrations(const struct sight *s)
+{
+    return s->pass.kind == PASS_NONE && (s->officer || !sight_listed(s));
+}
+
 /* ["party_add","2",0,party,institution,key] and ["certificate_revoke","13",0,institution,hash] */
 static struct bytes own_registration(const struct sight *s, const struct ledger_record *r)
 {

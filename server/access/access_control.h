@@ -116,6 +116,9 @@ bool sight_backtest(const struct sight *s, struct bytes contract);
 struct bytes sight_effects(const struct sight *s, struct bytes contract, struct bytes effects,
                            struct arena *a);
 
+/* Whether it sees which parties its own institution has registered. */
+bool sight_registrations(const struct sight *s);
+
 /* Whether it sees anything of a record; ret_effects (or NULL): those that it sees. */
 bool sight_record(const struct sight *s, const struct ledger_record *r, struct arena *a,
                   struct bytes *ret_effects);

@@ -68,7 +68,7 @@ void security_note_refusal(const struct grpc_call *call, enum reason reason)
 
 static bool changes_keys(const struct ledger_outcome *o)
 {
-    static const char *const ACTIONS[] = {"party_add", "key_add", "key_revoke"};
+    static const char *const ACTIONS[] = {"party_add", "key_add", "key_revoke", "key_change"};
     if (o->end != LEDGER_ACCEPTED || !bytes_equal(o->contract, bytes_text(GOVERNANCE_CONTRACT))) {
         return false;
     }

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/name.h"
+#include "base/require.h"
 #include "crypto/random.h"
 #include "crypto/secret.h"
 #include "crypto/sign.h"
@@ -13,46 +14,49 @@
 #include "proto/persons.h"
 #include "server/parts.h"
 
-/* A method without a row is for holders of certificates alone. */
+enum { PERSON = 1, AUDITOR = 2, INVITATION = 4 };
+
+/* A method without a row is for holders of certificates alone. An invitation opens only what its
+ * exchange needs. It must not open Nodes, by which a gateway tests a session before a job. */
 static const struct {
     const char *path;
-    bool person, auditor;
+    unsigned sessions;
 } OPENS[] = {
-    {METHOD_BALANCE, true, true},
-    {METHOD_BALANCES, true, true},
-    {METHOD_STATEMENT, true, true},
-    {METHOD_ROWS, true, true},
-    {METHOD_PROVE_STATEMENT, true, true},
-    {METHOD_WATCH, true, true},
-    {METHOD_EXPLAIN, true, true},
-    {METHOD_GET_OUTCOME, true, true},
-    {METHOD_GET_RECEIPT, true, true},
-    {METHOD_SUBMIT, true, false},
-    {METHOD_SIMULATE, true, false},
-    {METHOD_LOOKS, true, false},
-    {METHOD_TRIAL_BALANCE, false, true},
-    {METHOD_BLOCKS, false, true},
-    {METHOD_GET_POLICY, true, true},
-    {METHOD_GET_CONSISTENCY, true, true},
-    {METHOD_GENESIS, true, true},
-    {METHOD_HEADS, true, true},
-    {METHOD_ERASURE, true, true},
-    {METHOD_LIST_CONTRACTS, true, true},
-    {METHOD_GET_CONTRACT, true, true},
-    {METHOD_SCHEMA, true, true},
-    {METHOD_MEASURES, true, true},
-    {METHOD_LIST_PROPOSALS, true, true},
-    {METHOD_STATUS, true, true},
-    {METHOD_NODES, true, true},
-    {METHOD_INSTITUTIONS, true, true},
-    {METHOD_CHARTER, true, true},
-    {METHOD_HEALTH_CHECK, true, true},
-    {METHOD_REFLECTION, true, true},
-    {METHOD_REFLECTION_ALPHA, true, true},
-    {METHOD_KEYS, true, false},
-    {METHOD_CHECK_NAMES, true, false},
-    {METHOD_CLASSIFY, true, false},
-    {METHOD_CLOSE, true, true},
+    {METHOD_BALANCE, PERSON | AUDITOR},
+    {METHOD_BALANCES, PERSON | AUDITOR},
+    {METHOD_STATEMENT, PERSON | AUDITOR},
+    {METHOD_ROWS, PERSON | AUDITOR},
+    {METHOD_PROVE_STATEMENT, PERSON | AUDITOR},
+    {METHOD_WATCH, PERSON | AUDITOR},
+    {METHOD_EXPLAIN, PERSON | AUDITOR},
+    {METHOD_GET_OUTCOME, PERSON | AUDITOR},
+    {METHOD_GET_RECEIPT, PERSON | AUDITOR},
+    {METHOD_SUBMIT, PERSON | INVITATION},
+    {METHOD_SIMULATE, PERSON},
+    {METHOD_LOOKS, PERSON},
+    {METHOD_TRIAL_BALANCE, AUDITOR},
+    {METHOD_BLOCKS, AUDITOR},
+    {METHOD_GET_POLICY, PERSON | AUDITOR | INVITATION},
+    {METHOD_GET_CONSISTENCY, PERSON | AUDITOR | INVITATION},
+    {METHOD_GENESIS, PERSON | AUDITOR | INVITATION},
+    {METHOD_HEADS, PERSON | AUDITOR | INVITATION},
+    {METHOD_ERASURE, PERSON | AUDITOR},
+    {METHOD_LIST_CONTRACTS, PERSON | AUDITOR},
+    {METHOD_GET_CONTRACT, PERSON | AUDITOR},
+    {METHOD_SCHEMA, PERSON | AUDITOR | INVITATION},
+    {METHOD_MEASURES, PERSON | AUDITOR},
+    {METHOD_LIST_PROPOSALS, PERSON | AUDITOR},
+    {METHOD_STATUS, PERSON | AUDITOR | INVITATION},
+    {METHOD_NODES, PERSON | AUDITOR},
+    {METHOD_INSTITUTIONS, PERSON | AUDITOR},
+    {METHOD_CHARTER, PERSON | AUDITOR},
+    {METHOD_HEALTH_CHECK, PERSON | AUDITOR | INVITATION},
+    {METHOD_REFLECTION, PERSON | AUDITOR},
+    {METHOD_REFLECTION_ALPHA, PERSON | AUDITOR},
+    {METHOD_KEYS, PERSON | INVITATION},
+    {METHOD_CHECK_NAMES, PERSON},
+    {METHOD_CLASSIFY, PERSON},
+    {METHOD_CLOSE, PERSON | AUDITOR | INVITATION},
 };
 
 enum { CLOSED_KEY_SIZE = sizeof(uint32_t) + NAME_BYTES_MAX, CLOSED_SWEEP_S = 60 };
@@ -131,6 +135,11 @@ static bool is_closed(const struct node *n, const struct pass *p)
     return closed_ns != NULL && p->since_ns <= *closed_ns;
 }
 
+static bool has_expired(const struct node *n, const struct ledger_key *key)
+{
+    return key_attributes_expired(&key->attributes, clock_wall_ns(&n->clock));
+}
+
 const char *sessions_ended(const struct node *n, const struct pass *p)
 {
     struct ledger_party party;
@@ -139,6 +148,9 @@ const char *sessions_ended(const struct node *n, const struct pass *p)
     }
     if (party.keys[p->key].revoked_height != 0) {
         return "the key that opened the session was revoked; open one with another key";
+    }
+    if (has_expired(n, &party.keys[p->key])) {
+        return "the key that opened the session has expired; open one with another key";
     }
     if (loop_now_ns(n->loop) >= end_ns(n, p)) {
         return "the session's time is over; open another one";
@@ -151,22 +163,38 @@ const char *sessions_ended(const struct node *n, const struct pass *p)
                : NULL;
 }
 
+/* Of a session that has not ended. */
+static unsigned kind_of(const struct node *n, const struct pass *p)
+{
+    struct ledger_party party;
+    const bool found = ledger_party_find(n->ledger, bytes_text(p->party), &party);
+    require(found);
+    if (party.keys[p->key].attributes.purpose == KEY_PURPOSE_INVITATION) {
+        return INVITATION;
+    }
+    return p->kind == PASS_AUDITOR ? AUDITOR : PERSON;
+}
+
 bool sessions_admit(const struct node *n, const struct pass *p, const char *path,
                     struct refusal *ret)
 {
-    const bool auditor = p->kind == PASS_AUDITOR;
     const char *ended = sessions_ended(n, p);
     if (ended != NULL) {
         *ret = refusal_of(REASON_SESSION_ENDED, "%s", ended);
         return false;
     }
+    const unsigned kind = kind_of(n, p);
     for (size_t i = 0; i < sizeof OPENS / sizeof *OPENS; i++) {
-        if ((auditor ? OPENS[i].auditor : OPENS[i].person) && strcmp(OPENS[i].path, path) == 0) {
+        if ((OPENS[i].sessions & kind) != 0 && strcmp(OPENS[i].path, path) == 0) {
             return true;
         }
     }
-    *ret = refusal_of(REASON_DENIED, "the session of %s does not open %s; ask your institution",
-                      auditor ? "an auditor" : "a person", path);
+    *ret =
+        kind == INVITATION
+            ? refusal_of(REASON_DENIED,
+                         "an invitation does not open %s; exchange it for a key first", path)
+            : refusal_of(REASON_DENIED, "the session of %s does not open %s; ask your institution",
+                         kind == AUDITOR ? "an auditor" : "a person", path);
     return false;
 }
 
@@ -245,6 +273,10 @@ static struct refusal take_party(const struct node *n, const struct open_request
         return refusal_of(
             REASON_KEY_REVOKED,
             "this key was revoked; an officer registers another one (`concordat key add`)");
+    }
+    if (has_expired(n, &party.keys[i])) {
+        return refusal_of(REASON_KEY_REVOKED,
+                          "this key has expired; use another one, or ask for a new invitation");
     }
     if (q->auditor && !is_appointed(n, q->party)) {
         return refusal_of(

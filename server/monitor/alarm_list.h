@@ -189,8 +189,9 @@
       "abandon`")                                                                                  \
     X(PERSON_QUOTA, "person-quota", QUIET,                                                         \
       "the named node, as leader, refuses a party that has reached its daily quota",               \
-      "look at the party's records (`concordat watch --party`); revoke its key if they are "       \
-      "abuse, or else raise `person_quota_mib` or list it in `service_parties` on all nodes")      \
+      "ask the party's institution what it submits, and revoke its keys if that is abuse "         \
+      "(`concordat key list`); or else raise `person_quota_mib` or list it in "                    \
+      "`service_parties` on all nodes")                                                            \
     X(PEER_LIES, "log-contradicted", MEMBER, "a node contradicts the committed log",               \
       "stop that node and examine its disk")
 

@@ -351,7 +351,7 @@ static bool admit(struct node *n, struct bytes envelope, struct waiter w,
         return true;
     }
     const bool governance = is_governance(a);
-    if (a->governance && !governance && n->config.person_quota_mib > 0) {
+    if (a->governance && !governance && !a->key_change && n->config.person_quota_mib > 0) {
         /* Its rejection would be a record of governance: public, and never erased. */
         *no = refusal_of(REASON_DENIED, "only an officer or a governance key submits to the "
                                         "contract 'ledger'; ask your institution");

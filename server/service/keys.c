@@ -1,10 +1,30 @@
-/* Persons.Keys: the keys of a party that count, for the party and for its institution. */
+/* Persons.Keys and Persons.Parties: valid keys, for their party and for its institution. */
 #include <string.h>
 
+#include "base/require.h"
+#include "ledger/query/party_list.h"
 #include "proto/block.h"
 #include "proto/persons.h"
 #include "server/parts.h"
 #include "server/service/query.h"
+
+/* A year of 9999 does not fit into nanoseconds. */
+static uint64_t expiry_ns(const struct key_attributes *a)
+{
+    const uint64_t most_s = INT64_MAX / NS_PER_S;
+    return ((uint64_t)a->expires_s < most_s ? (uint64_t)a->expires_s : most_s) * NS_PER_S;
+}
+
+static struct held_key held_of(const struct ledger_key *key)
+{
+    struct held_key held = {.purpose = bytes_text(key_purpose_name(key->attributes.purpose)),
+                            .label = bytes_text(key_label_name(key->attributes.label)),
+                            .expires_ns = expiry_ns(&key->attributes)};
+    memcpy(held.public_key, key->public_key, sizeof held.public_key);
+    return held;
+}
+
+/* ---- one party ---- */
 
 static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
                   struct errtext *reterr)
@@ -53,12 +73,11 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     r.keys = arena_new(a, party.key_count + 1, sizeof *r.keys);
     for (size_t i = 0; i < party.key_count; i++) {
         const struct ledger_key *key = &party.keys[i];
-        if (key->revoked_height != 0) {
+        if (!ledger_key_valid(key, clock_wall_ns(&n->clock))) {
             continue;
         }
         struct held_key *held = &r.keys[r.key_count++];
-        *held = (struct held_key){.added_ns = 0};
-        memcpy(held->public_key, key->public_key, sizeof held->public_key);
+        *held = held_of(key);
         const err e = key->added_height == 0
                           ? err_ok()
                           : block_time(n, key->added_height, a, &held->added_ns, reterr);
@@ -75,4 +94,109 @@ const struct query_kind KEYS_KIND = {
     .decode = decode,
     .permit = permit,
     .serve = serve,
+};
+
+/* ---- all parties ---- */
+
+enum { PAGE_PARTIES = 500, PIECE_PARTIES = 200 };
+
+struct listing {
+    const struct sight *who;
+    struct arena *arena;
+    uint64_t now_ns;
+    uint8_t last[3 * NAME_BYTES_MAX]; /* the name that was read last, which may be another's */
+    size_t last_size, piece_left;
+    struct parties_reply reply;
+};
+
+static err decode_listing(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
+                          struct errtext *reterr)
+{
+    struct parties_request *q;
+    TRY(parties_request_decode(wire, a, &q, reterr));
+    struct listing *l = arena_new(a, 1, sizeof *l);
+    if (q->page_token.size > sizeof l->last) {
+        return err_fail(reterr, ERR_INVALID, "page_token: not of this list");
+    }
+    for (; l->last_size < q->page_token.size; l->last_size++) {
+        l->last[l->last_size] = q->page_token.data[l->last_size];
+    }
+    l->arena = a;
+    l->reply.parties = arena_new(a, PAGE_PARTIES, sizeof *l->reply.parties);
+    *ret = l;
+    *ret_local = false;
+    return err_ok();
+}
+
+static void permit_listing(const struct sight *who, void *request, struct refusal *no)
+{
+    struct listing *l = request;
+    (void)no;
+    l->who = who;
+    l->reply.partial = !sight_all(who) && !sight_registrations(who);
+}
+
+static bool is_listed(const struct listing *l, const struct ledger_party *party)
+{
+    return sight_all(l->who) || (bytes_equal(party->institution, bytes_text(l->who->institution)) &&
+                                 (!l->reply.partial || sight_owns(l->who, party->name)));
+}
+
+static void add_party(struct listing *l, const struct ledger_party *party)
+{
+    struct registered_party *shown = &l->reply.parties[l->reply.party_count++];
+    *shown =
+        (struct registered_party){.name = arena_copy(l->arena, party->name),
+                                  .institution = arena_copy(l->arena, party->institution),
+                                  .keys = arena_new(l->arena, PARTY_KEYS_MAX, sizeof *shown->keys)};
+    for (size_t i = 0; i < party->key_count && shown->key_count < PARTY_KEYS_MAX; i++) {
+        if (ledger_key_valid(&party->keys[i], l->now_ns)) {
+            shown->keys[shown->key_count++] = held_of(&party->keys[i]);
+        }
+    }
+    if (l->reply.party_count == PAGE_PARTIES) {
+        l->reply.next_page_token = shown->name;
+    }
+}
+
+static bool visit_party(void *ctx, const struct ledger_party *party)
+{
+    struct listing *l = ctx;
+    require(party->name.size <= sizeof l->last);
+    memcpy(l->last, party->name.data, party->name.size);
+    l->last_size = party->name.size;
+    if (is_listed(l, party)) {
+        add_party(l, party);
+    }
+    return --l->piece_left > 0 && l->reply.party_count < PAGE_PARTIES;
+}
+
+static err read_piece(struct node *n, void *request, struct arena *a, bool *ret_more,
+                      struct errtext *reterr)
+{
+    struct listing *l = request;
+    uint8_t after[sizeof l->last];
+    (void)a;
+    memcpy(after, l->last, l->last_size);
+    l->now_ns = clock_wall_ns(&n->clock);
+    l->piece_left = PIECE_PARTIES;
+    TRY(ledger_each_party(n->ledger, bytes_of(after, l->last_size), visit_party, l, reterr));
+    *ret_more = l->piece_left == 0 && l->reply.party_count < PAGE_PARTIES;
+    return err_ok();
+}
+
+static err serve_listing(struct node *n, const void *request, struct arena *a, struct buf *reply,
+                         struct refusal *no, struct errtext *reterr)
+{
+    const struct listing *l = request;
+    parties_reply_encode(&l->reply, reply);
+    return err_ok();
+}
+
+const struct query_kind PARTIES_KIND = {
+    .path = METHOD_PARTIES,
+    .decode = decode_listing,
+    .permit = permit_listing,
+    .piece = read_piece,
+    .serve = serve_listing,
 };

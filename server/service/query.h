@@ -102,7 +102,7 @@ extern const struct query_kind TRIAL_BALANCE_KIND;
 extern const struct query_kind CHARTER_KIND;
 
 /* Those of keys.c, names.c and classify.c. */
-extern const struct query_kind KEYS_KIND, CHECK_NAMES_KIND, CLASSIFY_KIND;
+extern const struct query_kind KEYS_KIND, PARTIES_KIND, CHECK_NAMES_KIND, CLASSIFY_KIND;
 
 /* That of schema.c. */
 extern const struct query_kind SCHEMA_KIND;

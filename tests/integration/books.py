@@ -33,6 +33,7 @@ OPEN = ("Archive/Erasure", "Contracts/Schema",
         "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in persons.py
         "Persons/CheckNames", "Persons/Classify",  # likewise
         "Persons/Close",  # in protections.py
+        "Persons/Parties",  # in key_changes.py
         "Query/Timers")  # and timers.py this one
 
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What the server enforces for persons: sign-out, the security log and the daily quota."""
 import base64
+import concurrent.futures
 import re
 import signal
 
@@ -8,7 +9,7 @@ import harness
 from gateways import Gateway
 from harness import check, equal, wait_for
 from persons import ends
-from persons_town import MEALS, NODES, Reader, Town, grpc
+from persons_town import MEALS, NODES, PAY, Reader, Town, grpc
 
 GIFT = {"creditor": "eva", "amount": 1}
 LINES_PER_S = 5
@@ -148,6 +149,18 @@ def quota(town):
     bench.wait_alarm(leader, "person-quota")
     check(is_accepted(submit(town, lea, "lea", MEALS, "give", GIFT)),
           "another person pays, and forgeries in her name have cost her nothing")
+
+    rows = bench.lab.path("payments.csv")
+    with open(rows, "w", encoding="utf-8") as f:
+        f.write("debtor,creditor,amount\n" + "".join(f"tom,shop{n},0.01 EUR\n" for n in range(300)))
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        importing = pool.submit(bench.run, "import", "list", rows, "--contract", PAY, "--event",
+                                "pay", "--as", "pmo.roquefort")
+        while not importing.done():
+            assert refusal(town, tom, "tom", *large)[0] == "RATE_LIMITED"
+            assert is_accepted(submit(town, lea, "lea", MEALS, "give", GIFT))
+            concurrent.futures.wait([importing], timeout=1)
+        check("300" in importing.result().stdout, "a manager's import succeeds while he is refused")
 
     too_much = {"creditor": "tom", "amount": 10**6}
     check(len(submit(town, eva, "eva", MEALS, "give", *[too_much] * 256).outcomes) == 256,

@@ -250,7 +250,7 @@ def cases(tools, request, position, erased):
     return {V1 + name: fields for name, fields in {
         "Ledger/Submit": request, "Ledger/GetOutcome": named,
         "Ledger/GetReceipt": {"position": position}, "Ledger/GetConsistency": {"oldSize": "1"},
-        "Ledger/GetPolicy": {}, "Persons/Keys": {"party": PARTY},
+        "Ledger/GetPolicy": {}, "Persons/Keys": {"party": PARTY}, "Persons/Parties": {},
         "Persons/Classify": {"party": PARTY,
                              "records": [{"position": position, "requestHash": b64(bytes(32))}]},
         "Persons/CheckNames": {"contract": CONTRACT, "action": "put_note", "names": ["enedis"]},
