@@ -88,7 +88,8 @@ static void note_party(struct call *c, struct bytes request)
     if (request.size <= SESSION_MESSAGE_BYTES_MAX &&
         !failed(open_request_decode(request, &a, &q, NULL))) {
         c->party = mem_text(arena_text(&a, q->party));
-        c->auditor = q->auditor;
+        c->opening = (struct rate_limit_session){.party = c->party, .auditor = q->auditor};
+        memcpy(c->opening.public_key, q->public_key, sizeof q->public_key);
     }
     arena_done(&a);
 }
@@ -100,8 +101,7 @@ static void note_session(const struct call *c, struct bytes reply)
     arena_init(&a, SESSION_ARENA_MAX);
     if (!failed(open_reply_decode(reply, &a, &r, NULL))) {
         const uint64_t lasts_ms = r->lasts_ms < UINT32_MAX ? r->lasts_ms : UINT32_MAX;
-        rate_limit_note_session(&c->gateway->callers, r->session,
-                                (struct rate_limit_session){c->party, c->auditor},
+        rate_limit_note_session(&c->gateway->callers, r->session, c->opening,
                                 loop_now_ns(c->gateway->loop) + lasts_ms * NS_PER_MS);
     }
     arena_done(&a);

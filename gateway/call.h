@@ -33,8 +33,8 @@ struct call {
     struct watch *watch; /* owned; of Ledger.Watch */
     struct loop_timer beat;
     struct public_task *public_task;
-    bool auditor;   /* the kind of session that it opens */
-    bool is_public; /* a public job, of which nothing is logged */
+    struct rate_limit_session opening; /* the session that it opens */
+    bool is_public;                    /* a public job, of which nothing is logged */
     bool counted, responded, ended;
 };
 

@@ -54,6 +54,16 @@ static void on_sweep(struct loop_timer *timer)
     rate_limit_sweep(&g->callers, loop_now_ns(g->loop));
 }
 
+/* What the web UI must do; NULL for the defaults. */
+static json_t *sign_in_json(const struct settings *s)
+{
+    if (!s->signed_changes && !s->require_passkey && s->sign_out_s == 0) {
+        return NULL;
+    }
+    return json_pack("{sb sb sI}", "signed_changes", s->signed_changes, "require_passkey",
+                     s->require_passkey, "sign_out_s", (json_int_t)s->sign_out_s);
+}
+
 static err open_pages(struct gateway *g, struct errtext *reterr)
 {
     buf_init(&g->policy, WEB_HEAD_BYTES_MAX);
@@ -71,7 +81,9 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
                 json_array_append_new(jobs, json_string(job_table_at(i)->name));
             }
         }
-        network_put_public(&g->network, jobs, branding_json(g->settings), &g->public_profile);
+        json_t *more = json_pack("{so so* so*}", "desk", jobs, "branding",
+                                 branding_json(g->settings), "sign_in", sign_in_json(g->settings));
+        network_put_public(&g->network, more, &g->public_profile);
     }
     return g->settings->pages == NULL
                ? err_ok()

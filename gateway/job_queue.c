@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 
+#include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "gateway/http/limits.h"
 #include "gateway/job_profiles.h"
 #include "gateway/jobs/process.h"
+#include "gateway/jobs/signature.h"
 #include "gateway/managers.h"
 #include "gateway/response.h"
 #include "gateway/security_events.h"
@@ -23,6 +25,8 @@ struct job_queue_task {
     struct loop_timer deadline;
     char *party, *profile, *session; /* owned */
     struct job_process work;         /* from here on the worker's, while it runs */
+    struct job_signature signature;
+    bool needs_signature, forged;
     struct buf answer;
     err outcome;
     struct errtext why;
@@ -139,7 +143,11 @@ static void on_deadline(struct loop_timer *timer)
 static void run(struct pool_job *job)
 {
     struct job_queue_task *t = (struct job_queue_task *)job;
-    t->outcome = job_process_run(&t->work, &t->answer, &t->why);
+    t->forged = t->needs_signature && !job_signature_verify(&t->signature, t->work.order.job,
+                                                            t->session, buf_bytes(&t->work.body));
+    if (!t->forged) {
+        t->outcome = job_process_run(&t->work, &t->answer, &t->why);
+    }
 }
 
 static void note_security(const struct call *c, const struct job *job)
@@ -156,7 +164,11 @@ static void note_security(const struct call *c, const struct job *job)
 
 static void tell(struct call *c, const struct job_queue_task *t)
 {
-    if (!failed(t->outcome)) {
+    if (t->forged) {
+        response_refuse(c, 0, REASON_BAD_SIGNATURE,
+                        "concordat-signature does not verify; sign this job's name, session and "
+                        "body with the key that opened the session");
+    } else if (!failed(t->outcome)) {
         note_security(c, t->work.order.job);
         response_work(c, buf_bytes(&t->answer));
     } else if (err_is(t->outcome, ERR_INVALID)) {
@@ -260,16 +272,37 @@ static bool has_room(struct call *c, const char *party)
     return !c->ended;
 }
 
+/* False if it has refused the call. */
+static bool take_signature(struct call *c, const struct job *job,
+                           const struct rate_limit_session *who, struct job_signature *ret)
+{
+    struct bytes text;
+    memcpy(ret->public_key, who->public_key, sizeof ret->public_key);
+    if (c->session == NULL || !web_header(c->exchange, WEB_SIGNATURE, &text) ||
+        failed(hex_decode(text, ret->value, sizeof ret->value))) {
+        response_refuse(c, 403, REASON_UNSIGNED,
+                        "at this gateway, %s needs a session and its party's signature in the "
+                        "header concordat-signature; use the web UI or the command",
+                        job->name);
+    }
+    return !c->ended;
+}
+
 void job_queue_start(struct call *c, const struct job *job)
 {
     struct gateway *g = c->gateway;
     struct job_queue *d = g->desk;
     struct rate_limit_session who = {.party = NULL};
     require(c->session == NULL || rate_limit_know(&g->callers, bytes_text(c->session), &who));
-    if (!has_room(c, who.party)) {
+    const bool needs_signature = g->settings->signed_changes && job_needs_signature(job);
+    struct job_signature signature = {.value = {0}};
+    if (!has_room(c, who.party) || (needs_signature && !take_signature(c, job, &who, &signature))) {
         return;
     }
     struct job_queue_task *t = mem_new(1, sizeof *t);
+    t->needs_signature = needs_signature;
+    t->signature = signature;
+    t->session = c->session != NULL ? mem_text(c->session) : NULL;
     t->job = (struct pool_job){.run = run, .done = on_done};
     t->desk = d;
     t->call = c;
@@ -281,7 +314,7 @@ void job_queue_start(struct call *c, const struct job *job)
         t->work.registrar = d->rights.registrar;
     } else if (c->session != NULL) {
         t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party);
-        t->work.session = t->session = mem_text(c->session);
+        t->work.session = t->session;
     } else {
         t->work.profile = t->profile = job_profiles_of_token(&d->rights, &c->token->files);
     }

@@ -122,13 +122,11 @@ void network_put_policy(const struct network *n, struct buf *b)
     buf_put_u8(b, 0);
 }
 
-void network_put_public(const struct network *n, json_t *jobs, json_t *branding, struct buf *b)
+void network_put_public(const struct network *n, json_t *more, struct buf *b)
 {
-    json_t *all = json_pack("{ss ss sO so}", "origin", text_of(n->profile, "origin"), "ledger_id",
-                            text_of(n->profile, "ledger_id"), "nodes", n->shown, "desk", jobs);
-    if (branding != NULL) {
-        json_object_set_new(all, "branding", branding);
-    }
+    json_t *all = json_pack("{ss ss sO}", "origin", text_of(n->profile, "origin"), "ledger_id",
+                            text_of(n->profile, "ledger_id"), "nodes", n->shown);
+    json_object_update_new(all, more);
     char *text = json_dumps(all, JSON_COMPACT);
     require(text != NULL);
     buf_printf(b, "%s\n", text);

@@ -26,9 +26,8 @@ void network_done(struct network *n);
 /* The Content-Security-Policy of the pages, with a NUL. */
 void network_put_policy(const struct network *n, struct buf *b);
 
-/* What anybody may know of the profile, as JSON; jobs: a list, which it takes. */
-void network_put_public(const struct network *n, struct json_t *jobs, struct json_t *branding,
-                        struct buf *b);
+/* What anybody may know of the profile, as JSON, with the members of `more`, which it takes. */
+void network_put_public(const struct network *n, struct json_t *more, struct buf *b);
 
 /* A profile's JSON, which may begin with a byte order mark. IO, INVALID. */
 err network_load(const char *path, struct json_t **ret, struct errtext *reterr) ERR_MUST_USE;

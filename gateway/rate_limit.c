@@ -17,8 +17,10 @@ struct caller {
     uint64_t until_ns; /* of a person: when her last session ends */
     size_t opened;     /* sessions; 0: it is an address */
     char *party;       /* owned */
-    bool auditor[CALLER_SESSIONS_MAX];
-    uint8_t marks[][MARK_SIZE];
+    struct known_session {
+        uint8_t mark[MARK_SIZE], public_key[32];
+        bool auditor;
+    } sessions[];
 };
 
 void rate_limit_init(struct rate_limit *all, struct rate_limit_options person,
@@ -32,7 +34,7 @@ void rate_limit_init(struct rate_limit *all, struct rate_limit_options person,
 
 static void forget_session(struct rate_limit *all, struct caller *c, size_t index)
 {
-    map_remove(&all->sessions, bytes_of(c->marks[index], MARK_SIZE));
+    map_remove(&all->sessions, bytes_of(c->sessions[index].mark, MARK_SIZE));
 }
 
 static void sweep(struct rate_limit *all, struct map *map, uint64_t now_ns)
@@ -81,7 +83,7 @@ void rate_limit_note_session(struct rate_limit *all, struct bytes session,
         return;
     }
     if (c == NULL) {
-        c = mem_new(1, sizeof *c + CALLER_SESSIONS_MAX * sizeof *c->marks);
+        c = mem_new(1, sizeof *c + CALLER_SESSIONS_MAX * sizeof *c->sessions);
         c->limits = all->person;
         c->party = mem_text(whose.party);
         map_put(&all->persons, party, c);
@@ -90,8 +92,9 @@ void rate_limit_note_session(struct rate_limit *all, struct bytes session,
     if (c->opened++ >= CALLER_SESSIONS_MAX) {
         forget_session(all, c, index);
     }
-    memcpy(c->marks[index], mark, MARK_SIZE);
-    c->auditor[index] = whose.auditor;
+    memcpy(c->sessions[index].mark, mark, MARK_SIZE);
+    memcpy(c->sessions[index].public_key, whose.public_key, sizeof whose.public_key);
+    c->sessions[index].auditor = whose.auditor;
     map_put(&all->sessions, bytes_of(mark, MARK_SIZE), c);
     c->until_ns = until_ns > c->until_ns ? until_ns : c->until_ns;
 }
@@ -103,8 +106,10 @@ bool rate_limit_know(const struct rate_limit *all, struct bytes session,
     sha256(session.data, session.size, mark);
     const struct caller *c = map_get(&all->sessions, bytes_of(mark, MARK_SIZE));
     for (size_t i = 0; c != NULL && i < CALLER_SESSIONS_MAX; i++) {
-        if (memcmp(c->marks[i], mark, MARK_SIZE) == 0) {
-            *ret = (struct rate_limit_session){c->party, c->auditor[i]};
+        if (memcmp(c->sessions[i].mark, mark, MARK_SIZE) == 0) {
+            *ret =
+                (struct rate_limit_session){.party = c->party, .auditor = c->sessions[i].auditor};
+            memcpy(ret->public_key, c->sessions[i].public_key, sizeof ret->public_key);
             return true;
         }
     }

@@ -22,6 +22,7 @@ struct rate_limit {
 struct rate_limit_session {
     const char *party;
     bool auditor;
+    uint8_t public_key[32]; /* that opened it */
 };
 
 enum rate_limit_verdict { RATE_LIMIT_ADMITTED, RATE_LIMIT_TOO_FAST, RATE_LIMIT_TOO_MANY_STREAMS };

@@ -17,8 +17,9 @@ static const char *const TRAILERS[TRAILER_COUNT] = {
     "concordat-authorities", "concordat-nodes", "concordat-why"};
 static const char EXPOSED[] = "concordat-reason, concordat-retry, grpc-retry-pushback-ms, "
                               "concordat-authorities, concordat-nodes, concordat-why, retry-after";
-static const char ALLOWED[] = "authorization, concordat-session, connect-protocol-version, "
-                              "connect-timeout-ms, content-type, last-event-id, x-user-agent";
+static const char ALLOWED[] = "authorization, concordat-session, concordat-signature, "
+                              "connect-protocol-version, connect-timeout-ms, content-type, "
+                              "last-event-id, x-user-agent";
 
 /* Connect's name and status of HTTP for each status of gRPC. */
 static const struct {

@@ -8,6 +8,7 @@
 #include "net/address.h"
 
 enum { TEXT = CONFIG_TEXT, PATH = CONFIG_PATH, NUMBER = CONFIG_U32, LEVEL = CONFIG_LEVEL };
+enum { BOOL = CONFIG_BOOL };
 enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, STATE, ORIGINS, PROXIES, TOKENS, CONTRACTS, PARTIES };
 
 /* A row: name, kind, required, maximum of a number, value, description. The value is the default
@@ -76,8 +77,19 @@ static const struct config_key KEYS[] = {
      "parties that may upload files, besides tokens and the institution's signers of contracts; "
      "if left out, no others"},
     {AT(registrar), PATH, false, 0, "registrar.json",
-     "profile with one officer's key, used to add and revoke the keys of signed-in users; if left "
-     "out, sign-up is disabled"},
+     "profile with one officer's key, used to add and revoke the keys of signed-in users whose key "
+     "has no purpose, as below feature level 4; if left out, only an officer changes such keys"},
+    {AT(signed_changes), BOOL, false, 0, "false",
+     "jobs that change keys or people lists need the party's signature, not only her session"},
+    {AT(require_passkey), BOOL, false, 0, "false",
+     "the web UI lets a party in only by passkey; codes and other keys only create one"},
+    {.name = "sign_out_s",
+     offsetof(struct settings, sign_out_s),
+     NUMBER,
+     false,
+     86400,
+     "0",
+     "seconds without input after which the web UI signs out, also staff; 0 disables it"},
     {AT(person_calls_per_s), NUMBER, false, 1000000, "100",
      "rate limit per party in calls per second; a burst may be twice as large"},
     {.name = "security_log_per_s",

@@ -47,6 +47,8 @@ struct settings {
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;
     uint32_t security_log_per_s;
+    bool signed_changes, require_passkey;
+    uint32_t sign_out_s;                                          /* 0: never */
     const char *public_party, *public_party_key, *credential_key; /* NULL: none */
     struct settings_contracts check_mandates, check_documents, ballots;
     uint32_t public_jobs_per_s;

@@ -108,6 +108,16 @@ static err set_number(const struct config_value *v, const struct config_key *k, 
     return err_ok();
 }
 
+static err set_bool(const struct config_value *v, bool *field)
+{
+    const char *text = "";
+    TRY(config_value_text(v, &text));
+    *field = strcmp(text, "true") == 0;
+    return *field || strcmp(text, "false") == 0
+               ? err_ok()
+               : FAIL_AT(v, "%s is true or false, not '%.100s'", v->name, text);
+}
+
 static err set_level(const struct config_value *v, enum log_level *field)
 {
     static const char *const LEVELS[] = {"debug", "info", "warn", "error"};
@@ -133,6 +143,8 @@ static err set_field(const struct config_value *v, const struct config_key *k, v
     case CONFIG_U32:
     case CONFIG_U64:
         return set_number(v, k, field);
+    case CONFIG_BOOL:
+        return set_bool(v, field);
     case CONFIG_LEVEL:
         return set_level(v, field);
     default:

@@ -14,6 +14,7 @@ enum config_kind {
     CONFIG_PATH, /* relative to the file, or below ${CREDENTIALS_DIRECTORY}/ */
     CONFIG_U32,
     CONFIG_U64,
+    CONFIG_BOOL,
     CONFIG_LEVEL,  /* enum log_level */
     CONFIG_CUSTOM, /* this and higher kinds go to config_schema.custom */
 };

@@ -20,7 +20,7 @@ enum {
     CALL_TIMEOUT_MS_MAX = 600000,  /* so that no call holds its slot indefinitely */
     CALL_HEALTH_MS = 5000,         /* as long as a connection may take */
     CALLER_SESSIONS_MAX = 16,      /* known by their party: the newest, one for each window */
-    CALLERS_PERSONS_MAX = 1 << 17, /* 500 bytes each; further ones count by their address */
+    CALLERS_PERSONS_MAX = 1 << 17, /* 1 KB each; further ones count by their address */
 
     DESK_BODY_BYTES_MAX = 64 << 20,    /* 48 MiB of files: 170 members' month, 95 bytes a reading */
     DESK_BODIES_BYTES_MAX = 128 << 20, /* of all such requests together */

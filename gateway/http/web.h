@@ -33,6 +33,7 @@ enum web_method { WEB_OTHER, WEB_GET, WEB_HEAD, WEB_POST, WEB_OPTIONS };
     X(LAST_EVENT_ID, "last-event-id")                                                              \
     X(ORIGIN, "origin")                                                                            \
     X(SESSION, "concordat-session")                                                                \
+    X(SIGNATURE, "concordat-signature")                                                            \
     X(TIMEOUT, "connect-timeout-ms")
 
 enum web_header {

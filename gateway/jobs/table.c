@@ -5,6 +5,9 @@ static const struct job JOBS[] = {
     {"key-add", JOB_REGISTRAR, "key add --json", {
         {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
         {"key", JOB_KEY, JOB_NEEDED},
+        {"purpose", JOB_WORD, 0},
+        {"label", JOB_WORD, 0},
+        {"expires", JOB_WORD, 0},
     }},
     {"key-revoke", JOB_REGISTRAR, "key revoke --json", {
         {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
@@ -251,6 +254,12 @@ bool job_needs_directory(const struct job *job)
 {
     return bytes_has_prefix(bytes_text(job->name), bytes_text("directory-")) &&
            strcmp(job->name, "directory-check") != 0;
+}
+
+bool job_needs_signature(const struct job *job)
+{
+    return job->callers == JOB_REGISTRAR || strcmp(job->name, "directory-store") == 0 ||
+           strcmp(job->name, "directory-forget") == 0;
 }
 
 bool job_has_input(const struct job *job, const char *name)

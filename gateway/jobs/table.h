@@ -63,6 +63,9 @@ const struct job *job_table_find(struct bytes name);
 /* The jobs named directory-*, except the check of an upload. */
 bool job_needs_directory(const struct job *job);
 
+/* With the setting `signed_changes`: the jobs that change keys or people lists. */
+bool job_needs_signature(const struct job *job);
+
 bool job_has_input(const struct job *job, const char *name);
 
 bool job_takes(const struct job *job, enum job_kind kind);

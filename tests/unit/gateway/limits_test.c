@@ -27,7 +27,7 @@ static struct caller *find(struct rate_limit *all, const char *session)
     return rate_limit_find(all, bytes_text(session), "192.0.2.1");
 }
 
-static const struct rate_limit_session LEA = {"lea", false};
+static const struct rate_limit_session LEA = {.party = "lea"};
 
 static void rate_and_burst(void **state)
 {
