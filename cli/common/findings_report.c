@@ -141,7 +141,8 @@ static void write_finding(void *context, const struct finding *f)
     if (wants_records()) {
         write_record(finding_record(f, buf_bytes(line)));
     } else {
-        fprintf(stderr, "concordat: %.*s\n", (int)line->size, (const char *)line->data);
+        const size_t size = utf8_make_plain((char *)line->data, line->size); /* it quotes a file */
+        fprintf(stderr, "concordat: %.*s\n", (int)size, (const char *)line->data);
     }
 }
 

@@ -14,7 +14,7 @@
 
 #define ATTRIBUTE(type, value) ((CK_ATTRIBUTE){(type), &(value), sizeof(value)})
 
-enum { ID_BYTES = 8, ATTRIBUTE_BYTES_MAX = 256, DER_OCTET_STRING = 4 };
+enum { ID_BYTES = 8, ATTRIBUTE_BYTES_MAX = 256 };
 
 struct pkcs11_key {
     struct pkcs11_key *next;
@@ -75,6 +75,17 @@ static err find_object(const struct pkcs11_token *t, CK_OBJECT_CLASS class, CK_O
                                  t->name, kind);
 }
 
+/* Tokens return the point bare, or as a DER OCTET STRING or BIT STRING. */
+static size_t point_header_size(struct bytes point)
+{
+    static const uint8_t OCTET_STRING[] = {0x04, SIGN_PUBLIC_SIZE};
+    static const uint8_t BIT_STRING[] = {0x03, SIGN_PUBLIC_SIZE + 1, 0};
+    const struct bytes header = point.size == SIGN_PUBLIC_SIZE + sizeof BIT_STRING
+                                    ? bytes_of(BIT_STRING, sizeof BIT_STRING)
+                                    : bytes_of(OCTET_STRING, sizeof OCTET_STRING);
+    return point.size > SIGN_PUBLIC_SIZE && bytes_has_prefix(point, header) ? header.size : 0;
+}
+
 static err read_public(struct pkcs11_key *k, struct errtext *reterr)
 {
     const struct pkcs11_token *t = &k->token;
@@ -85,9 +96,7 @@ static err read_public(struct pkcs11_key *k, struct errtext *reterr)
     TRY(find_object(t, CKO_PUBLIC_KEY, &object, reterr));
     const bool edwards = get_attribute(t, object, &ATTRIBUTE(CKA_KEY_TYPE, type)) &&
                          type == CKK_EC_EDWARDS && get_attribute(t, object, &point);
-    /* Tokens return the point either bare or in DER. */
-    const size_t header =
-        point.ulValueLen == SIGN_PUBLIC_SIZE + 2 && bytes[0] == DER_OCTET_STRING ? 2 : 0;
+    const size_t header = edwards ? point_header_size(bytes_of(bytes, point.ulValueLen)) : 0;
     if (!edwards || point.ulValueLen != header + SIGN_PUBLIC_SIZE) {
         return err_fail(reterr, ERR_INVALID,
                         "%s: the key is %s, not Ed25519; generate one with `concordat keygen party "

@@ -124,15 +124,14 @@ err pkcs11_token_open(const char *uri, bool writable, struct pkcs11_token *ret,
 {
     CK_FUNCTION_LIST *named[2] = {NULL, NULL};
     CK_FUNCTION_LIST **modules = NULL;
-    CK_SLOT_ID slot = 0;
     const CK_FLAGS flags = CKF_SERIAL_SESSION | (writable ? CKF_RW_SESSION : 0);
     *ret = (struct pkcs11_token){.uri = p11_kit_uri_new()};
     TRY(parse_uri(uri, ret->uri, reterr));
     TRY(load_modules(ret->uri, named, &modules, reterr));
-    TRY(find_slot(ret, modules, &slot, reterr));
-    return pkcs11_token_check(ret,
-                              ret->module->C_OpenSession(slot, flags, NULL, NULL, &ret->session),
-                              "open a session", reterr);
+    TRY(find_slot(ret, modules, &ret->slot, reterr));
+    return pkcs11_token_check(
+        ret, ret->module->C_OpenSession(ret->slot, flags, NULL, NULL, &ret->session),
+        "open a session", reterr);
 }
 
 /* A byte order mark or a line ending must not cost one of the token's few attempts. */
@@ -155,6 +154,41 @@ static err read_pin_file(const char *source, struct buf *pin, struct errtext *re
                  : err_fail(reterr, ERR_INVALID, "%s must hold the PIN as one line of UTF-8", path);
 }
 
+/* A key with CKA_ALWAYS_AUTHENTICATE needs the PIN for each signature of one command. */
+static struct typed_pin {
+    struct typed_pin *next;
+    const CK_FUNCTION_LIST *module;
+    CK_SLOT_ID slot;
+    struct buf pin;
+} *typed_pins;
+
+static void wipe_typed_pins(void)
+{
+    for (struct typed_pin *p = typed_pins; p != NULL; p = p->next) {
+        keyfile_wipe(&p->pin);
+    }
+}
+
+static err ask_pin_once(const struct pkcs11_token *t, struct buf *pin, struct errtext *reterr)
+{
+    for (const struct typed_pin *p = typed_pins; p != NULL; p = p->next) {
+        if (p->module == t->module && p->slot == t->slot) {
+            buf_put_bytes(pin, buf_bytes(&p->pin));
+            return err_ok();
+        }
+    }
+    TRY(passphrase_ask_pin(t->name, pin, reterr));
+    if (typed_pins == NULL) {
+        (void)atexit(wipe_typed_pins);
+    }
+    struct typed_pin *typed = mem_new(1, sizeof *typed);
+    *typed = (struct typed_pin){.next = typed_pins, .module = t->module, .slot = t->slot};
+    buf_init(&typed->pin, PASSPHRASE_BYTES_MAX);
+    buf_put_bytes(&typed->pin, buf_bytes(pin));
+    typed_pins = typed;
+    return err_ok();
+}
+
 static err get_pin(const struct pkcs11_token *t, struct buf *pin, struct errtext *reterr)
 {
     const char *source = p11_kit_uri_get_pin_source(t->uri);
@@ -165,7 +199,7 @@ static err get_pin(const struct pkcs11_token *t, struct buf *pin, struct errtext
         fprintf(stderr, "Enter the PIN of %s on its keypad.\n", t->name);
         return err_ok();
     }
-    return passphrase_ask_pin(t->name, pin, reterr);
+    return ask_pin_once(t, pin, reterr);
 }
 
 static bool is_logged_in(const struct pkcs11_token *t)
@@ -187,6 +221,7 @@ err pkcs11_token_login(const struct pkcs11_token *t, CK_USER_TYPE user, struct e
         buf_init(&pin, PASSPHRASE_BYTES_MAX);
         const err e = get_pin(t, &pin, reterr);
         result = failed(e) ? CKR_OK : t->module->C_Login(t->session, user, pin.data, pin.size);
+        result = result == CKR_USER_ALREADY_LOGGED_IN ? CKR_OK : result;
         keyfile_wipe(&pin);
         TRY(e);
     }

@@ -10,6 +10,7 @@
 struct pkcs11_token {
     P11KitUri *uri;
     CK_FUNCTION_LIST *module;
+    CK_SLOT_ID slot;
     CK_SESSION_HANDLE session;
     CK_FLAGS flags;
     char name[48]; /* "token 'LABEL'" */

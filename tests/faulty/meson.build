@@ -21,3 +21,7 @@ hung_disk = shared_module('hung_disk', 'hung_disk.c', name_prefix: '')
 
 # Changes a balance in a snapshot (tests/integration/from_snapshot.py).
 forge_balance = executable('forge_balance', 'forge_balance.c', dependencies: ledger_dep)
+
+# SoftHSM with the quirks of some hardware (tests/integration/pkcs11.py).
+pkcs11_quirks = shared_module('pkcs11_quirks', 'pkcs11_quirks.c', name_prefix: '',
+  dependencies: dependency('p11-kit-1', include_type: 'system').partial_dependency(includes: true, compile_args: true))
