@@ -122,8 +122,7 @@ def hand_over(story: Story, caregiver: str, agreement: str, offset: int,
 
 
 def set_up(story: Story) -> None:
-    story.found("Europe/Amsterdam", managers=[OFFICE, CITY, PAYER],
-                options=["--level=4", "--draft"])
+    story.found("Europe/Amsterdam", managers=[OFFICE, CITY, PAYER])
     story.register(OFFICE, CITY, COURT, PAYER, OFFICER, CITY_OFFICER)
     set_up_office(story)
     story.register(MOTHER, FATHER, DAAN, ELS, LINDE)

@@ -24,8 +24,10 @@ PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
 LAST_SAFE_TIME = datetime.time(23, 59, 45)
 PUBLIC_PARTIES = ",".join(f"{institution}.{service}" for service in ("box", "checker")
                           for institution in ("ville", "energie", "social"))
-PROTECTIONS = ("--set=person_quota_mib=8", f"--set=service_parties={PUBLIC_PARTIES}",
-               "--set=security_log_per_s=20", "--set-gateway=security_log_per_s=20")
+PROTECTIONS = ("--level=4", "--draft", "--invitation-days=30",
+               "--set=person_quota_mib=8", f"--set=service_parties={PUBLIC_PARTIES}",
+               "--set=security_log_per_s=20", "--set-gateway=security_log_per_s=20",
+               "--set-gateway=signed_changes=true", "--set-gateway=sign_out_s=1800")
 
 AddOptions = Callable[[argparse.ArgumentParser], None]
 

@@ -7,6 +7,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/key_options.h"
 #include "crypto/cert.h"
 #include "crypto/public_key.h"
 #include "proto/persons.h"
@@ -18,6 +19,22 @@ static const struct option OPTIONS[] = {
      "signer: an officer in the profile (ville.anna) or an institution\n"
      "(ville)",
      false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static const struct option ADD_OPTIONS[] = {
+    {"key", "FILE", "the party's public key: a .pub file or \"ed25519:...\"", false},
+    {"as", "OFFICER",
+     "signer: an officer in the profile (ville.anna) or an institution\n"
+     "(ville)",
+     false},
+    {"purpose", "PURPOSE",
+     KEY_PURPOSES_TEXT "; with one, the party\n"
+                       "changes its own keys (feature level 4)",
+     false},
+    {"label", "DEVICE", KEY_LABELS_TEXT, false},
+    EXPIRES_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -97,9 +114,14 @@ static int run_action(const struct given *g, const char *action)
     buf_init(&args, ARGS_BYTES_MAX);
     const bool revokes = strcmp(action, "key_revoke") == 0;
     err e = (revokes ? govern_public_key : govern_new_key)(from, key, &s.why);
+    struct key_attributes attributes = {.expires_s = 0};
+    if (!failed(e) && !revokes) {
+        e = key_options_read(&s, &attributes);
+    }
     if (!failed(e)) {
         rules_args_put_text(&args, "party", bytes_text(g->arguments[0]));
         rules_args_put_octets(&args, "key", bytes_of(key, sizeof key));
+        key_options_put(&attributes, &args);
         e = revokes && is_own_governance_party(&s) ? revoke_governance_key(&s, key, &args, &code)
                                                    : govern_act(&s, action, &args, &code);
     }
@@ -190,19 +212,22 @@ const struct command PARTY_ADD = {
     "The party belongs to the signing officer's institution. The name\n"
     "ledger.INSTITUTION.NAME creates an officer; this must be signed by the\n"
     "institution itself and requires feature level 2.",
-    OPTIONS,
+    ADD_OPTIONS,
     "  concordat party add meters.south --key meters.key.pub --as ville.anna\n"
     "  concordat party add ledger.ville.eva --key eva.key.pub --as ville\n",
     run_party_add};
 
-const struct command KEY_ADD = {"key add",
-                                "PARTY",
-                                1,
-                                1,
-                                "Register an additional key for a party",
-                                OPTIONS,
-                                "  concordat key add enedis --key new.pub --as energie.officer\n",
-                                run_key_add};
+const struct command KEY_ADD = {
+    "key add",
+    "PARTY",
+    1,
+    1,
+    "Register an additional key for a party\n\n"
+    "With --purpose, it also accepts a key that the party already has without one.",
+    ADD_OPTIONS,
+    "  concordat key add enedis --key new.pub --as energie.officer\n"
+    "  concordat key add auditor.roux --key roux.pub --expires 90d --as ville.anna\n",
+    run_key_add};
 
 const struct command KEY_REVOKE = {
     "key revoke",

@@ -252,9 +252,12 @@ static err put_identity(struct exporting *x)
     for (size_t i = 0; i < r->key_count; i++) {
         const struct held_key *key = &r->keys[i];
         put_line(x, "key",
-                 json_pack("{so so}", "public_key",
+                 json_pack("{so so so* so* so*}", "public_key",
                            show_hex(bytes_of(key->public_key, sizeof key->public_key)), "added",
-                           key->added_ns == 0 ? json_null() : show_time_json(key->added_ns)));
+                           key->added_ns == 0 ? json_null() : show_time_json(key->added_ns),
+                           "purpose", key->purpose.size == 0 ? NULL : show_text(key->purpose),
+                           "label", key->label.size == 0 ? NULL : show_text(key->label), "expires",
+                           key->expires_ns == 0 ? NULL : show_time_json(key->expires_ns)));
     }
     return err_ok();
 }

@@ -7,7 +7,6 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "cli/commands/erase.h"
-#include "cli/commands/status.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
@@ -38,43 +37,17 @@ enum { CLOSES_DAYS_DEFAULT = 14 };
 
 /* ---- dates ---- */
 
-/* A time, or a day of the ledger's zone: its beginning, or its end. */
-static err read_date(struct session *s, const char *option, bool its_end, int64_t *ret)
-{
-    const struct bytes text = bytes_text(given_value(s->given, option));
-    struct civil_time at;
-    struct civil_zone zone;
-    struct status_reply *r = NULL;
-    int32_t day;
-    if (civil_time_parse(text, &at) == NUM_OK) {
-        *ret = at.seconds;
-        return err_ok();
-    }
-    if (civil_day_parse(text, &day) != NUM_OK) {
-        return err_fail(&s->why, ERR_INVALID,
-                        "--%s: 2026-12-31 or 2026-12-31T18:00:00Z is expected", option);
-    }
-    TRY(status_ask(&s->profile, NULL, &s->arena, &r, &s->why));
-    if (civil_zone_parse(r->zone, &zone) != NUM_OK ||
-        civil_day_midnight(day + its_end, zone, &at) != NUM_OK) {
-        return err_fail(&s->why, ERR_INVALID, "--%s: no day of the zone %.*s", option,
-                        (int)r->zone.size, (const char *)r->zone.data);
-    }
-    *ret = at.seconds;
-    return err_ok();
-}
-
 static err put_dates(struct session *s, struct buf *args)
 {
     const int64_t now = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
     int64_t closes = now + CLOSES_DAYS_DEFAULT * INT64_C(86400);
     int64_t from;
     if (given_has(s->given, "closes")) {
-        TRY(read_date(s, "closes", true, &closes));
+        TRY(govern_date(s, "closes", true, &closes));
     }
     rules_args_put_int(args, "closes", closes);
     if (given_has(s->given, "from")) {
-        TRY(read_date(s, "from", false, &from));
+        TRY(govern_date(s, "from", false, &from));
         rules_args_put_int(args, "from", from);
     }
     return err_ok();

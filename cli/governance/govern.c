@@ -10,6 +10,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/public_key.h"
 #include "crypto/random.h"
+#include "rules/model/civil.h"
 
 void govern_body(const struct profile *p, const struct event *event, const char *on_behalf,
                  struct body *ret)
@@ -229,4 +230,39 @@ err govern_decide(struct session *s, const char *action, const struct buf *args,
     }
     signers_done(&signers);
     return e;
+}
+
+err govern_zone(struct session *s, struct civil_zone *ret)
+{
+    struct status_reply *r = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
+    return civil_zone_parse(r->zone, ret) == NUM_OK
+               ? err_ok()
+               : err_fail(&s->why, ERR_INVALID, "this program does not know the ledger's zone %.*s",
+                          (int)r->zone.size, (const char *)r->zone.data);
+}
+
+err govern_date(struct session *s, const char *option, bool its_end, int64_t *ret)
+{
+    const struct bytes text = bytes_text(given_value(s->given, option));
+    struct civil_time at;
+    struct civil_zone zone;
+    int32_t day;
+    if (civil_time_parse(text, &at) == NUM_OK) {
+        *ret = at.seconds;
+        return err_ok();
+    }
+    if (civil_day_parse(text, &day) != NUM_OK) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "--%s: 2026-12-31 or 2026-12-31T18:00:00Z is expected", option);
+    }
+    TRY(govern_zone(s, &zone));
+    if (civil_day_midnight(day + its_end, zone, &at) != NUM_OK) {
+        return err_fail(&s->why, ERR_INVALID, "--%s: no day of the ledger's zone", option);
+    }
+    *ret = at.seconds;
+    return err_ok();
 }

@@ -62,6 +62,12 @@ err govern_ask(struct session *s, struct institutions_reply **ret) ERR_MUST_USE;
 typedef void govern_print(const struct institutions_reply *r);
 int govern_list(const struct given *g, govern_print *json, govern_print *table);
 
+struct civil_zone;
+err govern_zone(struct session *s, struct civil_zone *ret) ERR_MUST_USE;
+
+/* An option's time in Unix seconds. A day of the ledger's zone means its beginning, or its end. */
+err govern_date(struct session *s, const char *option, bool its_end, int64_t *ret) ERR_MUST_USE;
+
 /* As govern_public_key, for a key that is to be registered: it must also be valid. */
 err govern_new_key(const char *from, uint8_t ret[SIGN_PUBLIC_SIZE],
                    struct errtext *reterr) ERR_MUST_USE;

@@ -156,6 +156,16 @@ static err take_session(struct reading *r, const char *key, const json_t *value)
     return e;
 }
 
+static err take_invitation_days(struct reading *r, const char *key, const json_t *value)
+{
+    const json_int_t days = json_integer_value(value);
+    if (days < 1 || days > 366) {
+        return fail(r, key, "a number from 1 to 366 is expected");
+    }
+    r->p->invitation_days = (uint32_t)days;
+    return err_ok();
+}
+
 static err take_member(struct reading *r, const char *key, json_t *value)
 {
     if (strcmp(key, "origin") == 0) {
@@ -190,9 +200,13 @@ static err take_member(struct reading *r, const char *key, json_t *value)
     if (strcmp(key, "governance") == 0 || strcmp(key, "officers") == 0) {
         return take_keys(r, key, value, "ledger.");
     }
+    if (strcmp(key, "invitation_days") == 0) {
+        return take_invitation_days(r, key, value);
+    }
     return fail(r, key,
                 "unknown key: misspelt, or written by a newer release; known: origin, ledger_id, "
-                "nodes, ca, cert, key, person, auditor, session, parties, governance, officers");
+                "nodes, ca, cert, key, person, auditor, session, parties, governance, officers, "
+                "invitation_days");
 }
 
 static err check_caller(struct reading *r)

@@ -59,6 +59,7 @@ struct profile {
     /* Names as signing parties: "enedis", "ledger.ville", "ledger.ville.anna". */
     struct profile_key keys[PROFILE_KEYS_MAX];
     size_t key_count;
+    uint32_t invitation_days; /* the default expiry of invitations; 0: none */
 };
 
 /* Reads one profile, whose name is copied. NOT_FOUND: it cannot be read; CORRUPT: no JSON;

@@ -18,9 +18,11 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/key_options.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "formats/text/csv.h"
+#include "ledger/state/level.h"
 #include "proto/persons.h"
 
 enum {
@@ -39,6 +41,7 @@ static const struct option OPTIONS[] = {
      "(ville)",
      false},
     {"lost", NULL, "revoke all of the party's existing keys and invitation codes", false},
+    EXPIRES_OPTION,
     {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
     {"people", "FILE", "people list with the party's address, for the letter", false},
     {"contract", "NAME", "contract of a list with member numbers", false},
@@ -51,6 +54,7 @@ struct invitation {
     const char *party, *officer;
     char code[CODE_SIZE];
     uint8_t key[SIGN_PUBLIC_SIZE];
+    struct key_expiry expiry; /* none: an ordinary key, as below level 4 */
     bool known, lost;
     struct keys_reply had;
 };
@@ -111,12 +115,16 @@ static err ask_keys(struct session *s, struct invitation *v)
 }
 
 static struct event key_event(struct session *s, const char *action, const char *party,
-                              const uint8_t key[SIGN_PUBLIC_SIZE])
+                              const uint8_t key[SIGN_PUBLIC_SIZE], int64_t expires_s)
 {
+    const struct key_attributes attributes = {KEY_PURPOSE_INVITATION, 0, expires_s};
     struct buf args;
     buf_init_in(&args, &s->arena, ARGS_BYTES_MAX);
     rules_args_put_text(&args, "party", bytes_text(party));
     rules_args_put_octets(&args, "key", bytes_of(key, SIGN_PUBLIC_SIZE));
+    if (expires_s != 0) {
+        key_options_put(&attributes, &args);
+    }
     return (struct event){
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
 }
@@ -129,8 +137,9 @@ static err enter(struct session *s, const struct invitation *v, struct submit_re
     err e = signers_add_party(&signers, &s->profile, v->officer, &s->why);
     for (size_t i = 0; i <= ended && !failed(e); i++) {
         const struct event event =
-            i < ended ? key_event(s, "key_revoke", v->party, v->had.keys[i].public_key)
-                      : key_event(s, v->known ? "key_add" : "party_add", v->party, v->key);
+            i < ended ? key_event(s, "key_revoke", v->party, v->had.keys[i].public_key, 0)
+                      : key_event(s, v->known ? "key_add" : "party_add", v->party, v->key,
+                                  v->expiry.seconds);
         struct body body;
         govern_body(&s->profile, &event, v->officer, &body);
         e = govern_send(s, &body, &signers, ret);
@@ -171,13 +180,19 @@ static void show(struct session *s, const struct invitation *v)
     char key[SIGN_PUBLIC_TEXT_SIZE];
     sign_public_print(v->key, key);
     if (s->given->json) {
-        show_json(json_pack("{ss ss ss? ss sb sI sI}", "party", v->party, "code", v->code,
+        show_json(json_pack("{ss ss ss? ss sb sI sI so*}", "party", v->party, "code", v->code,
                             "address", address, "key", key, "new", !v->known, "keys_ended",
-                            (json_int_t)ended, "other_keys", (json_int_t)others));
+                            (json_int_t)ended, "other_keys", (json_int_t)others, "expires",
+                            v->expiry.seconds == 0
+                                ? NULL
+                                : show_time_json((uint64_t)v->expiry.seconds * NS_PER_S)));
         return;
     }
     printf("name     %s%s\ncode     %s\naddress  %s\n\n", v->party, v->known ? "" : " (new)",
            v->code, address != NULL ? address : "none: the profile names no gateway; see --url");
+    if (v->expiry.seconds != 0) {
+        printf("It works once, until %s. ", v->expiry.last_day);
+    }
     printf("The code admits one browser, of whoever has it. To take it back:\n"
            "  concordat key revoke %s --key %s --as %s\n",
            v->party, key, given_value(s->given, "as"));
@@ -240,7 +255,8 @@ static err open_letters(struct session *s, const char *list, const char *codes,
 static err write_letter(struct session *s, struct invitation_letters *l, const struct invitation *v)
 {
     const char *institution = v->officer + strlen("ledger.");
-    const struct invitation_code code = {v->party, v->code, address_of(s, v), NULL};
+    const struct invitation_code code = {v->party, v->code, address_of(s, v), NULL,
+                                         v->expiry.last_day};
     l->sender = arena_text(&s->arena, bytes_of(institution, strcspn(institution, ".")));
     return wants_letters(s->given) ? invitation_write(l, &code) : err_ok();
 }
@@ -279,8 +295,18 @@ static int invite_with_letter(struct session *s, struct invitation *v)
     return failed(e) ? complain_err(e, &s->why) : code;
 }
 
+static err read_expiry(struct session *s, uint32_t level, struct key_expiry *ret)
+{
+    TRY(key_options_expiry(s, level < LEVEL_4 ? 0 : s->profile.invitation_days, ret));
+    if (ret->seconds == 0 && level >= LEVEL_4) {
+        complain(EXIT_DONE, "warning: without --expires, a code never expires, and only a gateway "
+                            "with a registrar ends it after its use");
+    }
+    return err_ok();
+}
+
 /* On failure the session is not open. */
-static int open_as_officer(const struct given *g, struct session *s)
+static int open_as_officer(const struct given *g, struct session *s, struct key_expiry *expiry)
 {
     const char *url = given_value(g, "url");
     uint32_t level = 0;
@@ -294,12 +320,13 @@ static int open_as_officer(const struct given *g, struct session *s)
     if (code != EXIT_DONE) {
         return code;
     }
-    const err e = session_level(s, &level);
+    err e = session_level(s, &level);
     if (!failed(e) && level < 2) {
         return session_close(s, complain(EXIT_REFUSED,
                                          "a person signs in from level 2 of the ledger on; see "
                                          "`concordat upgrade --help`"));
     }
+    e = failed(e) ? e : read_expiry(s, level, expiry);
     return failed(e) ? session_fail(s, e) : EXIT_DONE;
 }
 
@@ -311,7 +338,7 @@ static int run(const struct given *g)
         return complain(EXIT_USAGE, "'%s' is no name of a person or an office, as lea.martin is",
                         v.party);
     }
-    int code = open_as_officer(g, &s);
+    int code = open_as_officer(g, &s, &v.expiry);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -330,10 +357,12 @@ const struct command PARTY_INVITE = {
     "A new party is registered with the officer's institution; an existing party gets\n"
     "an additional key. The code represents that key, which is revoked once a browser\n"
     "signs up with it. It is printed once and not stored. Requires feature level 2.\n\n"
+    "With --expires (level 4), or `invitation_days` in the profile, the ledger itself\n"
+    "ensures that the code works once, expires, and reads nothing.\n\n"
     "Warning: an unused code is equivalent to a password. Deliver it in person or by\n"
     "letter: --pdf writes one with a QR code.",
     OPTIONS,
-    "  concordat party invite lea.martin --as ville.anna\n"
+    "  concordat party invite lea.martin --as ville.anna --expires 30d\n"
     "  concordat party invite lea.martin --as ville.anna --pdf lea.pdf --lang fr\n"
     "  concordat party invite lea.martin --as ville.anna --lost\n",
     run};
@@ -342,12 +371,15 @@ const struct command PARTY_INVITE = {
 
 static const char CODES_HEADER[] = "\xef\xbb\xbf"
                                    "party,name,code,address\r\n";
+static const char EXPIRING_HEADER[] = "\xef\xbb\xbf"
+                                      "party,name,code,address,expires\r\n";
 
 static const struct option LIST_OPTIONS[] = {
     {"as", "OFFICER", "signer: an officer or institution in the profile", false},
     {"contract", "NAME", "contract of a list with member numbers", false},
     {"out", "FILE", "append the codes to this CSV file, created with mode 0600", false},
     {"check", NULL, "count the invitations without creating them", false},
+    EXPIRES_OPTION,
     {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
     LETTER_OPTIONS,
     SESSION_OPTIONS,
@@ -358,6 +390,8 @@ struct mailing {
     struct session session;
     const char *officer;
     struct invitation_letters letters;
+    struct key_expiry expiry;
+    bool has_expiry_column;
     int fd; /* -1 with --check */
     size_t invited, skipped, rejected;
 };
@@ -372,15 +406,17 @@ static err append(struct mailing *m, struct bytes text)
 
 static err open_codes(struct mailing *m, const char *path)
 {
-    char start[sizeof CODES_HEADER] = "";
+    char start[sizeof EXPIRING_HEADER] = "";
     m->fd = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (m->fd < 0) {
         return err_fail(&m->session.why, ERR_IO, "%s: %s", path, strerror(errno));
     }
     if (pread(m->fd, start, sizeof start - 1, 0) == 0) {
-        return append(m, bytes_text(CODES_HEADER));
+        m->has_expiry_column = m->expiry.seconds != 0;
+        return append(m, bytes_text(m->has_expiry_column ? EXPIRING_HEADER : CODES_HEADER));
     }
-    return strcmp(start, CODES_HEADER) == 0
+    m->has_expiry_column = strcmp(start, EXPIRING_HEADER) == 0;
+    return m->has_expiry_column || bytes_has_prefix(bytes_text(start), bytes_text(CODES_HEADER))
                ? err_ok()
                : err_fail(&m->session.why, ERR_INVALID,
                           "%s has other content; choose another --out", path);
@@ -396,6 +432,9 @@ static err save_code(struct mailing *m, const struct invitation *v, const char *
     csv_put_text(a, name, &line);
     buf_printf(&line, ",%s,", v->code);
     csv_put_text(a, address == NULL ? "" : address, &line);
+    if (m->has_expiry_column) {
+        buf_printf(&line, ",%s", v->expiry.last_day);
+    }
     buf_put_text(&line, "\r\n");
     return append(m, buf_bytes(&line));
 }
@@ -403,7 +442,8 @@ static err save_code(struct mailing *m, const struct invitation *v, const char *
 static err invite_person(struct mailing *m, const struct person *p)
 {
     struct session *s = &m->session;
-    struct invitation v = {.party = p->cells[PEOPLE_PARTY], .officer = m->officer};
+    struct invitation v = {
+        .party = p->cells[PEOPLE_PARTY], .officer = m->officer, .expiry = m->expiry};
     struct submit_reply *r = NULL;
     if (p->is_role) {
         complain(EXIT_DONE, "%s:%llu: skipped, a role and not a member: %s", p->at.file,
@@ -443,7 +483,7 @@ static int invite_all(const struct given *g, const struct people *people)
 {
     struct mailing m = {.letters = {.people = people}, .fd = -1};
     const bool check = given_has(g, "check");
-    const int code = open_as_officer(g, &m.session);
+    const int code = open_as_officer(g, &m.session, &m.expiry);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -512,5 +552,5 @@ const struct command IMPORT_INVITATIONS = {
     "are passwords: delete the files after delivering them.",
     LIST_OPTIONS,
     "  concordat import invitations members.csv --contract solar.sonnental \\\n"
-    "      --as ville.anna --out codes.csv --pdf letters.pdf\n",
+    "      --as ville.anna --expires 30d --out codes.csv --pdf letters.pdf\n",
     run_list};

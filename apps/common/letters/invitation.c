@@ -5,6 +5,7 @@
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
 #include "formats/list/list.h"
+#include "rules/model/civil.h"
 
 enum { LETTER_BYTES_MAX = 1 << 30, SECONDS_PER_DAY = 86400 };
 
@@ -33,6 +34,7 @@ static struct contact find_sender(const struct invitation_letters *l, struct are
 static void compose(struct document *d, const struct invitation_code *c)
 {
     const char *link = c->address != NULL && c->address[0] != '\0' ? c->address : NULL;
+    int32_t last_day = 0;
     document_title(d, document_phrase(d, PHRASE_INVITATION));
     document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_GREETING, d->recipient.name));
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_INVITATION_LEAD));
@@ -46,6 +48,10 @@ static void compose(struct document *d, const struct invitation_code *c)
     }
     DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_USER_NAME), c->party);
     DOCUMENT_ROW(d, STYLE_CODE, document_phrase(d, PHRASE_CODE), c->code);
+    if (c->expires != NULL && civil_day_parse(bytes_text(c->expires), &last_day) == NUM_OK) {
+        DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_INVITATION_UNTIL),
+                     locale_date(&d->locale, last_day));
+    }
     document_text(d, STYLE_NOTICE, document_phrase(d, PHRASE_INVITATION_SECRET));
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_INVITATION_HELP));
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_REGARDS));
@@ -91,7 +97,8 @@ static struct invitation_code read_row(const struct list *list, size_t row, stru
 {
     arena_reset(a);
     return (struct invitation_code){cell(list, row, "party", a), cell(list, row, "code", a),
-                                    cell(list, row, "address", a), cell(list, row, "name", a)};
+                                    cell(list, row, "address", a), cell(list, row, "name", a),
+                                    cell(list, row, "expires", a)};
 }
 
 /* After sorting only some columns, a letter would carry the link to another person's account. */

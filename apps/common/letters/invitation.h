@@ -30,6 +30,7 @@ struct invitation_code {
     const char *party, *code;
     const char *address; /* the link that contains the code, or NULL */
     const char *name;    /* for a party that is not in the list, or NULL */
+    const char *expires; /* its last day, as YYYY-MM-DD; NULL or empty: none */
 };
 
 /* Starts a letter to the code's party, with sender and date. */

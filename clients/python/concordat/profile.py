@@ -12,7 +12,7 @@ from .errors import ProfileError
 from .files import read_json, write_json
 
 MEMBERS = ("origin", "ledger_id", "nodes", "ca", "cert", "key", "person", "auditor", "parties",
-           "governance", "officers")
+           "governance", "officers", "invitation_days")
 NODES_MAX = 16
 ADDRESS = re.compile(r"(?:\[([0-9A-Za-z:.%]+)\]|([^\s:/\[\]]+)):([0-9]{1,5})")
 REMEDY = "use the profile that your institution wrote for the command `concordat`"

@@ -25,6 +25,8 @@ export interface Profile {
   parties?: Record<string, string>;
   governance?: Record<string, string>;
   officers?: Record<string, string>;
+  /** Only the command uses it. */
+  invitation_days?: number;
 }
 
 const REMEDY = "fix the profile, or have `concordat party profile` write one";
@@ -50,6 +52,7 @@ const MEMBERS = new Map<string, [(value: unknown) => boolean, string]>([
   ["parties", [isKeys, "an object {name: key file}"]],
   ["governance", [isKeys, "an object {name: key file}"]],
   ["officers", [isKeys, "an object {name: key file}"]],
+  ["invitation_days", [Number.isInteger, "a number of days"]],
 ]);
 
 export function badProfile(where: string, what: string): never {
