@@ -16,8 +16,9 @@ import { circulation, till } from "./currency";
 import { directory } from "./directory";
 import { documents } from "./documents";
 import { Entry, join } from "./entry";
-import { guardVisits } from "./entry/guard";
-import { keys } from "./entry/keys";
+import { guardVisits, SessionWarning } from "./entry/guard";
+import { keys, PasskeyRequired } from "./entry/keys";
+import { leave } from "./entry/leave";
 import { forms } from "./forms";
 import { invitations } from "./invitations";
 import { looks } from "./looks";
@@ -53,4 +54,14 @@ const AREAS = [
 ];
 
 guardVisits();
-render(<App areas={AREAS} Entry={Entry} Alert={AccountAlert} />, document.body);
+render(
+  <App
+    areas={AREAS}
+    Entry={Entry}
+    PasskeyRequired={PasskeyRequired}
+    Alert={AccountAlert}
+    Warning={SessionWarning}
+    leave={leave}
+  />,
+  document.body,
+);

@@ -34,6 +34,9 @@ async function fromLetter(stage) {
   await step(stage, page, "ballot-choose");
   await page.press("ballot.review");
   await step(stage, page, "ballot-review");
+  await page.goBack();
+  await page.getByRole("checkbox", { name: "Fontaines", checked: true }).waitFor();
+  await page.press("ballot.review");
   await page.press("ballot.cast");
   await page.sees("ballot.recorded");
   await step(stage, page, "ballot-recorded");

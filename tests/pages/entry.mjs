@@ -136,6 +136,7 @@ async function admitSecond(stage, page, { letter, paper }) {
   await stage.audit(page, "entry-refused");
   await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
   const sloppy = paper.toLowerCase().replaceAll("-", " ").replaceAll("0", "O").replaceAll("1", "l");
+  await page.press("entry.code.stay");
   await typeCode(page, ` ${LEA.toUpperCase()} `, ` ${sloppy}\u00a0`);
   await signedIn(page);
   assert.equal((await keysOf(stage, LEA)).length, 3);
@@ -212,7 +213,7 @@ async function renewAndLeave(stage, page, paper) {
   await page.sees("entry.code.help");
   assert.deepEqual(await keysOf(stage, LEA), [next]);
   await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
-  stage.ok("a new second key ends the old one; a browser's key outlives signing out until removed");
+  stage.ok("a new second key ends the old one; a key that she keeps outlives signing out until removed");
 }
 
 /** The page is loaded again before and after each of the desk's two jobs. */

@@ -16,6 +16,7 @@ foreach name : [
   'currency',
   'energy',
   'entry',
+  'key_sequences',
   'signin',
   'outbox',
   'own_community',
@@ -31,6 +32,17 @@ foreach name : [
     suite: 'integration',
     depends: [concordat, concordatd, concordat_gateway, concordat_verify, wrong_clock],
     timeout: 1200,
+  )
+endforeach
+foreach release : ['0.2.0', '0.3.0']
+  test(
+    'pages_released_keys_' + release.underscorify(),
+    find_program('/usr/bin/python3', 'python3'),
+    args: [files('run.py'), '--build', meson.project_build_root(), 'released_keys',
+      '--release', release],
+    suite: 'integration',
+    depends: [concordat, concordatd, concordat_gateway],
+    timeout: 1800,
   )
 endforeach
 test(

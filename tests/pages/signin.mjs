@@ -4,9 +4,10 @@ import { cosigning } from "./signin_cosign.mjs";
 import { directory } from "./signin_directory.mjs";
 import { invitations } from "./signin_invitations.mjs";
 import { keys } from "./signin_keys.mjs";
+import { sessions } from "./signin_sessions.mjs";
 import { play } from "./stage.mjs";
 
-const PARTS = { directory, keys, cosigning, invitations };
+const PARTS = { directory, keys, sessions, cosigning, invitations };
 const MANAGERS = ["dorp.kantoor", "dorp.kas", "dorp.toezicht", "stad.kantoor"];
 const LOGO = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 3 2">
 <path d="M0 2 1.5 0 3 2z" fill="#c8402f"/></svg>`;
@@ -44,6 +45,9 @@ await play(
   },
   {
     options: { only: { type: "string", multiple: true }, visits: { type: "string", default: "3" } },
-    lab: ["--zone=UTC", "--gateway-host=localhost", ...MANAGERS.map((one) => `--manager=${one}`)],
+    lab: [
+      ...["--level=4", "--draft", "--invitation-days=30", "--set-gateway=signed_changes=true"],
+      ...["--zone=UTC", "--gateway-host=localhost", ...MANAGERS.map((one) => `--manager=${one}`)],
+    ],
   },
 );

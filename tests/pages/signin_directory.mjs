@@ -87,11 +87,11 @@ export async function directory(stage, { contract }) {
     [403, await holder("directory-store", { contract }, forged)],
     [400, await stranger("directory-get", { contract })],
     [400, await token("directory-get", { contract })],
-    [400, await token("directory-store", { contract }, forged)],
+    [403, await token("directory-store", { contract }, forged)],
   ]) {
     assert.equal(answer.status, status, JSON.stringify(answer));
   }
-  assert.equal((await stranger("directory-store", { contract }, forged)).exit, 1);
+  assert.equal((await stranger("directory-store", { contract }, forged)).reason, "UNSIGNED");
   const stored = (owner) => stage.path("ville/gateway/directory", contract, `${owner}.csv`);
   assert.throws(() => statSync(stored("stad.kantoor")));
   assert.equal(statSync(stored("dorp.kantoor")).mode & 0o777, 0o600);

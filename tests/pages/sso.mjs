@@ -42,6 +42,7 @@ async function offerChecks(stage, config) {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const settings = [
     "check_documents: [permits]",
+    "sign_out_s: 1800",
     "public_party: checker",
     `public_party_key: ${await stage.party("checker")}`,
     `credential_key: ${stage.scratch("credential.key", privateKey.export({ type: "pkcs8", format: "pem" }))}`,
@@ -182,4 +183,14 @@ await play(async (stage) => {
   await ben.press("shell.sign_out");
   await stage.until("he is signed out", async () => (await call(ben, STATUS)).status() === 401);
   stage.ok("without a login, calls get 401");
+
+  const { page: idle } = await logIn("id-ben");
+  await idle.locator(".who").getByText("ben").waitFor();
+  await idle.evaluate(() => {
+    const { now } = Date;
+    Date.now = () => now() + 1_801_000;
+  });
+  await idle.waitForURL((address) => address.hash !== "" || `${address}` !== `${url}/`);
+  await stage.until("Apache has ended his session", async () => (await call(idle, STATUS)).status() === 401);
+  stage.ok("a page that nobody uses ends its session at the proxy");
 });

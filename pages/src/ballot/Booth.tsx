@@ -166,15 +166,18 @@ export function Booth({ election, identified }: { election: Election; identified
     dropPending(voter);
     setStep("choose");
   }
+  // The review is an entry of the history, so that Back returns to the choices.
+  function review(): void {
+    if (!history.state?.review) history.pushState({ review: true }, "");
+    setStep("review");
+  }
+  useEffect(() => {
+    if (step !== "review") return;
+    addEventListener("popstate", change);
+    return () => removeEventListener("popstate", change);
+  }, [step]);
   if (step === "choose") {
-    return (
-      <Choose
-        election={election}
-        chosen={chosen}
-        onChosen={setChosen}
-        onDone={() => setStep("review")}
-      />
-    );
+    return <Choose election={election} chosen={chosen} onChosen={setChosen} onDone={review} />;
   }
   return (
     <>

@@ -1,6 +1,7 @@
 /** An election as the booth sees it, and what a voter can do with it. */
 import * as format from "../shell/format";
 import { site } from "../shell/site";
+import { tabStorage } from "../shell/web-storage";
 import { isWord, t, UserError, type Word } from "../shell/words";
 import { askAny, askMajority, Refusal } from "./gateways";
 
@@ -111,13 +112,13 @@ export async function identify(election: Election, typed: string): Promise<Voter
 const storageKey = ({ credential }: Voter) => `ballot/${credential}`;
 
 /** The encrypted ballot that is not confirmed yet. A retry must send the same bytes. */
-export const pendingBallot = (voter: Voter) => sessionStorage.getItem(storageKey(voter));
+export const pendingBallot = (voter: Voter) => tabStorage.getItem(storageKey(voter));
 
-export const dropPending = (voter: Voter) => sessionStorage.removeItem(storageKey(voter));
+export const dropPending = (voter: Voter) => tabStorage.removeItem(storageKey(voter));
 
 export async function seal(election: Election, voter: Voter, chosen: number[]): Promise<void> {
   const ballot = (await belenios()).makeBallot(election.text ?? "", voter.code, chosen);
-  sessionStorage.setItem(storageKey(voter), ballot);
+  tabStorage.setItem(storageKey(voter), ballot);
 }
 
 /** Sends the pending ballot. It is confirmed once a majority shows its tracker. */

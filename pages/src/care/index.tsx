@@ -8,6 +8,7 @@ import { Choice } from "../shell/controls";
 import { Page, Tabs } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { type Visit, visit } from "../shell/visit";
+import { tabStorage } from "../shell/web-storage";
 import { t } from "../shell/words";
 import { Agree, Register } from "./Agreements";
 import { Approval, SendBack } from "./Approval";
@@ -108,8 +109,8 @@ function View({ path: whole }: { path: string[] }) {
   const [named, path] = whole[0] === "in" ? [whole[1], whole.slice(2)] : [undefined, whole];
   const load = useLoad(() => rankedSchemes(visit()), []);
   const item = `care/${visit().party}`;
-  if (named) sessionStorage.setItem(item, named);
-  const chosen = sessionStorage.getItem(item);
+  if (named) tabStorage.setItem(item, named);
+  const chosen = tabStorage.getItem(item);
   const choose = (name: string) => go("care", "in", name);
   return (
     <Loaded load={load}>

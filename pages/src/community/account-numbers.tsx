@@ -1,6 +1,8 @@
 /** The numbers that the treasurer's accountant gives the journal's accounts. The browser keeps them. */
+
 import { useState } from "preact/hooks";
 import { Field, Form } from "../shell/controls";
+import { browserStorage } from "../shell/web-storage";
 import { t, UserError } from "../shell/words";
 
 type ByAccount = Record<string, string>;
@@ -9,9 +11,11 @@ const NUMBER = /^[\w.-]{1,20}$/;
 
 export function useAccountNumbers(contract: string): [ByAccount, (numbers: ByAccount) => void] {
   const item = `${contract} account numbers`;
-  const [numbers, setNumbers] = useState<ByAccount>(JSON.parse(localStorage.getItem(item) ?? "{}"));
+  const [numbers, setNumbers] = useState<ByAccount>(
+    JSON.parse(browserStorage.getItem(item) ?? "{}"),
+  );
   function save(changed: ByAccount): void {
-    localStorage.setItem(item, JSON.stringify(changed));
+    browserStorage.setItem(item, JSON.stringify(changed));
     setNumbers(changed);
   }
   return [numbers, save];

@@ -8,6 +8,7 @@ import * as format from "../shell/format";
 import { Badge, Card } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
+import { browserStorage } from "../shell/web-storage";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
 import { balancesOf, type Community, rowsOf, total } from "./contract";
@@ -88,9 +89,9 @@ function Step(props: {
 
 /** A correction adds documents, which have to be sent too. */
 function Sending({ name, documents }: { name: string; documents: number }) {
-  const [sent, setSent] = useState(Number(localStorage.getItem(name)));
+  const [sent, setSent] = useState(Number(browserStorage.getItem(name)));
   function mark(count: number): void {
-    localStorage.setItem(name, `${count}`);
+    browserStorage.setItem(name, `${count}`);
     setSent(count);
   }
   if (documents === 0) return <Step name="send" status="later" target="" />;

@@ -2,7 +2,7 @@
 import { WebCryptoSigner } from "concordat";
 import { site } from "../shell/site";
 import { t, UserError } from "../shell/words";
-import { isBrowserKey } from "./browser";
+import { isMarkedAsBrowser } from "./browser";
 import { keysOfPkcs8 } from "./keyfile";
 
 /** A code of the institution ends when it is used; the second key on paper stays. */
@@ -62,7 +62,7 @@ export async function newCode(
   const secret = symbolsOf(crypto.getRandomValues(new Uint8Array(SECRET_SYMBOLS)));
   const code = (secret + (await checkOf(kind, secret))).replace(/.{5}(?=.)/g, "$&-");
   const signer = await signerOf(party, secret);
-  return isBrowserKey(signer.publicText) ? newCode(kind, party) : { code, signer };
+  return isMarkedAsBrowser(signer.publicText) ? newCode(kind, party) : { code, signer };
 }
 
 export const paperCode = (party: string) => newCode("paper", party);

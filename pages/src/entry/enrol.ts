@@ -1,29 +1,41 @@
 /**
- * A browser's own key. With a code the page signs in, has its key registered, and has a one-time
- * code's key revoked. It notes what it is about to do before it begins, and each step looks at the
- * ledger first, so that it can go on after an interruption at any point.
+ * From a code to a key of this browser, or to a passkey. The page notes what it is about to do
+ * before it begins, and each step looks at the ledger first, so that it can go on after an
+ * interruption at any point.
  */
-import { Ledger, Refused, WebCryptoSigner } from "concordat";
+import { Refused, WebCryptoSigner } from "concordat";
 import { knownName } from "../shell/names";
 import { site } from "../shell/site";
 import { forget, keep, recall, recallAll } from "../shell/store";
-import { isKeyRefused, OWN, signIn, signOut, visit } from "../shell/visit";
+import { isKeyRefused, OWN, signIn, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { generateBrowserKey } from "./browser";
 import { type Kind, paperCode, readCode } from "./code";
 import { confirmPresence, createPasskey } from "./passkey";
-import { makeRoom, setKey } from "./registry";
+import {
+  changeKeys,
+  heldKeys,
+  type KeyChange,
+  keyToMakeRoom,
+  NoRegistrar,
+  recordPurposes,
+  signedBy,
+} from "./registry";
+
+/** Of a key that a paper code gives to a browser which she does not trust. */
+const TEMPORARY_KEY_S = 12 * 3600;
 
 export interface Own {
   party: string;
   keys: CryptoKeyPair;
+  /** Signing out revokes it. */
+  temporary?: boolean;
   /** Until signing up is complete. */
   code?: { kind: Kind; keys: CryptoKeyPair };
 }
 
 export const ownKeys = () => recallAll<Own>(OWN);
 
-/** The second keys of a party that this browser has made or used: the ledger cannot tell them. */
+/** The paper codes that this browser has made or used, for keys that have no recorded purpose. */
 export async function paperKeys(party: string): Promise<string[]> {
   return (await recall<string[]>(`paper/${party}`)) ?? [];
 }
@@ -32,14 +44,9 @@ async function notePaper({ party, publicText }: WebCryptoSigner): Promise<void> 
   await keep(`paper/${party}`, [...new Set([...(await paperKeys(party)), publicText])]);
 }
 
-async function signedBy<T>(signer: WebCryptoSigner, work: (ledger: Ledger) => Promise<T>) {
-  const ledger = await Ledger.open(site().profile, { signer });
-  return work(ledger).finally(() => ledger.close());
-}
-
 async function standing(signer: WebCryptoSigner): Promise<"counts" | "revoked" | "unknown"> {
   try {
-    await signedBy(signer, (ledger) => ledger.status());
+    await signedBy(signer, (ledger) => heldKeys(ledger, signer.party));
     return "counts";
   } catch (error) {
     if (!isKeyRefused(error)) throw error;
@@ -47,20 +54,32 @@ async function standing(signer: WebCryptoSigner): Promise<"counts" | "revoked" |
   }
 }
 
+/** Has a code add a key. An invitation then ends, so its answer may be lost with its session. */
+async function exchange(
+  code: { kind: Kind; signer: WebCryptoSigner },
+  signer: WebCryptoSigner,
+  change: KeyChange,
+): Promise<void> {
+  if ((await standing(signer)) === "unknown") {
+    await changeKeys(code.signer, change).catch(async (error) => {
+      if (!isKeyRefused(error) || (await standing(signer)) !== "counts") throw error;
+    });
+  }
+  if (code.kind === "paper") return notePaper(code.signer);
+  await changeKeys(signer, { revoke: [code.signer.publicText] }); // if it has no purpose
+}
+
 /** Completes what is left to do, and signs in. */
-export async function goOn({ party, keys, code }: Own): Promise<void> {
-  const signer = await WebCryptoSigner.from(party, keys);
+export async function goOn({ code, ...own }: Own, revoke: string[] = []): Promise<void> {
+  const signer = await WebCryptoSigner.from(own.party, own.keys);
   const name = OWN + signer.publicText;
   try {
     if (code !== undefined) {
-      const admitting = await WebCryptoSigner.from(party, code.keys);
-      if ((await standing(signer)) === "unknown") {
-        await signedBy(admitting, (ledger) => setKey(ledger, party, signer.publicText, true));
-      }
-      await (code.kind === "paper"
-        ? notePaper(admitting)
-        : signedBy(signer, (ledger) => setKey(ledger, party, admitting.publicText, false)));
-      await keep(name, { party, keys });
+      const admitting = await WebCryptoSigner.from(own.party, code.keys);
+      const seconds = own.temporary && code.kind === "paper" ? TEMPORARY_KEY_S : undefined;
+      const add = { text: signer.publicText, purpose: "browser", seconds } as const;
+      await exchange({ kind: code.kind, signer: admitting }, signer, { add, revoke });
+      await keep(name, own);
     }
     await signIn({ signer });
   } catch (error) {
@@ -80,33 +99,47 @@ async function ownKeyOf(party: string): Promise<Own | undefined> {
   return undefined;
 }
 
-/** `replaced`: a paper code revoked the oldest browser key; `direct`: it could register none. */
+/** `replaced`: a paper code revoked the oldest browser key; `direct`: the code could add none. */
 export type Admission = Kind | "replaced" | "direct";
 
-/** If no key can be registered, the paper code's own key signs in. */
-async function restore(
-  begun: Own,
-  signer: WebCryptoSigner,
-  paper: WebCryptoSigner,
-): Promise<Admission> {
+/** The code stays valid unless the passkey works. */
+async function signUpWithPasskey(code: { kind: Kind; signer: WebCryptoSigner }): Promise<Kind> {
+  const { party } = code.signer;
+  const identity = await createPasskey(party, party);
+  const add = { text: identity.signer.publicText, purpose: "passkey" } as const;
+  await exchange(code, identity.signer, { add, revoke: await keyToMakeRoom(code.signer) });
+  await signIn(identity);
+  return code.kind;
+}
+
+/** A code that nobody can exchange, or a paper code without room, signs in with its own key. */
+async function signUpWithBrowser(begun: Own, code: { kind: Kind; signer: WebCryptoSigner }) {
+  const signer = await WebCryptoSigner.from(begun.party, begun.keys);
+  await keep(OWN + signer.publicText, begun);
+  void navigator.storage?.persist(); // else a browser that lacks room may drop the key
   try {
-    const isNew = (await standing(signer)) === "unknown";
-    const replaced =
-      isNew && (await signedBy(paper, (ledger) => makeRoom(ledger, paper.party, paper.publicText)));
-    await goOn(begun);
-    return replaced ? "replaced" : "paper";
+    const needsRoom = code.kind === "paper" && (await standing(signer)) === "unknown";
+    const revoke = needsRoom ? await keyToMakeRoom(code.signer) : [];
+    await goOn(begun, revoke);
+    return revoke.length > 0 ? "replaced" : code.kind;
   } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    await Promise.all([forget(OWN + signer.publicText), notePaper(paper)]);
-    await signIn({ signer: paper });
+    const mayWait = code.kind === "once" && !(error instanceof NoRegistrar);
+    if (!(error instanceof UserError) || mayWait) throw error;
+    await forget(OWN + signer.publicText);
+    if (code.kind === "paper") await notePaper(code.signer);
+    await signIn({ signer: code.signer });
     return "direct";
   }
 }
 
-/** Gives nothing if this browser had used the code before. */
-export async function signUp(party: string, typed: string): Promise<Admission | undefined> {
-  const { kind, signer: admitting } = await readCode(party, typed);
-  const state = await standing(admitting);
+/** Gives nothing if this browser had used the code before. `stays`: its key outlasts signing out. */
+export async function signUp(
+  party: string,
+  typed: string,
+  stays: boolean,
+): Promise<Admission | undefined> {
+  const code = await readCode(party, typed);
+  const state = await standing(code.signer);
   if (state === "unknown") throw new UserError(t("entry.code.unknown"));
   const own = await ownKeyOf(party);
   if (state === "revoked") {
@@ -115,58 +148,70 @@ export async function signUp(party: string, typed: string): Promise<Admission | 
     await goOn(own).catch((error) => Promise.reject(isKeyRefused(error) ? used : error));
     return own.code?.kind;
   }
-  const signer = await (own ? WebCryptoSigner.from(party, own.keys) : generateBrowserKey(party));
-  const begun: Own = { party, keys: signer.keys, code: { kind, keys: admitting.keys } };
-  await keep(OWN + signer.publicText, begun);
-  void navigator.storage?.persist(); // else a browser that lacks room may drop the key
-  if (kind === "paper") return restore(begun, signer, admitting);
-  await goOn(begun);
-  return kind;
+  if (site().signIn.require_passkey) return signUpWithPasskey(code);
+  // An invitation must add a key, or it would not end.
+  const reused = own?.code || code.kind === "paper" ? own : undefined;
+  const { keys } = reused ?? (await WebCryptoSigner.generate(party));
+  const temporary = !stays && (reused?.temporary ?? reused === undefined);
+  const begun = { party, keys, temporary, code: { kind: code.kind, keys: code.signer.keys } };
+  const admission = await signUpWithBrowser(begun, code);
+  if (own && own !== reused && admission !== "direct") await dropBrowserKey(own);
+  return admission;
 }
 
-/** The public key with which the visitor is signed in. */
-export function keyInUse(): string {
+/** The key with which the visitor is signed in. */
+export function signerInUse(): WebCryptoSigner {
   const { identity } = visit();
-  return "signer" in identity ? identity.signer.publicText : "";
+  if (!("signer" in identity)) throw new Error("staff have no key");
+  return identity.signer;
+}
+
+/** Its only copy goes first, so failing to revoke it merely leaves an unused entry in the list. */
+async function dropBrowserKey({ party, keys }: Own): Promise<void> {
+  const { publicText } = await WebCryptoSigner.from(party, keys);
+  await forget(OWN + publicText);
+  await changeKeys(signerInUse(), { revoke: [publicText] }).catch(() => undefined);
 }
 
 /** Registers a new passkey, which replaces the key stored in this browser. */
 export async function addPasskey(): Promise<void> {
-  const { ledger, party } = visit();
-  const old = keyInUse();
+  const old = signerInUse();
   await confirmPresence();
-  const identity = await createPasskey(party, knownName(party));
-  await setKey(ledger, party, identity.signer.publicText, true);
-  const wasStored = await recall<Own>(OWN + old);
+  const identity = await createPasskey(old.party, knownName(old.party));
+  await changeKeys(old, { add: { text: identity.signer.publicText, purpose: "passkey" } });
+  const stored = await recall<Own>(OWN + old.publicText);
   await signIn(identity);
-  if (!wasStored) return;
-  await forget(OWN + old);
-  // Its only copy is gone, so failing to revoke it merely leaves an unused entry in the list.
-  await signedBy(identity.signer, (own) => setKey(own, party, old, false)).catch(() => undefined);
+  if (stored) await dropBrowserKey(stored);
 }
 
-/** Registers a new second key, and ends those that this browser knows of. */
+/** Registers a new paper code, and revokes the earlier ones. */
 export async function makePaper() {
-  const { ledger, party } = visit();
+  const inUse = signerInUse();
+  const { party } = inUse;
   await confirmPresence();
+  const { keys } = await heldKeys(visit().ledger, party);
+  const recorded = keys.filter(({ purpose }) => purpose === "paper").map(({ text }) => text);
+  if (recorded.includes(inUse.publicText)) throw new UserError(t("keys.paper.in_use"));
   const known = await paperKeys(party);
   // Revoking the key in use would end the visit before the new code is shown.
-  const before = known.filter((key) => key !== keyInUse());
+  const revoke = [...new Set([...known, ...recorded])].filter((key) => key !== inUse.publicText);
   const { code, signer } = await paperCode(party);
   await notePaper(signer);
-  const position = await setKey(ledger, party, signer.publicText, true);
-  for (const key of before) await setKey(ledger, party, key, false);
-  await keep(`paper/${party}`, [...known.filter((key) => key === keyInUse()), signer.publicText]);
+  const add = { text: signer.publicText, purpose: "paper" } as const;
+  const position = await changeKeys(inUse, { add, revoke });
+  await keep(`paper/${party}`, [...known.filter((key) => !revoke.includes(key)), add.text]);
   return { code, position };
 }
 
-/** Ends the key with which the visitor is signed in, and with it the visit. */
-export async function endOwnKey(key: string): Promise<void> {
+/** Gives the keys that this browser knows their purposes, while a registrar is still there. */
+export async function upgradeKeys(): Promise<void> {
   const { identity, party } = visit();
-  if (!("signer" in identity)) return;
-  await signedBy(identity.signer, (ledger) => setKey(ledger, party, key, false)).catch((error) => {
-    if (!(error instanceof Refused && error.reason === "KEY_REVOKED")) throw error;
-  });
-  await Promise.all([forget(OWN + key), forget(`paper/${party}`)]);
-  await signOut(new UserError(t("keys.removed")));
+  if (!("signer" in identity) || !site().desk.includes("key-add")) return;
+  const { signer, passkey } = identity;
+  const text = signer.publicText;
+  const papers = (await paperKeys(party)).map((key) => ({ text: key, purpose: "paper" }) as const);
+  const purpose = passkey ? "passkey" : (await recall<Own>(OWN + text)) && "browser";
+  if (purpose || papers.length > 0) {
+    await recordPurposes(signer, purpose ? [{ text, purpose }, ...papers] : papers);
+  }
 }

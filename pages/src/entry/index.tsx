@@ -8,6 +8,8 @@ import { Action, Field, Form } from "../shell/controls";
 import { Card, Notice, Page } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { problemText } from "../shell/problem";
+import { site } from "../shell/site";
+import { canKeep } from "../shell/store";
 import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { isSupported } from "./browser";
@@ -33,6 +35,7 @@ function NameField(props: { value: string; onValue(value: string): void; hint?: 
 
 function addressAfter(admission: Admission | undefined): string {
   if (admission === "once") return href("keys", "welcome");
+  if (admission === "paper" && site().signIn.require_passkey) return href("keys");
   if (admission !== "replaced" && currentPath()[0] === "sign") return location.hash;
   const isUneventful = admission === undefined || (admission === "paper" && !offersPasskeys());
   return isUneventful ? href() : href("keys", "restored", admission);
@@ -50,16 +53,19 @@ function ByPasskey() {
 }
 
 function Welcome({ children }: { children: ComponentChildren }) {
-  const supported = useLoad(isSupported, []);
+  const obstacle = useLoad(async () => {
+    if (!(await canKeep())) return "entry.blocked";
+    return (await isSupported()) ? "" : "entry.old";
+  }, []).value;
   return (
     <div class="narrow">
       <Page title={t("entry.title")} lead={t("entry.lead")}>
-        {supported.value === false && (
+        {obstacle && (
           <Notice tone="bad" live="alert">
-            {t("entry.old")}
+            {t(obstacle)}
           </Notice>
         )}
-        {supported.value && children}
+        {obstacle === "" && children}
       </Page>
     </div>
   );
@@ -68,14 +74,16 @@ function Welcome({ children }: { children: ComponentChildren }) {
 function ByCode(props: { party?: string; code?: string }) {
   const [party, setParty] = useState(props.party ?? "");
   const [code, setCode] = useState(props.code ?? "");
+  const [stays, setStays] = useState(false);
+  const { require_passkey: needsPasskey } = site().signIn;
   async function run(): Promise<void> {
-    const kind = await signUp(partyOf(party), code);
+    const kind = await signUp(partyOf(party), code, stays);
     // The way back does not lead to the code.
     location.replace(addressAfter(kind));
   }
   return (
     <Card title={t("entry.code.title")}>
-      <p class="lead">{t("entry.code.help")}</p>
+      <p class="lead">{t(needsPasskey ? "entry.code.passkey" : "entry.code.help")}</p>
       <Form name="sign-in" label={t("entry.code.go")} run={run}>
         <NameField value={party} onValue={setParty} hint={t("entry.name.hint")} />
         <Field
@@ -88,6 +96,12 @@ function ByCode(props: { party?: string; code?: string }) {
           value={code}
           onValue={setCode}
         />
+        {!needsPasskey && (
+          <label>
+            <input type="checkbox" checked={stays} onChange={() => setStays(!stays)} />
+            {t("entry.code.stay")}
+          </label>
+        )}
       </Form>
     </Card>
   );

@@ -9,14 +9,29 @@ import { Card, Facts, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Receipt } from "../shell/receipt";
 import { institution, site } from "../shell/site";
-import { visit } from "../shell/visit";
-import { t } from "../shell/words";
-import { isBrowserKey } from "./browser";
-import { addPasskey, endOwnKey, keyInUse, makePaper, ownKeys, paperKeys } from "./enrol";
+import { recall } from "../shell/store";
+import { OWN, visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { DEVICES } from "./browser";
+import { addPasskey, makePaper, paperKeys, signerInUse } from "./enrol";
+import { endVisit, leaveAndKeepKey, revokeKeyInUse } from "./leave";
 import { confirmPresence, offersPasskeys } from "./passkey";
-import { type HeldKey, heldKeys, KEYS_MAX, setKey } from "./registry";
+import { changeKeys, type HeldKey, heldKeys, isBrowserKey, KEYS_MAX } from "./registry";
 
-type Known = HeldKey & { kind: "browser" | "file" | "passkey" | "paper" | "elsewhere" | "other" };
+type Kind =
+  | "browser"
+  | "elsewhere"
+  | "passkey"
+  | "other_passkey"
+  | "paper"
+  | "invitation"
+  | "file"
+  | "other";
+type Known = HeldKey & { kind: Kind };
+
+/** What "Sign out all other devices" revokes. A key of unknown purpose may be an application's. */
+const isOtherDevice = ({ kind }: Known) =>
+  ["elsewhere", "other_passkey", "invitation"].includes(kind);
 
 function usesPasskey(): boolean {
   const { identity } = visit();
@@ -24,25 +39,37 @@ function usesPasskey(): boolean {
 }
 
 async function knownKeys(): Promise<Known[]> {
-  const { ledger, party, identity } = visit();
-  const present = "signer" in identity ? identity.signer : undefined;
-  const raw = async (key: CryptoKey) =>
-    `${new Uint8Array(await crypto.subtle.exportKey("raw", key))}`;
-  const own = await Promise.all((await ownKeys()).map(({ keys }) => raw(keys.publicKey)));
-  const papers = await paperKeys(party);
-  function kindOf({ text }: HeldKey): Known["kind"] {
-    if (papers.includes(text)) return "paper";
-    if (text !== present?.publicText) return isBrowserKey(text) ? "elsewhere" : "other";
-    if (usesPasskey()) return "passkey";
-    return own.includes(`${present.publicKey}`) ? "browser" : "file";
+  const { ledger, party } = visit();
+  const inUse = signerInUse().publicText;
+  const [papers, isStored] = await Promise.all([paperKeys(party), recall(OWN + inUse)]);
+  function kindOf(key: HeldKey): Kind {
+    if (key.purpose === "paper" || papers.includes(key.text)) return "paper";
+    if (key.text === inUse) return usesPasskey() ? "passkey" : isStored ? "browser" : "file";
+    if (key.purpose === "passkey") return "other_passkey";
+    if (key.purpose === "invitation") return "invitation";
+    return isBrowserKey(key) ? "elsewhere" : "other";
   }
   return (await heldKeys(ledger, party)).keys.map((key) => ({ ...key, kind: kindOf(key) }));
 }
 
+function nameOf({ kind, device }: Known): string {
+  const name = t(`keys.kind.${kind}`);
+  return device ? `${name} (${DEVICES[device]?.[1] ?? device})` : name;
+}
+
 /** The beginning of the public key, by which two browsers speak of the same one. */
 const markOf = (key: HeldKey) => key.text.slice(8, 16);
-const sinceOf = ({ added }: HeldKey) =>
-  added ? t("keys.since", { time: format.time(added) }) : t("keys.since.founding");
+
+function KeyFacts({ one }: { one: HeldKey }) {
+  const { added, expires } = one;
+  return (
+    <span class="hint">
+      <code>{markOf(one)}</code> ·{" "}
+      {added ? t("keys.since", { time: format.time(added) }) : t("keys.since.founding")}
+      {expires && ` · ${t("keys.until", { time: format.time(expires) })}`}
+    </span>
+  );
+}
 
 function Sheet({ code, position }: { code: string; position: bigint | undefined }) {
   const address = new URL(".", location.href).href;
@@ -126,7 +153,8 @@ function Restored({ how }: { how: string | undefined }) {
 function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
   const [made, setMade] = useState<Awaited<ReturnType<typeof makePaper>>>();
   if (made) return <Sheet {...made} />;
-  const count = keys.filter(({ kind }) => kind === "other" || kind === "elsewhere").length;
+  const unknown = keys.filter(({ kind }) => kind === "other").length;
+  const count = unknown + keys.filter(isOtherDevice).length;
   const isNextStep = !welcome || usesPasskey() || !offersPasskeys();
   return (
     <>
@@ -139,8 +167,13 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
       <Card title={welcome ? t("keys.paper") : undefined}>
         <p>{t("keys.paper.why")}</p>
         {welcome && <EvictionWarning />}
-        {keys.some(({ kind, text }) => kind === "paper" && text !== keyInUse()) && (
+        {keys.some(({ kind, text }) => kind === "paper" && text !== signerInUse().publicText) && (
           <p>{t("keys.paper.replaces")}</p>
+        )}
+        {!welcome && unknown > 0 && (
+          <Notice tone="warn">
+            {t("keys.paper.unknown")} <a href={href("keys")}>{t("keys.title")}</a>
+          </Notice>
         )}
         <div class="buttons">
           <Action
@@ -158,30 +191,41 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
   );
 }
 
+function Ended({ text, position }: { text: string; position: bigint | undefined }) {
+  return (
+    <>
+      <Notice tone="good" focus>
+        {text} <a href={href("keys")}>{t("keys.title")}</a>
+      </Notice>
+      {position !== undefined && <Receipt position={position} />}
+    </>
+  );
+}
+
+async function revokeAndLeave(): Promise<void> {
+  await revokeKeyInUse();
+  await endVisit(new UserError(t("keys.removed")));
+  location.replace(href());
+}
+
+async function revokeOthers(keys: Known[]) {
+  await confirmPresence();
+  return { position: await changeKeys(signerInUse(), { revoke: keys.map(({ text }) => text) }) };
+}
+
 function End({ one, keys }: { one: Known; keys: Known[] }) {
   const [ended, setEnded] = useState<{ position: bigint | undefined }>();
-  const present = one.text === keyInUse();
+  const present = one.text === signerInUse().publicText;
   async function run(): Promise<void> {
-    const { ledger, party } = visit();
+    if (!present) return setEnded(await revokeOthers([one]));
     await confirmPresence();
-    if (!present) return setEnded({ position: await setKey(ledger, party, one.text, false) });
-    await endOwnKey(one.text);
-    location.replace(href());
+    await revokeAndLeave();
   }
-  if (ended) {
-    return (
-      <>
-        <Notice tone="good" focus>
-          {t("keys.ended")} <a href={href("keys")}>{t("keys.title")}</a>
-        </Notice>
-        {ended.position !== undefined && <Receipt position={ended.position} />}
-      </>
-    );
-  }
+  if (ended) return <Ended text={t("keys.ended")} {...ended} />;
   return (
-    <Card title={t(`keys.kind.${one.kind}`)}>
-      <p class="hint">
-        <code>{markOf(one)}</code> · {sinceOf(one)}
+    <Card title={nameOf(one)}>
+      <p>
+        <KeyFacts one={one} />
       </p>
       <p>{t(present ? "keys.end.own" : "keys.end.help")}</p>
       {keys.length === 1 && <Notice tone="warn">{t("keys.end.last")}</Notice>}
@@ -195,33 +239,99 @@ function End({ one, keys }: { one: Known; keys: Known[] }) {
   );
 }
 
-function List({ keys }: { keys: Known[] }) {
+function KeyList({ keys, endable }: { keys: Known[]; endable?: boolean }) {
   return (
-    <>
-      <ul class="card keys">
-        {keys.map((key) => (
-          <li key={key.text}>
-            <p>
-              <strong>{t(`keys.kind.${key.kind}`)}</strong>
-              <span class="hint">
-                <code>{markOf(key)}</code> · {sinceOf(key)}
-              </span>
-            </p>
+    <ul class="card keys">
+      {keys.map((key) => (
+        <li key={key.text}>
+          <p>
+            <strong>{nameOf(key)}</strong>
+            <KeyFacts one={key} />
+          </p>
+          {endable && (
             <a class="button" href={href("keys", "end", key.text)}>
               {t("keys.end")}
               <span class="unseen"> {markOf(key)}</span>
             </a>
-          </li>
-        ))}
-      </ul>
+          )}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function OtherDevices({ keys }: { keys: Known[] }) {
+  const [ended, setEnded] = useState<{ position: bigint | undefined }>();
+  // Whoever has a lost phone may have added a key since this list was shown.
+  async function run(): Promise<void> {
+    setEnded(await revokeOthers((await knownKeys()).filter(isOtherDevice)));
+  }
+  if (ended) return <Ended text={t("keys.devices.done")} {...ended} />;
+  return (
+    <>
+      <h2>{t("keys.devices.ending")}</h2>
+      <KeyList keys={keys.filter(isOtherDevice)} />
+      <h2>{t("keys.devices.staying")}</h2>
+      <KeyList keys={keys.filter((key) => !isOtherDevice(key))} />
+      {usesPasskey() && <p>{t("keys.devices.shared")}</p>}
+      <div class="buttons">
+        <Action kind="danger" label={t("keys.devices")} run={run} />
+        <a class="button" href={href("keys")}>
+          {t("shell.cancel")}
+        </a>
+      </div>
+    </>
+  );
+}
+
+function List({ keys }: { keys: Known[] }) {
+  return (
+    <>
+      <KeyList keys={keys} endable />
       <p class="hint">{t("keys.count", { count: keys.length, most: KEYS_MAX })}</p>
       <div class="buttons">
         <a class="button primary" href={href("keys", "paper")}>
           {t("keys.paper.new")}
         </a>
         {offersPasskeys() && <Action label={t("passkey.create")} run={addPasskey} />}
+        {keys.some(isOtherDevice) && (
+          <a class="button" href={href("keys", "devices")}>
+            {t("keys.devices")}
+          </a>
+        )}
       </div>
     </>
+  );
+}
+
+/** It asks the ledger nothing, so that it also works offline. */
+function LastKey() {
+  return (
+    <div class="narrow">
+      <Page title={t("shell.sign_out")} lead={t("keys.leave.lead")}>
+        <div class="buttons">
+          <a class="button primary" href={href("keys", "welcome")}>
+            {t("keys.leave.secure")}
+          </a>
+          <Action label={t("keys.leave.keep")} run={leaveAndKeepKey} />
+          <Action kind="danger" label={t("keys.leave.revoke")} run={revokeAndLeave} />
+        </div>
+        <p class="hint">{t("keys.leave.help")}</p>
+      </Page>
+    </div>
+  );
+}
+
+export function PasskeyRequired() {
+  return (
+    <div class="narrow">
+      <Page title={t("passkey.create")} lead={t("passkey.required")}>
+        <p>{t("passkey.why")}</p>
+        <div class="buttons">
+          <Action kind="primary" label={t("passkey.create")} run={addPasskey} />
+        </div>
+      </Page>
+    </div>
   );
 }
 
@@ -232,6 +342,7 @@ const SCREENS = {
   paper: ["keys.paper"],
   end: ["keys.end.title"],
   remove: ["keys.remove"],
+  devices: ["keys.devices"],
 } as const;
 
 function Keys({ path: [screen = "", text] }: { path: string[] }) {
@@ -240,6 +351,7 @@ function Keys({ path: [screen = "", text] }: { path: string[] }) {
   const [title, lead] = SCREENS[screen as keyof typeof SCREENS];
   function show(keys: Known[]) {
     if (screen === "") return <List keys={keys} />;
+    if (screen === "devices") return <OtherDevices keys={keys} />;
     if (screen === "restored") return <Restored how={text} />;
     if (screen === "welcome" || screen === "paper") {
       return <Paper keys={keys} welcome={screen === "welcome"} />;
@@ -261,5 +373,5 @@ export const keys: Area = {
   title: "keys.title",
   for: "party",
   aside: true,
-  View: Keys,
+  View: ({ path }) => (path[0] === "leave" ? <LastKey /> : <Keys path={path} />),
 };

@@ -7,7 +7,7 @@ import type { WebCryptoSigner } from "concordat";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, signIn, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { isBrowserKey } from "./browser";
+import { isMarkedAsBrowser } from "./browser";
 import { deriveSigner } from "./code";
 
 const DOMAIN = "concordat/passkey/v1";
@@ -18,6 +18,11 @@ const USER_VERIFIED = 0x04;
 const ALGORITHMS = [-7, -8, -257];
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
+
+const unsupported = () =>
+  new UserError(
+    t(site().signIn.require_passkey ? "passkey.unsupported.required" : "passkey.unsupported"),
+  );
 
 /** WebAuthn needs a domain name; it refuses IP addresses. */
 export function offersPasskeys(): boolean {
@@ -58,10 +63,10 @@ async function authenticate(id?: ArrayBuffer): Promise<PublicKeyCredential> {
 async function signerOf(party: string, credential: PublicKeyCredential): Promise<WebCryptoSigner> {
   const output = credential.getClientExtensionResults().prf?.results?.first;
   const secret = new Uint8Array((output as ArrayBuffer | undefined) ?? []);
-  if (secret.length !== 32) throw new UserError(t("passkey.unsupported"));
+  if (secret.length !== 32) throw unsupported();
   for (let counter = 0; ; counter++) {
     const signer = await deriveSigner(DOMAIN, party, base64Encode(secret), `${counter}`);
-    if (!isBrowserKey(signer.publicText)) return signer;
+    if (!isMarkedAsBrowser(signer.publicText)) return signer;
   }
 }
 
@@ -78,7 +83,7 @@ export async function createPasskey(party: string, displayName: string) {
   };
   const created = await ceremony(navigator.credentials.create({ publicKey }));
   if (created.getClientExtensionResults().prf?.enabled === false) {
-    throw new UserError(t("passkey.unsupported"));
+    throw unsupported();
   }
   // Only an assertion shows that she can sign in later; some authenticators answer only one of them.
   const signer = await signerOf(party, await authenticate(created.rawId));

@@ -1,4 +1,5 @@
 /** The officer signs a mailing, and saves its letters. */
+
 import { WebCryptoSigner } from "concordat";
 import { useEffect, useState } from "preact/hooks";
 import { KeyFileField } from "../entry/KeyFileField";
@@ -6,6 +7,7 @@ import { Action, Field, Form, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Facts, Notice } from "../shell/layout";
 import { site } from "../shell/site";
+import { browserStorage } from "../shell/web-storage";
 import { t, UserError } from "../shell/words";
 import { codesOf, invited, issue, lettersOf, type Mailing } from "./issue";
 
@@ -84,7 +86,7 @@ function Report({ mailing }: { mailing: Mailing }) {
 export function Issuing({ mailing, onClose }: { mailing: Mailing; onClose(): void }) {
   const { invitations, mode } = mailing;
   const home = site().profile.nodes[0]?.institution;
-  const [officer, setOfficer] = useState(localStorage.getItem("officer") ?? `${home}.officer`);
+  const [officer, setOfficer] = useState(browserStorage.getItem("officer") ?? `${home}.officer`);
   const [keys, setKeys] = useState<CryptoKeyPair>();
   const [, render] = useState({});
   const [shown] = useState(() => new AbortController());
@@ -94,7 +96,7 @@ export function Issuing({ mailing, onClose }: { mailing: Mailing; onClose(): voi
   async function run(): Promise<void> {
     if (keys === undefined) throw new UserError(t("entry.file.none"));
     const signer = await WebCryptoSigner.from(`ledger.${officer.trim().toLowerCase()}`, keys);
-    localStorage.setItem("officer", officer);
+    browserStorage.setItem("officer", officer);
     for (let one = next(); one && !shown.signal.aborted; one = next()) {
       await issue(one, mode, signer);
       render({});

@@ -1,10 +1,9 @@
 /** Registers invitation codes with an officer's key, as `concordat party invite` does. */
 
-import { base64Decode } from "@bufbuild/protobuf/wire";
 import { NotFound, OthersData, Refused, Rejected, type Request, type Signer } from "concordat";
 import { translatedMessages } from "../directory/store";
 import { newCode } from "../entry/code";
-import { heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
+import { attributesOf, bytesOfKey, heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
 import { nextExpiry } from "../outbox/clock";
 import { href } from "../shell/area";
 import { csv, escapeFormula } from "../shell/csv";
@@ -16,6 +15,8 @@ import { language, t, UserError } from "../shell/words";
 
 export interface Invitation extends Person {
   code?: string;
+  /** The last whole day on which the code works, as YYYY-MM-DD. From feature level 4. */
+  lastDay?: string;
   /** Kept while its outcome is unknown, so that a retry registers the same code. */
   request?: Request;
   /** `taken`: the party exists already, or belongs to another institution. */
@@ -31,6 +32,8 @@ export interface Mailing {
   contract?: string;
 }
 
+const VALID_DAYS = 30;
+const DAY_S = 86_400;
 const NAME_TAKEN_CLAUSES = ["2.1", "2.4"];
 
 /** Undefined for a free name, and for a party whose keys the visitor may not list. */
@@ -43,9 +46,9 @@ export async function keysOf(party: string): Promise<string[] | undefined> {
   }
 }
 
-async function prepare(officer: Signer, action: string, party: string, key: string) {
+async function prepare(officer: Signer, action: string, party: string, key: string, more = {}) {
   const { ledger } = visit();
-  const args = { party, key: base64Decode(key.replace("ed25519:", "")) };
+  const args = { party, key: bytesOfKey(key), ...more };
   const options = { as: officer.party, signers: [officer], notAfter: await nextExpiry(ledger) };
   return ledger.prepare("ledger", action, args, options);
 }
@@ -65,7 +68,13 @@ async function register(one: Invitation, mode: Mailing["mode"], officer: Signer)
     if (mode === "lost" && keys?.length) return register(one, mode, officer);
     const { code, signer } = await newCode("once", party);
     one.code = code;
-    one.request = await prepare(officer, keys ? "key_add" : "party_add", party, signer.publicText);
+    const lifetime = { purpose: "invitation", seconds: (VALID_DAYS + 1) * DAY_S } as const;
+    const attributes = await attributesOf(visit().ledger, lifetime);
+    if (attributes.expires) {
+      one.lastDay = new Date((Number(attributes.expires) - DAY_S) * 1000).toLocaleDateString("sv");
+    }
+    const action = keys ? "key_add" : "party_add";
+    one.request = await prepare(officer, action, party, signer.publicText, attributes);
   }
   await one.request.send();
   return "invited";
@@ -91,13 +100,15 @@ export const invited = ({ invitations }: Mailing) =>
 
 /** In the format of `concordat import invitations`. */
 export function codesOf(mailing: Mailing): string {
-  const rows = invited(mailing).map(({ party, name, code = "" }) => [
+  const expires = invited(mailing).some(({ lastDay }) => lastDay) ? ["expires"] : [];
+  const rows = invited(mailing).map(({ party, name, code = "", lastDay }) => [
     party,
     escapeFormula(name),
     code,
     `${site().publicUrl}/${href("join", party, code)}`,
+    ...(lastDay ? [lastDay] : []),
   ]);
-  return csv([["party", "name", "code", "address"], ...rows]);
+  return csv([["party", "name", "code", "address", ...expires], ...rows]);
 }
 
 async function run(job: string, order: Order, role: string, source: Partial<Mailing>) {

@@ -1,4 +1,5 @@
 /** A household's month beside the one before: energy, cost and saving. */
+
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Field, Form } from "../shell/controls";
@@ -9,6 +10,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
+import { browserStorage } from "../shell/web-storage";
 import { language, t, UserError } from "../shell/words";
 import { type Month, monthsIn } from "./bills";
 import { clockOf, step } from "./calendar";
@@ -137,13 +139,13 @@ function rowsOf(side: Side, price: number): Row[] {
 export function Summary({ meter, month }: { meter: Meter; month: string }) {
   useNames(nameOf(meter.schema)); // for the header
   const key = `my.price/${visit().party}`;
-  const [price, setPrice] = useState(localStorage.getItem(key) ?? ASSUMED_PRICE);
+  const [price, setPrice] = useState(browserStorage.getItem(key) ?? ASSUMED_PRICE);
   const load = useLiveLoad(async () => {
     const bills = await monthsIn(meter.biller ?? meter.schema, Infinity, step(month, -12));
     return Promise.all([figuresOf(meter, month, bills), figuresOf(meter, step(month, -1), bills)]);
   }, [meter, month]);
   function remember(value: string): void {
-    localStorage.setItem(key, value);
+    browserStorage.setItem(key, value);
     setPrice(value);
   }
   const rows = meter.sides.flatMap((side) => rowsOf(side, Number(price)));

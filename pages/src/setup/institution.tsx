@@ -1,13 +1,12 @@
 /** The institution's part: it reviews an application, registers the key and proposes the contract. */
 import { create, toBinary } from "@bufbuild/protobuf";
-import { base64Decode } from "@bufbuild/protobuf/wire";
 import { NotFound, OthersData, Refused, WebCryptoSigner } from "concordat";
 import { ArgsSchema } from "concordat/proto/rules";
 import { useState } from "preact/hooks";
 import { askMotions, headingOf } from "../council/motion";
 import { type Setting, Settings, type Violation, Violations } from "../council/provenance";
 import { KeyFileField } from "../entry/KeyFileField";
-import { heldKeys } from "../entry/registry";
+import { attributesOf, bytesOfKey, heldKeys } from "../entry/registry";
 import { Confirm, useConfirmation } from "../outbox/Confirm";
 import { subjectOf } from "../outbox/subject";
 import { href } from "../shell/area";
@@ -86,7 +85,7 @@ function SignedAction(props: {
   event: "party_add" | "propose";
   signer: string;
   about: string;
-  args(): Record<string, unknown>;
+  args(): Promise<object> | object;
   onDone(): void;
 }) {
   const { event, signer } = props;
@@ -99,7 +98,7 @@ function SignedAction(props: {
     async sign(notAfter) {
       const as = `ledger.${signer}`;
       const signers = [await WebCryptoSigner.from(as, keys as CryptoKeyPair)];
-      return visit().ledger.prepare("ledger", event, props.args(), { as, signers, notAfter });
+      return visit().ledger.prepare("ledger", event, await props.args(), { as, signers, notAfter });
     },
     explain: (cause) =>
       isKeyRefused(cause) || (cause instanceof Refused && cause.reason === "NOT_A_SIGNER")
@@ -131,7 +130,11 @@ type Step = { of: Rendered; institution: string; onDone(): void };
 
 function Register({ of, institution, onDone }: Step) {
   const [officer, setOfficer] = useState(`${institution}.officer`);
-  const args = () => ({ party: of.manager, key: base64Decode(of.key.replace("ed25519:", "")) });
+  const args = async () => ({
+    party: of.manager,
+    key: bytesOfKey(of.key),
+    ...(await attributesOf(visit().ledger, { purpose: "paper" })),
+  });
   return (
     <Card title={t("setup.register")}>
       <Notice tone="info">{t("setup.register.help", { code: checkCodeOf(of) })}</Notice>

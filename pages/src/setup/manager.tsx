@@ -40,7 +40,7 @@ async function finish({ options, code }: Pending): Promise<void> {
     )
     .finally(() => trial.close());
   if (community === undefined) throw new UserError(t("setup.wait.vote"));
-  await signUp(party, code);
+  await signUp(party, code, true);
   await Promise.all([forget(PENDING), forget(`${PENDING}/${party}`)]);
   go("keys", "welcome");
 }

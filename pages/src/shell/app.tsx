@@ -11,21 +11,24 @@ import { Name } from "./names";
 import { loadPresentations } from "./presentation";
 import { Problem } from "./problem";
 import { institution, loadSite, type Site, site } from "./site";
-import { currentVisit, resume, signOut, type Visit } from "./visit";
+import { currentVisit, resume, type Visit } from "./visit";
 import { chooseLanguage, language, languageNames, t, UserError } from "./words";
 
 interface Parts {
   areas: Area[];
   /** For who is not signed in. */
   Entry: ComponentType<{ path: string[] }>;
+  /** For who is signed in, but must create a passkey first. */
+  PasskeyRequired: ComponentType;
 }
 
 async function start(): Promise<Site> {
   if (!isSecureContext) throw new UserError(t("shell.insecure"));
   const [loaded] = await Promise.all([loadSite(), loadPresentations()]);
   await resume();
-  purgeDrafts();
-  addEventListener("visit", purgeDrafts);
+  const purgeOthers = () => currentVisit() && purgeDrafts();
+  purgeOthers();
+  addEventListener("visit", purgeOthers);
   return loaded;
 }
 
@@ -37,10 +40,9 @@ async function offeredTo(visit: Visit | undefined, areas: Area[]): Promise<Area[
   return admitted.filter((_, index) => concerned[index] !== false);
 }
 
-function leave(): void {
-  history.replaceState(null, "", href());
-  void signOut();
-  if (site().staff) location.assign("oidc/back?logout=");
+function lacksPasskey(visit: Visit | undefined): boolean {
+  const identity = visit?.identity;
+  return !!identity && "signer" in identity && !identity.passkey && site().signIn.require_passkey;
 }
 
 /** The browser would open it, and what was entered might be gone. */
@@ -60,11 +62,13 @@ export function Nowhere() {
   );
 }
 
-function Screen({ areas, Entry, area }: Parts & { area: Area | undefined }) {
+function Screen({ areas, Entry, PasskeyRequired, area }: Parts & { area: Area | undefined }) {
   const [failure, reset] = useErrorBoundary();
   const path = currentPath();
   useEffect(reset, [location.hash]);
   if (failure) return <Problem error={failure} />;
+  const isOpen = area?.for === "anybody" || path.join("/") === "keys/leave";
+  if (lacksPasskey(currentVisit()) && !isOpen) return <PasskeyRequired />;
   if (area && admits(area, currentVisit())) return <area.View path={path.slice(1)} />;
   if (currentVisit() === undefined) return <Entry path={path} />;
   return path.length === 0 && areas.length === 0 ? <Waiting /> : <Nowhere />;
@@ -82,7 +86,7 @@ function Links({ areas, current }: { areas: Area[]; current: Area | undefined })
   );
 }
 
-function Header({ onLanguage }: { onLanguage(): void }) {
+function Header({ onLanguage, leave }: { onLanguage(): void; leave(): void }) {
   const visit = currentVisit();
   function choose(event: { currentTarget: HTMLSelectElement }): void {
     chooseLanguage(event.currentTarget.value);
@@ -115,7 +119,10 @@ function Header({ onLanguage }: { onLanguage(): void }) {
   );
 }
 
-export function App({ areas, Entry, Alert }: Parts & { Alert: ComponentType }) {
+export function App(
+  props: Parts & { Alert: ComponentType; Warning: ComponentType; leave(): void },
+) {
+  const { areas, Alert, Warning } = props;
   const [, setChanges] = useState(0);
   const changed = () => setChanges((before) => before + 1);
   useEffect(() => {
@@ -138,7 +145,7 @@ export function App({ areas, Entry, Alert }: Parts & { Alert: ComponentType }) {
   return (
     <>
       <header>
-        <Header onLanguage={changed} />
+        <Header onLanguage={changed} leave={props.leave} />
         {menu.length > 1 && (
           <nav class="menu" aria-label={t("shell.menu")}>
             <Links areas={menu} current={area} />
@@ -149,9 +156,10 @@ export function App({ areas, Entry, Alert }: Parts & { Alert: ComponentType }) {
         <Loaded load={started}>
           {() => (
             <>
+              {visit && <Warning />}
               {visit && <Outbox />}
-              {visit?.signer && <Alert />}
-              <Screen areas={offered} Entry={Entry} area={area} />
+              {visit?.signer && !lacksPasskey(visit) && <Alert />}
+              <Screen {...props} areas={offered} area={area} />
             </>
           )}
         </Loaded>

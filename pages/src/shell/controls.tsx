@@ -1,6 +1,7 @@
 /** What people press and fill in. */
 import type { ComponentChildren, JSX } from "preact";
 import { useId, useRef, useState } from "preact/hooks";
+import { asActivity } from "./activity";
 import { Waiting } from "./load";
 import { Problem } from "./problem";
 import { t } from "./words";
@@ -16,7 +17,7 @@ export function useAction(run: Run) {
     running.current = true;
     setState({ busy: true });
     try {
-      await run();
+      await asActivity(run());
       setState({ busy: false });
     } catch (error) {
       setState({ busy: false, error });

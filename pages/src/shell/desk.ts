@@ -1,7 +1,8 @@
 /** Has the command do a job at a gateway's desk (docs/GATEWAY.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
-import { type Ledger, Refused, Unavailable } from "concordat";
+import { type Ledger, Refused, type Signer, Unavailable } from "concordat";
 import type { Finding } from "./findings";
+import { hex } from "./hex";
 import { findingsOfText } from "./messages";
 import { homeNodes, site } from "./site";
 import { visit } from "./visit";
@@ -26,7 +27,11 @@ export class JobUnavailable extends Unavailable {}
 /** The job is for managers, and the visitor is none at this gateway. */
 export class NotManager extends Refused {}
 
+export class JobNotOffered extends UserError {}
+
 const EXIT_UNKNOWN = 3;
+/** A gateway with `signed_changes` runs these only with the party's signature. */
+const SIGNED_JOBS = ["key-add", "key-revoke", "directory-store", "directory-forget"];
 
 interface Call {
   job: string;
@@ -35,6 +40,20 @@ interface Call {
   managed: string | undefined;
   /** With the visitor's own session, which is denied a job only if she is no manager. */
   isOwnSession: boolean;
+  /** Who has opened the session. */
+  signer: Signer | undefined;
+  signs: boolean;
+}
+
+async function signatureOf(
+  { job, body, signer, signs }: Call,
+  session: string | undefined,
+): Promise<Record<string, string>> {
+  if (!signs || signer === undefined) return {};
+  const utf8 = (text: string) => new TextEncoder().encode(text);
+  const digest = hex(new Uint8Array(await crypto.subtle.digest("SHA-256", utf8(body))));
+  const text = `concordat/job/v1\n${job}\n${session}\n${digest}\n`;
+  return { "concordat-signature": hex(await signer.sign(utf8(text))) };
 }
 
 async function managedBy(party: string): Promise<string | undefined> {
@@ -55,7 +74,8 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
   const init = { headers: credentials, credentials: "same-origin", redirect: "error" } as const;
   // If this fails, the job's own response says why.
   if (managed) await fetch(`${gateway}/manager/${managed}`, init).catch(String);
-  const headers = { "content-type": "application/json", ...credentials };
+  const signature = await signatureOf(call, credentials["concordat-session"]);
+  const headers = { "content-type": "application/json", ...credentials, ...signature };
   const response = await fetch(`${gateway}/desk/${job}`, {
     ...init,
     method: "POST",
@@ -67,7 +87,8 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
   if (response.ok && answer.exit !== undefined) return answer;
   const { reason, message = `HTTP ${response.status}` } = answer;
   if (reason === "SESSION_ENDED" && !fresh) return post(ledger, node, call, true);
-  if (response.status === 404) throw new UserError(t("problem.no_desk"), { cause: message });
+  if (reason === "UNSIGNED" && !call.signs) return post(ledger, node, { ...call, signs: true });
+  if (response.status === 404) throw new JobNotOffered(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
   if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
   const remedy = `ask who runs ${gateway}`;
@@ -83,7 +104,7 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
 export async function desk(
   job: string,
   { options = {}, files = [] }: Order,
-  where: { ledger?: Ledger; nodes?: string[] } = {},
+  where: { ledger?: Ledger; signer?: Signer; nodes?: string[] } = {},
 ): Promise<Work> {
   const { ledger = visit().ledger, nodes = homeNodes().map(({ name }) => name) } = where;
   const encoded = files.map(async ({ role, file }) => {
@@ -93,12 +114,18 @@ export async function desk(
   const body = JSON.stringify({ options, files: await Promise.all(encoded) });
   const managed = where.ledger ? undefined : await managedBy(visit().party);
   const isOwnSession = !where.ledger && Boolean(visit().party);
+  const signer = where.ledger ? where.signer : visit().signer;
   const until = performance.now() + 30_000;
   for (;;) {
     const errors: unknown[] = [];
     for (const node of nodes) {
       try {
-        const work = await post(ledger, node, { job, body, managed, isOwnSession });
+        // Other gateways say so if they need it; older ones would refuse the header.
+        const signs =
+          site().signIn.signed_changes &&
+          node === site().profile.nodes[0]?.name &&
+          SIGNED_JOBS.includes(job);
+        const work = await post(ledger, node, { job, body, managed, isOwnSession, signer, signs });
         const made: { name: string; content: string }[] = work.files ?? [];
         const findings = work.findings ?? findingsOfText(work.messages);
         return {

@@ -2,9 +2,11 @@
  * What a party has typed into a form. It is in sessionStorage: it survives navigation and reload,
  * and does not stay on a shared computer after the tab is closed.
  */
+
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { site } from "./site";
 import { currentVisit } from "./visit";
+import { tabStorage } from "./web-storage";
 import { t } from "./words";
 
 const ROOT = "draft/";
@@ -26,21 +28,21 @@ export interface SavedDraft<T> {
 const prefix = () => `${ROOT}${site().profile.ledger_id}/${currentVisit()?.party}/`;
 
 function load<T>(key: string): { version: string; edits: Partial<T>; restored: boolean } {
-  const stored = sessionStorage.getItem(key);
+  const stored = tabStorage.getItem(key);
   return { version: "", edits: {}, ...JSON.parse(stored ?? "{}"), restored: stored !== null };
 }
 
-/** Removes the drafts of everybody who is not signed in. */
+/** Removes the drafts of everybody who is not signed in. They outlast a session that times out. */
 export function purgeDrafts(): void {
-  for (const key of Object.keys(sessionStorage)) {
+  for (const key of tabStorage.keys()) {
     const isOwn = currentVisit() !== undefined && key.startsWith(prefix());
-    if (key.startsWith(ROOT) && !isOwn) sessionStorage.removeItem(key);
+    if (key.startsWith(ROOT) && !isOwn) tabStorage.removeItem(key);
   }
 }
 
 /** A draft that was edited since is kept. */
 export function discardVersion({ key, version }: DraftVersion): void {
-  if (load(key).version === version) sessionStorage.removeItem(key);
+  if (load(key).version === version) tabStorage.removeItem(key);
   dispatchEvent(new CustomEvent("draft-discarded", { detail: version }));
 }
 
@@ -69,9 +71,9 @@ export function useDraft<T>(
     const [version, edits] = [crypto.randomUUID(), { ...draft.edits, ...fields }];
     render({ ...Object.assign(draft, { version, edits }) });
     try {
-      sessionStorage.setItem(key, JSON.stringify({ version, edits: redact(edits) }));
+      tabStorage.setItem(key, JSON.stringify({ version, edits: redact(edits) }));
     } catch {
-      sessionStorage.removeItem(key); // the storage is full; an outdated draft would mislead
+      tabStorage.removeItem(key); // the storage is full; an outdated draft would mislead
     }
   }
   const { edits, restored, version } = draft;

@@ -14,7 +14,21 @@ type Detail =
 /** The gateway's `institution_*` settings. */
 export type Institution = Partial<Record<Detail, string>>;
 
+/** The gateway's settings of these names. */
+interface SignInPolicy {
+  signed_changes: boolean;
+  require_passkey: boolean;
+  sign_out_s: number;
+}
+
+const DEFAULT_POLICY: SignInPolicy = {
+  signed_changes: false,
+  require_passkey: false,
+  sign_out_s: 0,
+};
+
 export interface Site {
+  signIn: SignInPolicy;
   institution: Institution;
   /** The address for residents. Staff may reach this gateway by another. */
   publicUrl: string;
@@ -44,8 +58,13 @@ export async function loadSite(): Promise<Site> {
   const {
     desk = [],
     branding: institution = {},
+    sign_in: signIn = DEFAULT_POLICY,
     ...profile
-  }: Profile & { desk?: string[]; branding?: Institution } = await response.json();
+  }: Profile & {
+    desk?: string[];
+    branding?: Institution;
+    sign_in?: SignInPolicy;
+  } = await response.json();
   // The reader may know this gateway by another name than the profile does.
   const gateway = new URL(".", location.href).href.replace(/\/$/, "");
   const nodes = profile.nodes.map((node, index) => (index === 0 ? { ...node, gateway } : node));
@@ -56,6 +75,7 @@ export async function loadSite(): Promise<Site> {
       nodes: staff ? nodes.slice(0, 1) : nodes.filter((node) => node.gateway),
     },
     staff,
+    signIn,
     desk,
     institution,
     publicUrl,

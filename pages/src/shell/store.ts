@@ -29,6 +29,14 @@ export function recallAll<T>(prefix: string): Promise<T[]> {
   return within("readonly", (kept) => kept.getAll(IDBKeyRange.bound(prefix, `${prefix}\uffff`)));
 }
 
+/** False if the browser blocks site data. */
+export function canKeep(): Promise<boolean> {
+  return recall("visitor").then(
+    () => true,
+    () => false,
+  );
+}
+
 export async function keep(name: string, value: unknown): Promise<void> {
   await within("readwrite", (kept) => kept.put(value, name));
 }

@@ -1,4 +1,5 @@
 /** Who is signed in, and her way to the ledger. */
+
 import {
   Ledger,
   type Profile,
@@ -12,7 +13,8 @@ import { Operator } from "concordat/proto/operator";
 import { askOnce, NoGateway } from "./once";
 import { matchPresentations } from "./presentation";
 import { homeNodes, site } from "./site";
-import { forget, keep, recall } from "./store";
+import { canKeep, forget, keep, recall } from "./store";
+import { tabStorage } from "./web-storage";
 
 /** On a contract version's last day, how long its roles are taken as current. */
 const LAST_DAY_REFRESH_MS = 60_000;
@@ -65,6 +67,8 @@ export class Visit {
   readonly party: string;
   /** Those whose gateways she may call; this page's first. */
   readonly nodes: Profile["nodes"];
+  /** In milliseconds. */
+  expires = Infinity;
   readonly #others: Ledger[] = [];
   #schemas: Promise<SchemaReply[]> | undefined;
   #schemasExpire = Infinity;
@@ -181,12 +185,13 @@ export async function signIn(identity: Identity): Promise<void> {
     throw error;
   });
   if ("token" in identity) {
-    sessionStorage.setItem("token", JSON.stringify(identity));
+    tabStorage.setItem("token", JSON.stringify(identity));
   } else {
-    sessionStorage.removeItem("token");
+    tabStorage.removeItem("token");
     const { signer, passkey } = identity;
     const expires = passkey && Date.now() + PASSKEY_VISIT_MS;
     await keep("visitor", { party: signer.party, keys: signer.keys, passkey, expires });
+    next.expires = expires || Infinity;
   }
   become(next);
 }
@@ -202,19 +207,21 @@ export async function signOut(why?: unknown): Promise<void> {
     const revoked = why instanceof Refused && why.reason === "KEY_REVOKED";
     if (revoked) await forget(OWN + identity.signer.publicText);
   }
-  sessionStorage.removeItem("token");
+  tabStorage.removeItem("token");
   become(undefined, why);
 }
 
 /** Goes on as who was signed in, without asking a node: one may come to see why none answers. */
 export async function resume(): Promise<void> {
   if (site().staff) return become(await Visit.open({ token: "set-by-the-proxy", abroad: false }));
-  const token = sessionStorage.getItem("token");
+  const token = tabStorage.getItem("token");
   if (token) return become(await Visit.open(JSON.parse(token)));
-  const kept = await storedVisitor();
+  const kept = (await canKeep()) ? await storedVisitor() : undefined;
   if (kept === undefined) return;
   const signer = await WebCryptoSigner.from(kept.party, kept.keys);
-  become(await Visit.open({ signer, passkey: kept.passkey }));
+  const next = await Visit.open({ signer, passkey: kept.passkey });
+  next.expires = kept.expires ?? Infinity;
+  become(next);
 }
 
 export function isKeyRefused(error: unknown): boolean {

@@ -1,5 +1,7 @@
 /** The reader's language, and the texts of words.tsv in it. */
+
 import { LANGUAGES, WORDS } from "../gen/words";
+import { browserStorage } from "./web-storage";
 
 export type Word = keyof typeof WORDS;
 export type Language = (typeof LANGUAGES)[number];
@@ -8,7 +10,7 @@ const known = (tag: string | null): Language | undefined =>
   LANGUAGES.find((one) => one === tag?.slice(0, 2));
 
 let chosen: Language =
-  known(localStorage.getItem("language")) ?? navigator.languages.map(known).find(Boolean) ?? "en";
+  known(browserStorage.getItem("language")) ?? navigator.languages.map(known).find(Boolean) ?? "en";
 
 export function language(): Language {
   return chosen;
@@ -22,7 +24,7 @@ export function locale(): string {
 
 export function chooseLanguage(tag: string): void {
   chosen = known(tag) ?? chosen;
-  localStorage.setItem("language", chosen);
+  browserStorage.setItem("language", chosen);
 }
 
 export function languageNames(): [Language, string][] {

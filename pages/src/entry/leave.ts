@@ -1,0 +1,73 @@
+/** Signing out, and what becomes of the key that this browser holds. */
+import { Refused } from "concordat";
+import { go, href } from "../shell/area";
+import { purgeDrafts } from "../shell/drafts";
+import { site } from "../shell/site";
+import { forget, keep, recall } from "../shell/store";
+import { currentVisit, OWN, signOut, visit } from "../shell/visit";
+import { type Own, paperKeys, signerInUse } from "./enrol";
+import { changeKeys, heldKeys } from "./registry";
+
+/** Signing out must not hang while the device is offline. */
+const PATIENCE_MS = 5000;
+
+async function temporaryKey(): Promise<Own | undefined> {
+  if (currentVisit()?.signer === undefined) return undefined;
+  const own = await recall<Own>(OWN + signerInUse().publicText);
+  return own?.temporary ? own : undefined;
+}
+
+/** Another browser's key does not count: its storage may be gone. */
+async function hasPasskeyOrPaper(): Promise<boolean> {
+  const { ledger, party } = visit();
+  const papers = await paperKeys(party);
+  const held = await heldKeys(ledger, party, AbortSignal.timeout(PATIENCE_MS)).catch(() => {});
+  return (held?.keys ?? []).some(
+    ({ purpose, text }) => purpose === "passkey" || purpose === "paper" || papers.includes(text),
+  );
+}
+
+/** Revokes the key with which the visitor is signed in. */
+export async function revokeKeyInUse(): Promise<void> {
+  const signer = signerInUse();
+  await changeKeys(signer, { revoke: [signer.publicText] }).catch((error) => {
+    if (!(error instanceof Refused && error.reason === "KEY_REVOKED")) throw error;
+  });
+  await Promise.all([forget(OWN + signer.publicText), forget(`paper/${signer.party}`)]);
+}
+
+/** Access ends with the key's only copy, also if the ledger cannot be told. */
+async function dropKeyInUse(): Promise<void> {
+  const name = OWN + signerInUse().publicText;
+  const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
+  await Promise.all([forget(name), Promise.race([revokeKeyInUse().catch(() => {}), late])]);
+}
+
+/** Ends the visit, also at the staff's sign-in proxy. Without a reason, she has asked for it. */
+export async function endVisit(why?: unknown): Promise<void> {
+  if (why === undefined) history.replaceState(null, "", href());
+  await signOut(why);
+  if (why === undefined) purgeDrafts();
+  if (site().staff) location.assign("oidc/back?logout=");
+}
+
+/** The button. Her only key is revoked only after she has confirmed that. */
+export async function leave(): Promise<void> {
+  if (await temporaryKey()) {
+    if (!(await hasPasskeyOrPaper())) return go("keys", "leave");
+    await dropKeyInUse();
+  }
+  await endVisit();
+}
+
+/** She is not there to ask, so her only key stays. */
+export async function leaveUnattended(why: unknown): Promise<void> {
+  if ((await temporaryKey()) && (await hasPasskeyOrPaper())) await dropKeyInUse();
+  await endVisit(why);
+}
+
+export async function leaveAndKeepKey(): Promise<void> {
+  const own = await temporaryKey();
+  if (own) await keep(OWN + signerInUse().publicText, { ...own, temporary: false });
+  await endVisit();
+}
