@@ -48,12 +48,25 @@ static const struct shape_field FIELDS_balances_reply[] = {
 };
 SHAPE_DEFINE(balances_reply, concordat__v1__balances_reply__descriptor);
 
+static const struct shape_field FIELDS_condition[] = {
+    F_VALUE(condition, field),
+    F_VALUE(condition, test),
+    F_ITEMS(condition, values, value_count),
+};
+static SHAPE_DEFINE(condition, concordat__v1__condition__descriptor);
+
 static const struct shape_field FIELDS_rows_request[] = {
-    F_VALUE(rows_request, contract),      F_VALUE(rows_request, place),
-    F_VALUE(rows_request, page_size),     F_VALUE(rows_request, page_token),
-    F_VALUE(rows_request, local),         F_ITEMS(rows_request, keys, key_count),
-    F_VALUE(rows_request, descending),    F_VALUE(rows_request, from_place),
-    F_VALUE(rows_request, through_place), F_VALUE(rows_request, before_place),
+    F_VALUE(rows_request, contract),
+    F_VALUE(rows_request, place),
+    F_VALUE(rows_request, page_size),
+    F_VALUE(rows_request, page_token),
+    F_VALUE(rows_request, local),
+    F_ITEMS(rows_request, keys, key_count),
+    F_VALUE(rows_request, descending),
+    F_VALUE(rows_request, from_place),
+    F_VALUE(rows_request, through_place),
+    F_VALUE(rows_request, before_place),
+    F_LIST(rows_request, where, where_count, &SHAPE_condition),
 };
 SHAPE_DEFINE(rows_request, concordat__v1__rows_request__descriptor);
 

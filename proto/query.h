@@ -10,7 +10,8 @@ enum {
     READ_REVISION_FILTERS = 1,  /* keys, ranges and the lists of a watch */
     READ_REVISION_SIFTED = 2,   /* every partial view is marked; digests and chunks in watches */
     READ_REVISION_REQUESTS = 3, /* requests and named effects in watches */
-    READ_REVISION = READ_REVISION_REQUESTS,
+    READ_REVISION_WHERE = 4,    /* conditions on rows */
+    READ_REVISION = READ_REVISION_WHERE,
 };
 
 struct account {
@@ -51,6 +52,13 @@ struct balances_reply {
     size_t balance_count;
 };
 
+struct condition {
+    struct bytes field;
+    uint32_t test; /* enum row_test */
+    struct bytes *values;
+    size_t value_count;
+};
+
 struct rows_request {
     struct bytes contract, place;
     uint32_t page_size;
@@ -60,6 +68,8 @@ struct rows_request {
     size_t key_count;
     bool descending;
     struct bytes from_place, through_place, before_place;
+    struct condition *where;
+    size_t where_count;
 };
 
 struct row {

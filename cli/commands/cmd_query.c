@@ -10,6 +10,7 @@
 #include "cli/common/proofs.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
+#include "clients/core/conditions.h"
 #include "rules/model/place.h"
 
 /* The first argument and KEY_OPTION; keys: room for them. */
@@ -91,6 +92,10 @@ static const struct option ROWS_OPTIONS[] = {
     {"from", "KEYS", "start at these keys (inclusive)", false},
     {"through", "KEYS", "stop after the rows that begin with these keys", false},
     {"before", "KEYS", "stop before these keys", false},
+    {"where", "CONDITION",
+     "only rows with FIELD=VALUE; also <, <=, >, >=, 'FIELD is null'\n"
+     "and 'FIELD is not null'",
+     true},
     {"descending", NULL, "sort by key in descending order", false},
     {"limit", "N", "maximum number of rows; default: all", false},
     LOCAL_OPTION,
@@ -165,9 +170,13 @@ static err rows_print(struct session *s, struct rows_request *q, uint64_t limit)
     TRY(bound_given(s, "from", q, &q->from_place));
     TRY(bound_given(s, "through", q, &q->through_place));
     TRY(bound_given(s, "before", q, &q->before_place));
+    for (size_t i = 0; given_each(s->given, "where", i) != NULL; i++) {
+        TRY(conditions_add(q, given_each(s->given, "where", i), &s->profile.arena, &s->why));
+    }
     const bool plain = !reading_is_exact(q->place, q->key_count) && !q->descending &&
                        q->from_place.size + q->through_place.size + q->before_place.size == 0;
     struct reading reading = {.s = s, .revision = plain ? 0 : READ_REVISION_FILTERS};
+    reading.revision = q->where_count > 0 ? READ_REVISION_WHERE : reading.revision;
     TRY(reading_find_node(&reading));
     while (limit > 0) {
         TRY(rows_page(&reading, q, &limit));
@@ -210,12 +219,15 @@ const struct command ROWS = {
     "Print the rows of a contract table as JSON lines\n\n"
     "The keys of --from, --through and --before continue the key prefix, if one is\n"
     "given. Write them as 2026-07-01,p02 or, for arbitrary text, as a JSON array like\n"
-    "the \"key\" of a row.",
+    "the \"key\" of a row.\n\n"
+    "The node applies --where. All conditions must hold, but several FIELD=VALUE for one\n"
+    "field mean any of the values.",
     ROWS_OPTIONS,
     "  concordat rows solar.roquefort supply --prefix 2026-07-01\n"
     "  concordat rows solar.roquefort 'supply[2026-07-01,p02]' --limit 10\n"
     "  concordat rows solar.roquefort supply --from 2026-07-01 --through 2026-07-31\n"
-    "  concordat rows solar.roquefort supply --descending --limit 10\n",
+    "  concordat rows solar.roquefort supply --descending --limit 10\n"
+    "  concordat rows taxes.annecy bill --where status=due --where 'amount>=500 EUR'\n",
     run_rows};
 
 /* ---- statement ---- */

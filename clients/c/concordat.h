@@ -245,7 +245,9 @@ struct concordat_rows_options {
     const char *const *from, *const *through, *const *before;
     bool descending;
     uint32_t page_size; /* 0: as many as a node gives */
-    const void *reserved[4];
+    /* Conditions that the node applies: "status=open", "due<2026-08-01", "answered is null". */
+    const char *const *where;
+    const void *reserved[3];
 };
 
 /* The rows that begin with these keys. options may be NULL. */

@@ -6,6 +6,7 @@
 #include "clients/c/errors.h"
 #include "clients/c/ledger.h"
 #include "clients/c/place.h"
+#include "clients/core/conditions.h"
 #include "proto/service.h"
 
 static err take_amount(struct bytes text, struct concordat_amount *ret, struct errtext *reterr)
@@ -177,6 +178,13 @@ struct concordat_rows *concordat_rows_new(struct concordat_ledger *ledger, const
             place_of(table, (const char *const *const[]){keys, bounds[i]}, &rows->pages.texts,
                      places[i], error);
             rows->pages.revision = 1;
+        }
+    }
+    for (size_t i = 0; o->where != NULL && o->where[i] != NULL && *error == NULL; i++) {
+        struct errtext why;
+        rows->pages.revision = READ_REVISION_WHERE;
+        if (failed(conditions_add(q, o->where[i], &rows->pages.texts, &why))) {
+            ERROR_MISUSE(error, "where: %s", why.text);
         }
     }
     if (*error != NULL) {

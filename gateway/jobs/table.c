@@ -17,6 +17,8 @@ static const struct job JOBS[] = {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"lists", JOB_LISTS, 0},
         {"reader", JOB_PARTY, 0},
+        {"search", JOB_TEXT, 0},
+        {"party", JOB_TEXT, JOB_MANY},
     }},
     {"directory-check", JOB_MANAGERS, "directory check --json", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED},

@@ -11,26 +11,6 @@
 
 /* ---- names written by people: wallet[c01], supply[2026-07-01, hall] ---- */
 
-/* A key component written as text: numbers and truths as such, the rest as in JSON. */
-static bool read_word(struct bytes word, const struct type *t, struct arena *arena,
-                      struct value *ret)
-{
-    struct raw raw = {.kind = RAW_TEXT, .json = true, .as.text = word};
-    if (t->kind == TYPE_INT) {
-        raw.kind = RAW_INT;
-        if (num_int_parse(word, &raw.as.number) != NUM_OK) {
-            return false;
-        }
-    } else if (t->kind == TYPE_BOOL) {
-        raw.kind = RAW_BOOL;
-        raw.as.truth = bytes_equal(word, bytes_text("true"));
-        if (!raw.as.truth && !bytes_equal(word, bytes_text("false"))) {
-            return false;
-        }
-    }
-    return input_validate_one(&raw, t, NULL, "key", arena, ret) == NULL;
-}
-
 static err put_words(const struct rules_place *w, const struct field *fields, struct buf *out,
                      struct errtext *reterr)
 {
@@ -40,7 +20,7 @@ static err put_words(const struct rules_place *w, const struct field *fields, st
         arena_init(&arena, 1 << 20);
         bool ok = w->keys[i].size <= (size_t)2 * RULES_TEXT_MAX && /* bytes, in hexadecimal */
                   utf8_valid(w->keys[i]) &&
-                  read_word(w->keys[i], fields[i].type, &arena, &v);
+                  input_read_word(w->keys[i], fields[i].type, NULL, &arena, &v);
         if (ok) {
             canon_put_key(out, fields[i].type, v);
         }

@@ -456,3 +456,22 @@ bool input_valid(const struct raw *raw, const struct type *type,
     struct validation v = {.registry = registry, .arena = arena};
     return check_value(&v, raw, type, &nowhere, ret) == NULL;
 }
+
+bool input_read_word(struct bytes word, const struct type *t, const struct rules_registry *registry,
+                     struct arena *arena, struct value *ret)
+{
+    struct raw raw = {.kind = RAW_TEXT, .json = true, .as.text = word};
+    if (t->kind == TYPE_INT) {
+        raw.kind = RAW_INT;
+        if (num_int_parse(word, &raw.as.number) != NUM_OK) {
+            return false;
+        }
+    } else if (t->kind == TYPE_BOOL) {
+        raw.kind = RAW_BOOL;
+        raw.as.truth = bytes_equal(word, bytes_text("true"));
+        if (!raw.as.truth && !bytes_equal(word, bytes_text("false"))) {
+            return false;
+        }
+    }
+    return input_validate_one(&raw, t, registry, "key", arena, ret) == NULL;
+}

@@ -78,6 +78,10 @@ const char *input_validate_one(const struct raw *raw, const struct type *type,
                                const struct rules_registry *registry, const char *path,
                                struct arena *arena, struct value *ret);
 
+/* A scalar written as text: numbers and truths as such, the rest as in JSON. */
+bool input_read_word(struct bytes word, const struct type *t, const struct rules_registry *registry,
+                     struct arena *arena, struct value *ret);
+
 /* Whether it is valid, without the reason. */
 bool input_valid(const struct raw *raw, const struct type *type,
                  const struct rules_registry *registry, struct arena *arena, struct value *ret);

@@ -585,6 +585,25 @@ bool party_index_rows(struct node *n, struct bytes table, struct bytes value,
     return end_search(n, it, last);
 }
 
+void party_index_drop_row(struct node *n, struct bytes table, struct bytes value, struct bytes row)
+{
+    struct errtext why;
+    struct buf key;
+    if (!is_current(n) || n->disk_level != DISK_ROOM || kv_busy(n->index.kv)) {
+        return;
+    }
+    struct kv_batch *batch = kv_batch_new();
+    buf_init(&key, ROW_BYTES_MAX);
+    start_key(&key, 'r', party_index_term(table, value));
+    buf_put_bytes(&key, after(row, table.size));
+    kv_batch_delete(batch, n->index.kv, 0, buf_bytes(&key));
+    if (failed(kv_commit(n->index.kv, batch, false, &why))) {
+        discard(n, &why);
+    }
+    buf_done(&key);
+    kv_batch_free(batch);
+}
+
 bool party_index_records(struct node *n, uint64_t term, uint64_t from,
                          struct index_matches *matches)
 {

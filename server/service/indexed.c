@@ -59,7 +59,9 @@ err indexed_rows(struct indexed_read *read, const struct ledger_rows_query *quer
     const struct ledger *l = read->who->node->ledger;
     struct ledger_rows_query few = *query;
     struct kv_range range;
-    if (!may_help(read)) {
+    const struct row_condition *condition =
+        read->who->node->config.index_mib > 0 ? read->search->indexed : NULL;
+    if (!may_help(read) && condition == NULL) {
         return ledger_query_rows_begin(l, query, a, ret, reterr);
     }
     few.limit = FEW;
@@ -69,10 +71,25 @@ err indexed_rows(struct indexed_read *read, const struct ledger_rows_query *quer
     }
     struct index_matches matches = new_matches(query->limit, a);
     TRY(ledger_query_rows_range(l, query, a, &range, reterr));
-    take_end(read, candidates_rows(read->who, &query->place, &range, &matches));
+    /* A person's own rows are fewer than those with a status, but more than those with a name. */
+    read->used = false;
+    if (may_help(read) && (condition == NULL || condition->selectivity != ROW_IDENTIFIER)) {
+        take_end(read, candidates_rows(read->who, &query->place, &range, &matches));
+    }
+    const bool searches = !read->used && condition != NULL;
+    if (searches) {
+        matches.count = 0;
+        read->used = row_search_candidates(read->search, read->who->node, &range, &matches);
+    }
+    if (!read->used) {
+        return ledger_query_rows_begin(l, query, a, ret, reterr);
+    }
     const struct ledger_row_keys keys = {matches.keys, matches.count, query->limit};
-    return read->used ? ledger_query_rows_at(l, &keys, a, ret, reterr)
-                      : ledger_query_rows_begin(l, query, a, ret, reterr);
+    TRY(ledger_query_rows_at(l, &keys, a, ret, reterr));
+    if (searches) {
+        row_search_drop_stale(read->search, read->who->node, &matches, ret);
+    }
+    return err_ok();
 }
 
 static uint64_t position_at(const struct index_matches *matches, size_t index)

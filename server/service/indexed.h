@@ -1,9 +1,10 @@
-/* Pages of rows and records for a restricted caller: the party index's candidates where it helps,
+/* Pages of rows and records for a search or a restricted caller: the party index's candidates where it helps,
  * otherwise all. Loop thread only. */
 #ifndef SERVER_SERVICE_INDEXED_H
 #define SERVER_SERVICE_INDEXED_H
 
 #include "server/access/access_control.h"
+#include "server/service/row_search.h"
 
 /* Maintains the index in the background, once a second, in turns with long reads. */
 void indexed_init(struct node *n);
@@ -13,7 +14,8 @@ struct indexed_read {
     const struct sight *who;
     const struct bytes *contracts; /* whose records are wanted; none: all */
     size_t contract_count;
-    bool scan; /* the index has proved useless for this read */
+    const struct row_search *search; /* of rows */
+    bool scan;                       /* the index has proved useless for this read */
     bool used; /* for the last page, whose end must then not be shown: it may be a hidden match */
 };
 

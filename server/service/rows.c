@@ -1,14 +1,16 @@
 /* Query.Rows. A token is the key of the next row, and a page that is not the last says that there
  * is one. So for a caller who sees only some rows the table is sifted until the next row that it
- * sees: neither tokens nor the number of pages tell of the others. */
+ * sees: neither tokens nor the number of pages tell of the others. Conditions are tested in the same
+ * way, and only on rows that the caller sees. */
 #include "ledger/query/pages.h"
 #include "server/parts.h"
 #include "server/service/indexed.h"
 #include "server/service/query.h"
 
 enum {
-    PIECE_ROWS = 16,  /* put into words: some 0.1 ms */
-    SIEVE_ROWS = 256, /* taken from the state at once: as long */
+    PIECE_ROWS = 16,                              /* put into words: some 0.1 ms */
+    SIEVE_ROWS = 256,                             /* taken from the state at once: as long */
+    ROWS_REQUEST_BYTES_MAX = 2 * QUERY_BYTES_MAX, /* a hundred party names fit beside a token */
 };
 
 struct rows_reading {
@@ -17,6 +19,7 @@ struct rows_reading {
     struct ledger_rows rows; /* the page, or what is being sifted */
     struct rows_reply reply;
     struct indexed_read indexed;
+    struct row_search search;
     bool begun, whole;
     struct arena sieve; /* of what is being sifted */
     struct buf from;    /* its first key */
@@ -43,8 +46,9 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
         .descending = q->descending,
     };
     r->reply.revision = READ_REVISION;
+    r->indexed.search = &r->search;
     *ret = r;
-    return err_ok();
+    return row_search_take(&r->search, q, r->query.place, reterr);
 }
 
 static void permit(const struct sight *who, void *request, struct refusal *no)
@@ -52,6 +56,12 @@ static void permit(const struct sight *who, void *request, struct refusal *no)
     struct rows_reading *r = request;
     r->who = r->indexed.who = who;
     sight_table(who, &r->query.place, &r->whole, no);
+}
+
+/* Whether the page is a plain range of the table. */
+static bool takes_all(const struct rows_reading *r)
+{
+    return r->whole && r->search.filter.count == 0;
 }
 
 static err sieve_fill(struct node *n, struct rows_reading *r, struct bytes from,
@@ -74,23 +84,26 @@ static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
     r->kept = arena_new(a, r->limit, sizeof *r->kept);
     r->query.limit = SIEVE_ROWS;
     arena_init(&r->sieve, LEDGER_QUERY_ARENA_MAX);
-    buf_init(&r->from, (size_t)QUERY_BYTES_MAX + ROW_BYTES_MAX);
+    buf_init(&r->from, (size_t)ROWS_REQUEST_BYTES_MAX + ROW_BYTES_MAX);
+    TRY(row_search_begin(&r->search, n->ledger, a, reterr));
     return sieve_fill(n, r, r->query.token, reterr);
 }
 
 static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *ret_more,
                 struct errtext *reterr)
 {
-    const struct bytes name = sight_row_hint(r->who, &r->query.place);
+    const struct bytes name = r->whole ? bytes_text("") : sight_row_hint(r->who, &r->query.place);
     struct bytes key;
     struct bytes row;
     bool left;
+    TRY(row_search_resume(&r->search, n->ledger, reterr));
     for (size_t i = 0; i < PIECE_ROWS; i++) {
         if (!ledger_rows_seek(&r->rows, name, &key, &row)) {
             *ret_more = r->rows.token.size > 0;
             return *ret_more ? sieve_fill(n, r, r->rows.token, reterr) : err_ok();
         }
-        if (!sight_row(r->who, key, row)) {
+        if ((!r->whole && !sight_row(r->who, key, row)) ||
+            !row_search_matches(&r->search, key, row)) {
             r->rows.count++;
             continue;
         }
@@ -116,25 +129,25 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
     struct rows_reading *r = request;
     *ret_more = true;
     if (r->begun) {
-        return r->whole ? ledger_query_rows_more(n->ledger, &r->query, PIECE_ROWS, a, &r->rows,
-                                                 ret_more, reterr)
-                        : sift(n, r, a, ret_more, reterr);
+        return takes_all(r) ? ledger_query_rows_more(n->ledger, &r->query, PIECE_ROWS, a, &r->rows,
+                                                     ret_more, reterr)
+                            : sift(n, r, a, ret_more, reterr);
     }
     r->begun = true;
     query_at(n, &r->reply.at);
-    return r->whole ? ledger_query_rows_begin(n->ledger, &r->query, a, &r->rows, reterr)
-                    : sieve_begin(n, r, a, reterr);
+    return takes_all(r) ? ledger_query_rows_begin(n->ledger, &r->query, a, &r->rows, reterr)
+                        : sieve_begin(n, r, a, reterr);
 }
 
 static err serve(struct node *n, const void *request, struct arena *a, struct buf *reply,
                  struct refusal *no, struct errtext *reterr)
 {
     const struct rows_reading *read = request;
-    const struct bytes *json = read->whole ? read->rows.json : read->kept;
+    const struct bytes *json = takes_all(read) ? read->rows.json : read->kept;
     struct rows_reply r = read->reply;
     (void)n;
     (void)reterr;
-    if (read->whole) {
+    if (takes_all(read)) {
         r.next_page_token = read->rows.token;
         r.row_count = read->rows.count;
     }
@@ -161,6 +174,7 @@ static void done(struct node *n, void *request)
 }
 
 const struct query_kind ROWS_KIND = {.path = METHOD_ROWS,
+                                     .bytes_max = ROWS_REQUEST_BYTES_MAX,
                                      .decode = decode,
                                      .permit = permit,
                                      .serve = serve,

@@ -6,6 +6,7 @@ import collections
 import datetime
 import functools
 import json
+import operator
 import random
 import re
 import time
@@ -118,6 +119,33 @@ def number(amount):
     return float(amount.split()[0])
 
 
+COMPARISONS = {"TEST_AT_LEAST": operator.ge, "TEST_AT_MOST": operator.le, "TEST_BELOW": operator.lt,
+               "TEST_ABOVE": operator.gt}
+ORDERS = {"INT": int, "AMOUNT": number, "DATE": str, "STRING": str.encode, "PARTY": str.encode}
+
+
+def condition(c, table, draw):
+    """A Condition on values of any row, hidden ones included, and the test that it means."""
+    declared = next(one for one in c.schema.tables if one.name == table)
+    field = draw.choice([*declared.keys, *declared.fields])
+    type_ = field.type.item if field.type.HasField("item") else field.type
+    order = ORDERS.get(type_.Kind.Name(type_.kind).removeprefix("KIND_"))
+
+    def items(item):
+        value = vars(item.this).get(field.name, [])
+        return value if isinstance(value, list) else [value]
+    seen = [value for _, item in c.listed[table] for value in items(item)]
+    if order is None or not seen or draw.random() < 0.15:
+        present = draw.random() < 0.5
+        return (dict(field=field.name, test="TEST_PRESENT" if present else "TEST_ABSENT"),
+                lambda item: (field.name in vars(item.this)) == present)
+    test = draw.choice(["TEST_ONE_OF"] * 6 + list(COMPARISONS))
+    values = draw.choices(seen, k=draw.choice((1, 1, 3)) if test == "TEST_ONE_OF" else 1)
+    holds = COMPARISONS.get(test, operator.eq)
+    return (dict(field=field.name, test=test, values=list(map(str, values))),
+            lambda item: any(holds(order(a), order(b)) for a in items(item) for b in values))
+
+
 def rows(c, role, draw):
     """Like the other reads, returns a query, the function that asks it, and the right answer."""
     table = draw.choice([t for t in c.listed for _ in range(1 + 4 * (("table", t) in c.rules_on))])
@@ -125,12 +153,16 @@ def rows(c, role, draw):
     stored = [(key, item) for key, item in c.listed[table] if key[:len(prefix)] == prefix]
     query = dict(contract=c.name, place=json.dumps([table, *prefix]), local=True,
                  descending=draw.random() < 0.5, page_size=draw.choice((0, 0, 0, 0, 0, 7)))
+    where = [condition(c, table, draw) for _ in range(draw.choice((0, 0, 1, 1, 2)))]
+    query["where"] = [message for message, _ in where]
+    stored = [(key, item) for key, item in stored if all(holds(item) for _, holds in where)]
     right = [key for key, item in stored if c.allows(role, item)]
 
     def ask(reader):
         keys, token = [], b""
         while (page := reader.ask("Query/Rows", page_token=token, **query)) != NO:
             assert page.sifted or len(right) == len(stored), f"not marked as filtered: {query}"
+            assert page.rows or not (token or page.next_page_token), f"an empty page: {query}"
             keys += [tuple(parse(row.json)["key"]) for row in page.rows]
             if not (token := page.next_page_token):
                 break

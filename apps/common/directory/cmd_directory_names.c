@@ -16,26 +16,35 @@
 static const struct option OPTIONS[] = {
     {"lists", "DIR", "the contract's folder, instead of --directory", false},
     {"reader", "PARTY", "the party whose profile this is", false},
+    {"search", "TEXT", "only names with these words, whatever their accents, case and order",
+     false},
+    {"party", "PARTY", "only this party's name, besides those that the reader always sees", true},
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
 
+enum { BATCH_PARTIES = 100, SEARCH_RESULTS_MAX = 100 };
+
 struct open_list {
     struct list_index *index;
     int64_t edition;
+    bool is_readers;
 };
 
 struct lookup {
     struct law *law;
     const char *reader; /* "": a certificate */
     size_t names_max;
+    bool selects;            /* by --search or --party */
     struct open_list *lists; /* owned; in the order of the header */
     size_t list_count;
+    size_t people; /* in the reader's own list */
     size_t hidden; /* at most so many names are not visible yet */
     json_t *owners, *registered, *own;
     int own_urgency;
     json_t *names; /* by party */
+    bool more;     /* a search has further results */
 };
 
 /* One list, while its names are added. */
@@ -69,7 +78,8 @@ static void take_names(struct lookup *l, const struct list_in_force *list)
 {
     struct source s = {l, list, strcmp(list->line.parties[0], l->reader) == 0};
     const size_t people = (size_t)index_source(list->stored.index).people;
-    if (s.is_readers && people <= l->names_max) {
+    l->people += s.is_readers ? people : 0;
+    if (s.is_readers && people <= l->names_max && !l->selects) {
         index_each_listed(list->stored.index, take_name, &s);
         return;
     }
@@ -154,7 +164,8 @@ static err take_list(void *context, struct list_in_force *list)
     take_names(l, list);
     TRY(stored_list_status(&list->stored));
     l->lists = mem_resize(l->lists, l->list_count + 1, sizeof *l->lists);
-    l->lists[l->list_count++] = (struct open_list){list->stored.index, in_force_edition(list)};
+    l->lists[l->list_count++] = (struct open_list){list->stored.index, in_force_edition(list),
+                                                   strcmp(list->line.parties[0], l->reader) == 0};
     list->stored.index = NULL;
     return err_ok();
 }
@@ -171,18 +182,134 @@ static bool reveal(void *context, const char *party)
     return false;
 }
 
-static err look_up(struct lookup *l, struct folder *folder)
+/* ---- some parties ---- */
+
+struct selection {
+    struct lookup *lookup;
+    const struct open_list *list;   /* that is being searched */
+    const struct name_words *words; /* NULL: no search */
+    json_t *batch;                  /* parties whose rows are still to be looked for */
+    err failure;
+};
+
+static const struct index_row *row_in(const struct open_list *list, const char *party)
 {
-    TRY(in_force_each(l->law, folder, take_list, l));
-    return counterparties_find(l->law, &(struct counterparties_search){reveal, l, l->hidden});
+    return index_as_of(index_versions(list->index, party), list->edition);
+}
+
+/* It asks the node even if there is no party, so that its duration tells nothing of hidden ones. */
+static err reveal_batch(struct selection *s)
+{
+    const char *party;
+    const json_t *readable;
+    if (json_object_size(s->batch) == 0) {
+        json_object_set_new(s->batch, "ledger", json_false());
+    }
+    TRY(counterparties_among(s->lookup->law, s->batch));
+    json_object_foreach(s->batch, party, readable)
+    {
+        if (json_is_true(readable)) {
+            (void)reveal(s->lookup, party);
+        }
+    }
+    json_object_clear(s->batch);
+    return err_ok();
+}
+
+/* An owner sees her whole list. Anybody else must read a row that names the party. */
+static bool select_party(struct selection *s, const char *party)
+{
+    struct lookup *l = s->lookup;
+    for (size_t i = 0; i < l->list_count; i++) {
+        if (l->lists[i].is_readers) {
+            (void)set_name(l, row_in(&l->lists[i], party));
+        }
+    }
+    if (json_object_get(l->names, party) == NULL && name_party_valid(bytes_text(party))) {
+        json_object_set_new(s->batch, party, json_false());
+    }
+    if (json_object_size(s->batch) == BATCH_PARTIES) {
+        s->failure = reveal_batch(s);
+    }
+    return !failed(s->failure);
+}
+
+static void keep_matches(struct lookup *l, const struct name_words *words, size_t most)
+{
+    const char *party;
+    json_t *name;
+    void *next;
+    size_t kept = 0;
+    json_object_foreach_safe(l->names, next, party, name)
+    {
+        if (!name_words_match(words, json_string_value(name)) || ++kept > most) {
+            json_object_del(l->names, party);
+        }
+    }
+    l->more = kept > most;
+}
+
+static bool select_match(void *context, const char *party)
+{
+    struct selection *s = context;
+    const struct index_row *row = row_in(s->list, party);
+    if (row == NULL || !name_words_match(s->words, row->person.cells[PEOPLE_NAME])) {
+        return true;
+    }
+    return select_party(s, party) && json_object_size(s->lookup->names) <= SEARCH_RESULTS_MAX;
+}
+
+static err select_names(struct lookup *l, const struct given *g)
+{
+    const char *text = given_value(g, "search");
+    const struct name_words words = name_words_of_search(text == NULL ? "" : text);
+    struct selection s = {.lookup = l, .words = &words, .batch = json_object()};
+    bool asks = text != NULL && l->list_count > 0;
+    if (text != NULL) {
+        keep_matches(l, &words, SIZE_MAX);
+    }
+    for (size_t i = 0; words.count > 0 && i < l->list_count && !failed(s.failure); i++) {
+        s.list = &l->lists[i];
+        index_search(s.list->index, &words, select_match, &s);
+        asks = asks && !s.list->is_readers;
+    }
+    for (size_t i = 0; l->list_count > 0 && given_each(g, "party", i) != NULL &&
+                       select_party(&s, given_each(g, "party", i));
+         i++) {
+    }
+    if (!failed(s.failure) && (asks || json_object_size(s.batch) > 0)) {
+        s.failure = reveal_batch(&s);
+    }
+    if (text != NULL) {
+        keep_matches(l, &words, SEARCH_RESULTS_MAX);
+    }
+    json_decref(s.batch);
+    return s.failure;
+}
+
+/* ---- the command ---- */
+
+static err look_up(struct lookup *l, struct directory_command *c)
+{
+    TRY(in_force_each(l->law, &c->folder, take_list, l));
+    if (!l->selects) {
+        return counterparties_find(l->law, &(struct counterparties_search){reveal, l, l->hidden});
+    }
+    TRY(select_names(l, c->given));
+    for (size_t i = 0; i < l->list_count; i++) {
+        TRY(index_status(l->lists[i].index, &c->session.why));
+    }
+    return err_ok();
 }
 
 static void show_names(const struct lookup *l, bool json)
 {
     if (json) {
-        show_json_line(json_pack("{sO sO sO* sO*}", "owners", l->owners, "names", l->names, "own",
-                                 l->own, "registered",
-                                 json_array_size(l->registered) > 0 ? l->registered : NULL));
+        show_json_line(json_pack("{sO sO sO* sO* so* so*}", "owners", l->owners, "names", l->names,
+                                 "own", l->own, "registered",
+                                 json_array_size(l->registered) > 0 ? l->registered : NULL,
+                                 "people", l->selects ? json_integer((json_int_t)l->people) : NULL,
+                                 "more", l->more ? json_true() : NULL));
         return;
     }
     for (void *at = json_object_iter(l->names); at != NULL;
@@ -190,6 +317,9 @@ static void show_names(const struct lookup *l, bool json)
         printf("%s\t", json_object_iter_key(at));
         json_dumpf(json_object_iter_value(at), stdout, JSON_ENCODE_ANY);
         putchar('\n');
+    }
+    if (l->more) {
+        complain(EXIT_DONE, "more than %d names match; add a word", SEARCH_RESULTS_MAX);
     }
 }
 
@@ -208,10 +338,11 @@ static err list_names(struct directory_command *c)
     struct lookup l = {.law = &c->law,
                        .reader = reader == NULL ? "" : reader,
                        .names_max = c->folder.in_job ? LIST_NAMES_SHOWN_MAX : SIZE_MAX,
+                       .selects = given_has(c->given, "search") || given_has(c->given, "party"),
                        .owners = json_array(),
                        .registered = json_array(),
                        .names = json_object()};
-    const err e = look_up(&l, &c->folder);
+    const err e = look_up(&l, c);
     if (!failed(e)) {
         show_names(&l, c->given->json);
     }
@@ -238,7 +369,9 @@ const struct command DIRECTORY_NAMES = {
     1,
     "List the display names that a reader may see\n\n"
     "The gateway runs this command with its caller's session. A name is shown if a row\n"
-    "that the profile may read names its party, or if the list discloses it.",
+    "that the profile may read names its party, or if the list discloses it.\n"
+    "A search finds at most 100 names, among those alone.",
     OPTIONS,
-    "  concordat directory names solar.roquefort --lists directory/solar.roquefort --reader c01\n",
+    "  concordat directory names solar.roquefort --lists directory/solar.roquefort --reader c01\n"
+    "  concordat directory names taxes.annecy --search 'zwahlen yv'\n",
     run};

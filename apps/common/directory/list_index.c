@@ -1,5 +1,6 @@
 #include "apps/common/directory/list_index.h"
 
+#include <limits.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,6 +33,7 @@ static const char SCHEMA[] =
     "PRAGMA user_version = 1;"
     "CREATE TABLE person (" ROW_COLUMNS ", PRIMARY KEY (party, version)) WITHOUT ROWID;"
     "CREATE TABLE disclosure (reader, party, PRIMARY KEY (reader, party)) WITHOUT ROWID;"
+    "CREATE TABLE name (word, party, PRIMARY KEY (word, party)) WITHOUT ROWID;"
     "CREATE TABLE source (size, modified, sha256, header, people, columns, edition);";
 
 enum statement {
@@ -41,6 +43,10 @@ enum statement {
     GET_VERSIONS,
     GET_LISTED,
     GET_DISCLOSED,
+    GET_NAMED,
+    COUNT_NAMED,
+    ADD_WORD,
+    DELETE_WORDS,
     ADD_SOURCE,
     ADD_VERSION,
     ADD_DISCLOSURE,
@@ -53,6 +59,8 @@ enum statement {
     STATEMENTS,
 };
 
+#define WORD_BEGINS "FROM name WHERE word >= ?1 AND word < ?1 || char(1114111)"
+
 /* The reader '' is everybody. */
 static const char *const SQL[STATEMENTS] = {
     [GET_FORMAT] = "PRAGMA user_version",
@@ -61,6 +69,10 @@ static const char *const SQL[STATEMENTS] = {
     [GET_VERSIONS] = ("SELECT " ROW_COLUMNS " FROM person WHERE party = ? ORDER BY version DESC"),
     [GET_LISTED] = "SELECT party FROM person WHERE line > 0 ORDER BY line",
     [GET_DISCLOSED] = "SELECT party FROM disclosure WHERE reader IN ('', ?)",
+    [GET_NAMED] = ("SELECT party " WORD_BEGINS),
+    [COUNT_NAMED] = ("SELECT count(*) FROM (SELECT 1 " WORD_BEGINS " LIMIT 5000)"),
+    [ADD_WORD] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
+    [DELETE_WORDS] = "DELETE FROM name WHERE party = ?",
     [ADD_SOURCE] = "INSERT INTO source VALUES (?,?,?,?,?,?,?)",
     [ADD_VERSION] =
         "INSERT INTO person VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,0)",
@@ -398,7 +410,47 @@ void index_each_disclosed(struct list_index *index, const char *reader, index_vi
     }
 }
 
+static const char *rarest_word(struct list_index *index, const struct name_words *search)
+{
+    const char *rarest = search->list[0];
+    int least = INT_MAX;
+    for (size_t i = 0; i < search->count && search->count > 1; i++) {
+        sqlite3_stmt *query = prepare(index, COUNT_NAMED);
+        bind_text(query, 1, search->list[i]);
+        while (next_row(index, query)) {
+            if (sqlite3_column_int(query, 0) < least) {
+                least = sqlite3_column_int(query, 0);
+                rarest = search->list[i];
+            }
+        }
+    }
+    return rarest;
+}
+
+void index_search(struct list_index *index, const struct name_words *search, index_searcher *visit,
+                  void *context)
+{
+    require(search->count > 0);
+    const char *word = rarest_word(index, search);
+    sqlite3_stmt *query = prepare(index, GET_NAMED);
+    bind_text(query, 1, word);
+    while (next_row(index, query) && visit(context, column_text(query, 0))) {
+    }
+    sqlite3_reset(query);
+}
+
 /* ---- changes ---- */
+
+static void add_words(struct list_index *index, const struct person *p)
+{
+    const struct name_words words = name_words_of_name(p->cells[PEOPLE_NAME]);
+    for (size_t i = 0; i < words.count; i++) {
+        sqlite3_stmt *insert = prepare(index, ADD_WORD);
+        bind_text(insert, 1, words.list[i]);
+        bind_text(insert, 2, p->cells[PEOPLE_PARTY]);
+        run(index, insert);
+    }
+}
 
 static void disclose(struct list_index *index, const char *party, const char *reader, size_t size)
 {
@@ -449,6 +501,7 @@ static void add_version(struct list_index *index, const struct person *p,
     sqlite3_bind_int64(insert, ROW_LINE + 1, source == NULL ? 0 : (int64_t)p->at.line);
     sqlite3_bind_int64(insert, ROW_EDITION + 1, source == NULL ? 0 : source->edition);
     run(index, insert);
+    add_words(index, p);
 }
 
 static void add_person(struct list_index *index, const struct person *p,
@@ -530,6 +583,7 @@ void index_forget(struct list_index *index, const char *party)
     begin_change(index);
     run_with_text(index, DELETE_VERSIONS, party);
     run_with_text(index, DELETE_DISCLOSURES, party);
+    run_with_text(index, DELETE_WORDS, party);
 }
 
 void index_write(struct list_index *index, const char *path)

@@ -7,6 +7,7 @@
 #define APPS_COMMON_DIRECTORY_LIST_INDEX_H
 
 #include "apps/common/directory/commitment.h"
+#include "apps/common/people/name_words.h"
 #include "base/err.h"
 
 struct list_index;
@@ -77,6 +78,12 @@ void index_each_listed(struct list_index *index, index_visitor *visit, void *con
 /* Those whose column "visible to" names this reader or everybody. */
 void index_each_disclosed(struct list_index *index, const char *reader, index_visitor *visit,
                           void *context);
+
+/* Visits, until the visitor returns false, a superset of those whose name matches the search in any
+ * version. A party may come more than once. */
+typedef bool index_searcher(void *context, const char *party);
+void index_search(struct list_index *index, const struct name_words *search, index_searcher *visit,
+                  void *context);
 
 /* Adds a version for each new or changed person. With a source, they become the listed rows. */
 void index_add(struct list_index *index, const struct people *people,

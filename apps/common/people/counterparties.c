@@ -3,6 +3,7 @@
 #include "clients/core/rows.h"
 #include "proto/methods.h"
 #include "proto/service.h"
+#include "rules/host/row_filter.h"
 #include "rules/model/program.h"
 
 struct bytes counterparties_declared(const struct law *law, size_t index)
@@ -103,6 +104,65 @@ err counterparties_find(struct law *law, struct counterparties_search *search)
             relevant = relevant || holds_parties(t->row->fields[k].type);
         }
         TRY(relevant ? search_table(law, t, search) : err_ok());
+    }
+    return err_ok();
+}
+
+static bool mark_party(void *ctx, const char *party)
+{
+    const bool is_new = json_is_false(json_object_get(ctx, party));
+    if (is_new) {
+        json_object_set_new(ctx, party, json_true());
+    }
+    return is_new;
+}
+
+/* Until a page has one of them: a party's further rows, which may be thousands, are not wanted. */
+static err mark_by_field(struct law *law, const struct table *t, struct bytes field,
+                         json_t *parties, bool *ret_again)
+{
+    struct bytes values[ROW_CONDITION_VALUES_MAX];
+    struct condition where = {.field = field, .test = ROW_ONE_OF, .values = values};
+    const char *party;
+    const json_t *found;
+    json_object_foreach(parties, party, found)
+    {
+        if (json_is_false(found)) {
+            require(where.value_count < ROW_CONDITION_VALUES_MAX);
+            values[where.value_count++] = bytes_text(party);
+        }
+    }
+    struct counterparties_search search = {mark_party, parties, where.value_count};
+    const struct rows_query query = {.request = {.contract = bytes_text(law->name),
+                                                 .place = t->name,
+                                                 .page_size = ROW_CONDITION_VALUES_MAX,
+                                                 .where = &where,
+                                                 .where_count = 1},
+                                     .view = ROWS_VISIBLE};
+    struct rows rows;
+    *ret_again = false;
+    if (search.missing == 0) {
+        return err_ok();
+    }
+    rows_open(&rows, law->session, &query);
+    for (size_t count = 1; !*ret_again && rows_next(&rows); count++) {
+        take_row(&search, t, &rows.row);
+        *ret_again = count % ROW_CONDITION_VALUES_MAX == 0 && search.missing < where.value_count;
+    }
+    const err e = rows_close(&rows);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+err counterparties_among(struct law *law, json_t *parties)
+{
+    const struct rules_program *p = law->programs[0];
+    for (size_t i = 0; i < p->table_count; i++) {
+        const struct table *t = p->tables[i];
+        for (uint32_t k = 0; k < t->row->field_count && !t->uses; k++) {
+            for (bool again = holds_parties(t->row->fields[k].type); again;) {
+                TRY(mark_by_field(law, t, t->row->fields[k].name, parties, &again));
+            }
+        }
     }
     return err_ok();
 }

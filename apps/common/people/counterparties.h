@@ -27,4 +27,8 @@ struct counterparties_search {
  * years of one household's readings cost one or two calls. */
 err counterparties_find(struct law *law, struct counterparties_search *search) ERR_MUST_USE;
 
+/* Sets to true each member of the object, at most 100 parties, that a readable row names. It reads
+ * only rows that name one of them. */
+err counterparties_among(struct law *law, json_t *parties) ERR_MUST_USE;
+
 #endif

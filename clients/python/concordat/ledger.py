@@ -221,10 +221,13 @@ class Ledger:
 
     def rows(self, contract: str, table: str, *keys: object, descending: bool = False,
              from_: object = None, through: object = None, before: object = None,
-             page_size: int = 0, local: bool = False) -> Rows[dict[str, Any]]:
+             where: Mapping[str, object] | None = None, page_size: int = 0,
+             local: bool = False) -> Rows[dict[str, Any]]:
         """The rows that begin with these keys, in their order, fetched page by page.
 
         A bound is the next key, or a tuple of the next keys: from_ <= row <= through, row < before.
+        where: by key or field, a value, a list of values, None for an absent field, or a mapping
+        with the keys ">=", "<=", "<", ">" or "present". The node applies it.
         """
         check_flags(descending=descending, local=local)
         given = {"place": (), "from_place": from_, "through_place": through, "before_place": before}
@@ -234,8 +237,9 @@ class Ledger:
         def name(lookup: Lookup) -> tuple[Schema, Message, dict[str, Any]]:
             schema = lookup.latest(contract)
             found = schema.find("table", table)
-            return schema, found, {field: schema.place(found, (*keys, *more), False)
-                                   for field, more in bounds.items()}
+            places = {field: schema.place(found, (*keys, *more), False)
+                      for field, more in bounds.items()}
+            return schema, found, {**places, "where": schema.conditions(found, where or {})}
 
         schema, found, places = self._schemas.use(name)
         pages = self._pages("Query/Rows", {

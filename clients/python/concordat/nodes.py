@@ -56,7 +56,9 @@ def merge(nodes: list[Node], rows: list[Message]) -> list[Node]:
 def check_revision(node: Node, request: Message, reply: Message) -> None:
     """An older node passes over fields that it does not know, and answers another question."""
     newer = REVISION_1.get(request.DESCRIPTOR.name)
-    if newer and reply.revision < 1 and any(f.number in newer for f, _ in request.ListFields()):
+    needed = (4 if getattr(request, "where", None) else
+              1 if newer and any(f.number in newer for f, _ in request.ListFields()) else 0)
+    if needed and reply.revision < needed:
         text = "its release does not know these filters, ranges or orders"
         raise Failure(text, "UNIMPLEMENTED", refusal("UNIMPLEMENTED", f"node {node.name}: {text}"))
 

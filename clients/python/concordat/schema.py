@@ -204,6 +204,30 @@ class Schema:
             return f"{holder.name}[{','.join(texts)}]" if texts else str(holder.name)
         return json.dumps([holder.name, *texts], ensure_ascii=False, separators=(",", ":"))
 
+    def conditions(self, table: Message, where: Mapping[str, object]) -> list[dict[str, object]]:
+        """For RowsRequest.where."""
+        if not isinstance(where, Mapping):
+            raise self.bad("where", "a mapping from keys and fields to conditions is expected")
+        types = {field.name: field.type for field in (*table.keys, *table.fields)}
+        found: list[dict[str, object]] = []
+        for name, wanted in where.items():
+            if name not in types:
+                raise self.bad(f"where.{name}", f"{table.name} has only {', '.join(types)}")
+            type_ = types[name].item if types[name].kind == LIST else types[name]
+            tests = (wanted if isinstance(wanted, Mapping) else
+                     {"present": False} if wanted is None else {"=": wanted})
+            for sign, value in tests.items():
+                if sign == "present":
+                    found.append({"field": name, "test": "TEST_PRESENT" if value else "TEST_ABSENT"})
+                    continue
+                if sign not in TESTS:
+                    raise self.bad(f"where.{name}", f"{sign} is not among {', '.join(TESTS)}")
+                values = value if sign == "=" and isinstance(value, (list, tuple, set)) else [value]
+                found.append({"field": name, "test": TESTS[sign], "values": [
+                    str(one) if type_.kind == AMOUNT else self._key_text(type_, one, f"where.{name}")
+                    for one in values]})
+        return found
+
     def _key_text(self, type_: Message, value: object, path: str) -> str:
         plain, kind = self.plain(type_, value, path), type_.kind
         if isinstance(plain, bytes):
@@ -232,6 +256,8 @@ class Schema:
         return READERS[type_.kind](value) if type_.kind in READERS else value
 
 
+TESTS = {"=": "TEST_ONE_OF", ">=": "TEST_AT_LEAST", "<=": "TEST_AT_MOST", "<": "TEST_BELOW",
+         ">": "TEST_ABOVE"}
 READERS: dict[int, Callable[[str], object]] = {
     BYTES: bytes.fromhex,
     DATE: lambda text: day_of(to_days(text, "")),

@@ -26,6 +26,7 @@ export {
 } from "./errors.js";
 export type { Json } from "./json.js";
 export type { Listing } from "./listing.js";
+export type { Wanted, Where } from "./conditions.js";
 export type { Args, Event, Options } from "./prepare.js";
 export type { Profile } from "./profile.js";
 export { type ProvedRecord, verifyReceipt } from "./proof/receipt.js";

@@ -2,6 +2,7 @@
 import { type Amount, amountTold } from "./amount.js";
 import { type Abortable, abortable, type Context } from "./context.js";
 import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
+import { conditionsOf, meetsAll, type Where, WHERE_REVISION } from "./conditions.js";
 import type { SchemaField, SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
@@ -37,6 +38,8 @@ export interface RowsOptions extends ListOptions {
   from?: Key | readonly Key[] | undefined;
   through?: Key | readonly Key[] | undefined;
   before?: Key | readonly Key[] | undefined;
+  /** By key or field; all must hold. */
+  where?: Where | undefined;
 }
 
 export interface StatementOptions extends ListOptions {
@@ -137,10 +140,10 @@ export async function* rows(
   options: RowsOptions,
   view: View = {},
 ): AsyncGenerator<Row, void> {
-  checkOptions(options, ["descending", "from", "through", "before", "pageSize", "local", "signal"]);
+  checkOptions(options, ["descending", "from", "through", "before", "where", "pageSize", "local", "signal"]);
   const context = abortable(shared, options);
   const page = paging(options);
-  let { schema, ...places } = await context.schemas.use(contract, async (schemaOf) => {
+  let { schema, table, ...places } = await context.schemas.use(contract, async (schemaOf) => {
     const schema = await schemaOf("latest");
     const checker = new Checker(schema);
     const table = checker.named("table", name, schema.tables);
@@ -151,7 +154,8 @@ export async function* rows(
       options.through,
       options.before,
     ].map((bound) => (bound === undefined ? "" : placeOf(checker, table, keys.concat(bound), 0)));
-    return { schema, place, fromPlace, throughPlace, beforePlace };
+    const where = conditionsOf(checker, table, options.where ?? {});
+    return { schema, table, place, fromPlace, throughPlace, beforePlace, where };
   });
   const descending = options.descending ?? false;
   do {
@@ -166,7 +170,7 @@ export async function* rows(
       }
       if (row === undefined)
         throw new ConcordatError(`${json} fits no schema`, "upgrade the library");
-      yield row;
+      if (reply.revision >= WHERE_REVISION || meetsAll(row, table, places.where)) yield row;
     }
     page.pageToken = reply.nextPageToken;
   } while (page.pageToken.length > 0);

@@ -107,8 +107,9 @@ export class Gateway implements Channel {
     const told: Failure | null = await response.json().catch(() => null);
     const error = { message: `HTTP ${response.status}`, ...told };
     const field = fieldRefusedByGateway(error.message);
-    if (field && Reflect.get(input, field)) {
-      return this.#post(method, { ...input, [field]: false }, session, signal);
+    const value = field && Reflect.get(input, field);
+    if (field && (value === true || value?.length > 0)) {
+      return this.#post(method, { ...input, [field]: value === true ? false : [] }, session, signal);
     }
     throw failure(error, (name) => response.headers.get(name) ?? undefined);
   }

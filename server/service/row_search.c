@@ -1,0 +1,135 @@
+#include "server/service/row_search.h"
+
+#include <string.h>
+
+#include "rules/access/subjects.h"
+#include "server/parts.h"
+
+err row_search_take(struct row_search *s, const struct rows_request *q, struct ledger_place place,
+                    struct errtext *reterr)
+{
+    if (q->where_count > ROW_CONDITIONS_MAX) {
+        return err_fail(reterr, ERR_INVALID, "where: at most %d conditions", ROW_CONDITIONS_MAX);
+    }
+    *s = (struct row_search){.filter.count = q->where_count, .place = place};
+    for (size_t i = 0; i < q->where_count; i++) {
+        const struct condition *c = &q->where[i];
+        s->filter.conditions[i] = (struct row_condition){.field = c->field,
+                                                         .test = (enum row_test)c->test,
+                                                         .texts = c->values,
+                                                         .count = c->value_count};
+    }
+    return err_ok();
+}
+
+err row_search_resume(struct row_search *s, const struct ledger *l, struct errtext *reterr)
+{
+    struct ledger_contract contract;
+    struct buf prefix;
+    if (s->filter.count == 0) {
+        return err_ok();
+    }
+    if (!ledger_contract_find(l, s->place.contract, 0, &contract)) {
+        const int size = (int)(s->place.contract.size < 64 ? s->place.contract.size : 64);
+        return err_fail(reterr, ERR_NOT_FOUND, "contract: '%.*s' is not known", size,
+                        (const char *)s->place.contract.data);
+    }
+    s->program = contract.program;
+    buf_init(&prefix, ROW_BYTES_MAX);
+    const err e = rules_row_prefix(s->program, s->place.place, &prefix, &s->table, reterr);
+    buf_done(&prefix);
+    return e;
+}
+
+/* The index holds texts as JSON writes them, and none that look like amounts or dates. */
+static bool is_indexed(const struct row_condition *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        const struct bytes text = c->texts[i];
+        for (size_t k = 0; k < text.size; k++) {
+            if (text.data[k] < ' ' || text.data[k] >= 0x7f ||
+                strchr("\"\\", text.data[k]) != NULL) {
+                return false;
+            }
+        }
+        if (!party_index_holds(text)) {
+            return false;
+        }
+    }
+    return c->selectivity != ROW_NO_TEXT;
+}
+
+err row_search_begin(struct row_search *s, const struct ledger *l, struct arena *a,
+                     struct errtext *reterr)
+{
+    TRY(row_search_resume(s, l, reterr));
+    if (s->filter.count == 0) {
+        return err_ok();
+    }
+    TRY(row_filter_compile(&s->filter, s->program, s->table, a, reterr));
+    for (size_t i = 0; i < s->filter.count; i++) {
+        const struct row_condition *c = &s->filter.conditions[i];
+        if (is_indexed(c) && (s->indexed == NULL || c->selectivity > s->indexed->selectivity)) {
+            s->indexed = c;
+        }
+    }
+    return err_ok();
+}
+
+bool row_search_matches(const struct row_search *s, struct bytes key, struct bytes row)
+{
+    return s->filter.count == 0 || row_filter_holds(&s->filter, s->program, s->table, key, row);
+}
+
+static struct bytes table_prefix(const struct row_search *s)
+{
+    return rules_declared_find(s->program, rules_program_table(s->program, s->table)->name).prefix;
+}
+
+bool row_search_candidates(const struct row_search *s, struct node *n, const struct kv_range *range,
+                           struct index_matches *matches)
+{
+    bool found = party_index_ready(n);
+    for (size_t i = 0; found && i < s->indexed->count; i++) {
+        found = party_index_rows(n, table_prefix(s), s->indexed->texts[i], range, matches);
+    }
+    return found;
+}
+
+/* In any key or field: the entry also serves searches of the others, and read rights. */
+static bool has_value(const struct row_search *s, const struct bytes *stored, struct bytes value)
+{
+    struct buf json;
+    buf_init(&json, ROW_BYTES_MAX);
+    bool found = failed(rules_key_print(s->program, stored[0], &json)) ||
+                 failed(rules_row_print(s->program, s->table, stored[1], &json)) || json.overflow;
+    struct bytes rest = buf_bytes(&json);
+    for (struct bytes next; !found && party_index_next_value(&rest, &next);) {
+        found = bytes_equal(next, value);
+    }
+    buf_done(&json);
+    return found;
+}
+
+void row_search_drop_stale(const struct row_search *s, struct node *n,
+                           const struct index_matches *matches, const struct ledger_rows *page)
+{
+    const struct bytes owner = rules_program_table(s->program, s->table)->owner;
+    if (s->indexed->selectivity != ROW_WORD || !bytes_equal(owner, s->place.contract)) {
+        return; /* another contract's table may have fields that this one does not print */
+    }
+    size_t row = 0;
+    for (size_t i = 0; i < matches->count && !bytes_equal(matches->keys[i], page->token); i++) {
+        const struct bytes *stored = &page->stored[2 * row];
+        const bool exists = row < page->stored_count && bytes_equal(stored[0], matches->keys[i]);
+        row += exists;
+        if (exists && row_search_matches(s, stored[0], stored[1])) {
+            continue;
+        }
+        for (size_t k = 0; k < s->indexed->count; k++) {
+            if (!exists || !has_value(s, stored, s->indexed->texts[k])) {
+                party_index_drop_row(n, table_prefix(s), s->indexed->texts[k], matches->keys[i]);
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+/* The conditions of a rows query (RowsRequest.where), and the party index's help with them. Loop
+ * thread only. */
+#ifndef SERVER_SERVICE_ROW_SEARCH_H
+#define SERVER_SERVICE_ROW_SEARCH_H
+
+#include "ledger/ledger.h"
+#include "proto/query.h"
+#include "rules/host/row_filter.h"
+#include "server/access/party_index.h"
+
+struct row_search {
+    struct row_filter filter;            /* without conditions, every row matches */
+    const struct row_condition *indexed; /* the one that the index answers best, or NULL */
+    struct ledger_place place;
+    const struct rules_program *program; /* valid in the turn of row_search_resume */
+    size_t table;
+};
+
+/* Takes views of the request. INVALID: too many conditions. */
+err row_search_take(struct row_search *s, const struct rows_request *q, struct ledger_place place,
+                    struct errtext *reterr) ERR_MUST_USE;
+
+/* Checks the conditions against the contract. NOT_FOUND, INVALID. */
+err row_search_begin(struct row_search *s, const struct ledger *l, struct arena *a,
+                     struct errtext *reterr) ERR_MUST_USE;
+
+/* Call it in each turn of the loop before the functions below. */
+err row_search_resume(struct row_search *s, const struct ledger *l,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+bool row_search_matches(const struct row_search *s, struct bytes key, struct bytes row);
+
+/* The first keys of rows that contain, or once contained, a value of `indexed`. False: scan. */
+bool row_search_candidates(const struct row_search *s, struct node *n, const struct kv_range *range,
+                           struct index_matches *matches);
+
+/* Removes the candidates that have lost their word from the index, so that a search for open cases
+ * does not slow down with all that were ever open. `page` holds their rows, read in this turn. */
+void row_search_drop_stale(const struct row_search *s, struct node *n,
+                           const struct index_matches *matches, const struct ledger_rows *page);
+
+#endif
