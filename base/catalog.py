@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 r"""catalog.py WORDS.tsv OUTPUT: checks a translation catalog and writes it as C (.h) or TypeScript.
+An OUTPUT named NAME.LANGUAGE.json gets the texts of that language.
 
 The first line is `key` and the language codes, separated by tabs. Every other line is a key and one
 text per language, or a # comment. All texts of a row have the same {placeholders}.
@@ -86,7 +87,12 @@ def main() -> None:
     source, output = map(Path, sys.argv[1:])
     for_c = output.suffix == ".h"
     languages, rows = read(source, for_c)
-    output.write_text(as_c(rows) if for_c else as_typescript(languages, rows), encoding="utf-8")
+    if output.suffix == ".json":
+        column = languages.index(output.suffixes[-2][1:])
+        text = json.dumps({key: texts[column] for key, texts in rows.items()}, ensure_ascii=False)
+    else:
+        text = as_c(rows) if for_c else as_typescript(languages, rows)
+    output.write_text(text, encoding="utf-8")
 
 
 if __name__ == "__main__":

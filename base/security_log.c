@@ -40,10 +40,13 @@ bool security_log_line(struct security_log *log, enum security_event event,
     char from[FIELD_SIZE];
     char what[FIELD_SIZE];
     char about[FIELD_SIZE];
+    char party[FIELD_SIZE];
+    char key[FIELD_SIZE];
     log->written[event]++;
-    snprintf(ret, SECURITY_LINE_SIZE, "security: %s%s%s%s%s", NAMES[event],
+    snprintf(ret, SECURITY_LINE_SIZE, "security: %s%s%s%s%s%s%s", NAMES[event],
              field(" who=", line.who, who), field(" from=", line.from, from),
-             field(" what=", line.what, what), field(" about=", line.about, about));
+             field(" what=", line.what, what), field(" about=", line.about, about),
+             field(" party=", line.party, party), field(" key=", line.key, key));
     return true;
 }
 

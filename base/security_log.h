@@ -30,9 +30,11 @@ struct security_line {
     struct bytes from;  /* the caller's address */
     struct bytes what;  /* a method, job or action */
     struct bytes about; /* a reason, a contract or a position */
+    struct bytes party; /* whose key was changed */
+    struct bytes key;   /* the beginning of a public key */
 };
 
-enum { SECURITY_LINE_SIZE = 768 };
+enum { SECURITY_LINE_SIZE = 1280 };
 
 /* The line for the caller to log. False: the log is off, or this second's lines are used up. */
 bool security_log_line(struct security_log *log, enum security_event event,

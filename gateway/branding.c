@@ -25,11 +25,11 @@ static const char *logo_path(const struct settings *s)
 json_t *branding_json(const struct settings *s)
 {
     const char *logo = logo_path(s);
-    json_t *all =
-        json_pack("{ss* ss* ss* ss* ss* ss* ss* ss*}", "name", s->institution_name, "logo",
-                  logo == NULL ? NULL : logo + 1, "address", s->institution_address, "phone",
-                  s->institution_phone, "email", s->institution_email, "iban", s->institution_iban,
-                  "privacy", s->institution_privacy, "accessibility", s->institution_accessibility);
+    json_t *all = json_pack("{ss* ss* ss* ss* ss* ss* ss* ss* ss*}", "name", s->institution_name,
+                            "color", s->institution_color, "logo", logo == NULL ? NULL : logo + 1,
+                            "address", s->institution_address, "phone", s->institution_phone,
+                            "email", s->institution_email, "iban", s->institution_iban, "privacy",
+                            s->institution_privacy, "accessibility", s->institution_accessibility);
     if (json_object_size(all) == 0) {
         json_decref(all);
         return NULL;
@@ -44,6 +44,16 @@ static err check_url(const char *key, const char *url, struct errtext *reterr)
                : err_fail(reterr, ERR_INVALID, "%s: give a URL that begins with https://", key);
 }
 
+static err check_color(const char *color, struct errtext *reterr)
+{
+    enum { DIGITS = 6 };
+    return color == NULL || (color[0] == '#' && strlen(color) == 1 + DIGITS &&
+                             strspn(color + 1, "0123456789abcdefABCDEF") == DIGITS)
+               ? err_ok()
+               : err_fail(reterr, ERR_INVALID,
+                          "institution_color: give six hexadecimal digits in quotes: \"#0055a4\"");
+}
+
 err branding_open(const struct settings *s, struct site *site, struct errtext *reterr)
 {
     const char *logo = logo_path(s);
@@ -52,6 +62,7 @@ err branding_open(const struct settings *s, struct site *site, struct errtext *r
     if (problem != NULL) {
         return err_fail(reterr, ERR_INVALID, "institution_iban: %s", problem);
     }
+    TRY(check_color(s->institution_color, reterr));
     TRY(check_url("institution_privacy", s->institution_privacy, reterr));
     TRY(check_url("institution_accessibility", s->institution_accessibility, reterr));
     if (s->institution_logo == NULL) {

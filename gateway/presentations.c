@@ -59,12 +59,13 @@ static err check(json_t *file, struct errtext *reterr)
     json_t *labels = NULL;
     json_t *phrases = NULL;
     json_t *view = NULL;
+    json_t *tasks = NULL;
     json_error_t error;
-    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o}", "match", "events",
+    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o s?o}", "match", "events",
                        &events, "contracts", &contracts, "labels", &labels, "phrases", &phrases,
-                       "view", &view) != 0) {
-        return err_fail(reterr, ERR_INVALID, "%s; the keys are match, labels, phrases and view",
-                        error.text);
+                       "view", &view, "tasks", &tasks) != 0) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s; the keys are match, labels, phrases, view and tasks", error.text);
     }
     if ((events != NULL && contracts != NULL) ||
         !is_name_list(events != NULL ? events : contracts)) {
@@ -73,6 +74,9 @@ static err check(json_t *file, struct errtext *reterr)
     /* The web UI checks the sections, because that needs the contract's schema. */
     if (view != NULL && !json_is_array(view)) {
         return err_fail(reterr, ERR_INVALID, "view: expected a list of sections");
+    }
+    if (tasks != NULL && !json_is_array(tasks)) {
+        return err_fail(reterr, ERR_INVALID, "tasks: expected a list");
     }
     TRY(check_texts("labels", labels, reterr));
     return check_texts("phrases", phrases, reterr);
@@ -140,4 +144,29 @@ err presentations_join(const char *delivered, const char *local, struct buf *out
     return out->overflow ? err_fail(reterr, ERR_LIMIT, "the presentation files exceed %d MiB",
                                     SITE_FILE_BYTES_MAX >> 20)
                          : err_ok();
+}
+
+/* Leaves each key its text in that language, or else the English one that the pages fall back to. */
+static void keep_language(json_t *section, const char *language)
+{
+    for (void *at = json_object_iter(section); at != NULL;
+         at = json_object_iter_next(section, at)) {
+        const json_t *texts = json_object_iter_value(at);
+        const char *kept = json_object_get(texts, language) != NULL ? language : "en";
+        json_object_iter_set_new(section, at,
+                                 json_pack("{sO*}", kept, json_object_get(texts, kept)));
+    }
+}
+
+void presentations_in_language(struct bytes joined, const char *language, struct buf *out)
+{
+    json_t *files = json_loadb((const char *)joined.data, joined.size, 0, NULL);
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        keep_language(json_object_get(json_array_get(files, i), "labels"), language);
+        keep_language(json_object_get(json_array_get(files, i), "phrases"), language);
+    }
+    char *compact = json_dumps(files, JSON_COMPACT);
+    buf_put_text(out, compact != NULL ? compact : "[]");
+    free(compact);
+    json_decref(files);
 }

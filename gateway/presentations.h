@@ -10,4 +10,7 @@
 err presentations_join(const char *delivered, const char *local, struct buf *out,
                        struct errtext *reterr) ERR_MUST_USE;
 
+/* The result of presentations_join without the texts of other languages. */
+void presentations_in_language(struct bytes joined, const char *language, struct buf *out);
+
 #endif

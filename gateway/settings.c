@@ -55,6 +55,9 @@ static const struct config_key KEYS[] = {
      "name in the web UI's header and on invitations; if left out, Concordat"},
     {AT(institution_logo), PATH, false, 0, "logo.svg",
      "logo in the header (SVG, PNG, JPEG or WebP); if left out, Concordat's"},
+    {AT(institution_color), TEXT, false, 0, "\"#0055a4\"",
+     "color of the header, links and buttons, in quotes; the web UI adjusts its lightness for "
+     "contrast. If left out, green"},
     {AT(institution_address), TEXT, false, 0, "1 place de la Mairie, 12250 Roquefort",
      "postal address in the footer; if left out, none"},
     {AT(institution_phone), TEXT, false, 0, "+33 5 36 49 00 00",

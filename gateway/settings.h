@@ -40,7 +40,8 @@ struct settings {
     const char *managers[SETTINGS_LIST_MAX];
     size_t manager_count;
     const char *directory; /* NULL: none, as for the following */
-    const char *institution_name, *institution_logo, *institution_address, *institution_phone;
+    const char *institution_name, *institution_logo, *institution_color, *institution_address,
+        *institution_phone;
     const char *institution_email, *institution_iban, *institution_privacy;
     const char *institution_accessibility;
     uint32_t person_calls_per_s, person_streams;

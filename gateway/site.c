@@ -4,7 +4,6 @@
 #include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <zlib.h>
 
 #include "base/hex.h"
 #include "base/map.h"
@@ -12,8 +11,8 @@
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "gateway/http/gzip.h"
 #include "gateway/http/limits.h"
-#include "gateway/http/web.h"
 #include "gateway/presentations.h"
 
 struct site {
@@ -56,26 +55,6 @@ static void set_tag(struct site_variant *v)
     snprintf(v->tag, sizeof v->tag, "\"%s\"", hex);
 }
 
-/* Kept only if it saves a tenth. */
-static void add_gzip(struct site_file *f)
-{
-    enum { GZIP_WINDOW_BITS = MAX_WBITS + 16 };
-    const uInt size = (uInt)f->identity.content.size;
-    uint8_t *out = mem_new((size_t)size + 1, 1);
-    z_stream z = {.next_in = f->identity.content.data,
-                  .avail_in = size,
-                  .next_out = out,
-                  .avail_out = size - size / 10};
-    if (deflateInit2(&z, Z_DEFAULT_COMPRESSION, Z_DEFLATED, GZIP_WINDOW_BITS, MAX_MEM_LEVEL,
-                     Z_DEFAULT_STRATEGY) == Z_OK &&
-        deflate(&z, Z_FINISH) == Z_STREAM_END) {
-        buf_put(&f->gzip.content, out, z.total_out);
-        set_tag(&f->gzip);
-    }
-    deflateEnd(&z);
-    free(out);
-}
-
 static struct site_file *new_file(struct site *site, const char *name)
 {
     struct site_file *f = mem_new(1, sizeof *f);
@@ -90,7 +69,9 @@ static err finish_file(struct site *site, struct site_file *f, const char *path,
                        struct errtext *reterr)
 {
     set_tag(&f->identity);
-    add_gzip(f);
+    if (gzip_compress(buf_bytes(&f->identity.content), GZIP_SMALL, &f->gzip.content)) {
+        set_tag(&f->gzip);
+    }
     site->size += f->identity.content.size;
     if (site->size > SITE_BYTES_MAX || site->files.count > SITE_FILES_MAX) {
         return err_fail(reterr, ERR_LIMIT, "%s: the pages are over %d MiB, or over %d files", path,
@@ -109,17 +90,28 @@ err site_add(struct site *site, const char *path, const char *name, struct errte
     return finish_file(site, f, path, reterr);
 }
 
-/* A custom site may have a file of that name, and keeps it. */
+/* A custom site may have files of these names, and keeps them. */
 static err add_presentations(struct site *site, const char *folder, const char *local,
                              struct errtext *reterr)
 {
     static const char NAME[] = "/presentations.json";
-    if (site_find(site, bytes_text(NAME)) != NULL) {
-        return err_ok();
+    static const char *const LANGUAGES[] = {"en", "fr", "nl", "de"};
+    if (site_find(site, bytes_text(NAME)) == NULL) {
+        struct site_file *f = new_file(site, NAME);
+        TRY(presentations_join(folder, local, &f->identity.content, reterr));
+        TRY(finish_file(site, f, NAME, reterr));
     }
-    struct site_file *f = new_file(site, NAME);
-    TRY(presentations_join(folder, local, &f->identity.content, reterr));
-    return finish_file(site, f, NAME, reterr);
+    const struct bytes joined = buf_bytes(&site_find(site, bytes_text(NAME))->identity.content);
+    for (size_t i = 0; i < sizeof LANGUAGES / sizeof *LANGUAGES; i++) {
+        char name[sizeof "/presentations.en.json"];
+        (void)snprintf(name, sizeof name, "/presentations.%s.json", LANGUAGES[i]);
+        if (site_find(site, bytes_text(name)) == NULL) {
+            struct site_file *f = new_file(site, name);
+            presentations_in_language(joined, LANGUAGES[i], &f->identity.content);
+            TRY(finish_file(site, f, name, reterr));
+        }
+    }
+    return err_ok();
 }
 
 static err add_all(struct site *site, FTS *walk, size_t root_size, struct errtext *reterr)
@@ -187,23 +179,7 @@ const struct site_file *site_find(const struct site *site, struct bytes path)
     return site == NULL ? NULL : map_get(&site->files, root ? bytes_text("/index.html") : path);
 }
 
-/* "q=0" to "q=0.000" */
-static bool is_zero_weight(struct bytes parameter)
-{
-    return web_text_is(web_text_take(&parameter, '='), "q") &&
-           bytes_has_prefix(bytes_text("0.000"), parameter);
-}
-
 const struct site_variant *site_negotiate(const struct site_file *f, struct bytes accepted)
 {
-    bool gzip = false;
-    for (bool named = false; accepted.size > 0 && !named;) {
-        struct bytes item = web_text_take(&accepted, ',');
-        const struct bytes coding = web_text_take(&item, ';');
-        named = web_text_is(coding, "gzip");
-        if (named || web_text_is(coding, "*")) {
-            gzip = !is_zero_weight(item);
-        }
-    }
-    return gzip && f->gzip.content.size > 0 ? &f->gzip : &f->identity;
+    return gzip_is_accepted(accepted) && f->gzip.content.size > 0 ? &f->gzip : &f->identity;
 }

@@ -70,6 +70,12 @@ static const struct shape_field FIELDS_rows_request[] = {
 };
 SHAPE_DEFINE(rows_request, concordat__v1__rows_request__descriptor);
 
+static const struct shape_field FIELDS_rows_batch_request[] = {
+    F_LIST(rows_batch_request, requests, request_count, &SHAPE_rows_request),
+    F_VALUE(rows_batch_request, local),
+};
+SHAPE_DEFINE(rows_batch_request, concordat__v1__rows_batch_request__descriptor);
+
 static const struct shape_field FIELDS_row[] = {
     F_VALUE(row, json),
 };

@@ -72,6 +72,12 @@ struct rows_request {
     size_t where_count;
 };
 
+struct rows_batch_request {
+    struct rows_request *requests;
+    size_t request_count;
+    bool local;
+};
+
 struct row {
     struct bytes json;
 };

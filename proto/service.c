@@ -119,6 +119,7 @@ static const struct shape_field FIELDS_watch_request[] = {
     F_VALUE(watch_request, effects_offset),
     F_VALUE(watch_request, requests),
     F_VALUE(watch_request, named_effects),
+    F_VALUE(watch_request, omit_effects),
 };
 SHAPE(watch_request, concordat__v1__watch_request__descriptor);
 
@@ -164,9 +165,9 @@ SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 /* ---- query.proto: query.c ---- */
 
 extern const struct shape SHAPE_balance_request, SHAPE_balance_reply, SHAPE_balances_request,
-    SHAPE_balances_reply, SHAPE_rows_request, SHAPE_rows_reply, SHAPE_statement_request,
-    SHAPE_statement_reply, SHAPE_prove_statement_request, SHAPE_prove_statement_reply,
-    SHAPE_trial_balance_request, SHAPE_trial_balance_reply;
+    SHAPE_balances_reply, SHAPE_rows_request, SHAPE_rows_batch_request, SHAPE_rows_reply,
+    SHAPE_statement_request, SHAPE_statement_reply, SHAPE_prove_statement_request,
+    SHAPE_prove_statement_reply, SHAPE_trial_balance_request, SHAPE_trial_balance_reply;
 
 /* ---- contracts.proto ---- */
 

@@ -106,7 +106,7 @@ struct watch_request {
     const struct bytes *contracts, *actions, *accounts, *parties;
     const enum end *ends;
     size_t contract_count, action_count, account_count, party_count, end_count;
-    bool chunks, requests, named_effects;
+    bool chunks, requests, named_effects, omit_effects;
     uint64_t effects_offset;
 };
 
@@ -563,6 +563,7 @@ struct health_check_response {
     X(balance_request)                                                                             \
     X(balance_reply)                                                                               \
     X(rows_request)                                                                                \
+    X(rows_batch_request)                                                                          \
     X(rows_reply)                                                                                  \
     X(statement_request)                                                                           \
     X(get_receipt_request)                                                                         \

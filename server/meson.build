@@ -35,7 +35,7 @@ server_lib = static_library(
     'service/hourly_counts.c', 'service/indexed.c',
     'service/classify.c', 'service/keys.c', 'service/names.c', 'service/operator.c',
     'service/pages.c', 'service/proposals.c', 'service/query.c', 'service/read_scheduler.c',
-    'service/reads.c', 'service/receipts.c', 'service/reflection.c', 'service/row_search.c', 'service/rows.c',
+    'service/reads.c', 'service/receipts.c', 'service/reflection.c', 'service/row_search.c', 'service/rows_batch.c', 'service/rows.c',
     'service/schema.c', 'service/statement.c', 'service/status.c', 'service/timers.c',
     'service/trial_balance.c', 'service/watch.c', 'service/watch_entry.c', 'service/watch_filter.c',
   ),

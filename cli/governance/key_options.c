@@ -51,8 +51,10 @@ err key_options_expiry(struct session *s, uint32_t default_days, struct key_expi
     } else {
         valid = !failed(govern_date(s, "expires", true, &end.seconds));
     }
-    if (!valid || end.seconds <= now.seconds ||
-        end.seconds > now.seconds + (EXPIRY_DAYS_MAX + 2) * INT64_C(86400) ||
+    if (valid && end.seconds <= now.seconds) {
+        return err_fail(&s->why, ERR_INVALID, "--expires: %s is in the past", text);
+    }
+    if (!valid || end.seconds > now.seconds + (EXPIRY_DAYS_MAX + 2) * INT64_C(86400) ||
         civil_time_day((struct civil_time){.seconds = end.seconds - 1}, zone, &day) != NUM_OK) {
         return err_fail(&s->why, ERR_INVALID,
                         "--expires: give days from today (30d), a last day (YYYY-MM-DD) or a time "

@@ -238,18 +238,32 @@ void rules_filter_each_item(struct bytes effects, void *ctx,
     arena_done(&a);
 }
 
+static struct bytes text_of_part(const struct raw *effect, size_t part)
+{
+    const bool is_text = effect->kind == RAW_LIST && part < effect->as.list.count &&
+                         effect->as.list.items[part].kind == RAW_TEXT;
+    return is_text ? effect->as.list.items[part].as.text : bytes_text("");
+}
+
 bool rules_filter_effect_names(struct bytes effects, size_t part, struct bytes text)
 {
     struct arena a;
     struct raw raw;
     arena_init(&a, SEEN_ARENA);
-    bool named = json_parse(effects, &a, &raw) == NULL && raw.kind == RAW_LIST &&
-                 raw.as.list.count == 1 && raw.as.list.items[0].kind == RAW_LIST &&
-                 part < raw.as.list.items[0].as.list.count;
-    if (named) {
-        const struct raw *found = &raw.as.list.items[0].as.list.items[part];
-        named = found->kind == RAW_TEXT && bytes_equal(found->as.text, text);
+    bool named = text.size > 0 && json_parse(effects, &a, &raw) == NULL && raw.kind == RAW_LIST &&
+                 raw.as.list.count > 0;
+    for (size_t i = 0; named && i < raw.as.list.count; i++) {
+        named = bytes_equal(text_of_part(&raw.as.list.items[i], part), text);
     }
     arena_done(&a);
     return named;
+}
+
+struct bytes rules_filter_effect_text(struct bytes effects, size_t index, size_t part,
+                                      struct arena *a)
+{
+    struct raw raw;
+    const bool exists =
+        json_parse(effects, a, &raw) == NULL && raw.kind == RAW_LIST && index < raw.as.list.count;
+    return exists ? text_of_part(&raw.as.list.items[index], part) : bytes_text("");
 }

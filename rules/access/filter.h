@@ -50,7 +50,11 @@ bool rules_filter_allows_event(const struct rules_book *b, size_t event,
 size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
                             const struct rules_reader *who, struct buf *ret);
 
-/* Whether that part of an effect alone is this text; for the ledger's own decisions. */
+/* Whether that part of every effect is this text; for the ledger's own decisions. */
 bool rules_filter_effect_names(struct bytes effects, size_t part, struct bytes text);
+
+/* A text of the ledger's own effect of that index, in the arena; empty if there is none. */
+struct bytes rules_filter_effect_text(struct bytes effects, size_t index, size_t part,
+                                      struct arena *a);
 
 #endif

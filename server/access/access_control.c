@@ -276,6 +276,19 @@ bool sight_decision(const struct sight *s, struct bytes contract, struct bytes a
            sight_granted(s, contract, bytes_text(GRANT_WHOLE));
 }
 
+bool sight_cosigner(const struct sight *s, struct bytes contract, struct bytes action)
+{
+    struct contract_view a;
+    const struct rules_event_facts *event =
+        view_open(s, contract, &a) ? rules_program_event_find(a.contract.program, action) : NULL;
+    for (size_t i = 0; event != NULL && event->signer_count > 1 && i < event->signer_count; i++) {
+        if (sight_owns(s, event->signers[i])) {
+            return sight_decision(s, contract, action);
+        }
+    }
+    return false;
+}
+
 bool sight_trace(const struct sight *s, struct bytes contract, struct bytes action)
 {
     return sight_open(s) ? is_home(s) : sight_decision(s, contract, action);

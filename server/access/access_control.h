@@ -94,6 +94,9 @@ bool sight_family(const struct sight *s, struct bytes contract, struct bytes fam
 /* Whether it sees a whole decision: its outcome, effects and trace. */
 bool sight_decision(const struct sight *s, struct bytes contract, struct bytes action);
 
+/* The event names the reader among several signers, and she reads its decisions in full. */
+bool sight_cosigner(const struct sight *s, struct bytes contract, struct bytes action);
+
 /* Whether it may have the trace, which tells what the request said. With open books that is for
  * the institution of this node. */
 bool sight_trace(const struct sight *s, struct bytes contract, struct bytes action);

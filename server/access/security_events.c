@@ -2,8 +2,11 @@
 
 #include <stdio.h>
 
+#include "base/hex.h"
 #include "base/log.h"
+#include "ledger/query/pages.h"
 #include "ledger/state/contracts.h"
+#include "rules/access/filter.h"
 #include "server/parts.h"
 
 enum { IDENTITY_TEXT_SIZE = 2 * NAME_BYTES_MAX + 2 };
@@ -35,12 +38,24 @@ static bool is_service(const struct grpc_call *call, struct bytes party)
     return config_is_service_party(&n->config, party);
 }
 
-void security_note_session(const struct grpc_call *call, enum security_event event,
-                           struct bytes party, enum reason reason)
+/* Eight characters, as `key list` and the web UI begin a key. */
+static struct bytes key_mark(const uint8_t *key, char text[SIGN_PUBLIC_TEXT_SIZE])
 {
+    sign_public_print(key, text);
+    return bytes_of(text + strlen("ed25519:"), 8);
+}
+
+void security_note_session(const struct grpc_call *call, enum security_event event,
+                           struct bytes party, const uint8_t *key, enum reason reason)
+{
+    char text[SIGN_PUBLIC_TEXT_SIZE];
     if (event == SECURITY_SIGN_IN_FAILED || !is_service(call, party)) {
         const char *about = reason == REASON_NONE ? "" : reason_name(reason);
-        write_line(call, event, (struct security_line){.who = party, .about = bytes_text(about)});
+        write_line(
+            call, event,
+            (struct security_line){.who = party,
+                                   .about = bytes_text(about),
+                                   .key = key != NULL ? key_mark(key, text) : bytes_text("")});
     }
 }
 
@@ -80,17 +95,47 @@ static bool changes_keys(const struct ledger_outcome *o)
     return false;
 }
 
+/* One line for each effect, which is [action, clause, 0, party, institution, key, ...]. */
+static void note_key_change(const struct grpc_call *call, struct bytes party,
+                            const struct ledger_outcome *o)
+{
+    enum { ACTION = 0, PARTY = 3, KEY = 5 };
+    const struct node *n = grpc_call_server_ctx(call);
+    const struct ledger_records_query query = {.from = o->position, .limit = 1};
+    struct ledger_records found;
+    struct errtext why;
+    struct arena a;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    const bool is_read =
+        !failed(ledger_query_records(n->ledger, &query, &a, &found, &why)) && found.count == 1;
+    const struct bytes effects = is_read ? found.records[0].effects_json : bytes_text("[]");
+    const char *position = arena_printf(&a, "%llu", (unsigned long long)o->position);
+    for (size_t i = 0;; i++) {
+        uint8_t key[SIGN_PUBLIC_SIZE];
+        char text[SIGN_PUBLIC_TEXT_SIZE];
+        const struct bytes action = rules_filter_effect_text(effects, i, ACTION, &a);
+        if (action.size == 0 && i > 0) {
+            break;
+        }
+        const bool has_key =
+            !failed(hex_decode(rules_filter_effect_text(effects, i, KEY, &a), key, sizeof key));
+        write_line(call, SECURITY_KEY_CHANGE,
+                   (struct security_line){.who = party,
+                                          .what = action.size > 0 ? action : o->action,
+                                          .about = bytes_text(position),
+                                          .party = rules_filter_effect_text(effects, i, PARTY, &a),
+                                          .key = has_key ? key_mark(key, text) : bytes_text("")});
+    }
+    arena_done(&a);
+}
+
 void security_note_request(const struct grpc_call *call, struct bytes party,
                            const struct ledger_answer *answer)
 {
-    for (size_t i = 0; i < answer->outcome_count; i++) {
-        const struct ledger_outcome *o = &answer->outcomes[i];
-        char position[sizeof "18446744073709551615"];
-        if (changes_keys(o)) {
-            snprintf(position, sizeof position, "%llu", (unsigned long long)o->position);
-            write_line(call, SECURITY_KEY_CHANGE,
-                       (struct security_line){
-                           .who = party, .what = o->action, .about = bytes_text(position)});
+    const struct node *n = grpc_call_server_ctx(call);
+    for (size_t i = 0; n->config.security_log_per_s > 0 && i < answer->outcome_count; i++) {
+        if (changes_keys(&answer->outcomes[i])) {
+            note_key_change(call, party, &answer->outcomes[i]);
         }
     }
 }

@@ -14,7 +14,7 @@ void security_events_second(struct node *n);
 
 /* A sign-in, its failure or a sign-out of that party. `reason` is NONE unless it failed. */
 void security_note_session(const struct grpc_call *call, enum security_event event,
-                           struct bytes party, enum reason reason);
+                           struct bytes party, const uint8_t *key, enum reason reason);
 
 /* Any refused call; only a denial is logged. */
 void security_note_refusal(const struct grpc_call *call, enum reason reason);

@@ -26,6 +26,7 @@ static const struct {
     {METHOD_BALANCES, PERSON | AUDITOR},
     {METHOD_STATEMENT, PERSON | AUDITOR},
     {METHOD_ROWS, PERSON | AUDITOR},
+    {METHOD_ROWS_BATCH, PERSON | AUDITOR},
     {METHOD_PROVE_STATEMENT, PERSON | AUDITOR},
     {METHOD_WATCH, PERSON | AUDITOR},
     {METHOD_EXPLAIN, PERSON | AUDITOR},
@@ -44,6 +45,7 @@ static const struct {
     {METHOD_LIST_CONTRACTS, PERSON | AUDITOR},
     {METHOD_GET_CONTRACT, PERSON | AUDITOR},
     {METHOD_SCHEMA, PERSON | AUDITOR | INVITATION},
+    {METHOD_SCHEMAS, PERSON | AUDITOR},
     {METHOD_MEASURES, PERSON | AUDITOR},
     {METHOD_LIST_PROPOSALS, PERSON | AUDITOR},
     {METHOD_STATUS, PERSON | AUDITOR | INVITATION},
@@ -353,7 +355,7 @@ void sessions_open_call(struct grpc_call *call, struct bytes message)
         if (no.reason == REASON_NONE || reason_is_denial(no.reason)) {
             security_note_session(
                 call, no.reason == REASON_NONE ? SECURITY_SIGN_IN : SECURITY_SIGN_IN_FAILED,
-                q->party, no.reason);
+                q->party, q->public_key, no.reason);
         }
     }
     arena_done(&a);
@@ -381,7 +383,7 @@ void sessions_close_call(struct grpc_call *call, struct bytes message)
     uint64_t *closed_ns = mem_new(1, sizeof *closed_ns);
     *closed_ns = loop_now_ns(n->loop);
     free(map_put(&n->sessions.closed, closed_key(&p, key), closed_ns));
-    security_note_session(call, SECURITY_SIGN_OUT, bytes_text(p.party), REASON_NONE);
+    security_note_session(call, SECURITY_SIGN_OUT, bytes_text(p.party), NULL, REASON_NONE);
     grpc_call_reply(call, bytes_text(""));
 }
 

@@ -178,6 +178,18 @@ static bool is_joint(const struct body *body)
     return body->event_count > 0;
 }
 
+/* One of the parties that must sign it. She reads all that its events touch, so a dry run in the
+ * others' names tells her nothing new. */
+static bool is_cosigner(const struct decide *d, const struct body *body)
+{
+    for (size_t i = 0; i < body->event_count; i++) {
+        if (!sight_cosigner(&d->who, body->events[i].contract, body->events[i].action)) {
+            return false;
+        }
+    }
+    return body->event_count > 0;
+}
+
 /* Whoever tries a request as another party learns what that party has. */
 static void permit_simulate(struct decide *d, struct refusal *no)
 {
@@ -199,6 +211,10 @@ static void permit_simulate(struct decide *d, struct refusal *no)
         return;
     }
     if (is_joint(&body)) {
+        return;
+    }
+    if (is_cosigner(d, &body)) {
+        note_named(d, &body);
         return;
     }
     if (body.event_count > 0) {

@@ -383,6 +383,7 @@ static const struct query_kind *find_kind(const char *path)
 {
     const struct query_kind *kind = kind_in(KINDS, sizeof KINDS / sizeof *KINDS, path);
     kind = kind == NULL ? kind_in(&ROWS_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&ROWS_BATCH_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&BALANCES_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&TRIAL_BALANCE_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
@@ -398,6 +399,7 @@ static const struct query_kind *find_kind(const char *path)
     kind = kind == NULL ? kind_in(&KEYS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&PARTIES_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&SCHEMA_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&SCHEMAS_KIND, 1, path) : kind;
     if (kind != NULL) {
         return kind;
     }

@@ -89,8 +89,9 @@ err query_answer(const struct node *n, const struct ledger_request_id *request, 
 extern const struct query_kind RECEIPT_KINDS[];
 extern const size_t RECEIPT_KIND_COUNT;
 
-/* Those of balances.c, rows.c, statement.c and timers.c. */
-extern const struct query_kind BALANCES_KIND, ROWS_KIND, STATEMENT_KIND, TIMERS_KIND;
+/* Those of balances.c, rows.c, rows_batch.c, statement.c and timers.c. */
+extern const struct query_kind BALANCES_KIND, ROWS_KIND, ROWS_BATCH_KIND, STATEMENT_KIND,
+    TIMERS_KIND;
 
 /* Those of proposals.c and backtest.c. */
 extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
@@ -104,8 +105,8 @@ extern const struct query_kind CHARTER_KIND;
 /* Those of keys.c, names.c and classify.c. */
 extern const struct query_kind KEYS_KIND, PARTIES_KIND, CHECK_NAMES_KIND, CLASSIFY_KIND;
 
-/* That of schema.c. */
-extern const struct query_kind SCHEMA_KIND;
+/* Those of schema.c. */
+extern const struct query_kind SCHEMA_KIND, SCHEMAS_KIND;
 
 /* That of erasure.c. */
 extern const struct query_kind ERASURE_KIND;

@@ -1,12 +1,16 @@
-/* Contracts.Schema: which version is meant, and for which days it holds. */
+/* Contracts.Schema and Schemas: which version is meant, and for which days it holds. */
 #include "ledger/query/schema.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/level.h"
+#include "proto/wire.h"
 #include "rules/model/civil.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 
+enum { SCHEMAS_PAGE_MAX = 32, SCHEMAS_FIELD = 1, NEXT_PAGE_TOKEN_FIELD = 2 };
+
 QUERY_DECODE(schema_request)
+QUERY_DECODE(list_contracts_request)
 
 /* The versions of one contract, ascending. */
 struct versions {
@@ -139,3 +143,38 @@ const struct query_kind SCHEMA_KIND = {.path = METHOD_SCHEMA,
                                        .decode = decode_schema_request,
                                        .permit = query_everybody,
                                        .serve = serve};
+
+static err serve_all(struct node *n, const void *request, struct arena *a, struct buf *reply,
+                     struct refusal *no, struct errtext *reterr)
+{
+    const struct list_contracts_request *q = request;
+    size_t versions = 0;
+    size_t count = 0;
+    const struct ledger_contract *all = ledger_contracts(n->ledger, a, &versions);
+    struct bytes *names = arena_new(a, versions + 1, sizeof *names);
+    for (size_t i = 0; i < versions; i++) {
+        if (count == 0 || !bytes_equal(names[count - 1], all[i].name)) {
+            names[count++] = all[i].name;
+        }
+    }
+    const bool fits = q->page_size > 0 && q->page_size < SCHEMAS_PAGE_MAX;
+    struct query_page page =
+        query_page_of(q->page_token, fits ? q->page_size : SCHEMAS_PAGE_MAX, count);
+    err e = err_ok();
+    for (size_t i = 0; i < page.count && !failed(e) && no->reason == REASON_NONE; i++) {
+        const struct schema_request one = {.contract = names[page.from + i]};
+        const size_t begun = wire_begin(reply, SCHEMAS_FIELD);
+        e = serve(n, &one, a, reply, no, reterr);
+        wire_end(reply, begun);
+    }
+    if (page.next.size > 0) {
+        wire_put_bytes(reply, NEXT_PAGE_TOKEN_FIELD, buf_bytes(&page.next));
+    }
+    buf_done(&page.next);
+    return e;
+}
+
+const struct query_kind SCHEMAS_KIND = {.path = METHOD_SCHEMAS,
+                                        .decode = decode_list_contracts_request,
+                                        .permit = query_everybody,
+                                        .serve = serve_all};

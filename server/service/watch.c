@@ -37,7 +37,7 @@ struct watcher {
     bool has_digest; /* of the record before `told` */
     uint8_t digest[32];
     bool sifted, contracts_sifted; /* since the last message */
-    bool chunks, requests, named_effects;
+    bool chunks, requests, named_effects, omit_effects;
     struct origin_cursor origins; /* released after each page */
     uint64_t offset; /* bytes of the next entry's effects that the caller has */
     struct sight who;
@@ -101,6 +101,9 @@ static err complete_entry(struct watcher *w, const struct ledger_record *r, bool
     }
     *ret_wanted = matches && (readable || (origin != NULL &&
                                            sight_owns(&w->who, origin->envelope->body.on_behalf)));
+    if (w->omit_effects) {
+        entry->effects = bytes_text("[]");
+    }
     if (*ret_wanted && origin != NULL) {
         watch_entry_add_request(entry, &w->who, origin, a);
     }
@@ -443,6 +446,7 @@ static err watcher_read(struct watcher *w, struct bytes message, struct arena *a
     w->chunks = q->chunks;
     w->requests = q->requests;
     w->named_effects = q->named_effects;
+    w->omit_effects = q->omit_effects;
     w->offset = q->chunks ? q->effects_offset : 0;
     w->until = q->until_now ? ledger_head(ledger).position : UINT64_MAX;
     w->doubts = w->has_digest = q->digest.size > 0 && q->from_position > 0;

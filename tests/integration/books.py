@@ -25,7 +25,7 @@ except ImportError as skip:
 PAY, CARE = "transfer.roquefort", "care.office"
 ROLES = ("ville/client", "ville/officer", "energie/client", "energie/officer", "social/client")
 SERVICES = ("archive", "contracts", "ledger", "operator", "persons", "proposals", "query")
-OPEN = ("Archive/Erasure", "Contracts/Schema",
+OPEN = ("Archive/Erasure", "Contracts/Schema", "Contracts/Schemas",
         "Archive/Genesis", "Archive/Heads", "Contracts/List", "Contracts/Get", "Contracts/Measures",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
@@ -148,6 +148,7 @@ def table(paid, noted):
         ("Query/ProveStatement", {"account": by_keys}, b"", "xx---"),
         ("Query/ProveStatement", wallet, b"", "xx---"),
         ("Query/Rows", {"contract": CARE, "place": "status"}, b"anna", "xx--x"),
+        ("Query/RowsBatch", {"requests": [{"contract": CARE, "place": "status"}]}, b"anna", "xx--x"),
         ("Query/Rows", {"contract": CARE, "place": "status", "descending": True,
                         "through_place": "status[anna.jansen]"}, b"anna", "xx--x"),
         ("Query/TrialBalance", {}, b"wallet", "xx---"),

@@ -4,6 +4,7 @@ import base64
 import datetime
 import hashlib
 import json
+import re
 import os
 import re
 import time
@@ -73,7 +74,13 @@ def invitation(town):
           "a repeated exchange returns its first outcome")
     again = change(town, "mia", code, key=public(thief), purpose="browser")
     equal(mia.ask("Ledger/Submit", envelope=again, wait=1), "KEY_REVOKED", "a second one fails")
-    check("key-change who=mia" in town.bench.log("ville"), "the security log has the change")
+    logged = re.findall(r"key-change who=mia \S+ what=(\w+) about=\d+ party=mia key=(\S+)",
+                        town.bench.log("ville"))
+    equal(logged, [("key_revoke", b64(public(code))[:8]), ("key_add", b64(public(phone))[:8])],
+          "the security log names both keys")
+    for name, reader in ("she", mia), ("her institution", town.certified("ville", "ville", "client")):
+        entries = reader.ask("Ledger/Watch", until_now=True, actions=["key_change"])
+        equal(len(entries), 1, f"{name} reads the record, which has two effects")
 
     named = change(town, "mia", phone, key=public(thief), purpose="browser", label="Daan has care")
     equal(mia.ask("Ledger/Submit", envelope=named, wait=1), "CHANGE_REFUSED", "no text is recorded")

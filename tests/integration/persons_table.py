@@ -12,7 +12,7 @@ from persons_town import MEALS, NODES, PAY, Reader
 REFUSALS = ("DENIED", "OTHERS_DATA")
 FOR_ALL = {"Ledger/GetPolicy": {}, "Ledger/GetConsistency": {"old_size": 1}, "Archive/Genesis": {},
            "Archive/Heads": {}, "Contracts/List": {}, "Contracts/Get": {"name": PAY},
-           "Contracts/Schema": {"contract": PAY},
+           "Contracts/Schema": {"contract": PAY}, "Contracts/Schemas": {},
            "Contracts/Measures": {}, "Proposals/List": {}, "Operator/Status": {},
            "Operator/Nodes": {}, "Operator/Institutions": {}, "Operator/Charter": {}}
 
@@ -38,6 +38,9 @@ def reads(paid, given, diet):
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no nuts", "-xxx---"
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no milk", "-00H---"
     yield "Query/Rows", {"contract": MEALS, "place": "meeting"}, "keyless", "---h---"
+    diets = {"requests": [{"contract": MEALS, "place": "diet"}]}
+    yield "Query/RowsBatch", diets, "no nuts", "-xxx---"
+    yield "Query/RowsBatch", diets, "no milk", "-00H---"
     for secret, letters in (("no nuts", "-xxx0--"), ("no milk", "-00H0--"), ("4813.00", "-0xxx--")):
         yield "Ledger/Watch", {"until_now": True}, secret, letters
     for call in ("Contracts/Explain", "Ledger/GetOutcome", "Ledger/GetReceipt"):

@@ -75,11 +75,15 @@ def node_log(town):
               "ville.officer", "--node", "social")
     eva.start("Persons/Close")
     lines = security_lines(bench.log("social"))[before:]
+    keys = {name: open(bench.lab.path("mia.key.pub")).read().split("ed25519:")[1][:8]
+            if name == "mia" else base64.b64encode(Reader(town, "social").signed(name)["public_key"]).decode()[:8]
+            for name in ("eva", "tom", "mia")}
     equal([re.sub(r"about=\d+", "about=POSITION", line) for line in lines], [
-        "sign-in who=eva",
-        "sign-in-failed who=lea about=UNKNOWN_KEY",
+        f"sign-in who=eva key={keys['eva']}",
+        f"sign-in-failed who=lea about=UNKNOWN_KEY key={keys['tom']}",
         "denied who=eva what=/concordat.v1.Query/Balance about=OTHERS_DATA",
-        "key-change who=ledger.ville.officer what=party_add about=POSITION",
+        "key-change who=ledger.ville.officer what=party_add about=POSITION party=mia "
+        f"key={keys['mia']}",
         "sign-out who=eva"], "the node logs one line for each event")
     check(eva.session not in bench.log("social"), "but no session")
 

@@ -259,6 +259,8 @@ def cases(tools, request, position, erased):
         "Query/ProveStatement": {"account": account, "toPosition": position},
         "Query/Balances": {"accounts": [account, {"contract": "none"}], "partial": True},
         "Query/Rows": {"contract": CONTRACT, "place": "note"},
+        "Query/RowsBatch": {"requests": [{"contract": CONTRACT, "place": "note"}, {}]},
+        "Contracts/Schemas": {},
         "Query/TrialBalance": {"pageSize": 5}, "Query/Timers": {},
         "Contracts/List": {}, "Contracts/Get": {"name": CONTRACT}, "Contracts/Measures": {},
         "Contracts/Schema": {"contract": "ledger"},

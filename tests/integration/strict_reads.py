@@ -107,6 +107,7 @@ def attempts(d, claimed, request_id):
           for contract in (CARE, DOCUMENTS, REGISTERS, MANDATES)
           for table in d.clerk.ask("Contracts/Schema", contract=contract).tables),
         ("Query/Rows", {"contract": CARE, "place": "status"}),
+        ("Query/RowsBatch", {"requests": [{"contract": CARE, "place": "status"}] * 2}),
         ("Query/Rows", {"contract": REGISTERS, "place": f"status[{KID}]", "descending": True}),
         ("Query/Balances", {"accounts": [AVAIL], "partial": True}),
         ("Ledger/Watch", {"until_now": True, "requests": True, "named_effects": True}),
@@ -120,7 +121,8 @@ def attempts(d, claimed, request_id):
         ("Operator/Transfer", {"node": 99}), ("Operator/Status", {"hours": True}),
         *((call, {}) for call in (
             "Query/Timers", "Query/TrialBalance", "Archive/Genesis", "Archive/Heads",
-            "Contracts/List", "Contracts/Measures", "Ledger/GetConsistency", "Ledger/GetPolicy",
+            "Contracts/List", "Contracts/Measures", "Contracts/Schemas",
+            "Ledger/GetConsistency", "Ledger/GetPolicy",
             "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Persons/Challenge",
             "Persons/Open", "Persons/Close", "Persons/Looks", "Proposals/List")),
     ]

@@ -37,7 +37,7 @@ async function sign(page, review) {
   await page.press("forms.check");
   await page.sees("forms.would_pass");
   await review?.();
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("forms.accepted");
 }
 
@@ -203,7 +203,7 @@ async function cancel(stage, page) {
   await page.press("community.tab.adjustments");
   await page.press(page.getByRole("button", { name: /^Cancel.*Hardship/ }));
   await page.sees("Now: owes €34.80. Afterwards: owes €40.80.");
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("forms.accepted");
   await expect(page.getByRole("row", { name: /Hardship/ })).toHaveCount(0);
 

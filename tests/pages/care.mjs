@@ -80,7 +80,7 @@ async function shows(page, amounts) {
 
 /** Signs what is under review; the receipt must be that of this event, with this end. */
 async function sign(page, action, end = "accepted") {
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees(`forms.${end}`);
   const { outcome } = await ledger.explain(await receipt(page));
   assert.deepEqual([outcome.action, outcome.end], [action, end]);
@@ -212,7 +212,7 @@ async function cut(page) {
   await again([page], () => enterClaim(page, [40, 5], lines));
   await page.sees("forms.would_pass");
   await stage.withoutLeader(async () => {
-    await page.press("forms.sign");
+    await page.press("confirm");
     await receipt(page);
   });
   await stage.audit(page, "care-filed");

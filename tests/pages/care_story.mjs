@@ -48,12 +48,15 @@ async function look(page, name) {
   await step(stage, page, `care-${name}`);
 }
 
-const home = (page) => (page.url().endsWith("#/") ? page.reload() : page.go("#/"));
+async function home(page) {
+  await page.go("#/");
+  await page.openService();
+}
 
 async function sign(page, name) {
   await page.sees("forms.would_pass");
   await look(page, `${name}-review`);
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("forms.accepted");
 }
 
@@ -215,9 +218,9 @@ async function refusedInPart(bram, mother, father) {
   await expect(bram.control("care:event.object")).toHaveCount(0);
   await look(bram, "13-why");
 
-  await home(father);
-  await father.sees("care.todo.refused", { amount: euros(90) });
-  await father.press("care.read");
+  await father.go("#/");
+  await father.press(father.getByRole("link", { name: euros(90) }));
+  await father.sees("care.status.approved_cut");
   await father.sees("care.payout.due", { amount: euros(120) });
   await look(father, "14-letter");
   await father.press("care:event.object");
@@ -441,8 +444,9 @@ async function corrections(officers, mother) {
   await first.press("forms.check");
   await first.press(first.getByRole("button", { name: first.t("care:event.decline_report") }));
   await first.sees("forms.accepted");
-  await home(mother);
+  await mother.go("#/");
   await mother.sees("care.news.declined", { period: later });
+  await home(mother);
   await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
   await mother.sees("Alle zaterdagen kloppen");
   await look(mother, "36-declined");
@@ -520,7 +524,7 @@ async function budgets(office, parents) {
   const list = [columns.map((key) => office.t(key)).join(";"), `B-1043;${DAAN};Wmo;1.200,50;15-1-2040;15-1-2041`];
   await office.upload(office.locator("input[type=file]"), stage.scratch("budgetten.csv", list.join("\r\n")));
   await office.press("forms.check");
-  await office.press("forms.sign");
+  await office.press("confirm");
   await office.sees("community.recorded");
   await look(office, "25-import");
   await office.press("shell.back");

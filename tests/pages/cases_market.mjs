@@ -21,7 +21,7 @@ export async function placeOrders(stage, page, operator) {
   await page.press("forms.check");
   await page.sees("forms.no_funds"); // 50 EUR cover only two of the four
   await page.control("forms.change").and(page.locator(".primary")).waitFor();
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("forms.rejected");
   await page.sees("forms.no_funds");
   await page.reload();
@@ -75,17 +75,17 @@ export async function settle(stage, page, operator) {
   await purchases.filter({ hasText: /3\skWh0,10\s€\/kWh0,30\s€$/ }).waitFor();
   assert.equal(await earned(), "0.00 EUR");
 
-  await operator.press("cases.title");
+  await operator.press("home.title");
   await operator.sees("market:view.held.attention");
   await step(stage, operator, "market-operator");
-  await operator.press(operator.locator(".cases-tasks a").first());
+  await operator.press(operator.locator(".tasks a").first());
   await operator.press("market:event.import-readings");
   const readings = `ts,point,wh\n${slots[5]},canal.m2,2500\n${slots[6]},canal.m2,7000\n`;
   await operator.upload("market:arg.import-readings.meter", stage.scratch("releves.csv", readings));
   await operator.press("forms.check");
   await operator.sees("cases.job.rows", { count: 2 });
   await step(stage, operator, "market-readings");
-  await operator.press("forms.sign");
+  await operator.press("confirm");
   await operator.sees("community.recorded", { count: 2, all: 2 });
   // Half of 5 kWh at 0.10, and all of 5 kWh at 0.11. She bought three fifths of the missing half.
   assert.equal(await earned(), "0.80 EUR");

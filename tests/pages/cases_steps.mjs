@@ -10,7 +10,7 @@ export const rowsOf = (page, title) =>
 /** From an action's review back to the page that offered it. */
 export async function signAndReturn(page) {
   await page.sees("forms.would_pass");
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("forms.accepted");
   await page.press("shell.back");
 }
@@ -20,14 +20,18 @@ export async function submit(page) {
   await signAndReturn(page);
 }
 
-/** Signs the reviewed request; `party` opens its link in her own browser and completes it. */
+/** Signs the reviewed request; `party` finds it on her home page and completes it. */
 export async function cosign(stage, page, party, name) {
   await page.press("cosign.sign");
-  const at = new URL(await page.control("cosign.status").getAttribute("href")).hash;
-  const second = await stage.signIn(party, { lang: page.lang, at });
-  await second.control("forms.sign").waitFor();
+  await page.sees("cosign.asked");
+  const second = await stage.signIn(party, { lang: page.lang, at: "#/" });
+  await second.press(second.locator('.tasks a[href^="#/sign/waiting/"]'));
+  await second.sees("forms.would_pass");
   await step(stage, second, name);
-  await second.press("forms.sign");
+  await second.press("confirm");
   await second.locator("[data-receipt]").waitFor();
+  await second.go("#/");
+  await second.locator(".tasks").first().waitFor();
+  await second.locator('.tasks a[href^="#/sign/waiting/"]').waitFor({ state: "detached" });
   await second.close();
 }

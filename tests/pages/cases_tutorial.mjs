@@ -16,11 +16,11 @@ async function longList(stage, office) {
   const ledger = await stage.ledger("office.village");
   const admit = (_, at) => ({ contract: CONTRACT, event: "admit", args: { who: `v${1000 + at}` } });
   await (await ledger.prepareMany(Array.from({ length: 1200 }, admit))).send();
-  await office.press("cases.more");
+  await office.press("list.more");
   await office.sees("v1058");
   await expect(office.locator("tbody tr")).toHaveCount(60);
-  await office.enter("cases.search.in", "V2199");
-  await office.press("cases.search");
+  await office.enter("list.search.in", "V2199");
+  await office.press("list.search");
   await office.sees("v2199");
   await expect(office.locator("tbody tr")).toHaveCount(1);
   stage.ok("a long list is paged, and searched to its end");
@@ -28,7 +28,7 @@ async function longList(stage, office) {
 
 async function withView(page, view) {
   const json = [{ name: "purse", local: true, match: { contracts: [CONTRACT] }, view }];
-  await page.route("**/presentations.json", (route) => route.fulfill({ json }), { times: 1 });
+  await page.route("**/presentations.*.json", (route) => route.fulfill({ json }), { times: 1 });
   await page.reload();
 }
 
@@ -77,7 +77,7 @@ export async function ownContract(stage) {
   await office.enter("arg.who", "ann");
   await submit(office);
   const ann = await stage.signIn("ann");
-  await ann.sees("cases.attention.none");
+  await ann.sees("home.nothing");
   await expect(ann.locator("main a"), "she has nothing to do yet").toHaveCount(0);
   await office.press(link(office, "Pay in"));
   await office.enter("arg.amount", "12");
@@ -85,7 +85,7 @@ export async function ownContract(stage) {
   await office.press(link(office, "Ask"));
   await signAndReturn(office);
   await ann.sees("€12.00");
-  await ann.sees("cases.due");
+  await ann.sees("home.due");
   await stage.audit(ann, "tutorial-member");
   await ann.press(link(ann, "Yes, I stay"));
   await signAndReturn(ann);

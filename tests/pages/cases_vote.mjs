@@ -32,7 +32,7 @@ export async function putMotion(stage, clerk, keeper) {
   await keeper.press("community.mapping.confirm");
   await keeper.sees("cases.job.rows", { count: 2 });
   await step(stage, keeper, "vote-import");
-  await keeper.press("forms.sign");
+  await keeper.press("confirm");
   await keeper.sees("community.recorded", { count: 1, all: 1 });
   await keeper.upload("arg.list", stage.scratch("encore.csv", "who\ncanal.m2\ncanal.m3\n"));
   await keeper.press("forms.check");
@@ -72,8 +72,8 @@ export async function castBallot(stage, page) {
   await expect(page.control("vote:event.put")).toHaveCount(0);
   await page.go("#/forms");
   await page.sees("forms.elsewhere");
-  await page.press("cases.title");
-  await page.sees("cases.attention.none");
+  await page.press("home.title");
+  await page.sees("home.nothing");
   stage.ok("a voter reads the motion, is told that the vote is not secret, and changes her ballot");
 }
 

@@ -240,7 +240,7 @@ async function importReadings(stage, page, data) {
 
 async function closeMonth(stage, page, data, fold) {
   await page.press(fold);
-  await page.press("forms.sign");
+  await page.press("confirm");
   await receiptOf(stage, page, "close");
   await stage.run("submit", TWIN, "close", "--as", OWN, "--arg", `period=${MONTH}-01`);
   await compare(stage, data, ["document", "billed"]);
@@ -366,7 +366,7 @@ async function leave(stage, page) {
   await page.choose("arg.meter", "c03");
   await page.enter("arg.last_day", dayAt(-5));
   await page.press("forms.check");
-  await page.press("forms.sign");
+  await page.press("confirm");
   await receiptOf(stage, page, "leave");
   await page.sees("community.has_left");
   stage.ok("a member leaves");
@@ -416,7 +416,7 @@ async function smallForms(stage, page) {
       await (isChoice ? page.choose(name, value) : page.enter(name, value));
     }
     if (Object.keys(fields).length > 0) await page.press("forms.check");
-    await page.press("forms.sign");
+    await page.press("confirm");
     await receiptOf(stage, page, action);
     await stage.audit(page, `community-${action}`);
     await page.press(fold);
@@ -434,7 +434,7 @@ async function smallForms(stage, page) {
   await page.sees("community.taken");
   await page.press(page.getByLabel(page.t("community.ask.same-person", { name: "neighbour" })));
   await page.press("forms.check");
-  await page.control("forms.sign").waitFor();
+  await page.control("confirm").waitFor();
   await page.press("community.admit");
   const price = { "arg.meter": "p01", "arg.period": `${MONTH}-01`, "arg.price": "0,11" };
   await fill("community.reprice", "correct_price", { ...price, "arg.reason": "typo" });

@@ -75,7 +75,7 @@ async function sale(stage, shop, customer) {
   await shop.reload();
   await shop.sees("till.waiting");
   await step(stage, shop, "currency-till");
-  await customer.press("my.scan");
+  await customer.press("my.scan.pay");
   await step(stage, customer, "currency-scan");
   await scanImage(customer, shop);
   for (const text of ["my.pay.review", "Boulangerie du Port", NOTE]) await customer.sees(text);
@@ -189,7 +189,7 @@ async function board(stage) {
   await page.sees("108,00");
   await step(stage, page, "currency-member");
   await page.press("local:event.leave");
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.locator("[data-receipt]").waitFor();
   await page.go(`#/cases/${CONTRACT}`);
   await page.press("local:tab.bank");
@@ -209,7 +209,7 @@ async function newcomer(stage, page) {
   await page.press("local:event.admit_list");
   await page.upload("arg.list", stage.scratch("liste.csv", "who;kind;category\ngalet.m17;private;\n"));
   await page.press("forms.check");
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("community.recorded", { count: 1, all: 1 });
   await page.go(`#/cases/${CONTRACT}`);
   await page.press("local:tab.bank");

@@ -35,7 +35,7 @@ async function typeCode(page, party, code) {
   await page.press("entry.code.go");
 }
 
-const signedIn = (page) => page.control("shell.sign_out").waitFor();
+const signedIn = (page) => page.isSignedIn();
 
 /** In the page: whether each private key that it keeps can be exported. */
 async function keptKeys() {
@@ -73,7 +73,7 @@ async function signUp(stage) {
   assert.ok([paper, LEA, stage.url()].every((part) => printed.includes(part)), printed);
   assert.ok(!printed.includes(page.t("keys.paper.print")), printed);
   await page.emulateMedia({ media: "screen" });
-  await page.press("receipt.keep");
+  await page.press("receipt.proved");
   const saved = [await page.saved("receipt.save"), await page.saved("receipt.save_policy")];
   await page.press("keys.paper.done");
   stage.ok("a code admits a browser while the leader is killed; its second key is printed");
@@ -107,7 +107,9 @@ async function checkElsewhere(stage, page, [receipt, policy]) {
   const verify = `${stage.build}/verify/concordat-verify`;
   execFileSync(verify, ["receipt", receipt.path, "--policy", policy.path]);
   const guide = readFileSync(`${stage.root}/docs/how-to/govern/verify-receipts.md`, "utf8");
-  const names = /"\$site"\/\{(.*)\}/.exec(guide)[1].split(",");
+  const names = [...guide.matchAll(/"\$site"\/(\S*)\{(\S*)\}(\S*)/g)].flatMap(([, before, list, after]) =>
+    list.split(",").map((name) => before + name + after),
+  );
   const fixed = readdirSync(`${PAGES}/served`).filter((name) => !name.endsWith(".ui.json"));
   assert.deepEqual(names.sort(), fixed.sort(), "the guide compares every file of the site");
   for (const name of names) {
@@ -277,7 +279,7 @@ async function managersAndStaff(stage) {
   assert.match(readFileSync(key, "utf8"), /ENCRYPTED/);
   await stage.run("party", "add", name, "--key", `${key}.pub`, "--as", "ville.officer");
   const page = await stage.visit();
-  await page.press("entry.file.title");
+  await page.press("entry.staff");
   await page.upload("entry.file", `${key}.pub`);
   await page.sees("entry.file.format");
   await page.upload("entry.file", key);
@@ -289,7 +291,7 @@ async function managersAndStaff(stage) {
     await page.keyboard.press("Enter");
     await page.sees(answer);
   }
-  await page.press("entry.token.title");
+  await page.press("entry.staff");
   await page.enter("entry.token", "0".repeat(64));
   await page.press("entry.token.go");
   await page.sees("entry.token.unknown");
@@ -297,7 +299,7 @@ async function managersAndStaff(stage) {
   await page.press("entry.file.go");
   await signedIn(page);
   await page.press("shell.sign_out");
-  await page.press("entry.token.title");
+  await page.press("entry.staff");
   await expect.poll(() => page.evaluate(keptKeys)).toEqual([]);
   await page.enter("entry.token", ` ${stage.token} `);
   await page.press("entry.token.go");

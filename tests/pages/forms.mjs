@@ -88,7 +88,7 @@ async function signThrice(page) {
     arrived = resolve;
   });
   await page.route(SUBMIT, (route) => route.fetch().then(arrived, arrived));
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.keyboard.press("Enter");
   await entered;
   await page.goto("about:blank");
@@ -144,7 +144,7 @@ export async function signedByTwo(stage, page, party) {
   const at = new URL(await page.control("cosign.status").getAttribute("href")).hash;
   await stage.audit(page, "forms-two");
   const payer = await stage.signIn("betaalkantoor", { at });
-  await payer.press("forms.sign");
+  await payer.press("confirm");
   await receipt(payer);
   await payer.close();
   assert.deepEqual(await sheets(await stage.ledger()), []);

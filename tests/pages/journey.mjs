@@ -38,13 +38,14 @@ export async function openInvitation(stage, { address }, options = {}) {
   return page;
 }
 
-/** From an invitation, by way of a passkey, to the start page. */
-export async function signUp(stage, invitation, options = {}) {
+/** From an invitation, by way of a passkey, to her first service or to `at`. */
+export async function signUp(stage, invitation, { at, ...options } = {}) {
   const page = await openInvitation(stage, invitation, options);
   await page.press("entry.code.go");
   await page.press("passkey.create");
   await page.sees("passkey.created");
   await page.press("keys.later");
+  await (at === undefined ? page.openService() : page.go(at));
   return page;
 }
 
@@ -63,7 +64,8 @@ export async function evict(page, at = "") {
 export async function comeBack(page, at = "") {
   await evict(page, at);
   await page.press("passkey.sign_in");
-  await page.control("shell.sign_out").waitFor();
+  await page.isSignedIn();
+  if (at === "") await page.openService();
 }
 
 /** In the page: each visible text, and whether it is marked as English. */

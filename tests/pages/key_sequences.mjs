@@ -113,7 +113,7 @@ class Person {
     if (device.passkey) {
       await evict(page);
       await page.press("passkey.sign_in");
-      return page.control("shell.sign_out").waitFor();
+      return page.isSignedIn();
     }
     this.orphans++;
     device.browser = false;
@@ -170,7 +170,7 @@ class Person {
       if (passkey || hadPasskey) {
         await evict(page);
         await page.press("passkey.sign_in");
-        await (passkey ? page.control("shell.sign_out").waitFor() : page.sees("passkey.unknown"));
+        await (passkey ? page.isSignedIn() : page.sees("passkey.unknown"));
       } else {
         await page.go("#/keys");
         await page.reload();

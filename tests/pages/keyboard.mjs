@@ -1,5 +1,5 @@
 // What a person does with a page, by keyboard alone. A target is a Locator, a key of words.tsv,
-// or TEMPLATE:KEY for a label of a presentation file.
+// TEMPLATE:KEY for a label of a presentation file, or "confirm" for the button that ends a review.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,6 +8,10 @@ import { expect } from "./expect.mjs";
 import { ROOT } from "./lab.mjs";
 
 const TABS_MAX = 400;
+const IN_ACCOUNT_MENU = [
+  ...["shell.sign_out", "keys.title", "accounts.title", "looks.title", "directory.title"],
+  ...["invite.title", "cosign.title", "forms.title"],
+];
 const [HEADING, ...ROWS] = readFileSync(join(ROOT, "pages/words.tsv"), "utf8")
   .split("\n")
   .filter((line) => line !== "" && !line.startsWith("#"))
@@ -60,6 +64,7 @@ const person = {
 
   control(target) {
     if (typeof target !== "string") return target;
+    if (target === "confirm") return this.locator("[data-action=confirm]").first();
     const name = new RegExp(`^\\s*${pattern(this.t(target))}\\s*$`);
     const roles = ["button", "link", "tab", "checkbox", "radio"];
     const summary = this.locator("summary").filter({ hasText: name, visible: true });
@@ -83,7 +88,21 @@ const person = {
     assert.fail(`the keyboard does not reach ${control}`);
   },
 
+  async isSignedIn() {
+    await this.locator(".account").waitFor();
+  },
+
+  /** From the home page to the first service of the menu. */
+  async openService() {
+    const service = this.locator(".menu a").nth(1);
+    await service.or(this.getByText(this.t("home.no_services"))).waitFor();
+    if (await service.count()) await this.go(await service.getAttribute("href"));
+  },
+
   async press(target) {
+    if (IN_ACCOUNT_MENU.includes(target) && !(await this.locator(".account[open]").count())) {
+      await this.press(this.locator(".account > summary"));
+    }
     const control = await this.reach(target);
     const [type, inMain] = await control.evaluate((one) => [one.type, !!one.closest("main")]);
     // A screen that finishes loading moves the focus from outside <main> to its heading.

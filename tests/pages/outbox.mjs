@@ -225,10 +225,10 @@ async function duplicates() {
       await tab.locator("main input").nth(at).fill(text);
     }
     await click(tab, "forms.check");
-    await tab.control("forms.sign").waitFor();
+    await tab.control("confirm").waitFor();
   }
-  await confirmBoth("forms.sign", 18);
-  const winner = tabs[await page.control("forms.sign").count()];
+  await confirmBoth("confirm", 18);
+  const winner = tabs[await page.control("confirm").count()];
   await tabs.find((tab) => tab !== winner).close();
   await winner.reload();
   await names(winner, 18);
@@ -284,8 +284,8 @@ async function drafts() {
   const other = await newTab(page);
   await other.field("my.pay.memo").fill("mackerel");
   await other.goto("about:blank");
-  await click(page, "shell.sign_out");
-  await page.control("shell.sign_out").waitFor({ state: "detached" });
+  await page.press("shell.sign_out");
+  await page.locator(".account").waitFor({ state: "detached" });
   await other.goBack();
   await other.locator("h1").waitFor();
   for (const tab of [page, other]) assert.doesNotMatch(await stored(tab), /herring|mackerel/);

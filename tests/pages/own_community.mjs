@@ -58,6 +58,7 @@ async function german(stage, page, name) {
 }
 
 async function apply(stage, page) {
+  await page.press("entry.staff");
   await page.press("setup.area");
   const typed = {
     title: "EEG Sonnental/Süd <b>",
@@ -338,7 +339,7 @@ async function nextMonth(stage, first, slots) {
 
   const page = await stage.visit({ ...GERMAN, at: `#/join/${MANAGER}/${stage.paperKey}` });
   await page.press("entry.code.go");
-  await page.control("shell.sign_out").waitFor();
+  await page.isSignedIn();
   await page.go(`#/community/${CONTRACT}/month/2022-10`);
   await isAt(page, "book", "open");
   for (const text of ["community.list.stored", "Huber 2"]) await page.sees(text);

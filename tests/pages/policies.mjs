@@ -67,7 +67,7 @@ async function visiting(stage, party, lang, at, work) {
 }
 
 async function object(page, button) {
-  for (const key of [button, "forms.sign"]) await page.press(key);
+  for (const key of [button, "confirm"]) await page.press(key);
   await page.sees("forms.accepted");
 }
 

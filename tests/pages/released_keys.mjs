@@ -26,7 +26,7 @@ async function withCode(stage, party, code) {
   const page = await stage.visit({ at: `#/join/${party}/${code}` });
   await addAuthenticator(page);
   await page.press("entry.code.go");
-  await page.control("shell.sign_out").waitFor();
+  await page.isSignedIn();
   return page;
 }
 

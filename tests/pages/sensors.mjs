@@ -9,7 +9,7 @@ const HOME = "#/cases/capteurs.annecy";
 const FRENCH = { lang: "fr" };
 
 async function readings(stage) {
-  const page = await stage.signIn("annecy.passerelle", FRENCH);
+  const page = await stage.signIn("annecy.passerelle", { ...FRENCH, at: "#/" });
   await page.sees("trigger:view.sensors.attention");
   await page.press(link(page, /Pont des Amours/));
   await page.sees("trigger:choice.active");
@@ -23,7 +23,7 @@ async function readings(stage) {
 }
 
 async function approval(stage, contractor) {
-  const page = await signUp(stage, stage.story.roles.operator, FRENCH);
+  const page = await signUp(stage, stage.story.roles.operator, { ...FRENCH, at: "#/" });
   await page.sees("trigger:view.held");
   await step(stage, page, "sensors-start");
   await page.go(HOME);

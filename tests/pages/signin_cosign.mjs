@@ -27,7 +27,7 @@ async function byThree(stage, { contract, fresh, giftOf }, office) {
   const auditor = await stage.signIn("dorp.toezicht", { lang: "fr", node: "social" });
   await auditor.press("cosign.title");
   await auditor.upload("cosign.file", file.path);
-  await auditor.press("forms.sign");
+  await auditor.press("confirm");
   await auditor.locator("[data-receipt]").waitFor();
   await step(stage, auditor, "cosign-done");
   assert.equal(await giftOf(who), "1250.50 EUR");
@@ -56,7 +56,7 @@ async function unsigned(stage, { contract }, office) {
   await office.sees("cosign.not_needed");
   await office.upload("cosign.file", file("assign", { holder: "p7", carer: "p8", note: "<i>" }));
   await office.sees("<i>");
-  await office.press("forms.sign");
+  await office.press("confirm");
   await office.sees("community.recorded", { count: 1, all: 1 });
   stage.ok("a job's requests are signed by the party that the contract names, and no other events");
 }

@@ -88,11 +88,11 @@ async function confirming(stage, { contract, giftOf }, page, party) {
   await page.enter("arg.amount", "12,50");
   await page.press("forms.check");
   await page.authenticator.verify(false);
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("passkey.cancelled");
   assert.equal(await giftOf(party), undefined);
   await page.authenticator.verify(true);
-  await page.press("forms.sign");
+  await page.press("confirm");
   await page.sees("forms.accepted");
   assert.equal(await giftOf(party), "12.50 EUR");
   stage.ok("no money moves without the passkey, also after a reload");

@@ -121,10 +121,12 @@ class Stage extends Lab {
     return page;
   }
 
-  /** As if the party had signed up in this browser. */
+  /** As if the party had signed up in this browser. Without `at`, she opens her first service. */
   async signIn(party, options = {}) {
     const jwk = createPrivateKey(readFileSync(await this.party(party))).export({ format: "jwk" });
-    return this.visit(options, (page) => page.evaluate(keepKey, { party, jwk }));
+    const page = await this.visit(options, (blank) => blank.evaluate(keepKey, { party, jwk }));
+    if (options.at === undefined) await page.openService();
+    return page;
   }
 
   staff({ token = this.token, abroad = true, ...options } = {}) {

@@ -25,7 +25,7 @@ async function printed(page) {
 }
 
 async function taxpayer(stage, page) {
-  await page.sees("tax:view.mine.attention");
+  await page.sees("tax:task.pay");
   await page.sees("620,00 €");
   await step(stage, page, "tax-start");
   await page.press(link(page, /Taxe foncière/));
@@ -97,7 +97,7 @@ async function roll(stage, office) {
   await office.press("forms.check");
   await office.sees("cases.job.rows", { count: 1 });
   await step(stage, office, "tax-import");
-  await office.press("forms.sign");
+  await office.press("confirm");
   await office.sees("community.recorded", { count: 1, all: 1 });
   await office.press("shell.back");
   await office.press("tax:event.notices");
@@ -184,9 +184,9 @@ async function correctList(stage, office) {
 
 await play(
   async (stage) => {
-    const page = await signUp(stage, stage.story.roles.taxpayer, FRENCH);
+    const page = await signUp(stage, stage.story.roles.taxpayer, { ...FRENCH, at: "#/" });
     await taxpayer(stage, page);
-    const office = await stage.signIn("annecy.fisc", FRENCH);
+    const office = await stage.signIn("annecy.fisc", { ...FRENCH, at: "#/" });
     await objections(stage, office, page);
     await roll(stage, office);
     await correctList(stage, office);

@@ -10,7 +10,9 @@ import { ROOT } from "./lab.mjs";
 process.chdir(tmpdir());
 cpSync(join(ROOT, "pages/src"), "src", { recursive: true });
 mkdirSync("src/gen");
-execFileSync("python3", [join(ROOT, "base/catalog.py"), join(ROOT, "pages/words.tsv"), "src/gen/words.ts"]);
+for (const output of ["src/gen/words.ts", "words.en.json", "words.fr.json"]) {
+  execFileSync("python3", [join(ROOT, "base/catalog.py"), join(ROOT, "pages/words.tsv"), output]);
+}
 
 const tests = readdirSync("tests/unit").filter((name) => name.endsWith(".test.mjs"));
 buildSync({

@@ -37,7 +37,8 @@ IDENTIFIERS = {
 # Clients sign the first day of the claim as the legal date, so a rejection has it too.
 DATED_BY_CLAIM = {"care.propose", "care.confirm", "care.withdraw", "care.object"}
 # These concern only the signer, and accept a stranger.
-OWN_DATA = {"solar-bill.set_tariff", "solar-bill.set_vat", "directory.open", "directory.seal"}
+OWN_DATA = {"solar-bill.set_tariff", "solar-bill.set_vat", "directory.open", "directory.seal",
+            "requests.ask"}
 # An outcome may depend on a table that everybody reads, and on the arguments that select its rows.
 PUBLIC = {"directory": ("register", ["owner", "predecessor"])}
 LEAKS_OF_RELEASE = {"documents.register", "documents.change", "mandates.give_consent",

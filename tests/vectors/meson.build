@@ -125,6 +125,7 @@ foreach name : [
   'local',
   'mandates',
   'market',
+  'requests',
   'solar',
   'solar-bill',
   'solar-keys',

@@ -191,10 +191,13 @@ static void show(struct session *s, const struct invitation *v)
     printf("name     %s%s\ncode     %s\naddress  %s\n\n", v->party, v->known ? "" : " (new)",
            v->code, address != NULL ? address : "none: the profile names no gateway; see --url");
     if (v->expiry.seconds != 0) {
-        printf("It works once, until %s. ", v->expiry.last_day);
+        const char *given = given_value(s->given, "expires");
+        const bool has_time = given != NULL && strchr(given, ':') != NULL;
+        printf("It works once, until %s. ", has_time ? given : v->expiry.last_day);
     }
     printf("The code admits one browser, of whoever has it. To take it back:\n"
-           "  concordat key revoke %s --key %s --as %s\n",
+           "  concordat key revoke %s --key %s --as %s\n"
+           "If the wrong person has used it already, invite again with --lost.\n",
            v->party, key, given_value(s->given, "as"));
     if (ended > 0) {
         printf("Keys that were ended: %zu.\n", ended);

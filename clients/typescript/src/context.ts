@@ -1,6 +1,7 @@
 /** What the parts of one open ledger share. */
 import type { Caller } from "./caller.js";
 import type { CheckpointStore } from "./checkpoint.js";
+import type { RowsBatch } from "./rows-batch.js";
 import type { Schemas } from "./schemas.js";
 import type { Signer } from "./signer.js";
 
@@ -15,6 +16,8 @@ export interface Platform {
 export interface Context extends Platform {
   readonly caller: Caller;
   readonly schemas: Schemas;
+  /** Undefined: each rows query is a call of its own. */
+  readonly batch: RowsBatch | undefined;
   /** In hex. */
   readonly ledgerId: string;
   /** For whom requests are made unless they say otherwise. */
@@ -36,5 +39,5 @@ export interface Abortable {
 export function abortable(context: Context, { signal }: Abortable): Context {
   if (!signal) return context;
   const caller = context.caller.until(signal);
-  return { ...context, caller, schemas: context.schemas.through(caller) };
+  return { ...context, caller, schemas: context.schemas.through(caller), batch: undefined };
 }

@@ -41,6 +41,7 @@ import { type Args, type Event, type Options, prepare, restore } from "./prepare
 import type { Profile } from "./profile.js";
 import * as reads from "./reads.js";
 import { type Request, SEND_AGAIN, type SendOptions } from "./request.js";
+import { RowsBatch } from "./rows-batch.js";
 import { Schemas } from "./schemas.js";
 import type { Signer } from "./signer.js";
 import type { DateLike } from "./time.js";
@@ -54,6 +55,8 @@ export interface LedgerOptions {
   signer?: Signer | undefined;
   /** Seconds that a call goes from node to node; default 30. */
   timeout?: number | undefined;
+  /** Sends `rows` calls that begin together as one request; each then waits for the slowest. */
+  batch?: boolean | undefined;
 }
 
 const SERVICES = [Ledger, Query, Contracts, Operator, Proposals, Archive, Persons, Health];
@@ -100,6 +103,7 @@ export class BaseLedger {
       ...platform,
       caller,
       schemas,
+      batch: options.batch ? new RowsBatch(caller) : undefined,
       party,
       ledgerId: profile.ledger_id,
       known: { level: 0 },
@@ -176,6 +180,11 @@ export class BaseLedger {
   ): Promise<SchemaReply> {
     const { schemas } = this.#with(options, "legalDate");
     return schemas.ask(contract, 0n, legalDay(options.legalDate), false);
+  }
+
+  /** Today's schema of every contract, by name. */
+  async schemas(options: Abortable = {}): Promise<SchemaReply[]> {
+    return this.#with(options).schemas.all();
   }
 
   /** The party that has each role in the contract version of that schema. */

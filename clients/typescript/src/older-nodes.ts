@@ -16,7 +16,7 @@ export function rolesInSource(source: string): Record<string, string> {
 
 /** The optional request field that an older gateway refuses, although a node would ignore it. */
 export function fieldRefusedByGateway(message: string): string | undefined {
-  return /has no field `(chunks|requests|where)`/.exec(message)?.[1];
+  return /has no field `(chunks|requests|where|omitEffects)`/.exec(message)?.[1];
 }
 
 /** Whether a gateway up to release 0.3 refused a submission for its field `matchEvents`. */

@@ -1,4 +1,5 @@
 /** From events with plain arguments to a signed request, by the schemas of their contracts. */
+import { SchemaLegalDate_Kind as Dated } from "./gen/concordat/v1/contracts_pb.js";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { encodeArgs } from "./args.js";
 import { fromHex, hex } from "./bytes.js";
@@ -113,6 +114,8 @@ function signersOf(context: Context, options: Options, first: SchemaEvent | unde
   return [own, ...given.filter((one) => one.party !== party)];
 }
 
+const inAnHour = () => BigInt(Date.now() + 3_600_000) * 1_000_000n;
+
 export async function prepare(shared: Context, events: readonly Event[], options: Options) {
   checkOptions(options, ["id", "as", "signers", "legalDate", "notAfter", "atomic", "signal"]);
   options.signal?.throwIfAborted();
@@ -143,6 +146,12 @@ export async function prepare(shared: Context, events: readonly Event[], options
   }
   body.events = planned.map(({ encoded }) => encoded);
   body.signers = await namedSigners(context, signers, planned, body.atomic);
+  // A request that waits for other signers may be sent on another day.
+  if (day === undefined && body.signers.length > signers.length && body.notAfterNs > inAnHour()) {
+    for (const { encoded, declared } of planned) {
+      if (declared.legalDate?.kind === Dated.TODAY) encoded.legalOpt = { case: undefined };
+    }
+  }
   if (options.id !== undefined) body.salt = await saltOf(body, own);
   const envelope = await seal(body, signers);
   if (envelope.body.length > BODY_BYTES_MAX) {

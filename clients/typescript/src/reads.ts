@@ -160,7 +160,8 @@ export async function* rows(
   const descending = options.descending ?? false;
   do {
     const fields = { contract, ...places, descending, ...page };
-    const reply = await context.caller.call(Query.method.rows, fields);
+    const batch = options.local ? undefined : context.batch;
+    const reply = await (batch?.call(fields) ?? context.caller.call(Query.method.rows, fields));
     view.sifted ||= reply.sifted;
     for (const { json } of reply.rows) {
       let row = rowOf(schema, name, json);

@@ -49,6 +49,8 @@ export interface WatchOptions {
   checkpointEvery?: number | undefined;
   /** False omits party, requestId and args, and records that are shown only to their signer. */
   requests?: boolean | undefined;
+  /** False leaves the effects empty, so that the entries enter no access log. */
+  effects?: boolean | undefined;
   /** False: end behind all that was committed when it began. Default: keep following. */
   follow?: boolean | undefined;
   /** Seconds without any node that serves, until Unavailable; default: the ledger's. */
@@ -89,7 +91,7 @@ export interface Entry {
 }
 
 const OPTIONS = [
-  ...["contract", "actions", "ends", "accounts", "parties", "requests"],
+  ...["contract", "actions", "ends", "accounts", "parties", "requests", "effects"],
   ...["fromPosition", "digest", "checkpoint", "checkpointEvery", "follow", "timeout", "signal"],
 ];
 
@@ -163,6 +165,7 @@ async function requestOf(context: Context, options: WatchOptions): Promise<Watch
     untilNow: options.follow === false,
     chunks: true,
     requests: options.requests ?? true,
+    omitEffects: options.effects === false,
     ...(contracts.length === 1 ? { contract: contracts[0] ?? "" } : { contracts }),
     actions,
     ends: listOf(options.ends, "ends", (end) => isName(end) && Object.hasOwn(ENDS, end)).map(

@@ -1,10 +1,11 @@
 /** The bank accounts that the visitor can confirm or dispute, as their payee or as a checker. */
-import { headerParties } from "../cases/functions";
+
 import { type Registration, registryRows } from "../directory/registry";
 import { desk } from "../shell/desk";
 import { hex } from "../shell/hex";
-import { atThisGateway, hasDirectory, loadNames } from "../shell/names";
+import { atThisGateway, hasDirectory, listsOf } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
+import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 
@@ -43,7 +44,7 @@ async function trusted(row: Registration): Promise<List[]> {
   if (schema === undefined) return [];
   const counts =
     Object.values(await headerParties(schema)).includes(row.owner) ||
-    (await loadNames(row.list_of)).registered.includes(row.owner);
+    (await listsOf(row.list_of)).registered.includes(row.owner);
   return counts ? [{ ...row, title: contractTitle(schema) || row.list_of }] : [];
 }
 
@@ -67,9 +68,17 @@ export async function ownEntries(lists: List[]): Promise<{ list: List; entry: En
   return (await Promise.all(found)).flat();
 }
 
-async function readDirectory<Report>(job: string, list: List): Promise<Partial<Report>> {
+async function readDirectory<Report>(
+  job: string,
+  list: List,
+  options = {},
+): Promise<Partial<Report>> {
   if (!hasDirectory()) return {};
-  const work = await desk(job, { options: { contract: list.list_of } }, atThisGateway());
+  const work = await desk(
+    job,
+    { options: { contract: list.list_of, ...options } },
+    atThisGateway(),
+  );
   if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
   return JSON.parse(work.output);
 }
@@ -102,7 +111,7 @@ async function stateOf({ disputed, payable }: Entry): Promise<Account["state"]> 
 export async function ownDetails(list: List): Promise<Details | undefined> {
   try {
     type Report = { own: Details & { owner?: string } };
-    const { own } = await readDirectory<Report>("directory-names", list);
+    const { own } = await readDirectory<Report>("directory-names", list, { party: visit().party });
     if (own?.owner === list.owner) return own;
     return (await pendingIn(list)).find(({ party }) => party === visit().party);
   } catch {

@@ -1,12 +1,12 @@
 /** #/accounts: the visitor's own bank accounts, and the pending ones of lists that she checks or owns. */
 import { useState } from "preact/hooks";
-import { hasRegistry, REGISTRY } from "../directory/registry";
-import { type Area, href } from "../shell/area";
+import { REGISTRY } from "../directory/registry";
+import { href } from "../shell/address";
 import { Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { AccountCard } from "./AccountCard";
+import { AccountCard } from "./account-card";
 import { listsInForce, ownDetails, ownEntries, pendingIn } from "./accounts";
 
 const PAGE_SIZE = 20;
@@ -28,7 +28,7 @@ async function loadCards() {
   return { cards, isChecker: lists.some(({ checker }) => checker === party) };
 }
 
-function Accounts() {
+export function Accounts() {
   const load = useLoad(loadCards, []);
   const [shown, setShown] = useState(PAGE_SIZE);
   return (
@@ -58,12 +58,3 @@ function Accounts() {
     </Page>
   );
 }
-
-export const accounts: Area = {
-  name: "accounts",
-  title: "accounts.title",
-  for: "party",
-  aside: true,
-  concerns: hasRegistry,
-  View: Accounts,
-};

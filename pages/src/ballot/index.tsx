@@ -1,7 +1,7 @@
 /** Secret ballots, without an account: #/vote/CONTRACT/ELECTION/CODE. */
 import "./ballot.css";
 import { useEffect, useState } from "preact/hooks";
-import { type Area, currentPath, href } from "../shell/area";
+import { currentPath, href } from "../shell/address";
 import { Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice, Page } from "../shell/layout";
@@ -10,7 +10,7 @@ import { Problem } from "../shell/problem";
 import { AtPublicAddress } from "../shell/public";
 import { site } from "../shell/site";
 import { t } from "../shell/words";
-import { Booth } from "./Booth";
+import { Booth } from "./booth";
 import {
   type Election,
   hasResult,
@@ -19,7 +19,7 @@ import {
   loadElection,
   type Voter,
 } from "./election";
-import { Result } from "./Result";
+import { Result } from "./result";
 
 function Elections() {
   const offered = site().desk.includes("ballot-status");
@@ -116,7 +116,7 @@ function OneElection({ contract, id, code }: { contract: string; id: string; cod
   );
 }
 
-function Vote({ path: [contract, id, code = ""] }: { path: string[] }) {
+export function Vote({ path: [contract, id, code = ""] }: { path: string[] }) {
   if (site().staff) {
     return (
       <Page title={t("ballot.title")}>
@@ -127,12 +127,3 @@ function Vote({ path: [contract, id, code = ""] }: { path: string[] }) {
   if (contract === undefined || id === undefined) return <Elections />;
   return <OneElection key={`${contract}/${id}`} contract={contract} id={id} code={code} />;
 }
-
-export const ballot: Area = {
-  name: "vote",
-  title: "ballot.title",
-  for: "anybody",
-  aside: true,
-  job: "ballot-status",
-  View: Vote,
-};

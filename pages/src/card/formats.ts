@@ -1,6 +1,6 @@
 /** The texts in the QR codes of identity slips and cards (docs/reference/credentials.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
-import { type Claims, digestOf, readDisclosure } from "../check/token";
+import { type Claims, digestOf, readDisclosure } from "../proofs/token";
 
 export interface Identity {
   name: string;

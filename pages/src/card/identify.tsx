@@ -1,35 +1,26 @@
 /** An office checks an identity document and prints a slip. Only salted digests are sent. */
+
 import { useRef, useState } from "preact/hooks";
-import { contractsWith, type Deployed, rows } from "../check/contracts";
-import { digestOf, makeDisclosure } from "../check/token";
-import { typedDay } from "../forms/days";
-import { Send } from "../outbox/Send";
-import type { Area } from "../shell/area";
+import { Send } from "../outbox/send";
+import type { Deployed } from "../proofs/contracts";
+import { digestOf, makeDisclosure } from "../proofs/token";
 import { Choice, Field } from "../shell/controls";
 import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { type Person as Listed, optionsOf } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { typedDay } from "../values/days";
+import { appointments } from "./access";
 import { type Slip, writeSlip } from "./formats";
 import { loadPeople } from "./mandates";
-import { Person } from "./People";
-import { Sheet } from "./Sheet";
+import { Person } from "./people";
+import { Sheet } from "./sheet";
 
 /** Two such names still fit into a QR code that a phone can read. */
 const NAME_LENGTH_MAX = 100;
 /** No party has this name. */
 const UNLISTED = "?";
-
-async function appointments(): Promise<Deployed[]> {
-  const found = [];
-  for (const one of await contractsWith("make_card")) {
-    const keys = ["identify", visit().party];
-    const [row] = await rows<{ until: string }>(one.contract, "appointed", keys);
-    if (row && one.today <= row.until) found.push(one);
-  }
-  return found;
-}
 
 function slipOf(party: string, typedName: string, born: string, today: string): Slip {
   const name = typedName.normalize().replace(/\s+/g, " ").trim();
@@ -131,7 +122,7 @@ function Printout({ slip, onNext }: { slip: Slip; onNext(): void }) {
   );
 }
 
-function Identify() {
+export function Identify() {
   const [slip, setSlip] = useState<Slip>();
   const load = useLoad(() => Promise.all([appointments(), loadPeople()]), []);
   if (slip) return <Printout slip={slip} onNext={() => setSlip(undefined)} />;
@@ -149,11 +140,3 @@ function Identify() {
     </Page>
   );
 }
-
-export const identify: Area = {
-  name: "identify",
-  title: "identify.title",
-  for: "party",
-  concerns: async () => (await appointments()).length > 0,
-  View: Identify,
-};

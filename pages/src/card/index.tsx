@@ -1,11 +1,9 @@
 /** A representative's mandate cards: list, make, show and cancel. */
 
 import { useState } from "preact/hooks";
-import { contractsWith, rows } from "../check/contracts";
-import { isOffered, MANDATE } from "../check/quorum";
-import { choiceOf } from "../forms/labels";
-import { Send } from "../outbox/Send";
-import { type Area, href } from "../shell/area";
+import { Send } from "../outbox/send";
+import { isOffered, MANDATE } from "../proofs/quorum";
+import { href } from "../shell/address";
 import { Field } from "../shell/controls";
 import * as format from "../shell/format";
 import { hex } from "../shell/hex";
@@ -14,10 +12,11 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownName } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { Making } from "./Making";
+import { choiceOf } from "../values/labels";
+import { Making } from "./making";
 import { type Issued, loadMandates, loadPeople, type Mandate, type Stored } from "./mandates";
-import { factsOf } from "./People";
-import { Sheet } from "./Sheet";
+import { factsOf } from "./people";
+import { Sheet } from "./sheet";
 
 /** An office that attests many mandates finds the others by name. */
 const LISTED_MAX = 20;
@@ -127,7 +126,7 @@ function screenOf(mandates: Mandate[], [action, name, id]: string[]) {
   return undefined;
 }
 
-function Cards({ path }: { path: string[] }) {
+export function Cards({ path }: { path: string[] }) {
   const load = useLoad(() => Promise.all([loadMandates(), loadPeople()]), [path.join("/")]);
   const isList = path.length < 2;
   return (
@@ -148,21 +147,3 @@ function Cards({ path }: { path: string[] }) {
     </Page>
   );
 }
-
-/** Reads only the first rows: an office may see thousands. */
-async function concerns(): Promise<boolean> {
-  for (const { contract } of isOffered(MANDATE) ? await contractsWith("make_card") : []) {
-    const mandates = await rows<{ agent: string }>(contract, "mandate", [], 100);
-    if (mandates.some(({ agent }) => agent === visit().party)) return true;
-    if ((await rows(contract, "card", [], 1)).length > 0) return true;
-  }
-  return false;
-}
-
-export const card: Area = {
-  name: "card",
-  title: "card.title",
-  for: "party",
-  concerns,
-  View: Cards,
-};

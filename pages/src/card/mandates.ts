@@ -1,7 +1,7 @@
 /** The visitor's mandates and cards. */
 import type { Signer } from "concordat";
-import { contractsWith, type Deployed, rows, secretName } from "../check/contracts";
 import { prepareUnsigned } from "../forms/trial";
+import { contractsWith, type Deployed, rows, secretName } from "../proofs/contracts";
 import { knownPeople, type Person } from "../shell/names";
 import { isKindOf } from "../shell/presentation";
 import { recall } from "../shell/store";

@@ -1,8 +1,8 @@
 /** Reports of mistakes and corrections of claims. Earlier versions of the contract have neither. */
 import { Amount, type Ledger } from "concordat";
 import { gather } from "../shell/load";
-import { type Claim, type Entry, type Line, rowsIfDeclared } from "./books";
-import { CARE } from "./contracts";
+import { scheme } from "./contracts";
+import { type Claim, type Entry, type Line, rowsIfDeclared } from "./rows";
 
 export interface Report {
   id: string;
@@ -51,8 +51,8 @@ export interface History {
 export async function historyOf(id?: string, by?: Ledger): Promise<History> {
   const keys = id === undefined ? [] : [id];
   const [reports, corrections] = await Promise.all([
-    rowsIfDeclared<Report>(CARE, "report", keys, by),
-    rowsIfDeclared<Correction>(CARE, "correction", keys, by),
+    rowsIfDeclared<Report>(scheme().care, "report", keys, by),
+    rowsIfDeclared<Correction>(scheme().care, "correction", keys, by),
   ]);
   return { reports, corrections };
 }
@@ -111,8 +111,8 @@ export function unchangedDays({ claim, lines, ground, cutsHours, kinds }: Known)
 export async function kindsFiled(claim: Claim, ledger: Ledger): Promise<Map<string, string>> {
   const day = claim.filed ?? claim.decided;
   const days = { since: day, until: day };
-  const postings = await gather(ledger.statement(CARE, "held", [claim.budget], days));
-  const accounts = [[CARE, "held", claim.budget] as const];
+  const postings = await gather(ledger.statement(scheme().care, "held", [claim.budget], days));
+  const accounts = [[scheme().care, "held", claim.budget] as const];
   for (const { position, amount } of postings) {
     if (amount.count <= 0n) continue;
     const range = { accounts, fromPosition: position, follow: false };

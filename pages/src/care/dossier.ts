@@ -1,15 +1,15 @@
 /** Everything that the first screen shows of the visitor and the people she represents. */
 import { visit } from "../shell/visit";
-import type { Attestation, Award, Budget, Claim, Paper } from "./books";
-import { fundsOf, rows } from "./books";
-import { CARE, DOCUMENTS, MANDATES } from "./contracts";
+import { scheme } from "./contracts";
 import { historyOf } from "./corrections";
 import { isPending, timesheetsOf, versionsOf } from "./engagement";
-import { recoveriesOf } from "./Recoveries";
+import { recoveriesOf } from "./recoveries";
+import type { Attestation, Award, Budget, Claim, Paper } from "./rows";
+import { fundsOf, rows } from "./rows";
 
 /** Her mandates that are in force or still to begin. */
 async function mandatesAhead(today: string): Promise<Attestation[]> {
-  return (await rows<Attestation>(MANDATES, "attestation"))
+  return (await rows<Attestation>(scheme().mandates, "attestation"))
     .filter((it) => it.agent === visit().party && it.state === "active" && !it.suspended)
     .filter((it) => today <= it.until);
 }
@@ -26,16 +26,18 @@ export function mayActFor(holder: string | undefined, held: Attestation[]): bool
 }
 
 async function budgetsOf(holder: string): Promise<(Award & Budget)[]> {
-  const all = (await rows<Award>(CARE, "awarded", [holder])).map(async (award) =>
-    (await rows<Budget>(CARE, "budget", [award.id])).map((budget) => ({ ...award, ...budget })),
+  const all = (await rows<Award>(scheme().care, "awarded", [holder])).map(async (award) =>
+    (await rows<Budget>(scheme().care, "budget", [award.id])).map((budget) => ({
+      ...award,
+      ...budget,
+    })),
   );
   return (await Promise.all(all)).flat().sort((a, b) => b.before.localeCompare(a.before));
 }
 
 export async function loadDossier(today: string) {
-  // One call for each contract first: calls that begin together would each fetch its schema.
   const [filed, versions, ahead] = await Promise.all([
-    rows<Claim>(CARE, "claim"),
+    rows<Claim>(scheme().care, "claim"),
     versionsOf(),
     mandatesAhead(today),
   ]);
@@ -43,10 +45,10 @@ export async function loadDossier(today: string) {
   const people = [...new Set([visit().party, ...held.map(({ holder }) => holder)])];
   const [budgets, papers, sheets, recoveries, links, history] = await Promise.all([
     Promise.all(people.map(budgetsOf)).then((each) => each.flat()),
-    rows<Paper>(DOCUMENTS, "document"),
+    rows<Paper>(scheme().documents, "document"),
     timesheetsOf(),
     recoveriesOf(people),
-    rows<{ holder: string; agent: string }>(MANDATES, "latest"),
+    rows<{ holder: string; agent: string }>(scheme().mandates, "latest"),
     historyOf(),
   ]);
   const newest = new Map(versions.map((terms) => [terms.id, terms]));

@@ -1,8 +1,9 @@
 /** The contract counts minutes, and ends a period before a day; people think of hours and last days. */
-import { type Codec, dayCodec } from "../forms/codecs";
-import { addDays, typedDay } from "../forms/days";
+
 import * as format from "../shell/format";
 import { t, UserError } from "../shell/words";
+import { type Codec, dayCodec } from "../values/codecs";
+import { addDays, typedDay } from "../values/days";
 import { monthOf, nextMonth } from "./months";
 
 export function hours(minutes: bigint): string {

@@ -1,9 +1,11 @@
 /** One agreement with its timesheets and claims, as far as the visitor may read them. */
+
 import { t, UserError } from "../shell/words";
-import type { Agreement, Budget, Claim, Entry, Line, Timesheet } from "./books";
-import { isAlive, numbersOf, rows, rowsIfDeclared, type Standing } from "./books";
-import { CARE, DOCUMENTS } from "./contracts";
+import { addDays } from "../values/days";
+import { scheme } from "./contracts";
 import { overlap, type Period, periodsOf, type Span } from "./months";
+import type { Agreement, Budget, Claim, Entry, Line, Timesheet } from "./rows";
+import { isAlive, lastDay, numbersOf, rows, rowsIfDeclared, type Standing } from "./rows";
 
 export interface Engagement {
   terms: Agreement;
@@ -18,15 +20,23 @@ export interface Engagement {
 
 /** All versions of one or all agreements; those of one agreement are in order. */
 export async function versionsOf(...id: string[]): Promise<Agreement[]> {
-  const newest = await rows<Agreement>(DOCUMENTS, "agreement", id);
-  const earlier = await rowsIfDeclared<Agreement & { since: string }>(DOCUMENTS, "earlier", id);
+  const newest = await rows<Agreement>(scheme().documents, "agreement", id);
+  const earlier = await rowsIfDeclared<Agreement & { since: string }>(
+    scheme().documents,
+    "earlier",
+    id,
+  );
   return [...earlier.map((terms) => ({ ...terms, from: terms.since })), ...newest];
 }
 
-export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]> {
-  type Row = Timesheet & { since: string; again?: string; other_care?: Omit<Entry, "rate">[] };
-  const all = await rowsIfDeclared<Row>(CARE, "timesheet", agreement);
-  return all.map(({ other_care = [], ...sheet }) => ({
+export type SheetRow = Timesheet & {
+  since: string;
+  again?: string;
+  other_care?: Omit<Entry, "rate">[];
+};
+
+export function asTimesheet({ other_care = [], ...sheet }: SheetRow): Timesheet {
+  return {
     ...sheet,
     from: sheet.since,
     handed_over: sheet.again ?? sheet.handed_over, // the holder's term runs from the latest one
@@ -34,7 +44,28 @@ export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]>
       ...line,
       others: other_care.filter(({ day }) => day === line.day),
     })),
-  }));
+  };
+}
+
+export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]> {
+  return (await rowsIfDeclared<SheetRow>(scheme().care, "timesheet", agreement)).map(asTimesheet);
+}
+
+/** The oldest period whose hours a caregiver can still send in time. */
+export function periodDue(
+  terms: Agreement,
+  standing: Standing,
+  claims: Claim[],
+  sheets: Timesheet[],
+) {
+  const sent = sheets.filter((sheet) => sheet.agreement === terms.id && !sheet.returned);
+  return periodsOf([terms], standing.today)
+    .filter((it) => !isClaimed(terms.id, it, claims) && !sent.some(({ from }) => from === it.from))
+    .map((it) => ({
+      ...it,
+      until: lastDay(standing, "carer_weeks", addDays(it.before, -1), it.from),
+    }))
+    .findLast(({ until }) => until >= standing.today);
 }
 
 /** The days as arguments of `hand_over` and `submit`. */
@@ -61,8 +92,8 @@ export async function engagementOf(id: string, standing: Standing): Promise<Enga
   const [versions, sheets, all, budgets] = await Promise.all([
     versionsOf(id),
     timesheetsOf(id),
-    rows<Claim>(CARE, "claim"),
-    rows<Budget>(CARE, "budget"),
+    rows<Claim>(scheme().care, "claim"),
+    rows<Budget>(scheme().care, "budget"),
   ]);
   const terms = versions.at(-1);
   if (terms === undefined) throw new UserError(t("care.unknown"));
@@ -85,7 +116,7 @@ export async function entriesOf({ sheets, claims }: Engagement, { from }: Span):
   // A month that two budgets pay has a claim for each.
   const alive = claims.filter((it) => it.from === from && isAlive(it)).map(({ id }) => id);
   const ids = alive.length > 0 ? alive : [sheet?.claim ?? claim.id];
-  const lines = await Promise.all(ids.map((id) => rows<Line>(CARE, "line", [id])));
+  const lines = await Promise.all(ids.map((id) => rows<Line>(scheme().care, "line", [id])));
   const byDay = new Map(lines.flat().map((line) => [line.day, line]));
   return [...byDay.values()].map(({ day, filed, asked }) => {
     const { care = "", others } = sheet?.lines.find((entry) => entry.day === day) ?? {};

@@ -1,6 +1,6 @@
 /** Claim periods, copying one to the next, and how long a budget lasts. */
-import { addDays } from "../forms/days";
-import { type Agreement, type Budget, type Claim, type Entry, isAlive, waiting } from "./books";
+import { addDays } from "../values/days";
+import { type Agreement, type Budget, type Claim, type Entry, isAlive, waiting } from "./rows";
 
 /** Last year's claims can still be filed in spring. */
 const DAYS_OFFERED = 460;

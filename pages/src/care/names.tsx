@@ -2,10 +2,10 @@
 import { knownPeople, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { CARE, DOCUMENTS } from "./contracts";
+import { scheme } from "./contracts";
 
 export function useNameOf(): (party: string) => string {
-  const [inCare, inAgreements] = [useNames(CARE), useNames(DOCUMENTS)];
+  const [inCare, inAgreements] = [useNames(scheme().care), useNames(scheme().documents)];
   return (party) => (inCare(party) === party ? inAgreements(party) : inCare(party));
 }
 
@@ -19,11 +19,11 @@ export function About({ holder, caregiver }: { holder?: string; caregiver?: stri
 
 /** Choices for a party field. Undefined where the institution keeps no list, so it is typed. */
 export async function peopleExcept(holder: string) {
-  const lists = await Promise.all([CARE, DOCUMENTS].map(knownPeople));
+  const lists = await Promise.all([scheme().care, scheme().documents].map(knownPeople));
   const people = [...new Map(lists.flat().map((person) => [person.party, person])).values()];
   if (people.length === 0) return undefined;
   const institutions = (await visit().schemas())
-    .filter(({ contract }) => [CARE, DOCUMENTS].includes(contract?.name ?? ""))
+    .filter(({ contract }) => [scheme().care, scheme().documents].includes(contract?.name ?? ""))
     .flatMap(({ events }) => events.flatMap(({ signers }) => signers?.parties ?? []));
   return people
     .filter(({ party }) => ![visit().party, holder, ...institutions].includes(party))

@@ -2,16 +2,18 @@
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { Form, type FormProps } from "../forms/Form";
-import { choiceOf, titleOf } from "../forms/labels";
+import { Form, type FormProps } from "../forms/form";
 import { type Told, written } from "../forms/told";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Page, type Tone } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { contractLabel, phraseOf } from "../shell/presentation";
 import { t, type Word } from "../shell/words";
+import { choiceOf, titleOf } from "../values/labels";
+import { scheme } from "./contracts";
+import { period } from "./durations";
 import {
   type Budget,
   type Decision,
@@ -21,9 +23,7 @@ import {
   type Status,
   sum,
   waiting,
-} from "./books";
-import { CARE, CURRENCY } from "./contracts";
-import { period } from "./durations";
+} from "./rows";
 
 export interface Screen {
   standing: Standing;
@@ -36,6 +36,11 @@ export function Asked<T>(props: { ask(): Promise<T>; children(value: T): Compone
   return <Loaded load={useLoad(props.ask, [])}>{props.children}</Loaded>;
 }
 
+/** For what is only shown: it follows the ledger. */
+export function Live<T>(props: { ask(): Promise<T>; children(value: T): ComponentChildren }) {
+  return <Loaded load={useLive(() => props.ask(), [])}>{props.children}</Loaded>;
+}
+
 export function Go(props: { to: (string | bigint)[]; text: string; primary?: boolean }) {
   return (
     <a class={props.primary ? "button primary" : "button"} href={href("care", ...props.to)}>
@@ -44,11 +49,13 @@ export function Go(props: { to: (string | bigint)[]; text: string; primary?: boo
   );
 }
 
-export const careName = (care: string) => choiceOf(CARE, "care", care);
+export const careName = (care: string) => choiceOf(scheme().care, "care", care);
 export const budgetName = ({ law, from, before }: Budget) => `${law}, ${period(from, before)}`;
 
 export function hourlyRate({ count, decimals }: Amount): string {
-  return t("care.terms.rate", { amount: format.amount(new Amount(count, decimals, CURRENCY)) });
+  return t("care.terms.rate", {
+    amount: format.amount(new Amount(count, decimals, scheme().currency)),
+  });
 }
 
 /** A screen with one form; `ask` gives what the form needs to know. */
@@ -127,11 +134,13 @@ export function Amounts({ decision }: { decision: Decision }) {
 /** R01 to R22, and the few refusals that the contract names by a word. */
 export function codeOf(text: string): string | undefined {
   const [code] = text.split(" ");
-  return contractLabel(CARE, `code.${code}`) ? code : undefined;
+  return contractLabel(scheme().care, `code.${code}`) ? code : undefined;
 }
 
 export function Code(props: { code: string; cost?: string; cure?: boolean }) {
-  const [why, cure] = ["code", "cure"].map((kind) => contractLabel(CARE, `${kind}.${props.code}`));
+  const [why, cure] = ["code", "cure"].map((kind) =>
+    contractLabel(scheme().care, `${kind}.${props.code}`),
+  );
   return (
     <div class="code" data-code={props.code}>
       <p>

@@ -1,6 +1,6 @@
 /** Titles for a caregiver's account: whose care a posting pays. */
 import type { Json } from "concordat";
-import { knownName, loadNames } from "../shell/names";
+import { knownName, partyName } from "../shell/names";
 import { isKindOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
@@ -22,7 +22,7 @@ export async function careTitle(contract: string, position: bigint) {
   )?.[4];
   if (row === undefined) return undefined;
   const { holder, from, before, minutes } = row as Credit;
-  await loadNames(contract);
+  await partyName(contract, holder);
   return () =>
     t(TITLES[outcome.action] ?? "care.posting", {
       holder: knownName(holder, contract),

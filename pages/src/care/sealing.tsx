@@ -1,7 +1,7 @@
 /** Of a signed paper, the ledger gets only a salted hash. */
 
 import type { Values } from "../forms/draft";
-import type { FormProps } from "../forms/Form";
+import type { FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
 import { Files, save } from "../shell/controls";
 import { hex } from "../shell/hex";

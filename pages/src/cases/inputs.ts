@@ -5,18 +5,18 @@ import {
   type SchemaField,
   SchemaFieldSchema,
 } from "concordat/proto/contracts";
-import type { Codec } from "../forms/codecs";
 import { type Shape, shapeOf, type Values } from "../forms/draft";
 import { contractLabel } from "../shell/presentation";
-import { show } from "./display";
-import { type Action, actionName, type Input } from "./format";
+import type { Codec } from "../values/codecs";
+import { show } from "../view/display";
+import { type Action, actionName, type Input } from "../view/format";
+import type { Scope } from "../view/scope";
+import { arrayOf, textOf } from "../view/values";
 import { personCodec } from "./people";
-import type { Scope } from "./scope";
-import { arrayOf, textOf } from "./values";
 
 const RADIOS_MAX = 4;
 const TEXT_BYTES_MAX = 200;
-export const KINDS = {
+const KINDS = {
   text: Kind.STRING,
   int: Kind.INT,
   bool: Kind.BOOL,

@@ -1,74 +1,54 @@
-/** The pages of one contract: its sections, a row's details, and an action. */
-import type { SchemaReply } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
-import { useMemo, useState } from "preact/hooks";
-import { titleOf } from "../forms/labels";
-import { href } from "../shell/area";
+import { useEffect, useState } from "preact/hooks";
+import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import { Card, Facts, Page, Tabs } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
-import { useNames } from "../shell/names";
+import { listState } from "../shell/list";
+import { ledgerSize } from "../shell/live";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { language, t, UserError } from "../shell/words";
-import { Attention, attentionOf } from "./Attention";
-import {
-  buttonsOf,
-  type Content,
-  contentOf,
-  FIRST_PAGE,
-  isOffered,
-  type Paging,
-  showsAny,
-} from "./content";
-import { factsOf, heading, sentence } from "./display";
-import { EventAction } from "./EventAction";
-import { actionName, type Section } from "./format";
-import { JobAction } from "./JobAction";
-import { ledgerSize, useLive } from "./live";
-import { parentOf, resolve } from "./route";
-import { Buttons, SectionCard } from "./SectionCard";
-import { Scope } from "./scope";
-import { Source } from "./source";
-
-/** A contract with a view. */
-export interface Case {
-  contract: string;
-  title: string;
-  schema: SchemaReply;
-  view: Section[];
-}
+import { titleOf } from "../values/labels";
+import { type Case, rootScope } from "../view/cases";
+import { buttonsOf, type Content, contentOf, isOffered, showsAny } from "../view/content";
+import { factsOf, heading, sentence } from "../view/display";
+import { actionName, type Section } from "../view/format";
+import { parentOf, resolve } from "../view/route";
+import type { Scope } from "../view/scope";
+import { EventAction } from "./event-action";
+import { JobAction } from "./job-action";
+import { Buttons, SectionCard } from "./section-card";
 
 type Props = { of: Case; path: string[] };
 type Reader = (scope: Scope, sections: Section[], path: string[]) => Promise<Content[]>;
 
-export const rootScope = ({ schema }: Case): Scope => new Scope(new Source(schema));
-
-/** A live page of sections, which keeps their paging across reloads. */
+/** A live page of sections. */
 function useSections<T extends { contents: Content[] }>(
-  { of, path }: Props,
+  { of }: Props,
   ask: (read: Reader) => Promise<T>,
 ) {
-  useNames(of.contract); // for the reader's own name in the header
-  const paging = useMemo(() => new Map<Section, Paging>(), [href(...path)]);
   const read: Reader = async (scope, sections, pairs) => {
     const page = ["cases", of.contract, ...pairs];
-    const all = sections.map((one) => contentOf(scope, one, page, paging.get(one) ?? FIRST_PAGE));
+    const all = sections.map((one) => contentOf(scope, one, page, listState(one.name)));
     return (await Promise.all(all)).filter((content) => content !== undefined);
   };
-  const load = useLive([of.contract], () => ask(read), [paging, language()]);
+  const load = useLive(() => ask(read), [language()]);
+  useEffect(() => {
+    addEventListener("hashchange", load.again); // the address holds the state of the lists
+    return () => removeEventListener("hashchange", load.again);
+  }, [language()]);
+  const hasPayment = load.value?.contents.some(({ transfer }) => transfer);
   const cards: ComponentChildren = load.value?.contents.map((content) => (
     <SectionCard
       key={content.section}
       content={content}
-      onPaging={(next) => {
-        paging.set(content.section, next);
-        load.again();
-      }}
+      isQuiet={hasPayment}
+      onChange={load.again}
     />
   ));
   return { load, cards };
 }
 
-export function ContractPage(props: Props & { isStart?: boolean }) {
+export function ContractPage(props: Props) {
   const { contract, title, view } = props.of;
   const { load, cards } = useSections(props, async (read) => {
     const scope = rootScope(props.of);
@@ -78,8 +58,7 @@ export function ContractPage(props: Props & { isStart?: boolean }) {
     const tabs = all.filter((_, at) => shown[at]);
     const current = tabs.find((name) => name === props.path[0]) ?? tabs[0];
     const sections = view.filter(({ tab }) => tab === undefined || tab === current);
-    const contents = await read(scope, sections, []);
-    return { tabs, current, contents, groups: props.isStart ? await attentionOf(scope, view) : [] };
+    return { tabs, current, contents: await read(scope, sections, []) };
   });
   const linkOf = (name: string) => ({
     href: href("cases", contract, name),
@@ -87,21 +66,15 @@ export function ContractPage(props: Props & { isStart?: boolean }) {
     current: name === load.value?.current,
   });
   return (
-    <Page title={title}>
+    <Page title={title()}>
       <Loaded load={load}>
-        {({ tabs, groups, contents }) => (
+        {({ tabs, contents }) => (
           <>
-            <Attention groups={groups} />
             {tabs.length > 1 && <Tabs tabs={tabs.map(linkOf)} />}
             {contents.length > 0 ? cards : <p>{t("cases.none")}</p>}
           </>
         )}
       </Loaded>
-      {!props.isStart && (
-        <a class="button" href={href("cases")}>
-          {t("cases.title")}
-        </a>
-      )}
     </Page>
   );
 }
@@ -117,7 +90,7 @@ export function RowPage(props: Props) {
   });
   const title = load.value?.cells[0]?.text;
   return (
-    <Page title={title || of.title} lead={title && of.title}>
+    <Page title={title || of.title()} lead={title && of.title()}>
       <Loaded load={load}>{() => cards}</Loaded>
       <Buttons buttons={load.value?.buttons ?? []} />
       <BackLink href={href("cases", of.contract, ...parentOf(of.view, path))} />
@@ -129,7 +102,6 @@ export function RowPage(props: Props) {
 export function ActionPage({ of, path }: Props) {
   const [pairs, event = ""] = [path.slice(0, -1), path.at(-1)];
   const [isDone, setDone] = useState(false);
-  useNames(of.contract);
   const load = useLoad(async () => {
     await ledgerSize(); // sets the clock
     const { scope, actions, cells } = await resolve(rootScope(of), of.view, pairs);

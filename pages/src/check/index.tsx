@@ -1,13 +1,14 @@
 /** The checks that need no account: mandate cards, certified documents and receipts. */
-import { type Area, href } from "../shell/area";
+
+import { DOCUMENT, isOffered, MANDATE } from "../proofs/quorum";
+import { href } from "../shell/address";
 import { Page, Tabs } from "../shell/layout";
 import { AtPublicAddress } from "../shell/public";
 import { site } from "../shell/site";
 import { t } from "../shell/words";
-import { CardCheck } from "./CardCheck";
-import { DocumentCheck } from "./DocumentCheck";
-import { DOCUMENT, isOffered, MANDATE } from "./quorum";
-import { ReceiptCheck } from "./ReceiptCheck";
+import { CardCheck } from "./card-check";
+import { DocumentCheck } from "./document-check";
+import { ReceiptCheck } from "./receipt-check";
 
 const RECEIPT = { name: "receipt", View: ReceiptCheck } as const;
 const ONLINE = [
@@ -15,7 +16,7 @@ const ONLINE = [
   { name: "document", View: DocumentCheck, kind: DOCUMENT },
 ] as const;
 
-function Check({ path: [wanted] }: { path: string[] }) {
+export function Check({ path: [wanted] }: { path: string[] }) {
   const offered = [...ONLINE.filter(({ kind }) => isOffered(kind)), RECEIPT];
   const shown = offered.find(({ name }) => name === wanted) ?? offered[0] ?? RECEIPT;
   const tabs = offered.map(({ name }) => ({
@@ -30,11 +31,3 @@ function Check({ path: [wanted] }: { path: string[] }) {
     </Page>
   );
 }
-
-export const check: Area = {
-  name: "check",
-  title: "check.title",
-  for: "anybody",
-  aside: true,
-  View: Check,
-};

@@ -1,14 +1,14 @@
 /** Opening balances, write-offs, donations and late corrections; the first invoice number. */
 import { Amount } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Form, type FormProps } from "../forms/Form";
-import { choiceOf, titleOf } from "../forms/labels";
+import { Form, type FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
 import * as format from "../shell/format";
 import { Card, Facts, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { choiceOf, titleOf } from "../values/labels";
 import { todayIn } from "./calendar";
 import { accountHoldersOf, type Community, rowsOf, total } from "./contract";
 import { balanceText, Fold, NeedsUpgrade, shortDay, withName } from "./parts";

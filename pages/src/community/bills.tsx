@@ -1,5 +1,6 @@
 /** A month's bills, made by the desk, to be saved. */
 import { useState } from "preact/hooks";
+import { linesOf } from "../outbox/requests";
 import { Action, Form, save } from "../shell/controls";
 import type { Work } from "../shell/desk";
 import { Card, Notice, Table } from "../shell/layout";
@@ -8,7 +9,6 @@ import type { Community } from "./contract";
 import { Invoices } from "./invoices";
 import { filesOf, runAndSeal } from "./job";
 import { PeopleField, Person, Said, useList } from "./parts";
-import { linesOf } from "./requests";
 
 const ALL = "all.html";
 

@@ -1,6 +1,7 @@
 /** Days as "2026-07-01" and months as "2026-07", in the contract's zone. */
-import { addDays } from "../forms/days";
+
 import { dayOf } from "../my/calendar";
+import { addDays } from "../values/days";
 import type { Community } from "./contract";
 
 const at = (day: string) => new Date(`${day}T00:00:00Z`);

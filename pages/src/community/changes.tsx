@@ -1,10 +1,10 @@
 /** What a member list changes in recorded days, prices, VAT rates and opening balances. */
 import { Amount } from "concordat";
+import { type Event, insist } from "../outbox/requests";
 import * as format from "../shell/format";
 import { Table } from "../shell/layout";
 import { t } from "../shell/words";
 import { balanceText, shortDay, withName } from "./parts";
-import { type Event, insist } from "./requests";
 
 /** The events that record an amount of the list, with the field of their change. */
 export const AMOUNT_EVENTS: Record<string, Change["field"]> = {

@@ -3,7 +3,7 @@ import type { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { monthsOfPeriod } from "../my/periods";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Badge, Card } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";

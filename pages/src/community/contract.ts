@@ -2,9 +2,9 @@
 
 import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { headerParties } from "../cases/functions";
 import { isSeller } from "../my/shapes";
 import { gather } from "../shell/load";
+import { headerParties } from "../shell/roles";
 import { type Visit, visit } from "../shell/visit";
 
 export interface Community {

@@ -1,7 +1,8 @@
 /** The manager of an energy community: from the grid operator's files to bills and payments. */
+import { knownPeople } from "../shell/names";
 import "./community.css";
 import { useState } from "preact/hooks";
-import { type Area, go, href } from "../shell/area";
+import { go, href } from "../shell/address";
 import { Choice } from "../shell/controls";
 import { Card, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad, Waiting } from "../shell/load";
@@ -54,7 +55,10 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
   const of = all.find((one) => one.name === name);
   const tabs = tabsOf(of);
   // If the stored list cannot be fetched, the screens ask for the file.
-  const list = useLoad(async () => of && restoreList(of.name), [of]);
+  const list = useLoad(
+    async () => of && Promise.all([restoreList(of.name), knownPeople(of.name)]),
+    [of],
+  );
   useNames();
   if (list.state === "loading") return <Waiting />;
   if (!of || !tabs.some((one) => one === tab) || (month !== undefined && !isMonth(month))) {
@@ -94,7 +98,7 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
   );
 }
 
-function View({ path }: { path: string[] }) {
+export function CommunityPage({ path }: { path: string[] }) {
   const load = useLoad(() => Promise.all([communitiesOf(visit()), loadMessages()]), []);
   return (
     <Page title={t("community.title")}>
@@ -102,11 +106,3 @@ function View({ path }: { path: string[] }) {
     </Page>
   );
 }
-
-export const community: Area = {
-  name: "community",
-  title: "community.title",
-  for: "party",
-  concerns: async (who) => (await communitiesOf(who)).length > 0,
-  View,
-};

@@ -2,6 +2,7 @@
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
 import { type Bill, euros } from "../my/bills";
+import { linesOf } from "../outbox/requests";
 import { Action, Choice, save } from "../shell/controls";
 import type { Order, Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
@@ -10,7 +11,6 @@ import { translate } from "../shell/messages";
 import { t, UserError, type Word } from "../shell/words";
 import { runAndSeal } from "./job";
 import { Person, Said, shortDay } from "./parts";
-import { linesOf } from "./requests";
 
 /** Keeps a job's response within the gateway's limit. */
 const MEMBERS_PER_JOB = 50;

@@ -3,12 +3,6 @@
 import { stored } from "../directory/list";
 import { REGISTRY } from "../directory/registry";
 import { confirmPresence } from "../entry/passkey";
-import { desk, type Order, type Work } from "../shell/desk";
-import type { Finding } from "../shell/findings";
-import { atThisGateway } from "../shell/names";
-import { visit } from "../shell/visit";
-import type { Community } from "./contract";
-import type { Mapping } from "./mapping";
 import {
   type Actor,
   type Event,
@@ -17,7 +11,13 @@ import {
   requestsOf,
   submitAll,
   type Unsigned,
-} from "./requests";
+} from "../outbox/requests";
+import { desk, type Order, type Work } from "../shell/desk";
+import type { Finding } from "../shell/findings";
+import { atThisGateway } from "../shell/names";
+import { visit } from "../shell/visit";
+import type { Community } from "./contract";
+import type { Mapping } from "./mapping";
 
 export interface Job<Report, Args> {
   exit: number;

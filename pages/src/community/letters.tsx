@@ -1,6 +1,6 @@
 /** Statements of account and reminder letters, for all members or for one. */
 import { useState } from "preact/hooks";
-import { Form as EventForm } from "../forms/Form";
+import { Form as EventForm } from "../forms/form";
 import { euros } from "../my/bills";
 import { periodText } from "../my/periods";
 import { Choice, Form, save } from "../shell/controls";

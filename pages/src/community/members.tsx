@@ -2,18 +2,21 @@
 
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
-import { addDays } from "../forms/days";
-import { Form } from "../forms/Form";
-import { href } from "../shell/area";
+import { Form } from "../forms/form";
+import { Recording } from "../outbox/recording";
+import type { Event } from "../outbox/requests";
+import { href } from "../shell/address";
 import { Action, Files, Form as Questions, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
+import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
-import { loadNames } from "../shell/names";
+import { knownPeople } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
+import { addDays } from "../values/days";
 import { todayIn } from "./calendar";
 import {
   AMOUNT_EVENTS,
@@ -41,8 +44,6 @@ import { AdmitOne, SamePerson } from "./names";
 import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "./parts";
 import { Prices } from "./prices";
 import { Ambiguities } from "./questions";
-import { Recording } from "./recording";
-import type { Event } from "./requests";
 import { Terms } from "./terms";
 
 /** A consumer's own price ends with a row that has none. */
@@ -92,20 +93,23 @@ function presenceOf(member: Member, today: string): string {
 
 function List({ of, members }: { of: Community; members: Listed[] }) {
   const today = todayIn(of);
+  const firstOf = new Map(members.toReversed().map((one) => [one.owner, one]));
   if (members.length === 0) return <p>{t("community.no_members")}</p>;
   return (
     <>
-      <Table
-        caption={t("community.members")}
+      <LoadedList
+        name="members"
+        title={t("community.members")}
         rows={members}
         columns={[
-          { head: t("community.member"), cell: (one) => withName(one.meter) },
-          { head: t("community.does"), cell: (one) => t(`community.${one.side}`) },
-          { head: t("community.presence"), cell: (one) => presenceOf(one, today) },
-          { head: t("community.price"), cell: (one) => priceOf(one, today) || undefined },
+          { head: t("community.member"), text: (one) => withName(one.meter) },
+          { head: t("community.does"), text: (one) => t(`community.${one.side}`) },
+          { head: t("community.presence"), text: (one) => presenceOf(one, today) },
+          { head: t("community.price"), text: (one) => priceOf(one, today) },
           {
             head: t("community.balance"),
-            cell: (one, at) => members[at - 1]?.owner !== one.owner && format.amount(one.balance),
+            text: (one) => (firstOf.get(one.owner) === one ? format.amount(one.balance) : ""),
+            rank: ({ balance }) => Number(balance.count),
             figures: true,
           },
         ]}
@@ -137,8 +141,9 @@ function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: str
 /** How many people of the stored list a new one lacks. It may hold only the newcomers. */
 async function droppedBy(of: Community, people: { party: string }[]): Promise<number> {
   const listed = new Set(people.map(({ party }) => party));
-  const [{ byParty }, members] = await Promise.all([loadNames(of.name), membersOf(of)]);
-  return ownersOf(members).filter((party) => byParty.has(party) && !listed.has(party)).length;
+  const [known, members] = await Promise.all([knownPeople(of.name), membersOf(of)]);
+  const stored = new Set(known.map(({ party }) => party));
+  return ownersOf(members).filter((party) => stored.has(party) && !listed.has(party)).length;
 }
 
 /** Each event is shown itself, unless the job describes the change to its meter. */

@@ -2,8 +2,8 @@
 
 import type { Amount } from "concordat";
 import { useMemo, useState } from "preact/hooks";
-import { Form } from "../forms/Form";
-import { href } from "../shell/area";
+import { Form } from "../forms/form";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";

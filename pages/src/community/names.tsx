@@ -2,7 +2,7 @@
 import { Refused } from "concordat";
 import { Persons } from "concordat/proto/persons";
 import { useState } from "preact/hooks";
-import { Form, type FormProps } from "../forms/Form";
+import { Form, type FormProps } from "../forms/form";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { Ask } from "./questions";

@@ -1,8 +1,9 @@
 /** Direct debits and transfers: ordered in the ledger first, and then written as the bank's files. */
 
 import { useMemo, useState } from "preact/hooks";
-import { addDays } from "../forms/days";
-import { Form as EventForm } from "../forms/Form";
+import { Form as EventForm } from "../forms/form";
+import { Recording } from "../outbox/recording";
+import { insist } from "../outbox/requests";
 import { Action, Choice, Field, Form, save } from "../shell/controls";
 import { Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
@@ -10,13 +11,12 @@ import { Card, Facts, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { addDays } from "../values/days";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, type Job, runJob } from "./job";
 import { Fold, money, Person, Said, withName } from "./parts";
 import { type Obstacle, type Payee, PayeeAccount, Reason } from "./payees";
-import { Recording } from "./recording";
-import { insist } from "./requests";
 
 interface Batch {
   batch: string;

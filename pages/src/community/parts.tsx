@@ -4,13 +4,14 @@ import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hasStoredList, stored, storedList } from "../directory/list";
-import { Storing } from "../directory/Storing";
-import { currentPath, href } from "../shell/area";
+import { Storing } from "../directory/storing";
+import { currentPath, href } from "../shell/address";
+import { cache } from "../shell/cache";
 import { Files } from "../shell/controls";
 import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
-import { useLoad, Waiting } from "../shell/load";
+import { useLoad, useUpdates, Waiting } from "../shell/load";
 import { translate } from "../shell/messages";
 import { hasDirectory, knownName } from "../shell/names";
 import { t } from "../shell/words";
@@ -62,13 +63,12 @@ export function Lines({ lines }: { lines: Finding[] }) {
   );
 }
 
-/** Lists that the manager has chosen in this visit, so that she is asked once. */
-const lists = new Map<string, File>();
-const names = new Map<string, string>();
-addEventListener("visit", () => {
-  lists.clear();
-  names.clear();
-});
+/** In the cache: the files that the manager has chosen in this visit, so that she is asked once. */
+const CHOSEN = "chosen list";
+
+function choose(name: string, file: File | undefined): void {
+  cache.setQueryData([CHOSEN, name], file ?? null);
+}
 
 /** A member list also serves as the list of meters and of people. */
 export function adoptMemberList(
@@ -76,19 +76,20 @@ export function adoptMemberList(
   file: File,
   people: { party: string; name: string }[],
 ): void {
-  for (const role of ["points", "people"]) lists.set(`${contract} ${role}`, file);
-  for (const { party, name } of people) names.set(party, name);
+  for (const role of ["points", "people"]) choose(`${contract} ${role}`, file);
+  for (const { party, name } of people) cache.setQueryData(["listed name", party], name);
 }
 
 // The list may have been replaced there, and bank files must not use the old one.
-addEventListener("hashchange", () => currentPath()[0] === "directory" && lists.clear());
+addEventListener("hashchange", () => {
+  if (currentPath()[0] === "directory") cache.removeQueries({ queryKey: [CHOSEN] });
+});
 
 export async function restoreList(contract: string): Promise<void> {
   const file = await storedList(contract);
   if (file === undefined) return;
   stored.add(file);
   adoptMemberList(contract, file, []);
-  dispatchEvent(new Event("community-list"));
 }
 
 /** Jobs read the list at the gateway, so one of any size needs no download. */
@@ -98,31 +99,23 @@ async function referToStoredList(contract: string): Promise<void> {
 
 function markStored(contract: string, file: File): void {
   stored.add(file);
-  lists.set(`${contract} people`, file);
-  dispatchEvent(new Event("community-list"));
+  choose(`${contract} people`, file);
 }
 
 /** A meter's pseudonym extends that of its owner. */
 export function withName(party: string): string {
   const owner = party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
   const short = party.replace(/^.+\.(?=m\d)/, "");
-  const name = names.get(owner) || knownName(owner);
+  const name = cache.getQueryData<string>(["listed name", owner]) || knownName(owner);
   return name === owner ? party : `${name} (${short})`;
 }
 
 export function useList(name: string): [File | undefined, (file: File | undefined) => void] {
-  const [, setChanges] = useState(0);
-  useEffect(() => {
-    const changed = () => setChanges((before) => before + 1);
-    addEventListener("community-list", changed);
-    return () => removeEventListener("community-list", changed);
-  }, []);
-  function choose(file: File | undefined): void {
-    if (file) lists.set(name, file);
-    else lists.delete(name);
-    dispatchEvent(new Event("community-list"));
-  }
-  return [lists.get(name), choose];
+  useUpdates(CHOSEN);
+  return [
+    cache.getQueryData<File | null>([CHOSEN, name]) ?? undefined,
+    (file) => choose(name, file),
+  ];
 }
 
 export function ListField(props: { name: string; label: string; hint: string }) {

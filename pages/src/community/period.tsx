@@ -1,6 +1,8 @@
 /** Closing a month, quarter or year of a community that sells: a dry run, then an event a party. */
 import { euros } from "../my/bills";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
+import { Recording } from "../outbox/recording";
+import { insist } from "../outbox/requests";
 import { Choice } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice, Table } from "../shell/layout";
@@ -11,8 +13,6 @@ import { todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
 import { type Job, runJob } from "./job";
 import { Said, shortDay, withName } from "./parts";
-import { Recording } from "./recording";
-import { insist } from "./requests";
 
 interface ReadingIssue {
   meter: string;

@@ -1,12 +1,12 @@
 /** What `concordat import readings --check` shows, and whether the requests are what it shows. */
 import { Amount } from "concordat";
+import { insist } from "../outbox/requests";
 import * as format from "../shell/format";
 import { Badge, Notice, Table } from "../shell/layout";
 import { t, type Word } from "../shell/words";
 import type { Community } from "./contract";
 import type { Job } from "./job";
 import { kwh, Said, shortDay, withName } from "./parts";
-import { insist } from "./requests";
 
 interface Line {
   month: string;

@@ -1,13 +1,13 @@
 /** The community's prices and VAT rates of today. Events change them, so the text may be outdated. */
 import { Amount } from "concordat";
-import { termsToday } from "../cases/functions";
-import { Source } from "../cases/source";
-import { showAmount } from "../forms/codecs";
-import { firstLabel, readable } from "../forms/labels";
 import { Facts } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { showAmount } from "../values/codecs";
+import { firstLabel, readable } from "../values/labels";
+import { termsToday } from "../view/functions";
+import { Source } from "../view/source";
 import type { Community } from "./contract";
 
 const TERMS = [

@@ -1,7 +1,9 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
 import { useState } from "preact/hooks";
 import { stored } from "../directory/list";
-import { href } from "../shell/area";
+import { Recording } from "../outbox/recording";
+import type { Actor } from "../outbox/requests";
+import { href } from "../shell/address";
 import { Command, Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
 import { suggests } from "../shell/findings";
@@ -16,8 +18,6 @@ import { Columns, useMapping } from "./mapping";
 import { Fold, Lines, ListField, Said, useList } from "./parts";
 import { Allocated, checkReadings, isAllocation, Preview, type ReadingsJob } from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
-import { Recording } from "./recording";
-import type { Actor } from "./requests";
 
 const EXIT_FAULTS = 2;
 

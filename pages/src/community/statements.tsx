@@ -1,6 +1,8 @@
 /** The bank's statements: what would be booked, what wants a decision, and whether the sums agree. */
 import { Amount } from "concordat";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { Recording } from "../outbox/recording";
+import { insist } from "../outbox/requests";
 import { Action, Choice, Files, Form } from "../shell/controls";
 import { namesOf, useDraft } from "../shell/drafts";
 import { Card, Notice, Table } from "../shell/layout";
@@ -22,8 +24,6 @@ import { filesOf, type Job, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
 import { money, Said, shortDay } from "./parts";
 import { Ambiguities } from "./questions";
-import { Recording } from "./recording";
-import { insist } from "./requests";
 import { Sharing, useSharing } from "./sharing";
 
 interface Entry {

@@ -1,9 +1,9 @@
 /** The forms of a community that sells: departures, prices, charges and VAT. */
-import { Form } from "../forms/Form";
-import { titleOf } from "../forms/labels";
+import { Form } from "../forms/form";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { titleOf } from "../values/labels";
 import { LIST_EVENTS } from "./changes";
 import { type Community, type Member, metersOf, ownersOf } from "./contract";
 import { filesOf, runJob } from "./job";

@@ -1,6 +1,6 @@
 /** The VAT totals of a range of days, and recording the return. */
 import { Amount } from "concordat";
-import { Form } from "../forms/Form";
+import { Form } from "../forms/form";
 import { euros } from "../my/bills";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";

@@ -1,25 +1,40 @@
 /** #/sign: review a request that another party prepared, and sign it with one's own key. */
+
 import { Refused, type Signer } from "concordat";
 import { useState } from "preact/hooks";
-import { Recording } from "../community/recording";
-import type { Unsigned } from "../community/requests";
-import { contractsSignedBy } from "../directory";
-import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { Forecast } from "../forms/forecast";
+import { trialOf } from "../forms/trial";
 import { hasPassed } from "../outbox/clock";
-import { Verdict } from "../outbox/Outbox";
+import { Confirm, useConfirmation } from "../outbox/confirm";
+import { Verdict } from "../outbox/outbox";
+import { Outcome } from "../outbox/outcome";
+import { Recording } from "../outbox/recording";
+import type { Unsigned } from "../outbox/requests";
 import { subjectOfBody } from "../outbox/subject";
-import type { Area } from "../shell/area";
+import { href } from "../shell/address";
 import { Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
-import { Receipt } from "../shell/receipt";
+import { firstFailure, rejectionText } from "../shell/problem";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { Events } from "./Events";
-import { Deadline, PassOn, SignAndPassOn } from "./HandOver";
-import { decode, type PartlySigned, readFile, type ShownEvent } from "./request";
+import { Deadline, PassOn, SignAndPassOn } from "../signing/hand-over";
+import {
+  addressOf,
+  closeRequest,
+  meaningOf,
+  namesAsSigner,
+  type Waiting,
+  waitingRequests,
+  withdrawRequest,
+} from "../signing/queue";
+import { decode, type PartlySigned, readFile, type ShownEvent } from "../signing/request";
+import { titleOf } from "../values/labels";
+import { Case } from "./case";
+import { Events } from "./events";
+import { Decline, Queue } from "./queue";
 
 /** Otherwise anybody could send a resident a payment from her own account to sign. */
 async function requireOwn(signers: string[], events: ShownEvent[]): Promise<void> {
@@ -27,18 +42,22 @@ async function requireOwn(signers: string[], events: ShownEvent[]): Promise<void
   if (!signers.includes(party)) {
     throw new UserError(t("cosign.not_yours", { parties: format.list(signers) }));
   }
-  const schemas = await visit().schemas();
-  const namesHer = ({ contract, action }: ShownEvent) =>
-    schemas
-      .find((schema) => schema.contract?.name === contract)
-      ?.events.some(({ name, signers }) => name === action && signers?.parties.includes(party));
-  if (!events.every(namesHer)) throw new UserError(t("cosign.not_needed"));
+  if (!(await namesAsSigner({ events }, party))) throw new UserError(t("cosign.not_needed"));
 }
 
 const unlessRefused = (error: unknown) =>
   error instanceof Refused ? undefined : Promise.reject(error);
 
-async function inspect(partly: PartlySigned) {
+/** Also withdraws her own equal request. What is left behind expires by itself. */
+async function tidyQueue(waiting: Waiting | undefined): Promise<void> {
+  if (waiting === undefined) return;
+  const isTwin = ({ partly }: Waiting) => meaningOf(partly) === meaningOf(waiting.partly);
+  const withdrawTwins = async () =>
+    Promise.all((await waitingRequests("sender")).filter(isTwin).map(withdrawRequest));
+  await Promise.allSettled([closeRequest(waiting), withdrawTwins()]);
+}
+
+async function inspect(partly: PartlySigned, waiting?: Waiting) {
   const { request, body, signatures, events } = partly;
   const { ledger, party, signer } = visit();
   const isOwn = body.onBehalf === party;
@@ -48,7 +67,16 @@ async function inspect(partly: PartlySigned) {
     isOwn || signatures.some((one) => `${one.keyId}` === `${new Uint8Array(keyId)}`);
   const isExpired = body.notAfterNs !== 0n && (await hasPassed(ledger, body.notAfterNs));
   const done = await ledger.outcome(request.id, { as: request.party }).catch(unlessRefused);
-  return { ...partly, hasSigned, isExpired, done };
+  const isComplete = signatures.length >= body.signers.length;
+  const tried = done || isExpired || isComplete ? undefined : await trialOf(request, {});
+  const [first] = events;
+  const schema = (await visit().schemas()).find(
+    ({ contract }) => contract?.name === first?.contract,
+  );
+  const declared = schema?.events.find(({ name }) => name === first?.action);
+  const title = titleOf({ contract: first?.contract ?? "", event: first?.action ?? "" });
+  if (waiting && (done || isExpired)) await tidyQueue(waiting);
+  return { ...partly, hasSigned, isExpired, done, tried, declared, title, waiting };
 }
 
 type Inspected = Awaited<ReturnType<typeof inspect>>;
@@ -59,52 +87,88 @@ function signCopy({ request }: PartlySigned) {
     .sign(visit().signer as Signer);
 }
 
-function LastSignature({ of }: { of: Inspected }) {
+const wouldFail = ({ tried }: Inspected) => (tried?.told?.end ?? "accepted") !== "accepted";
+
+type Step = { of: Inspected; onSigned(): void };
+
+function LastSignature({ of, onSigned }: Step) {
   const confirmation = useConfirmation({
     subject: subjectOfBody(of.body),
     identity: of.body.events.map(({ contract, action, args }) => [contract, action, `${args}`]),
     sign: () => signCopy(of),
-    onDone() {},
+    onDone() {
+      onSigned();
+      void tidyQueue(of.waiting);
+    },
   });
-  const { attempt, result } = confirmation;
-  if (attempt && result?.is === "recorded") {
+  const { result } = confirmation;
+  if (result?.is === "recorded") {
+    const failure = firstFailure(result.done.outcomes);
     return (
-      <>
-        <Verdict item={attempt.item} result={result} />
-        <Receipt position={result.done.position} />
-      </>
+      <Outcome done={result.done} title={of.title} next={t("cosign.complete")}>
+        {failure && <p>{rejectionText(failure)}</p>}
+      </Outcome>
     );
   }
   return (
-    <>
-      <Deadline ns={of.body.notAfterNs} />
-      <Confirm of={confirmation} label={t("forms.sign")} />
-    </>
+    <Confirm
+      of={confirmation}
+      secondary={wouldFail(of)}
+      label={t("cosign.task", { act: of.title })}
+    />
+  );
+}
+
+function NextSignature({ of, onSigned }: Step) {
+  const { body, signatures } = of;
+  // Each signer asks the first one who is missing.
+  const others = body.signers.filter((party) => party !== body.onBehalf);
+  const earlier = [body.onBehalf, ...others.slice(0, signatures.length - 1)];
+  const isInTurn = others[signatures.length - 1] === visit().party;
+  const passedOn = () => tidyQueue(of.waiting).then(onSigned);
+  return (
+    <SignAndPassOn
+      earlier={isInTurn ? earlier : body.signers}
+      sign={() => signCopy(of)}
+      onSigned={passedOn}
+    />
   );
 }
 
 function NextStep({ of }: { of: Inspected }) {
-  const { body, done, signatures } = of;
+  const { body, done, signatures, tried, waiting } = of;
+  const [answer, setAnswer] = useState<"signed" | "declined">();
   if (done) {
     const item = { name: "", subject: subjectOfBody(body) };
     return <Verdict item={item} result={{ is: "recorded", done }} />;
   }
   if (of.isExpired) return <Notice tone="warn">{t("cosign.expired")}</Notice>;
   if (of.hasSigned) return <PassOn request={of.request} />;
-  if (signatures.length + 1 >= body.signers.length) return <LastSignature of={of} />;
+  if (answer === "declined") {
+    return (
+      <Notice tone="info" focus>
+        {t("cosign.decline.done")}
+      </Notice>
+    );
+  }
+  const Signature = signatures.length + 1 >= body.signers.length ? LastSignature : NextSignature;
   return (
     <>
-      <Deadline ns={of.body.notAfterNs} />
-      <SignAndPassOn sign={() => signCopy(of)} />
+      {!answer && tried && <Forecast {...tried} declared={of.declared} />}
+      {!answer && <Deadline ns={body.notAfterNs} />}
+      <Signature of={of} onSigned={() => setAnswer("signed")} />
+      {!answer && waiting && <Decline waiting={waiting} onDeclined={() => setAnswer("declined")} />}
     </>
   );
 }
 
 function Cosigning({ of }: { of: Inspected }) {
-  const nameOf = useNames(of.events[0]?.contract);
+  const [first, second] = of.events;
+  const nameOf = useNames(first?.contract);
   return (
     <>
       <p>{t("cosign.signers", { parties: format.list(of.body.signers.map(nameOf)) })}</p>
+      {first && !second && <Case event={first} />}
       <Events events={of.events} />
       <NextStep of={of} />
     </>
@@ -122,6 +186,11 @@ function Batch({ requests }: { requests: Unsigned[] }) {
 }
 
 async function open(source: File | string): Promise<Inspected | Unsigned[]> {
+  if (typeof source === "string" && source.startsWith("#")) {
+    const waiting = (await waitingRequests("who")).find((one) => addressOf(one) === source);
+    if (waiting === undefined) throw new UserError(t("cosign.gone"));
+    return inspect(waiting.partly, waiting);
+  }
   const read = typeof source === "string" ? decode(source) : await readFile(source);
   if (!Array.isArray(read)) return inspect(read);
   for (const { as, events } of read) await requireOwn([as], events);
@@ -137,22 +206,16 @@ function Opened({ source }: { source: File | string }) {
   );
 }
 
-function Sign({ path: [encoded] }: { path: string[] }) {
+/** The path is a whole request, or waiting/SENDER/HASH for one in the queue. */
+export function Sign({ path }: { path: string[] }) {
+  const encoded = path[0] === "waiting" ? href("sign", ...path) : path[0];
   const [file, setFile] = useState<File>();
   const source = encoded ?? file;
   return (
     <Page title={t("cosign.title")}>
+      {!source && <Queue />}
       {!encoded && <Files label={t("cosign.file")} onFiles={([one]) => setFile(one)} />}
       {source && <Opened source={source} />}
     </Page>
   );
 }
-
-export const cosign: Area = {
-  name: "sign",
-  title: "cosign.title",
-  for: "party",
-  aside: true,
-  concerns: async (visitor) => (await contractsSignedBy(visitor)).length > 0,
-  View: Sign,
-};

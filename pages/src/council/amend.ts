@@ -2,11 +2,11 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { Contracts, type SchemaReply } from "concordat/proto/contracts";
 import { ArgsSchema } from "concordat/proto/rules";
-import { addDays, dateOf } from "../forms/days";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { addDays, dateOf } from "../values/days";
 import type { Violation } from "./provenance";
 import { termSentences } from "./terms";
 

@@ -1,5 +1,6 @@
 /** What a proposal changes. The difference is the command's (cli/governance/proposal_diff.h). */
 
+import { Contracts } from "concordat/proto/contracts";
 import { Operator } from "concordat/proto/operator";
 import type { ComponentChildren } from "preact";
 import { save } from "../shell/controls";
@@ -220,19 +221,39 @@ function Amendments({ motion, parts }: { motion: Motion; parts: Part[] }) {
   );
 }
 
+/** Without comments, layout and the version that it is for. */
+const statementsOf = (policy: string) =>
+  policy
+    .replace(/^\s*\/\/.*$/gm, "")
+    .replace(/for version \d+/, "")
+    .replace(/\s+/g, " ")
+    .trim();
+
+async function keepsPolicy(motion: Motion, version: number | string | undefined) {
+  const name = headingOf(motion)?.contract ?? "";
+  if (!version) return false;
+  const { policy } = await visit().ledger.call(Contracts.method.get, {
+    name,
+    version: BigInt(version),
+  });
+  return statementsOf(new TextDecoder().decode(policy)) === statementsOf(motion.args.policy ?? "");
+}
+
 function Contract({ motion }: { motion: Motion }) {
   const load = useDifference(motion);
   const { contract, version, effective, replaces } = headingOf(motion) ?? {};
   const text = motion.args.text ?? "";
   const origin = load.value?.provenance;
   const isVerified = origin?.status === "verified";
+  const earlier = load.value?.compared_with ?? replaces;
+  const kept = useLoad(() => keepsPolicy(motion, earlier), [earlier]);
   return (
     <>
       {!replaces && <Provenance origin={origin} />}
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}
         {replaces
-          ? t("council.against", { version: load.value?.compared_with ?? replaces })
+          ? t("council.against", { version: earlier ?? "" })
           : isVerified || t("council.clauses")}
       </p>
       <Loaded load={load}>
@@ -247,9 +268,15 @@ function Contract({ motion }: { motion: Motion }) {
         }
       </Loaded>
       {replaces && <Provenance origin={origin} folded />}
-      <Folded when={isVerified && origin.policy === "template"} title={t("council.origin.readers")}>
-        <Readers policy={load.value?.policy} />
-      </Folded>
+      {kept.value && !load.value?.policy?.error && <p>{t("council.policy.same")}</p>}
+      {kept.state !== "loading" && (!kept.value || load.value?.policy?.error) && (
+        <Folded
+          when={isVerified && origin.policy === "template"}
+          title={t("council.origin.readers")}
+        >
+          <Readers policy={load.value?.policy} />
+        </Folded>
+      )}
       <details>
         <summary>{t("council.text")}</summary>
         <button type="button" onClick={() => save(`${contract}-${version}.rules`, text)}>

@@ -1,11 +1,12 @@
 /** What is being voted on, and what was decided. */
-import { dateOf } from "../forms/days";
-import { href } from "../shell/area";
+
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Notice, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { dateOf } from "../values/days";
 import { askMotions, deedOf, type Motion, standingOf } from "./motion";
 import { State, Tally } from "./tally";
 import { pendingVersions } from "./versions";

@@ -2,7 +2,7 @@
 import { NotFound } from "concordat";
 import { Ballot, type Proposal } from "concordat/proto/proposals";
 import { useState } from "preact/hooks";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";

@@ -8,14 +8,12 @@ import {
   type SchemaType,
 } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
-import { KeyFileField } from "../entry/KeyFileField";
-import { type Codec, codecOf, dayCodec } from "../forms/codecs";
-import { dateOf } from "../forms/days";
+import { KeyFileField } from "../entry/key-file-field";
 import { type Draft, draftOf, type Faults, read, type Shape } from "../forms/draft";
-import { Members } from "../forms/Fields";
-import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { Members } from "../forms/fields";
+import { Confirm, useConfirmation } from "../outbox/confirm";
 import { subjectOf } from "../outbox/subject";
-import { go, href } from "../shell/area";
+import { go, href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import { Action, Choice, Form } from "../shell/controls";
 import * as format from "../shell/format";
@@ -25,6 +23,8 @@ import { contractTitle } from "../shell/presentation";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
+import { type Codec, codecOf, dayCodec } from "../values/codecs";
+import { dateOf } from "../values/days";
 import { amend } from "./amend";
 import { askMotions } from "./motion";
 import { Violations } from "./provenance";

@@ -1,10 +1,10 @@
 /** A changed term as sentences: what changes, from what to what, and when. */
 import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { showAmount } from "../forms/codecs";
-import { firstLabel, readable } from "../forms/labels";
 import * as format from "../shell/format";
 import { t } from "../shell/words";
+import { showAmount } from "../values/codecs";
+import { firstLabel, readable } from "../values/labels";
 
 /** Literals by their first day, in order; the first has none. */
 type Schedule = { from: string; literal: string }[];

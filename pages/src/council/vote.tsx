@@ -2,8 +2,8 @@
 
 import { Refused, type Time, WebCryptoSigner } from "concordat";
 import { useState } from "preact/hooks";
-import { KeyFileField } from "../entry/KeyFileField";
-import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { KeyFileField } from "../entry/key-file-field";
+import { Confirm, useConfirmation } from "../outbox/confirm";
 import { subjectOf } from "../outbox/subject";
 import { Choice } from "../shell/controls";
 import { useDraft } from "../shell/drafts";

@@ -1,33 +1,27 @@
 /** A local currency's own areas: the shop's till, and the report for the city. */
+
 import type { SchemaReply } from "concordat/proto/contracts";
-import { holdings } from "../my/holdings";
+import { PaidAt } from "../my/paid";
 import type { Way } from "../my/payment";
 import { nameOf, positionOf } from "../my/shapes";
-import { type Area, href } from "../shell/area";
+import { href } from "../shell/address";
 import { Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { useNames } from "../shell/names";
-import { contractTitle, isKindOf } from "../shell/presentation";
-import { type Visit, visit } from "../shell/visit";
+import { contractTitle } from "../shell/presentation";
 import { t } from "../shell/words";
-import { PaidAt } from "./paid";
+import { supervisedCurrencies, tills } from "./access";
 import { Refund } from "./refund";
 import { Report } from "./report";
 import { Sale } from "./sale";
 import { Takings } from "./takings";
 
 function Currencies(props: { area: string; all: SchemaReply[]; current: SchemaReply }) {
-  useNames(nameOf(props.current)); // for the header
   const tabs = props.all.map((one) => ({
     href: href(props.area, nameOf(one)),
     label: contractTitle(one),
     current: one === props.current,
   }));
   return tabs.length > 1 ? <Tabs tabs={tabs} /> : <p class="lead">{tabs[0]?.label}</p>;
-}
-
-async function tillsOf(who: Visit): Promise<Way[]> {
-  return (await holdings(who)).ways.filter((way) => way.business && way.payee && way.memo);
 }
 
 /** #/till/CONTRACT, and below it refund/POSITION and refunded/POSITION. */
@@ -57,8 +51,8 @@ function Till({ ways, path: [name, screen, at] }: { ways: Way[]; path: string[] 
   );
 }
 
-function TillPage({ path }: { path: string[] }) {
-  const load = useLoad(() => tillsOf(visit()), []);
+export function TillPage({ path }: { path: string[] }) {
+  const load = useLoad(tills, []);
   return (
     <Page title={t(path[1] === "refund" ? "till.refund" : "till.title")}>
       <Loaded load={load}>{(ways) => <Till ways={ways} path={path} />}</Loaded>
@@ -66,27 +60,8 @@ function TillPage({ path }: { path: string[] }) {
   );
 }
 
-export const till: Area = {
-  name: "till",
-  title: "till.title",
-  for: "party",
-  concerns: async (who) => (await tillsOf(who)).length > 0,
-  View: TillPage,
-};
-
-/** The board and the auditor recall vouchers together, and read every wallet and voucher. */
-async function supervisedBy(who: Visit): Promise<SchemaReply[]> {
-  return (await who.schemas())
-    .filter((schema) => isKindOf("local", nameOf(schema)))
-    .filter(({ events }) =>
-      events.some(
-        (one) => one.name === "recall_voucher" && one.signers?.parties.includes(who.party),
-      ),
-    );
-}
-
-function ReportPage({ path: [name] }: { path: string[] }) {
-  const load = useLoad(() => supervisedBy(visit()), []);
+export function ReportPage({ path: [name] }: { path: string[] }) {
+  const load = useLoad(supervisedCurrencies, []);
   const schema = load.value?.find((one) => name === undefined || nameOf(one) === name);
   return (
     <Page title={t("report.title")}>
@@ -105,11 +80,3 @@ function ReportPage({ path: [name] }: { path: string[] }) {
     </Page>
   );
 }
-
-export const circulation: Area = {
-  name: "circulation",
-  title: "report.title",
-  for: "party",
-  concerns: async (who) => (await supervisedBy(who)).length > 0,
-  View: ReportPage,
-};

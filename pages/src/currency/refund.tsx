@@ -3,13 +3,13 @@ import type { Amount } from "concordat";
 import { Payment } from "../my/pay";
 import type { Way } from "../my/payment";
 import { nameOf } from "../my/shapes";
-import { href } from "../shell/area";
+import { isRefund, noteOf, refundMemo, sumOf, transfersFrom } from "../my/transfers";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { isRefund, noteOf, refundMemo, sumOf, transfersFrom } from "./transfers";
 
 async function refundable(way: Way, position: bigint) {
   const [sale, ...later] = await gather(transfersFrom(way, position));

@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { dayOf, partsOf } from "../my/calendar";
 import { zoneOf } from "../my/payment";
 import { nameOf } from "../my/shapes";
+import type { Member } from "../my/shops";
 import { Choice } from "../shell/controls";
 import { saveCsv } from "../shell/csv";
 import * as format from "../shell/format";
@@ -14,7 +15,6 @@ import { type Colour, Plot } from "../shell/plot";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { Circulation, GROUP_MIN, type Holder, type Movement } from "./circulation";
-import type { Member } from "./shops";
 
 const FLOWS = ["issued", "paid", "redeemed"] as const;
 const COLOURS: Colour[] = ["leaf", "sun", "sky", "red"];

@@ -1,17 +1,18 @@
 /** One sale at the till: its amount, its QR code, and its payment. */
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
-import { ledgerSize, useFollow } from "../my/live";
+import { Paid } from "../my/paid";
 import { idOf, payLink, typedAmount, type Way } from "../my/payment";
-import { QrCode } from "../qr/QrCode";
+import { noteOf, saleMemo, sumOf, type Transfer, transfersFrom } from "../my/transfers";
+import { QrCode } from "../qr/qr-code";
 import { Field, Form } from "../shell/controls";
 import { discardVersion, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
+import { ledgerSize } from "../shell/live";
+import { gather, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { Paid } from "./paid";
-import { noteOf, ownPayments, saleMemo, sumOf, type Transfer, transferOf } from "./transfers";
 
 /** Stored as a draft, so that it survives a reload. `from` is a position. */
 type Open = Record<"amount" | "memo" | "from", string>;
@@ -42,11 +43,17 @@ function NewSale({ way, onOpen }: { way: Way; onOpen(sale: Open): void }) {
 
 function OpenSale({ way, sale, onClose }: { way: Way; sale: Open; onClose(): void }) {
   const { party } = visit();
-  const [payments, setPayments] = useState<Transfer[]>([]);
-  useFollow(ownPayments(way, BigInt(sale.from)), (entry) => {
-    const one = transferOf(entry);
-    if (one?.payee === party && one.memo === sale.memo) setPayments((old) => [...old, one]);
-  });
+  const load = useLive<Transfer[]>(
+    async (before = []) => {
+      const from = (before.at(-1)?.position ?? BigInt(sale.from) - 1n) + 1n;
+      // A payment that was shown stays, also while no node answers.
+      return [...before, ...(await gather(transfersFrom(way, from)).catch(() => []))];
+    },
+    [sale.memo],
+  );
+  const payments = (load.value ?? []).filter(
+    ({ payee, memo }) => payee === party && memo === sale.memo,
+  );
   // The customer can edit the link, so the memo alone proves nothing.
   const [asked, received, last] = [new Amount(sale.amount), sumOf(way, payments), payments.at(-1)];
   const isPaid = last !== undefined && received.compare(asked) >= 0;

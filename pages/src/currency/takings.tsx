@@ -1,53 +1,42 @@
 /** A shop's sales and refunds of one day, and their export. */
 import { useState } from "preact/hooks";
 import { clockOf, dayOf, isSpan, startOf, step } from "../my/calendar";
-import { ledgerSize, useFollow } from "../my/live";
 import { type Way, zoneOf } from "../my/payment";
 import { nameOf } from "../my/shapes";
-import { href } from "../shell/area";
+import { isRefund, noteOf, sumOf, type Transfer, transfersFrom } from "../my/transfers";
+import { href } from "../shell/address";
 import { Action, Field } from "../shell/controls";
 import { saveCsv } from "../shell/csv";
 import * as format from "../shell/format";
-import { Card, Figure, Notice } from "../shell/layout";
-import { gather, Loaded, useLoad } from "../shell/load";
+import { Card, Figure } from "../shell/layout";
+import { gather, Loaded, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import {
-  isRefund,
-  noteOf,
-  ownPayments,
-  sumOf,
-  type Transfer,
-  transferOf,
-  transfersFrom,
-} from "./transfers";
 
 /** What the shop pays its suppliers is not part of its takings. */
 const counts = (one: Transfer) => one.payee === visit().party || isRefund(one);
 const signed = (one: Transfer) => (isRefund(one) ? one.amount.negate() : one.amount);
 
-/** Of a day or a month. Later records start at `next`. */
-async function takingsOf(way: Way, span: string) {
+/** Of a day or a month. Those that are `known` are not read again. */
+async function takingsOf(way: Way, span: string, known: Transfer[] = []): Promise<Transfer[]> {
   const { ledger, party } = visit();
   const zone = zoneOf(way.schema);
-  const next = await ledgerSize();
   const options = { since: new Date(startOf(span, zone)), pageSize: 1 };
-  const [first] = await gather(
-    ledger.statement(nameOf(way.schema), way.family, [party], options),
-    1,
-  );
+  const postings = ledger.statement(nameOf(way.schema), way.family, [party], options);
+  const last = known.at(-1);
+  const from = last ? last.position + 1n : (await gather(postings, 1))[0]?.position;
   const end = startOf(step(span, 1), zone);
-  const transfers: Transfer[] = [];
-  for await (const one of first ? transfersFrom(way, first.position) : []) {
-    if (one.position >= next || +one.time >= end) break;
+  const transfers = [...known];
+  for await (const one of from === undefined ? [] : transfersFrom(way, from)) {
+    if (+one.time >= end) break;
     if (counts(one)) transfers.push(one);
   }
-  return { transfers, next };
+  return transfers;
 }
 
 async function exportSpan(way: Way, span: string): Promise<void> {
   const zone = zoneOf(way.schema);
-  const { transfers } = await takingsOf(way, span);
+  const transfers = await takingsOf(way, span);
   saveCsv(`${visit().party}-${span}.csv`, [
     [
       t("till.number"),
@@ -89,30 +78,11 @@ function Row({ way, one }: { way: Way; one: Transfer }) {
   );
 }
 
-function Day(props: {
-  way: Way;
-  day: string;
-  transfers: Transfer[];
-  next: bigint;
-  onOtherDay(): void;
-}) {
-  const { way, day } = props;
-  const [all, setAll] = useState(props.transfers);
-  const outage = useFollow(ownPayments(way, props.next), (entry) => {
-    const one = transferOf(entry);
-    if (!one || !counts(one)) return;
-    if (dayOf(+one.time, zoneOf(way.schema)) === day) setAll((old) => [...old, one]);
-    else props.onOtherDay();
-  });
+function Day({ way, all }: { way: Way; all: Transfer[] }) {
   const refunded = sumOf(way, all.filter(isRefund));
   const sales = all.filter((one) => !isRefund(one));
   return (
     <>
-      {outage !== undefined && (
-        <Notice tone="warn" live="alert">
-          {t("till.offline")}
-        </Notice>
-      )}
       <div class="my-figures">
         <Figure
           label={t("till.total")}
@@ -131,19 +101,15 @@ function Day(props: {
 }
 
 export function Takings({ way }: { way: Way }) {
-  const now = () => dayOf(Date.now(), zoneOf(way.schema));
-  const [today, setToday] = useState(now);
+  // Each refresh renders this again, so it follows the day.
+  const today = dayOf(Date.now(), zoneOf(way.schema));
   const [typed, setTyped] = useState<string>();
   const day = typed && isSpan(typed) ? typed : today;
-  const load = useLoad(() => takingsOf(way, day), [day]);
+  const load = useLive<Transfer[]>((known) => takingsOf(way, day, known), [day]);
   return (
     <Card title={t("till.takings")}>
       <Field type="date" label={t("my.day")} value={typed ?? today} onValue={setTyped} />
-      <Loaded load={load}>
-        {(found) => (
-          <Day key={day} way={way} day={day} {...found} onOtherDay={() => setToday(now())} />
-        )}
-      </Loaded>
+      <Loaded load={load}>{(all) => <Day way={way} all={all} />}</Loaded>
       <div class="buttons">
         <Action label={t("till.export.day")} run={() => exportSpan(way, day)} />
         <Action label={t("till.export.month")} run={() => exportSpan(way, day.slice(0, 7))} />

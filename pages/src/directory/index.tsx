@@ -1,20 +1,14 @@
 /** #/directory: a people list for each contract that names the visitor as a signer. */
-import type { Area } from "../shell/area";
+
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { contractTitle } from "../shell/presentation";
-import { type Visit, visit } from "../shell/visit";
+import { contractsSignedByVisitor } from "../shell/roles";
 import { t } from "../shell/words";
-import { hasDirectory, StoredList } from "./list";
+import { StoredList } from "./list";
 
-export async function contractsSignedBy(visitor: Visit) {
-  return (await visitor.schemas()).filter(({ events }) =>
-    events.some(({ signers }) => signers?.parties.includes(visitor.party)),
-  );
-}
-
-function Lists() {
-  const load = useLoad(() => contractsSignedBy(visit()), []);
+export function Lists() {
+  const load = useLoad(() => contractsSignedByVisitor(), []);
   return (
     <Page title={t("directory.title")} lead={t("directory.lead")}>
       <Loaded load={load}>
@@ -32,12 +26,3 @@ function Lists() {
     </Page>
   );
 }
-
-export const directory: Area = {
-  name: "directory",
-  title: "directory.title",
-  for: "party",
-  aside: true,
-  concerns: async (visitor) => hasDirectory() && (await contractsSignedBy(visitor)).length > 0,
-  View: Lists,
-};

@@ -3,10 +3,10 @@ import { useState } from "preact/hooks";
 import { Action, Files, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { Loaded, useLoad } from "../shell/load";
-import { atThisGateway, loadNames } from "../shell/names";
+import { atThisGateway, listsOf } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { Storing } from "./Storing";
+import { Storing } from "./storing";
 
 export { hasDirectory } from "../shell/names";
 
@@ -14,7 +14,7 @@ export { hasDirectory } from "../shell/names";
 export const stored = new WeakSet<File>();
 
 export async function hasStoredList(contract: string): Promise<boolean> {
-  return (await loadNames(contract)).owners.includes(visit().party);
+  return (await listsOf(contract)).owners.includes(visit().party);
 }
 
 export async function storedList(contract: string): Promise<File | undefined> {

@@ -1,6 +1,7 @@
 /** Previews a new version of the visitor's list, stores it, and signs it where it can be registered. */
-import { insist, requestsOf, submitAll, type Unsigned } from "../community/requests";
+
 import { confirmPresence } from "../entry/passkey";
+import { insist, requestsOf, submitAll, type Unsigned } from "../outbox/requests";
 import { desk, type Work } from "../shell/desk";
 import { hex } from "../shell/hex";
 import { loadMessages, translate } from "../shell/messages";

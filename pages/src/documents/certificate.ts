@@ -4,7 +4,7 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
-import { sha256 } from "../check/token";
+import { sha256 } from "../proofs/token";
 import { hex } from "../shell/hex";
 import { t, UserError } from "../shell/words";
 

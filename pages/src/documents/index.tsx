@@ -1,23 +1,17 @@
 /** An issuer certifies files, and replaces, suspends or revokes them. */
+
 import { useState } from "preact/hooks";
-import { choiceOf } from "../forms/labels";
-import { Send } from "../outbox/Send";
-import { type Area, href } from "../shell/area";
+import { Send } from "../outbox/send";
+import { href } from "../shell/address";
 import { Action, Choice, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, Page, type Tone } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { Certifying } from "./Certifying";
-import {
-  type Entitlement,
-  LISTED_MAX,
-  loadEntitlements,
-  loadVersions,
-  type State,
-  saveCertificate,
-  type Version,
-} from "./register";
+import { choiceOf } from "../values/labels";
+import { Certifying } from "./certifying";
+import { type Entitlement, loadEntitlements } from "./entitlements";
+import { LISTED_MAX, loadVersions, type State, saveCertificate, type Version } from "./register";
 
 const TONES: Record<State, Tone> = {
   valid: "good",
@@ -59,7 +53,7 @@ function List({ entitlements }: { entitlements: Entitlement[] }) {
   const [wanted, setWanted] = useState("");
   const registers = [...new Map(entitlements.map((one) => [one.contract, one])).values()];
   const ask = async () => (await Promise.all(registers.map((r) => loadVersions(r, wanted)))).flat();
-  const load = useLoad(ask, [wanted]);
+  const load = useLive(ask, [wanted]);
   return (
     <>
       <a class="button primary" href={href("documents", "new")}>
@@ -153,7 +147,7 @@ function Screen({ action, entitlements, version }: Awaited<ReturnType<typeof scr
   );
 }
 
-function Documents({ path }: { path: string[] }) {
+export function Documents({ path }: { path: string[] }) {
   const load = useLoad(() => screenOf(path), [path.join("/")]);
   const [action] = path;
   const title = action === "replace" || action === "change" ? action : action ? "certify" : "title";
@@ -164,11 +158,3 @@ function Documents({ path }: { path: string[] }) {
     </Page>
   );
 }
-
-export const documents: Area = {
-  name: "documents",
-  title: "documents.title",
-  for: "party",
-  concerns: async () => (await loadEntitlements()).length > 0,
-  View: Documents,
-};

@@ -1,6 +1,6 @@
 /** An issuer's entitlements and documents. */
 import { Contracts } from "concordat/proto/contracts";
-import { contractsWith, type Deployed, rows, secretName } from "../check/contracts";
+import { type Deployed, rows, secretName } from "../proofs/contracts";
 import { save } from "../shell/controls";
 import { recall } from "../shell/store";
 import { visit } from "../shell/visit";
@@ -10,13 +10,6 @@ export type State = "valid" | "pending" | "revoked" | "superseded" | "suspended"
 
 /** More are found by their reference. */
 export const LISTED_MAX = 50;
-
-export interface Entitlement extends Deployed {
-  type: string;
-  who: string;
-  from: string;
-  until: string;
-}
 
 /** What the browser that registered a file needs to write its certificate. */
 export interface Stored {
@@ -58,17 +51,6 @@ export interface Version extends Row, Deployed {
   /** The first day of the last version that is not void. The next version begins later. */
   follows?: string;
   stored?: Stored;
-}
-
-/** Past ones too: a former issuer can still revoke. */
-export async function loadEntitlements(): Promise<Entitlement[]> {
-  const found = [];
-  for (const deployed of await contractsWith("check_document")) {
-    const all = await rows<Entitlement>(deployed.contract, "issuer");
-    const own = all.filter(({ who, type }) => who === visit().party && type !== "agreement");
-    found.push(...own.map((one) => ({ ...one, ...deployed })));
-  }
-  return found;
 }
 
 /** As `void_versions` in the contract. */

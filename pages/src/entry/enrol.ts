@@ -18,6 +18,7 @@ import {
   keyToMakeRoom,
   NoRegistrar,
   recordPurposes,
+  requireChangeable,
   signedBy,
 } from "./registry";
 
@@ -60,11 +61,10 @@ async function exchange(
   signer: WebCryptoSigner,
   change: KeyChange,
 ): Promise<void> {
-  if ((await standing(signer)) === "unknown") {
-    await changeKeys(code.signer, change).catch(async (error) => {
-      if (!isKeyRefused(error) || (await standing(signer)) !== "counts") throw error;
-    });
-  }
+  // Trying the new key first would leave a failed sign-in in every security log.
+  await changeKeys(code.signer, change).catch(async (error) => {
+    if ((await standing(signer)) === "unknown") throw error;
+  });
   if (code.kind === "paper") return notePaper(code.signer);
   await changeKeys(signer, { revoke: [code.signer.publicText] }); // if it has no purpose
 }
@@ -99,15 +99,23 @@ async function ownKeyOf(party: string): Promise<Own | undefined> {
   return undefined;
 }
 
-/** `replaced`: a paper code revoked the oldest browser key; `direct`: the code could add none. */
-export type Admission = Kind | "replaced" | "direct";
+/** `replaced`: a paper code revoked the oldest browser key; `direct`, `officer`: the code could add
+ * none, for lack of room or of a registrar. */
+export type Admission = Kind | "replaced" | "direct" | "officer";
+
+/** Before its public half, the name in the store of a passkey that signing out revokes. */
+export const TEMPORARY_PASSKEY = "temporary/";
 
 /** The code stays valid unless the passkey works. */
-async function signUpWithPasskey(code: { kind: Kind; signer: WebCryptoSigner }): Promise<Kind> {
+async function signUpWithPasskey(code: { kind: Kind; signer: WebCryptoSigner }, stays: boolean) {
   const { party } = code.signer;
+  await requireChangeable(code.signer);
   const identity = await createPasskey(party, party);
-  const add = { text: identity.signer.publicText, purpose: "passkey" } as const;
-  await exchange(code, identity.signer, { add, revoke: await keyToMakeRoom(code.signer) });
+  const text = identity.signer.publicText;
+  const seconds = code.kind === "paper" && !stays ? TEMPORARY_KEY_S : undefined;
+  if (seconds) await keep(TEMPORARY_PASSKEY + text, true);
+  const add = { text, purpose: "passkey", seconds } as const;
+  await exchange(code, identity.signer, { add, revoke: await keyToMakeRoom(code.signer, text) });
   await signIn(identity);
   return code.kind;
 }
@@ -118,8 +126,7 @@ async function signUpWithBrowser(begun: Own, code: { kind: Kind; signer: WebCryp
   await keep(OWN + signer.publicText, begun);
   void navigator.storage?.persist(); // else a browser that lacks room may drop the key
   try {
-    const needsRoom = code.kind === "paper" && (await standing(signer)) === "unknown";
-    const revoke = needsRoom ? await keyToMakeRoom(code.signer) : [];
+    const revoke = code.kind === "paper" ? await keyToMakeRoom(code.signer, signer.publicText) : [];
     await goOn(begun, revoke);
     return revoke.length > 0 ? "replaced" : code.kind;
   } catch (error) {
@@ -128,7 +135,7 @@ async function signUpWithBrowser(begun: Own, code: { kind: Kind; signer: WebCryp
     await forget(OWN + signer.publicText);
     if (code.kind === "paper") await notePaper(code.signer);
     await signIn({ signer: code.signer });
-    return "direct";
+    return error instanceof NoRegistrar ? "officer" : "direct";
   }
 }
 
@@ -148,14 +155,15 @@ export async function signUp(
     await goOn(own).catch((error) => Promise.reject(isKeyRefused(error) ? used : error));
     return own.code?.kind;
   }
-  if (site().signIn.require_passkey) return signUpWithPasskey(code);
+  if (site().signIn.require_passkey) return signUpWithPasskey(code, stays);
   // An invitation must add a key, or it would not end.
   const reused = own?.code || code.kind === "paper" ? own : undefined;
   const { keys } = reused ?? (await WebCryptoSigner.generate(party));
   const temporary = !stays && (reused?.temporary ?? reused === undefined);
   const begun = { party, keys, temporary, code: { kind: code.kind, keys: code.signer.keys } };
   const admission = await signUpWithBrowser(begun, code);
-  if (own && own !== reused && admission !== "direct") await dropBrowserKey(own);
+  if (own && own !== reused && admission !== "direct" && admission !== "officer")
+    await dropBrowserKey(own);
   return admission;
 }
 
@@ -176,6 +184,7 @@ async function dropBrowserKey({ party, keys }: Own): Promise<void> {
 /** Registers a new passkey, which replaces the key stored in this browser. */
 export async function addPasskey(): Promise<void> {
   const old = signerInUse();
+  await requireChangeable(old);
   await confirmPresence();
   const identity = await createPasskey(old.party, knownName(old.party));
   await changeKeys(old, { add: { text: identity.signer.publicText, purpose: "passkey" } });

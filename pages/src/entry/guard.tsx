@@ -76,22 +76,25 @@ export function guardVisits(): void {
   for (const input of INPUTS) addEventListener(input, onInput, { capture: true, passive: true });
 }
 
+function warningDue(): "entry.expires" | "entry.idles" | undefined {
+  const limit = idleLimitMs();
+  if ((currentVisit()?.expires ?? Infinity) - Date.now() < WARNING_MS) return "entry.expires";
+  return idleMs() > Math.max(limit - WARNING_MS, limit / 2) ? "entry.idles" : undefined;
+}
+
 export function SessionWarning() {
-  const [, render] = useState({});
+  const [warning, setWarning] = useState(warningDue);
   useEffect(() => {
-    const timer = setInterval(() => render({}), EVERY_MS);
+    const timer = setInterval(() => setWarning(warningDue()), EVERY_MS);
     return () => clearInterval(timer);
   }, []);
-  const limit = idleLimitMs();
-  const idles = idleMs() > Math.max(limit - WARNING_MS, limit / 2);
-  const expires = (currentVisit()?.expires ?? Infinity) - Date.now() < WARNING_MS;
-  if (!idles && !expires) return null;
+  if (warning === undefined) return null;
   return (
     <div class="session-warning">
       <Notice tone="warn" live="alert">
-        <p>{t(expires ? "entry.expires" : "entry.idles")}</p>
-        {!expires && (
-          <button type="button" onClick={() => render({})}>
+        <p>{t(warning)}</p>
+        {warning === "entry.idles" && (
+          <button type="button" onClick={() => setWarning(warningDue())}>
             {t("entry.stay")}
           </button>
         )}

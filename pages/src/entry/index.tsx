@@ -3,7 +3,7 @@ import "./entry.css";
 import { Refused, WebCryptoSigner } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type Area, currentPath, href } from "../shell/area";
+import { currentPath, href } from "../shell/address";
 import { Action, Field, Form } from "../shell/controls";
 import { Card, Notice, Page } from "../shell/layout";
 import { useLoad } from "../shell/load";
@@ -14,7 +14,7 @@ import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { isSupported } from "./browser";
 import { type Admission, goOn, type Own, ownKeys, signUp } from "./enrol";
-import { KeyFileField } from "./KeyFileField";
+import { KeyFileField } from "./key-file-field";
 import { offersPasskeys, signInWithPasskey } from "./passkey";
 
 const VERBATIM = { autocorrect: "off", spellcheck: false, required: true } as const;
@@ -52,14 +52,17 @@ function ByPasskey() {
   );
 }
 
-function Welcome({ children }: { children: ComponentChildren }) {
+function Welcome({ forStaff, children }: { forStaff?: boolean; children: ComponentChildren }) {
   const obstacle = useLoad(async () => {
     if (!(await canKeep())) return "entry.blocked";
     return (await isSupported()) ? "" : "entry.old";
   }, []).value;
   return (
     <div class="narrow">
-      <Page title={t("entry.title")} lead={t("entry.lead")}>
+      <Page
+        title={t(forStaff ? "entry.staff" : "entry.title")}
+        lead={forStaff ? undefined : t("entry.lead")}
+      >
         {obstacle && (
           <Notice tone="bad" live="alert">
             {t(obstacle)}
@@ -96,7 +99,7 @@ function ByCode(props: { party?: string; code?: string }) {
           value={code}
           onValue={setCode}
         />
-        {!needsPasskey && (
+        {!(needsPasskey && props.code) && (
           <label>
             <input type="checkbox" checked={stays} onChange={() => setStays(!stays)} />
             {t("entry.code.stay")}
@@ -178,20 +181,26 @@ function Kept({ own }: { own: Own }) {
   );
 }
 
-function Fold({ title, children }: { title: string; children: ComponentChildren }) {
+function StaffWays() {
   return (
-    <details class="card fold">
-      <summary>{title}</summary>
-      {children}
-    </details>
+    <>
+      <Card title={t("entry.file.title")}>
+        <ByFile />
+      </Card>
+      <Card title={t("entry.token.title")}>
+        <ByToken />
+      </Card>
+    </>
   );
 }
 
-export function Entry() {
+/** The other entrance keeps the address, so that a link still leads to its page. */
+export function Entry(props: { forStaff: boolean }) {
   const ended = whyEnded();
   const kept = useLoad(ownKeys, [ended]).value ?? [];
+  const [forStaff, setForStaff] = useState(props.forStaff);
   return (
-    <Welcome>
+    <Welcome forStaff={forStaff}>
       {ended !== undefined && (
         <Notice tone="warn" live="alert">
           {isKeyRefused(ended) ? t("entry.ended") : problemText(ended)}
@@ -201,19 +210,19 @@ export function Entry() {
         <Kept key={own.party} own={own} />
       ))}
       <ByPasskey key="passkey" />
-      <ByCode key="code" />
-      <Fold key="file" title={t("entry.file.title")}>
-        <ByFile />
-      </Fold>
-      <Fold key="token" title={t("entry.token.title")}>
-        <ByToken />
-      </Fold>
+      {forStaff ? <StaffWays key="staff" /> : <ByCode key="code" />}
+      <p class="links">
+        <button type="button" class="link" onClick={() => setForStaff(!forStaff)}>
+          {t(forStaff ? "entry.code.title" : "entry.staff")}
+        </button>
+        {forStaff && <a href={href("setup")}>{t("setup.area")}</a>}
+      </p>
     </Welcome>
   );
 }
 
-/** Opening the address uses nothing up, since programs that check mail open addresses, too. */
-function Join({ path: [party, code] }: { path: string[] }) {
+/** #/join/PARTY/CODE. Opening it uses nothing up, since programs that check mail open addresses, too. */
+export function Join({ path: [party, code] }: { path: string[] }) {
   return (
     <Welcome>
       <ByCode key={code} party={party} code={code} />
@@ -223,12 +232,3 @@ function Join({ path: [party, code] }: { path: string[] }) {
     </Welcome>
   );
 }
-
-/** #/join/PARTY/CODE, as `concordat party invite` prints it. */
-export const join: Area = {
-  name: "join",
-  title: "entry.title",
-  for: "anybody",
-  concerns: async () => false,
-  View: Join,
-};

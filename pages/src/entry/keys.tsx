@@ -1,12 +1,13 @@
 /** My keys: which count, ending one, and the second key on paper. */
+
 import { useState } from "preact/hooks";
-import { QrCode } from "../qr/QrCode";
-import { Nowhere } from "../shell/app";
-import { type Area, href } from "../shell/area";
+import { QrCode } from "../qr/qr-code";
+import { href } from "../shell/address";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
-import { Card, Facts, Notice, Page } from "../shell/layout";
+import { Card, Facts, Notice, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { Problem } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { institution, site } from "../shell/site";
 import { recall } from "../shell/store";
@@ -16,7 +17,15 @@ import { DEVICES } from "./browser";
 import { addPasskey, makePaper, paperKeys, signerInUse } from "./enrol";
 import { endVisit, leaveAndKeepKey, revokeKeyInUse } from "./leave";
 import { confirmPresence, offersPasskeys } from "./passkey";
-import { changeKeys, type HeldKey, heldKeys, isBrowserKey, KEYS_MAX } from "./registry";
+import {
+  changeKeys,
+  type HeldKey,
+  heldKeys,
+  isBrowserKey,
+  KEYS_MAX,
+  NoRegistrar,
+  requireChangeable,
+} from "./registry";
 
 type Kind =
   | "browser"
@@ -140,7 +149,8 @@ function Restored({ how }: { how: string | undefined }) {
           {t(`keys.restored.${how}`)} <a href={href("keys")}>{t("keys.title")}</a>
         </Notice>
       )}
-      {how !== "direct" && <Passkey />}
+      {how === "officer" && <Notice tone="info">{t("keys.restored.officer")}</Notice>}
+      {how !== "direct" && how !== "officer" && <Passkey />}
       <div class="buttons">
         <a class="button" href={href()}>
           {t("shell.home")}
@@ -152,7 +162,9 @@ function Restored({ how }: { how: string | undefined }) {
 
 function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
   const [made, setMade] = useState<Awaited<ReturnType<typeof makePaper>>>();
+  const obstacle = useLoad(() => requireChangeable(signerInUse()), []).error;
   if (made) return <Sheet {...made} />;
+  if (obstacle instanceof NoRegistrar) return <Problem error={obstacle} />;
   const unknown = keys.filter(({ kind }) => kind === "other").length;
   const count = unknown + keys.filter(isOtherDevice).length;
   const isNextStep = !welcome || usesPasskey() || !offersPasskeys();
@@ -191,10 +203,18 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
   );
 }
 
-function Ended({ text, position }: { text: string; position: bigint | undefined }) {
+function Ended({
+  text,
+  position,
+  tone = "good",
+}: {
+  text: string;
+  position: bigint | undefined;
+  tone?: "good" | "warn";
+}) {
   return (
     <>
-      <Notice tone="good" focus>
+      <Notice tone={tone} focus>
         {text} <a href={href("keys")}>{t("keys.title")}</a>
       </Notice>
       {position !== undefined && <Receipt position={position} />}
@@ -262,17 +282,36 @@ function KeyList({ keys, endable }: { keys: Known[]; endable?: boolean }) {
 
 function OtherDevices({ keys }: { keys: Known[] }) {
   const [ended, setEnded] = useState<{ position: bigint | undefined }>();
+  const [endsUnknown, setEndsUnknown] = useState(false);
+  const ends = (key: Known) => isOtherDevice(key) || (endsUnknown && key.kind === "other");
+  const count = keys.filter(({ kind }) => kind === "other").length;
   // Whoever has a lost phone may have added a key since this list was shown.
   async function run(): Promise<void> {
-    setEnded(await revokeOthers((await knownKeys()).filter(isOtherDevice)));
+    setEnded(await revokeOthers((await knownKeys()).filter(ends)));
+  }
+  if (ended && count > 0 && !endsUnknown) {
+    return <Ended tone="warn" text={t("keys.devices.left", { count })} {...ended} />;
   }
   if (ended) return <Ended text={t("keys.devices.done")} {...ended} />;
   return (
     <>
-      <h2>{t("keys.devices.ending")}</h2>
-      <KeyList keys={keys.filter(isOtherDevice)} />
+      {count > 0 && (
+        <Notice tone="warn">
+          <p>{t("keys.devices.unknown")}</p>
+          <label>
+            <input
+              type="checkbox"
+              checked={endsUnknown}
+              onChange={() => setEndsUnknown(!endsUnknown)}
+            />
+            {t("keys.devices.also")}
+          </label>
+        </Notice>
+      )}
+      {keys.some(ends) && <h2>{t("keys.devices.ending")}</h2>}
+      {keys.some(ends) && <KeyList keys={keys.filter(ends)} />}
       <h2>{t("keys.devices.staying")}</h2>
-      <KeyList keys={keys.filter((key) => !isOtherDevice(key))} />
+      <KeyList keys={keys.filter((key) => !ends(key))} />
       {usesPasskey() && <p>{t("keys.devices.shared")}</p>}
       <div class="buttons">
         <Action kind="danger" label={t("keys.devices")} run={run} />
@@ -294,7 +333,7 @@ function List({ keys }: { keys: Known[] }) {
           {t("keys.paper.new")}
         </a>
         {offersPasskeys() && <Action label={t("passkey.create")} run={addPasskey} />}
-        {keys.some(isOtherDevice) && (
+        {keys.some((key) => isOtherDevice(key) || key.kind === "other") && (
           <a class="button" href={href("keys", "devices")}>
             {t("keys.devices")}
           </a>
@@ -317,19 +356,6 @@ function LastKey() {
           <Action kind="danger" label={t("keys.leave.revoke")} run={revokeAndLeave} />
         </div>
         <p class="hint">{t("keys.leave.help")}</p>
-      </Page>
-    </div>
-  );
-}
-
-export function PasskeyRequired() {
-  return (
-    <div class="narrow">
-      <Page title={t("passkey.create")} lead={t("passkey.required")}>
-        <p>{t("passkey.why")}</p>
-        <div class="buttons">
-          <Action kind="primary" label={t("passkey.create")} run={addPasskey} />
-        </div>
       </Page>
     </div>
   );
@@ -368,10 +394,6 @@ function Keys({ path: [screen = "", text] }: { path: string[] }) {
   );
 }
 
-export const keys: Area = {
-  name: "keys",
-  title: "keys.title",
-  for: "party",
-  aside: true,
-  View: ({ path }) => (path[0] === "leave" ? <LastKey /> : <Keys path={path} />),
-};
+export function KeysPage({ path }: { path: string[] }) {
+  return path[0] === "leave" ? <LastKey /> : <Keys path={path} />;
+}

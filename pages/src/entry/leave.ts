@@ -1,11 +1,11 @@
 /** Signing out, and what becomes of the key that this browser holds. */
 import { Refused } from "concordat";
-import { go, href } from "../shell/area";
+import { go, href } from "../shell/address";
 import { purgeDrafts } from "../shell/drafts";
 import { site } from "../shell/site";
 import { forget, keep, recall } from "../shell/store";
 import { currentVisit, OWN, signOut, visit } from "../shell/visit";
-import { type Own, paperKeys, signerInUse } from "./enrol";
+import { type Own, paperKeys, signerInUse, TEMPORARY_PASSKEY } from "./enrol";
 import { changeKeys, heldKeys } from "./registry";
 
 /** Signing out must not hang while the device is offline. */
@@ -15,6 +15,11 @@ async function temporaryKey(): Promise<Own | undefined> {
   if (currentVisit()?.signer === undefined) return undefined;
   const own = await recall<Own>(OWN + signerInUse().publicText);
   return own?.temporary ? own : undefined;
+}
+
+/** A paper code made it on a device that is not hers. */
+async function usesTemporaryPasskey(): Promise<boolean> {
+  return !!currentVisit()?.signer && !!(await recall(TEMPORARY_PASSKEY + signerInUse().publicText));
 }
 
 /** Another browser's key does not count: its storage may be gone. */
@@ -40,7 +45,9 @@ export async function revokeKeyInUse(): Promise<void> {
 async function dropKeyInUse(): Promise<void> {
   const name = OWN + signerInUse().publicText;
   const late = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-  await Promise.all([forget(name), Promise.race([revokeKeyInUse().catch(() => {}), late])]);
+  // Sessions end first: with a revoked key, that would be logged as a failure.
+  const revoked = visit().signOut().then(revokeKeyInUse);
+  await Promise.all([forget(name), Promise.race([revoked.catch(() => {}), late])]);
 }
 
 /** Ends the visit, also at the staff's sign-in proxy. Without a reason, she has asked for it. */
@@ -56,13 +63,16 @@ export async function leave(): Promise<void> {
   if (await temporaryKey()) {
     if (!(await hasPasskeyOrPaper())) return go("keys", "leave");
     await dropKeyInUse();
+  } else if (await usesTemporaryPasskey()) {
+    await dropKeyInUse();
   }
   await endVisit();
 }
 
 /** She is not there to ask, so her only key stays. */
 export async function leaveUnattended(why: unknown): Promise<void> {
-  if ((await temporaryKey()) && (await hasPasskeyOrPaper())) await dropKeyInUse();
+  const isSpare = (await temporaryKey()) && (await hasPasskeyOrPaper());
+  if (isSpare || (await usesTemporaryPasskey())) await dropKeyInUse();
   await endVisit(why);
 }
 

@@ -134,6 +134,16 @@ async function changeByRegistrar(ledger: Ledger, signer: WebCryptoSigner, change
   return position;
 }
 
+/** Throws NoRegistrar if it is certain that this key can change no keys. */
+export async function requireChangeable(signer: WebCryptoSigner): Promise<void> {
+  const { institution, keys } = await signedBy(signer, (ledger) => heldKeys(ledger, signer.party));
+  const signs = keys.some(({ text, purpose }) => text === signer.publicText && purpose);
+  const [here, ...others] = site().profile.nodes.map((node) => node.institution === institution);
+  if (!signs && !others.includes(true) && !(here && site().desk.includes("key-add"))) {
+    throw new NoRegistrar(t("keys.officer", { institution }));
+  }
+}
+
 /** Does what is not done yet, and gives the position of a new record. */
 export function changeKeys(signer: WebCryptoSigner, wanted: KeyChange) {
   return signedBy(signer, async (ledger) => {
@@ -163,9 +173,9 @@ export function recordPurposes(signer: WebCryptoSigner, known: NewKey[]): Promis
 }
 
 /** The oldest browser key, if one more key would take a spare place. */
-export async function keyToMakeRoom(signer: WebCryptoSigner): Promise<string[]> {
-  const { keys } = await signedBy(signer, (ledger) => heldKeys(ledger, signer.party));
+export async function keyToMakeRoom(signer: WebCryptoSigner, added: string): Promise<string[]> {
+  const { keys, has } = await signedBy(signer, (ledger) => heldKeys(ledger, signer.party));
   const browsers = keys.filter((key) => key.added && isBrowserKey(key));
   const others = browsers.map(({ text }) => text).filter((text) => text !== signer.publicText);
-  return keys.length < KEYS_MAX - SPARE_KEYS ? [] : others.slice(0, 1);
+  return has(added) || keys.length < KEYS_MAX - SPARE_KEYS ? [] : others.slice(0, 1);
 }

@@ -7,8 +7,8 @@ import {
   type SchemaType,
 } from "concordat/proto/contracts";
 import { t, UserError } from "../shell/words";
-import { type Codec, choiceCodec, codecOf, type Option } from "./codecs";
-import { hintOf, labelOf, type Where } from "./labels";
+import { type Codec, choiceCodec, codecOf, type Option } from "../values/codecs";
+import { hintOf, labelOf, type Where } from "../values/labels";
 
 export type Values = Record<string, unknown>;
 

@@ -1,16 +1,15 @@
 /** Every event that the visitor may sign, in any contract. */
 import type { SchemaEvent, SchemaReply } from "concordat/proto/contracts";
-import { headerParties } from "../cases/functions";
-import { Nowhere } from "../shell/app";
-import { type Area, href } from "../shell/area";
+import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
-import { Card, Page } from "../shell/layout";
+import { Card, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { contractLabel, isKindOf, phraseOf, viewFileOf } from "../shell/presentation";
+import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
-import { Form } from "./Form";
-import { maySign, titleOf } from "./labels";
+import { maySign, titleOf } from "../values/labels";
+import { Form } from "./form";
 
 /** Templates whose events for residents have hand-written screens. */
 const WITH_SCREENS = [
@@ -21,6 +20,7 @@ const WITH_SCREENS = [
   "documents",
   "local",
   "mandates",
+  "requests",
 ];
 
 /** A resident acts from a contract's own pages, which offer only what applies to her. */
@@ -75,7 +75,7 @@ function All({ schemas }: { schemas: SchemaReply[] }) {
   );
 }
 
-function View({ path: [contract, event = ""] }: { path: string[] }) {
+export function Forms({ path: [contract, event = ""] }: { path: string[] }) {
   const load = useLoad(() => visit().schemas(), []);
   return (
     <Loaded load={load}>
@@ -100,5 +100,3 @@ function View({ path: [contract, event = ""] }: { path: string[] }) {
     </Loaded>
   );
 }
-
-export const forms: Area = { name: "forms", title: "forms.title", for: "party", aside: true, View };

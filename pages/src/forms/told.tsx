@@ -32,20 +32,22 @@ export function written(told: Told, table: string): { keys: Json[]; row: Record<
     .map(([, , , keys, row]) => ({ keys: keys as Json[], row: row as Record<string, Json> }));
 }
 
-export function Why({ told, declared }: { told: Told; declared: SchemaEvent }) {
+export function Why({ told, declared }: { told: Told; declared: SchemaEvent | undefined }) {
   const { contract, clause, kind, end } = told;
   const text = phraseOf(contract, told.text);
   if (end === "accepted") return null;
   if (end === "fault") return <p>{t("forms.fault", { clause, kind })}</p>;
   if (clause === NO_FUNDS_CLAUSE) return <p>{t("forms.no_funds")}</p>;
-  const source = declared.clauses.find(({ number }) => number === clause)?.title;
+  const source = declared?.clauses.find(({ number }) => number === clause)?.title;
   const translated = phraseOf(contract, source);
   // An untranslated title does not follow a translated reason.
   const title = translated === source && text !== told.text ? "" : translated;
   return (
     <>
       {text && <p>{t("forms.why", { text })}</p>}
-      <p>{title ? t("forms.clause.title", { clause, title }) : t("forms.clause", { clause })}</p>
+      <p class="hint">
+        {title ? t("forms.clause.title", { clause, title }) : t("forms.clause", { clause })}
+      </p>
     </>
   );
 }

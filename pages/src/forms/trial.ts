@@ -1,10 +1,10 @@
 /** An event is tried before anybody signs it. */
 import { fromBinary } from "@bufbuild/protobuf";
-import { Refused, type Signer, type Time } from "concordat";
+import { Refused, type Request, type Signer, type Time } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { visit } from "../shell/visit";
 import { language } from "../shell/words";
-import { dateOf } from "./days";
+import { dateOf } from "../values/days";
 import type { Values } from "./draft";
 import { type Told, toldOf } from "./told";
 
@@ -42,14 +42,18 @@ export function prepareUnsigned(act: Act) {
 }
 
 export async function trial(act: Act): Promise<Tried> {
-  const request = await prepareUnsigned(act);
+  return trialOf(await prepareUnsigned(act), act.args);
+}
+
+/** The request must still lack a signature. */
+export async function trialOf(request: Request, args: Values): Promise<Tried> {
   const { events } = fromBinary(BodySchema, fromBinary(EnvelopeSchema, request.bytes).body);
   const day = events[0]?.legalOpt.value;
   const tried = await request.simulate({ language: language() }).catch((error) => {
     if (!(error instanceof Refused)) throw error;
   });
   const own = tried?.events.filter(({ timer }) => !timer) ?? [];
-  const each = own.map((event) => toldOf(event.outcome, act.args, true, event));
+  const each = own.map((event) => toldOf(event.outcome, args, true, event));
   return {
     legalDate: day === undefined ? undefined : dateOf(day),
     told: each.at(-1), // a batch ends at its rejection

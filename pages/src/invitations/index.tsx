@@ -1,19 +1,18 @@
 /** #/invitations: letters for new users, and for those who lost their phone. */
 
 import { useState } from "preact/hooks";
-import { contractsSignedBy } from "../directory";
 import { hasStoredList } from "../directory/list";
 import { partyOf } from "../entry";
-import { type Area, href } from "../shell/area";
+import { href } from "../shell/address";
 import { Choice, Field, Files, Form } from "../shell/controls";
 import { csv } from "../shell/csv";
 import { Card, Notice, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { site } from "../shell/site";
+import { contractsSignedByVisitor } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { Issuing } from "./Issuing";
 import { keysOf, type Mailing, readList } from "./issue";
+import { Issuing } from "./issuing";
 
 type Step = { onMailing(mailing: Mailing): void };
 
@@ -86,11 +85,11 @@ function List({ contracts, onMailing }: Step & { contracts: string[] }) {
 }
 
 async function contractNames(): Promise<string[]> {
-  const schemas = await (visit().signer ? contractsSignedBy(visit()) : visit().schemas());
+  const schemas = await (visit().signer ? contractsSignedByVisitor() : visit().schemas());
   return schemas.map(({ contract }) => contract?.name ?? "");
 }
 
-function Invitations({ path: [tab = "one"] }: { path: string[] }) {
+export function Invitations({ path: [tab = "one"] }: { path: string[] }) {
   const [mailing, setMailing] = useState(unfinished);
   const contracts = useLoad(contractNames, []);
   function onMailing(next?: Mailing): void {
@@ -119,14 +118,3 @@ function Invitations({ path: [tab = "one"] }: { path: string[] }) {
     </div>
   );
 }
-
-export const invitations: Area = {
-  name: "invitations",
-  title: "invite.title",
-  for: "both",
-  aside: true,
-  concerns: async (visitor) =>
-    site().desk.includes("invitation-letters") &&
-    (!visitor.signer || (await contractsSignedBy(visitor)).length > 0),
-  View: Invitations,
-};

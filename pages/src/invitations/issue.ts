@@ -5,7 +5,7 @@ import { translatedMessages } from "../directory/store";
 import { newCode } from "../entry/code";
 import { attributesOf, bytesOfKey, heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
 import { nextExpiry } from "../outbox/clock";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import { csv, escapeFormula } from "../shell/csv";
 import { desk, type Order } from "../shell/desk";
 import { atThisGateway, type Person } from "../shell/names";

@@ -1,19 +1,21 @@
 /** Who looked at my data. Each node knows only what it has shown itself, so all are asked. */
+
 import { Operator } from "concordat/proto/operator";
 import { type Look, type LooksReply, Persons } from "concordat/proto/persons";
 import { useEffect, useState } from "preact/hooks";
-import type { Area } from "../shell/area";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
-import { Card, Notice, Page, Table } from "../shell/layout";
+import { Card, Notice, Page } from "../shell/layout";
+import { LoadedList } from "../shell/list";
 import { Loaded, useLoad, Waiting } from "../shell/load";
+import { knownName, partyName, useNames } from "../shell/names";
+import { contractLabel } from "../shell/presentation";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import { download, type NodeLog } from "./download";
 
 const PAGES_MAX = 1000;
-const ROWS_AT_ONCE = 50;
 
 interface Node {
   name: string;
@@ -49,10 +51,12 @@ async function logOf(node: Node): Promise<NodeLog> {
   return [node.name, typeof answer === "object" ? answer : undefined];
 }
 
-function readerOf({ reader }: Look): string {
+/** An officer's name is known only if the list of that contract discloses it. */
+function readerOf({ reader, contract }: Look): string {
   const [first = "", role = "", name = ""] = reader.split("/");
   if (role !== "" && name === "" && (first === "person" || first === "auditor")) {
-    return t(`looks.by.${first}`, { name: role });
+    void partyName(contract, role);
+    return t(`looks.by.${first}`, { name: knownName(role, contract) });
   }
   const staff = role === "client" || role === "officer";
   return staff ? t(`looks.by.${role}`, { name, institution: first }) : reader || "?";
@@ -75,7 +79,12 @@ function stateOf(answer: Answer | undefined): string {
 
 function Looks({ nodes }: { nodes: Node[] }) {
   const [answers, setAnswers] = useState<(Answer | undefined)[]>(nodes.map(() => undefined));
-  const [shown, setShown] = useState(ROWS_AT_ONCE);
+  const schemas = useLoad(() => visit().schemas(), []).value ?? [];
+  const serviceOf = ({ contract }: Look) => {
+    const schema = schemas.find((one) => one.contract?.name === contract);
+    return schema ? (contractLabel(contract, "title") ?? contract) : contract;
+  };
+  useNames();
   function askAll(): void {
     nodes.forEach(async (node, index) => {
       const put = (answer?: Answer) =>
@@ -101,25 +110,25 @@ function Looks({ nodes }: { nodes: Node[] }) {
       )}
       <Card>
         {looks.length > 0 && (
-          <Table
-            caption={t("looks.title")}
-            rows={looks.slice(0, shown)}
+          <LoadedList
+            name="log"
+            title={t("looks.title")}
+            rows={looks}
             columns={[
-              { head: t("looks.when"), cell: (look) => format.time(timeOf(look.timeNs), short) },
-              { head: t("looks.who"), cell: readerOf },
-              { head: t("looks.what"), cell: whatOf },
-              { head: t("check.contract"), cell: (look) => look.contract },
+              {
+                head: t("looks.when"),
+                text: (look) => format.time(timeOf(look.timeNs), short),
+                rank: (look) => +timeOf(look.timeNs),
+              },
+              { head: t("looks.who"), text: readerOf },
+              { head: t("looks.what"), text: whatOf },
+              { head: t("looks.service"), text: serviceOf },
             ]}
           />
         )}
         {waiting && <Waiting />}
         {!waiting && looks.length === 0 && <p>{t("looks.nobody")}</p>}
         <div class="buttons">
-          {looks.length > shown && (
-            <button type="button" onClick={() => setShown(shown + ROWS_AT_ONCE)}>
-              {t("looks.more")}
-            </button>
-          )}
           <button type="button" aria-disabled={waiting} onClick={() => waiting || askAll()}>
             {t("looks.again")}
           </button>
@@ -145,7 +154,7 @@ function Looks({ nodes }: { nodes: Node[] }) {
   );
 }
 
-function View() {
+export function AccessLog() {
   const load = useLoad(() => visit().ledger.call(Operator.method.nodes, {}), []);
   return (
     <Page title={t("looks.title")} lead={t("looks.lead")}>
@@ -153,5 +162,3 @@ function View() {
     </Page>
   );
 }
-
-export const looks: Area = { name: "looks", title: "looks.title", for: "party", aside: true, View };

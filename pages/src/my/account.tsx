@@ -1,11 +1,10 @@
 /** Accounts, their lines, and one line with its reason and its receipt. */
 
 import { type Amount, OthersData } from "concordat";
-import { noteOf } from "../currency/transfers";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Figure, Table, Tabs } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
 import { Proved, Receipt } from "../shell/receipt";
@@ -21,11 +20,11 @@ import {
   withBalances,
 } from "./holdings";
 import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
-import { useLiveLoad } from "./live";
 import { periodText } from "./periods";
 import { Screen } from "./screen";
 import { isSeller, nameOf } from "./shapes";
 import { Statement } from "./statement";
+import { noteOf } from "./transfers";
 
 const PAGE = 15;
 
@@ -90,7 +89,7 @@ function Listing(props: {
   named?: boolean;
 }) {
   const { accounts, before, at, named } = props;
-  const load = useLiveLoad(
+  const load = useLive(
     () => linesOf(accounts, PAGE, { toPosition: before }),
     [accounts.map(idOf).join(), before],
   );
@@ -115,7 +114,7 @@ export function Accounts(props: {
   before: bigint | undefined;
 }) {
   const { held, id, before } = props;
-  const load = useLiveLoad(async () => withBalances(await allAccounts(held)), [held]);
+  const load = useLive(async () => withBalances(await allAccounts(held)), [held]);
   function show(all: [Account, Amount][]) {
     const shown = all.find(([account]) => id === undefined || idOf(account) === id);
     if (shown === undefined) return <p>{t(id === undefined ? "my.no_lines" : "my.not_yours")}</p>;

@@ -2,15 +2,15 @@
 
 import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { headerParties } from "../cases/functions";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import { save } from "../shell/controls";
 import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translateText } from "../shell/messages";
-import { loadNames, useNames } from "../shell/names";
+import { listsOf, useNames } from "../shell/names";
+import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
 import { documentTables, type Holdings, type Side } from "./holdings";
@@ -153,7 +153,7 @@ export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 
 /** Has a job take names and addresses from the issuer's stored list, if there is one. */
 export async function issuerOption(contract: string): Promise<Record<string, string>> {
   const { organiser } = await headerParties(await visit().ledger.schema(contract));
-  const owner = (await loadNames(contract)).owners.find((party) => party === organiser);
+  const owner = (await listsOf(contract)).owners.find((party) => party === organiser);
   return owner ? { "list-of": owner } : {};
 }
 

@@ -1,6 +1,6 @@
 /** Energy by quarter-hour, day and month, with the neighbours' share in colour. */
 import type { Amount } from "concordat";
-import { go, href } from "../shell/area";
+import { go, href } from "../shell/address";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Tabs } from "../shell/layout";

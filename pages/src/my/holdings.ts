@@ -1,4 +1,5 @@
 /** What concerns the visitor, found by the shapes of tables, accounts and events. */
+
 import type { Amount, Key, Row } from "concordat";
 import {
   SchemaLegalDate_Kind as Dated,
@@ -8,6 +9,7 @@ import {
   type SchemaReply,
 } from "concordat/proto/contracts";
 import { Query } from "concordat/proto/query";
+import { current } from "../shell/cache";
 import { gather } from "../shell/load";
 import { catchUp } from "../shell/mirror";
 import { site } from "../shell/site";
@@ -50,7 +52,6 @@ export interface Holdings {
 }
 
 const BALANCES_MAX = 256;
-const FRESH_MS = 60_000;
 
 export function sidesOf(rows: readonly { side: Side }[]): Side[] {
   return (["used", "made"] as const).filter((side) => rows.some((row) => row.side === side));
@@ -140,7 +141,7 @@ async function find(visitor: Visit): Promise<Holdings> {
 }
 
 /** While this stays the same, no screen has to reload. */
-function outline({ meters, accounts, ways }: Holdings): string {
+export function outline({ meters, accounts, ways }: Holdings): string {
   return JSON.stringify([
     meters.map(({ schema, last, sides, points }) => [nameOf(schema), last, sides, points]),
     accounts.map(({ schema, family }) => [nameOf(schema), family]),
@@ -148,19 +149,7 @@ function outline({ meters, accounts, ways }: Holdings): string {
   ]);
 }
 
-const found = new WeakMap<Visit, { asked: number; held: Promise<Holdings> }>();
-
-/** Kept for a while only, since a first payment or reading may come during the visit. */
-export function holdings(visitor = visit(), fresh = false): Promise<Holdings> {
-  const known = found.get(visitor);
-  if (known && !fresh && performance.now() < known.asked + FRESH_MS) return known.held;
-  const held = Promise.all([known?.held.catch(() => undefined), find(visitor)]).then(
-    ([old, now]) => (old && outline(old) === outline(now) ? old : now),
-  );
-  found.set(visitor, { asked: performance.now(), held });
-  held.catch(() => found.delete(visitor));
-  return held;
-}
+export const holdings = (): Promise<Holdings> => current(["holdings"], () => find(visit()));
 
 /** Accounts cannot be listed, so her records tell the categories. Each is read once a browser. */
 async function vouchersOf(schema: SchemaReply): Promise<Account[]> {

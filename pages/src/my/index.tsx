@@ -1,27 +1,24 @@
 /** My page: a household's, a producer's or a shop's energy, accounts, bills and payments. */
+import { titleOf } from "./home";
 import "./my.css";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
-import { PaidAt } from "../currency/paid";
-import { Scan, Shops } from "../currency/shops";
-import { Nowhere } from "../shell/app";
-import type { Area } from "../shell/area";
-import { Page } from "../shell/layout";
-import { Loaded } from "../shell/load";
+import { Nowhere, Page } from "../shell/layout";
+import { Loaded, useLive } from "../shell/load";
 import { Receipt } from "../shell/receipt";
 import { t } from "../shell/words";
 import { Accounts, Entry, Receipts } from "./account";
 import { Bills, OneBill } from "./bills";
 import { isSpan } from "./calendar";
 import { Energy } from "./energy";
-import { type Holdings, holdings } from "./holdings";
-import { Activity, useLiveLoad } from "./live";
+import { type Holdings, holdings, outline } from "./holdings";
 import { Overview } from "./overview";
+import { PaidAt } from "./paid";
 import { Pay } from "./pay";
 import { idOf, isAmongMembers } from "./payment";
 import { isPeriod, periodText } from "./periods";
 import { Screen } from "./screen";
 import { nameOf, positionOf } from "./shapes";
+import { Scan, Shops } from "./shops";
 
 /** The title and the content of a section; no address names a party. */
 function sectionOf(held: Holdings, [name, ...rest]: string[]) {
@@ -30,7 +27,7 @@ function sectionOf(held: Holdings, [name, ...rest]: string[]) {
   const position = positionOf(first);
   const biller = billers.find((schema) => second === undefined || nameOf(schema) === second);
   const show = (title: string, content: JSX.Element) => ({ title, content });
-  if (name === undefined) return show(t("my.title"), <Overview held={held} />);
+  if (name === undefined) return show(titleOf(held), <Overview held={held} />);
   if (name === "energy" && meters.length > 0 && (first === undefined || isSpan(first))) {
     return show(t("my.energy"), <Energy meters={meters} span={first} />);
   }
@@ -53,16 +50,18 @@ function sectionOf(held: Holdings, [name, ...rest]: string[]) {
     const way = local.find((one) => idOf(one) === second);
     return show(
       t("receipt.title"),
-      way ? <PaidAt way={way} position={position} /> : <Receipt position={position} />,
+      way ? <PaidAt way={way} position={position} /> : <Receipt position={position} isOpen />,
     );
   }
   if (name !== "receipts") return undefined;
   return show(t("my.receipts"), <Receipts held={held} before={position} />);
 }
 
-function Sections({ path }: { path: string[] }) {
-  const load = useLiveLoad(() => holdings(), []);
-  useEffect(load.again, [path[0]]);
+export function My({ path }: { path: string[] }) {
+  const load = useLive<Holdings>(async (before) => {
+    const now = await holdings();
+    return before && outline(before) === outline(now) ? before : now;
+  }, []);
   const held = load.value;
   if (held === undefined) {
     return (
@@ -82,23 +81,3 @@ function Sections({ path }: { path: string[] }) {
     </Screen>
   );
 }
-
-function View({ path }: { path: string[] }) {
-  return (
-    <>
-      <Activity before={() => holdings(undefined, true)} />
-      <Sections path={path} />
-    </>
-  );
-}
-
-export const my: Area = {
-  name: "my",
-  title: "my.title",
-  for: "party",
-  async concerns(visit) {
-    const { meters, accounts, ways } = await holdings(visit);
-    return meters.length + accounts.length + ways.length > 0;
-  },
-  View,
-};

@@ -1,14 +1,16 @@
 /** A line of an account: all that one record has posted to it, and why. */
+
 import { type Amount, type Json, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
 import { careTitle } from "../care/postings";
-import { choiceOf, postingTitle } from "../forms/labels";
+import { cached } from "../shell/cache";
 import { gather } from "../shell/load";
-import { knownName } from "../shell/names";
+import { knownName, partyName } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
+import { choiceOf, postingTitle } from "../values/labels";
 import type { Account } from "./holdings";
 import { periodOf, periodText } from "./periods";
 import { isSeller, nameOf } from "./shapes";
@@ -51,15 +53,11 @@ async function linesOfOne(account: Account, most: number, range: StatementOption
   return lines;
 }
 
-const versions = new WeakMap<SchemaReply, Map<bigint, SchemaReply>>();
-
 async function versionOf(today: SchemaReply, version: bigint): Promise<SchemaReply> {
-  const known = versions.get(today) ?? new Map([[today.contract?.version ?? 0n, today]]);
-  versions.set(today, known);
-  const fields = { contract: nameOf(today), version };
-  const schema = known.get(version) ?? (await visit().ledger.call(Contracts.method.schema, fields));
-  known.set(version, schema);
-  return schema;
+  if (version === today.contract?.version) return today;
+  const contract = nameOf(today);
+  const read = () => visit().ledger.call(Contracts.method.schema, { contract, version });
+  return cached(["schema", contract, `${version}`], read);
 }
 
 /** The kind and the reason are keys of the row that an adjustment writes or removes. */
@@ -106,7 +104,11 @@ export async function linesOf(accounts: Account[], most: number, range: Statemen
   const positions = [...new Set(all.map(({ position }) => position))];
   const next = positions.length > most ? positions[most - 1] : undefined;
   const shown = all.filter(({ position }) => position >= (next ?? 0n));
+  const names = shown.flatMap(({ account, postings }) =>
+    postings.map((posting) => partyName(nameOf(account.schema), counterOf(posting).who ?? "")),
+  );
   const lines = await Promise.all(shown.map((line) => withProof(line, policy).catch(() => line)));
+  await Promise.all(names);
   return { lines, next };
 }
 

@@ -1,5 +1,7 @@
 /** A meter's energy: days from the table `daily`, quarter-hours from `reading`. */
+
 import { Amount, type Time } from "concordat";
+import { current } from "../shell/cache";
 import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
 import { dayOf, partsOf, startOf, step } from "./calendar";
@@ -31,9 +33,6 @@ export interface Reading {
 
 export const NO_ENERGY = new Amount("0 Wh");
 export const wh = (energy: Amount) => Number(energy.count) / 10 ** energy.decimals;
-const FRESH_MS = 300_000;
-
-const months = new WeakMap<Meter, Map<string, { asked: number; days: Promise<Daily[]> }>>();
 
 export function todayAt({ zone }: Meter): string {
   return dayOf(Date.now(), zone);
@@ -53,23 +52,12 @@ async function readMonth({ schema, points }: Meter, month: string): Promise<Dail
   return [...days.values()].sort((a, b) => a.day.localeCompare(b.day));
 }
 
-/** Kept for a while, so that going from day to day asks for the readings alone. */
-function monthOf(meter: Meter, month: string, fresh: boolean): Promise<Daily[]> {
-  const kept = months.get(meter) ?? new Map();
-  months.set(meter, kept);
-  if (fresh || !(Date.now() < kept.get(month)?.asked + FRESH_MS)) {
-    const days = readMonth(meter, month);
-    kept.set(month, { asked: Date.now(), days });
-    days.catch(() => kept.delete(month));
-  }
-  return kept.get(month).days;
-}
-
 /** Month and meter are the first keys of `daily`: no row of a neighbour is passed over. */
-export async function daysOf(meter: Meter, span: string, fresh = false): Promise<Daily[]> {
+export async function daysOf(meter: Meter, span: string): Promise<Daily[]> {
   const wanted = span.length === 4 ? partsOf(span) : [span.slice(0, 7)];
-  const all = await Promise.all(wanted.map((month) => monthOf(meter, month, fresh)));
-  return all.flat().filter(({ day }) => day.startsWith(span));
+  const read = (month: string) =>
+    current(["daily", nameOf(meter.schema), month, ...meter.points], () => readMonth(meter, month));
+  return (await Promise.all(wanted.map(read))).flat().filter(({ day }) => day.startsWith(span));
 }
 
 export function boundsOf({ zone }: Meter, day: string) {
@@ -101,12 +89,7 @@ export function sumOf(days: readonly Sum[]): Sum {
   };
 }
 
-/** A day's readings and sums; sums that were kept from before a correction are read again. */
 export async function dayAt(meter: Meter, day: string) {
-  const [readings, kept] = await Promise.all([readingsOf(meter, day), daysOf(meter, day)]);
-  const sum = sumOf(kept);
-  const agree =
-    sum.slots === BigInt(readings.length) &&
-    sum.energy.equals(total(readings.map((r) => r.energy)));
-  return { readings, days: agree ? kept : await daysOf(meter, day, true) };
+  const [readings, days] = await Promise.all([readingsOf(meter, day), daysOf(meter, day)]);
+  return { readings, days };
 }

@@ -1,10 +1,9 @@
 /** What a household wants to know first: yesterday's energy, the last bill, its balances. */
 
-import { TopUp } from "../currency/topup";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
 import { accountLink, Balance, Lines } from "./account";
 import { billLink, monthsOf } from "./bills";
@@ -12,18 +11,18 @@ import { quartersOf, step } from "./calendar";
 import { Lacks, SpanPlot, spanText, Totals } from "./energy";
 import { allAccounts, type Holdings, type Meter, sidesOf, withBalances } from "./holdings";
 import { linesOf } from "./lines";
-import { useLiveLoad } from "./live";
 import { daysOf, sumOf, todayAt } from "./metered";
 import { isAmongMembers } from "./payment";
 import { periodText } from "./periods";
 import { Summary } from "./summary";
+import { TopUp } from "./topup";
 
 /** Yesterday, or the last day before it that has readings. */
 function LastDay({ meter }: { meter: Meter }) {
   const yesterday = step(todayAt(meter), -1);
   const [day = yesterday] = [meter.last, yesterday].sort();
   const month = day.slice(0, 7);
-  const load = useLoad(() => daysOf(meter, month), [meter, month]);
+  const load = useLive(() => daysOf(meter, month), [meter, month]);
   return (
     <Card title={day === yesterday ? t("my.yesterday") : spanText(day)}>
       {day !== yesterday && <p class="hint">{t("my.not_yet")}</p>}
@@ -80,7 +79,7 @@ function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
 }
 
 function Latest({ held }: { held: Holdings }) {
-  const load = useLiveLoad(async () => (await linesOf(await allAccounts(held), 3)).lines, [held]);
+  const load = useLive(async () => (await linesOf(await allAccounts(held), 3)).lines, [held]);
   return (
     <Card title={t("my.latest")}>
       <Loaded load={load}>{(lines) => <Lines lines={lines} named />}</Loaded>
@@ -89,11 +88,16 @@ function Latest({ held }: { held: Holdings }) {
 }
 
 export function Overview({ held }: { held: Holdings }) {
-  const money = useLiveLoad(() => moneyOf(held), [held]);
+  const money = useLive(() => moneyOf(held), [held]);
   const { meters, accounts, ways } = held;
   if (meters.length + accounts.length + ways.length === 0) return <p>{t("my.nothing")}</p>;
   return (
     <>
+      {ways.some(isAmongMembers) && (
+        <a class="button primary" href={href("my", "scan")}>
+          {t("my.scan.pay")}
+        </a>
+      )}
       {meters.map((meter) => (
         <div key={meter.schema}>
           <Summary meter={meter} month={meter.last.slice(0, 7)} />

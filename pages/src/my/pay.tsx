@@ -1,31 +1,22 @@
 /** Paying: fill in, look at it once more, and send the one request that was shown. */
 import { Amount, type Done, type Signer } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { noteOf } from "../currency/transfers";
 import { type Act, prepare, prepareUnsigned } from "../forms/trial";
-import { Confirm, useConfirmation } from "../outbox/Confirm";
+import { Confirm, useConfirmation } from "../outbox/confirm";
 import { DUPLICATE_WINDOW_MS, type Duplicate } from "../outbox/journal";
 import { subjectOf } from "../outbox/subject";
-import { href } from "../shell/area";
-import { useBackToForm } from "../shell/back";
+import { href } from "../shell/address";
+import { leaveReview, useBackToForm } from "../shell/back";
 import { Choice, Field, Form } from "../shell/controls";
 import { type DraftVersion, Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Figure, Notice, Tabs } from "../shell/layout";
-import { gather, Loaded, Waiting } from "../shell/load";
-import { knownName, useNames } from "../shell/names";
+import { gather, Loaded, useLive, Waiting } from "../shell/load";
+import { partyName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import {
-  type Account,
-  accountName,
-  allAccounts,
-  type Holdings,
-  holdings,
-  withBalances,
-} from "./holdings";
+import { type Account, accountName, allAccounts, type Holdings, withBalances } from "./holdings";
 import { counterOf, postingsOf } from "./lines";
-import { useLiveLoad } from "./live";
 import {
   idOf,
   isAmongMembers,
@@ -36,6 +27,7 @@ import {
   type Way,
 } from "./payment";
 import { nameOf } from "./shapes";
+import { noteOf } from "./transfers";
 
 type Typed = Record<"payer" | "payee" | "amount" | "memo" | "earmark", string>;
 
@@ -95,7 +87,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const { time, events } = await (await prepareUnsigned(act)).simulate();
   const tried = events.find(({ timer }) => !timer);
   if (tried && tried.outcome.end !== "accepted")
-    throw new UserError(refusalOf(way, tried.outcome, knownName(payee)));
+    throw new UserError(refusalOf(way, tried.outcome, await partyName(act.contract, payee)));
   async function findDuplicates(): Promise<Duplicate[]> {
     const since = new Date(+time - DUPLICATE_WINDOW_MS);
     return (await gather(postingsOf(source, { since }), 1000))
@@ -124,11 +116,9 @@ function Review(props: {
   useBackToForm(onBack);
   async function onDone({ accepted, position }: Done): Promise<void> {
     if (!accepted) return;
-    const here = location.hash;
     const to =
       preset?.after(position) ?? href("my", payer === visit().party ? "entry" : "paid", position);
-    await holdings(visit(), true).catch(() => undefined); // it may have opened an account
-    if (location.hash === here) location.replace(to);
+    await leaveReview(to);
   }
   const confirmation = useConfirmation({
     ...{ draft, duplicates, findDuplicates, onDone },
@@ -244,6 +234,16 @@ export function Payment(props: { way: Way; sources: [Account, Amount][]; preset?
       <Form label={t("my.pay.next")} run={review}>
         <Restored draft={draft} />
         {way.payer && <Field label={t("my.pay.payer")} {...name} {...bound("payer")} />}
+        {isAmongMembers(way) && !preset && (
+          <div class="buttons">
+            <a class="button" href={href("my", "scan")}>
+              {t("my.scan.pay")}
+            </a>
+            <a class="button" href={href("my", "shops")}>
+              {t("my.shops.choose")}
+            </a>
+          </div>
+        )}
         {way.payee && !preset && (
           <Field
             label={t("my.pay.payee")}
@@ -282,7 +282,7 @@ async function sourcesOf(held: Holdings, way: Way): Promise<[Account, Amount][]>
 export function Pay({ held, path }: { held: Holdings; path: string[] }) {
   const [id, payee, amount, memo] = path;
   const way = held.ways.find((one) => idOf(one) === id) ?? (held.ways[0] as Way);
-  const load = useLiveLoad(() => sourcesOf(held, way), [idOf(way)]);
+  const load = useLive(() => sourcesOf(held, way), [idOf(way)]);
   if (payee !== undefined) {
     if (idOf(way) !== id || !isAmongMembers(way)) {
       return <Notice tone="bad">{t("till.scan.foreign")}</Notice>;

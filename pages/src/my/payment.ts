@@ -7,7 +7,7 @@ import {
   type SchemaReply,
   SchemaSigners_Kind as Signed,
 } from "concordat/proto/contracts";
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import { rejectionText } from "../shell/problem";

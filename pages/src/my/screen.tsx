@@ -1,6 +1,6 @@
 /** A screen of this area, with the sections that concern the visitor. */
 import type { ComponentChildren } from "preact";
-import { currentPath, href } from "../shell/area";
+import { currentPath, href } from "../shell/address";
 import { Page, Tabs } from "../shell/layout";
 import { t } from "../shell/words";
 import type { Holdings } from "./holdings";
@@ -12,7 +12,6 @@ export function Screen(props: { held: Holdings; title: string; children: Compone
     energy: meters,
     account: accounts,
     bills: billers,
-    scan: ways.filter(isAmongMembers),
     shops: ways.filter(isAmongMembers),
     pay: ways,
     receipts: accounts,
@@ -23,9 +22,9 @@ export function Screen(props: { held: Holdings; title: string; children: Compone
     .map((name) => ({ href: href("my", name), label: t(`my.${name}`), current: name === current }));
   const overview = { href: href("my"), label: t("my.overview"), current: current === "" };
   return (
-    <>
+    <Page title={props.title}>
       <Tabs tabs={[overview, ...sections]} />
-      <Page title={props.title}>{props.children}</Page>
-    </>
+      {props.children}
+    </Page>
   );
 }

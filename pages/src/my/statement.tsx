@@ -1,12 +1,12 @@
 /** A member's statement of account, as `concordat letters statement` makes it. */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
-import { dateOf } from "../forms/days";
 import { Choice, Form, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { Card } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { language, t, UserError } from "../shell/words";
+import { dateOf } from "../values/days";
 import { issuerOption, monthsIn } from "./bills";
 import { yearsBetween } from "./periods";
 import { nameOf } from "./shapes";

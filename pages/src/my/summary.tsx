@@ -6,8 +6,7 @@ import { Field, Form } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Figure, Table } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
-import { useNames } from "../shell/names";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
@@ -15,7 +14,6 @@ import { language, t, UserError } from "../shell/words";
 import { type Month, monthsIn } from "./bills";
 import { clockOf, step } from "./calendar";
 import type { Meter, Side } from "./holdings";
-import { useLiveLoad } from "./live";
 import { daysOf, readingsOf, type Sum, sumOf, wh } from "./metered";
 import { monthsOfPeriod } from "./periods";
 import { isSeller, nameOf } from "./shapes";
@@ -137,10 +135,9 @@ function rowsOf(side: Side, price: number): Row[] {
 }
 
 export function Summary({ meter, month }: { meter: Meter; month: string }) {
-  useNames(nameOf(meter.schema)); // for the header
   const key = `my.price/${visit().party}`;
   const [price, setPrice] = useState(browserStorage.getItem(key) ?? ASSUMED_PRICE);
-  const load = useLiveLoad(async () => {
+  const load = useLive(async () => {
     const bills = await monthsIn(meter.biller ?? meter.schema, Infinity, step(month, -12));
     return Promise.all([figuresOf(meter, month, bills), figuresOf(meter, step(month, -1), bills)]);
   }, [meter, month]);

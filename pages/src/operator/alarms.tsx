@@ -5,7 +5,7 @@ import { Command } from "../shell/controls";
 import * as format from "../shell/format";
 import { NoGateway } from "../shell/once";
 import { site } from "../shell/site";
-import { isWord, t } from "../shell/words";
+import { isWord, language, t } from "../shell/words";
 import { ago, msOf } from "./ago";
 import type { Survey } from "./survey";
 
@@ -17,12 +17,31 @@ export function WithCode({ text }: { text: string }) {
   return <>{pieces.map((piece, at) => (at % 2 === 1 ? <code key={at}>{piece}</code> : piece))}</>;
 }
 
-function Remedy({ text }: { text: string }) {
+/** The node's own remedy is in English, so the gist of it comes first in the reader's language. */
+const GISTS = {
+  clock: /clock|ahead$/,
+  renew: /expiring$/,
+  space: /^disks?-(low|short)$/,
+  disk: /^disk-(slow|stalled)$|^node-stalled$/,
+  network: /unreachable$|^link-|^no-quorum$|^heads-stale$/,
+  wait: /^(catching-up|installing|repairing)$/,
+  preserve: /differs$|^two-heads$|contradicted$|malformed$|^void-block$/,
+  repair: /damaged$|incomplete$|^other-disk$|^disk-copied$/,
+  backup: /^backup-old$/,
+  upgrade: /^outdated$/,
+} as const;
+
+function gistOf(code: string): string {
+  const kind = (Object.keys(GISTS) as (keyof typeof GISTS)[]).find((one) => GISTS[one].test(code));
+  return t(`operator.gist.${kind ?? "other"}`);
+}
+
+function Remedy({ code, text }: { code: string; text: string }) {
   const commands = text.split("`").filter((piece, at) => at % 2 === 1 && COMMAND.test(piece));
   return (
     <>
       <p>
-        <b>{t("operator.remedy")}</b>{" "}
+        <b>{t("operator.remedy")}</b> {language() !== "en" && gistOf(code)}{" "}
         <span lang="en">
           <WithCode text={text} />
         </span>
@@ -52,7 +71,7 @@ function Raised({ alarm, clockNs }: { alarm: Alarm; clockNs: bigint }) {
           {age > 60_000 && `, ${ago(age)}`})
         </span>
       </p>
-      <Remedy text={remedy} />
+      <Remedy code={code} text={remedy} />
     </section>
   );
 }

@@ -3,10 +3,8 @@ import "./operator.css";
 import { Refused, Time } from "concordat";
 import { Health, type StatusReply } from "concordat/proto/operator";
 import { useState } from "preact/hooks";
-import { Nowhere } from "../shell/app";
-import type { Area } from "../shell/area";
 import * as format from "../shell/format";
-import { Card, Facts, Notice, Page, type Tone } from "../shell/layout";
+import { Card, Facts, Notice, Nowhere, Page, type Tone } from "../shell/layout";
 import { Waiting } from "../shell/load";
 import { Plot } from "../shell/plot";
 import { site } from "../shell/site";
@@ -132,10 +130,6 @@ function Screen() {
   );
 }
 
-export const operator: Area = {
-  name: "operator",
-  title: "operator.title",
-  for: "both",
-  concerns: async ({ signer }) => signer === undefined,
-  View: ({ path }) => (path.length === 0 ? <Screen /> : <Nowhere />),
-};
+export function OperatorPage({ path }: { path: string[] }) {
+  return path.length === 0 ? <Screen /> : <Nowhere />;
+}

@@ -2,10 +2,13 @@
  * What a party has confirmed in this browser, shared by its tabs. An item is stored before it is
  * signed and again before it is sent, so one without `signed` has never left the device.
  */
+
 import { fromBinary } from "@bufbuild/protobuf";
 import { type Done, Expired, Refused, Rejected, type Request } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { noteChange } from "../shell/cache";
 import { type DraftVersion, discardVersion } from "../shell/drafts";
+import { retryUnknownNames } from "../shell/names";
 import { sent } from "../shell/receipt";
 import { site } from "../shell/site";
 import { forget, keep, recallAll } from "../shell/store";
@@ -78,6 +81,8 @@ export async function duplicatesOf(fingerprint: string): Promise<Duplicate[]> {
 
 async function recorded(item: Item, request: Request, done: Done): Promise<Result> {
   const { fingerprint, ...rest } = item;
+  noteChange();
+  retryUnknownNames();
   sent.set(done.position, { party: request.party, requestId: request.id });
   if (done.accepted && item.draft) discardVersion(item.draft);
   if (done.accepted && fingerprint) {

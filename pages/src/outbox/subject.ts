@@ -4,11 +4,10 @@ import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import type { Body } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
-import { showAmount } from "../forms/codecs";
-import { labelOf, titleOf, type Where } from "../forms/labels";
 import * as format from "../shell/format";
-import { knownName } from "../shell/names";
 import { isWord, t } from "../shell/words";
+import { showAmount } from "../values/codecs";
+import { labelOf, titleOf, type Where } from "../values/labels";
 
 export interface Subject extends Where {
   facts: { name: string; text: string; isAmount: boolean }[];
@@ -38,13 +37,14 @@ export function subjectOfBody({ events: [first] }: Body): Subject {
 /** A title, and the labelled values that it does not contain. */
 export function describe(
   subject: Subject,
+  nameOf: (party: string) => string,
   schemas: SchemaReply[] = [],
 ): { title: string; facts: [string, string][] } {
   const schema = schemas.find(({ contract }) => contract?.name === subject.contract);
   function show({ name, text, isAmount }: Subject["facts"][number]): string {
     const ballot = `council.${text}`;
     if (name === "vote" && isWord(ballot)) return t(ballot);
-    if (!isAmount) return knownName(text, subject.contract);
+    if (!isAmount) return nameOf(text);
     return schema ? showAmount(schema, new Amount(text)) : format.amount(new Amount(text));
   }
   const sum = subject.facts.find(({ isAmount }) => isAmount);

@@ -1,5 +1,5 @@
 /** What a manager asks her institution to set up. It travels in a link and holds no secret. */
-import { href } from "../shell/area";
+import { href } from "../shell/address";
 import { t, UserError } from "../shell/words";
 
 const COMMON = [

@@ -1,6 +1,5 @@
 /** Setting up an energy community: #/setup for its manager, her link for the institution. */
 import { ByToken } from "../entry";
-import type { Area } from "../shell/area";
 import { Card, Page } from "../shell/layout";
 import { currentVisit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -18,19 +17,10 @@ function Screen({ path }: { path: string[] }) {
   );
 }
 
-function View({ path }: { path: string[] }) {
+export function Setup({ path }: { path: string[] }) {
   return (
     <Page title={t("setup.area")}>
       <Screen path={path} />
     </Page>
   );
 }
-
-export const setup: Area = {
-  name: "setup",
-  title: "setup.area",
-  for: "anybody",
-  aside: true,
-  concerns: async ({ party }) => party === "", // a new manager begins signed out
-  View,
-};

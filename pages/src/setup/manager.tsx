@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { communitiesOf } from "../community/contract";
 import { paperCode, readCode } from "../entry/code";
 import { signUp } from "../entry/enrol";
-import { go } from "../shell/area";
+import { go } from "../shell/address";
 import { Action, Command } from "../shell/controls";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";

@@ -1,5 +1,7 @@
 /** A review has an entry in the browser's history, so that Back returns to its form. */
+
 import { useLayoutEffect } from "preact/hooks";
+import { asLeft } from "./address";
 import { t } from "./words";
 
 const reviews = new Set<() => void>();
@@ -34,10 +36,25 @@ export function useBackToForm(close: (() => void) | undefined): void {
   }, [close === undefined]);
 }
 
+/** Leaves a review for good: Back then skips its form, which would offer the same again. */
+export async function leaveReview(address: string): Promise<void> {
+  if (history.state === "review") {
+    lastReview = undefined;
+    const left = new Promise((resolve) => addEventListener("popstate", resolve, { once: true }));
+    history.back();
+    await left;
+  }
+  location.replace(address);
+}
+
 /** From a review it leads to the form, and otherwise to `href`. */
 export function BackLink({ href }: { href: string }) {
   return (
-    <a class="button" href={href} onClick={(event) => closeReviews() && event.preventDefault()}>
+    <a
+      class="button"
+      href={asLeft(href)}
+      onClick={(event) => closeReviews() && event.preventDefault()}
+    >
       {t("shell.back")}
     </a>
   );

@@ -195,14 +195,21 @@ export function Files(props: Labelled & { multiple?: boolean; onFiles(files: Fil
   );
 }
 
-/** A line for a terminal. */
-export function Command({ text }: { text: string }) {
+export function Copy(props: { text: string; label?: string; kind?: "primary" }) {
+  const { text, label = t("shell.copy") } = props;
   const [copied, setCopied] = useState("");
   const copy = () => navigator.clipboard.writeText(text).then(() => setCopied(text));
   return (
+    <Action kind={props.kind} label={copied === text ? t("shell.copied") : label} run={copy} />
+  );
+}
+
+/** A line for a terminal. */
+export function Command({ text }: { text: string }) {
+  return (
     <div class="command">
       <code>{text}</code>
-      <Action label={t(copied === text ? "shell.copied" : "shell.copy")} run={copy} />
+      <Copy text={text} />
     </div>
   );
 }

@@ -1,7 +1,15 @@
 /** The institution that runs this gateway, as its configuration describes it. */
-import { href } from "./area";
+import { href } from "./address";
 import { institution } from "./site";
 import { t } from "./words";
+
+/** style.css derives the colors of links and buttons from it. */
+export function applyColor(): void {
+  const { color } = institution();
+  if (color === undefined) return;
+  document.documentElement.style.setProperty("--brand", color);
+  document.documentElement.classList.add("branded");
+}
 
 export function Brand() {
   const { name = "Concordat", logo } = institution();

@@ -1,7 +1,7 @@
 /** What screens are made of. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { currentPath } from "./area";
+import { currentPath, href } from "./address";
 import { institution } from "./site";
 import { t } from "./words";
 
@@ -29,6 +29,14 @@ export function Page(props: { title: string; lead?: string } & Children) {
       {props.lead && <p class="lead">{props.lead}</p>}
       {props.children}
     </>
+  );
+}
+
+export function Nowhere() {
+  return (
+    <Page title={t("shell.nowhere")} lead={t("shell.nowhere.help")}>
+      <a href={href()}>{t("shell.home")}</a>
+    </Page>
   );
 }
 

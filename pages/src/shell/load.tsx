@@ -1,6 +1,9 @@
 /** Asking for something, and showing that it comes, that it failed, or what it is. */
+import { QueryObserver } from "@tanstack/query-core";
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { cache, LIVE, onUpdate, SCREEN } from "./cache";
+import { ledgerSize } from "./live";
 import { Problem } from "./problem";
 import { currentVisit, isKeyRefused, signOut } from "./visit";
 import { t } from "./words";
@@ -13,32 +16,57 @@ export interface Load<T> {
   again(): void;
 }
 
+let questions = 0;
+
+function useQuery<T>(
+  kind: string[],
+  ask: (before: T | undefined) => Promise<T>,
+  inputs: readonly unknown[],
+): Load<T> {
+  const queryKey = useMemo(() => [...kind, ++questions], inputs);
+  const latest = useRef(ask);
+  latest.current = ask;
+  const [answer, setAnswer] = useState<Omit<Load<T>, "again"> & { to: unknown }>();
+  async function queryFn(): Promise<{ value: T }> {
+    const asker = currentVisit();
+    try {
+      return { value: await latest.current(cache.getQueryData<{ value: T }>(queryKey)?.value) };
+    } catch (error) {
+      if (isKeyRefused(error) && asker?.signer && asker === currentVisit()) void signOut(error);
+      throw error;
+    }
+  }
+  useEffect(() => {
+    const observer = new QueryObserver(cache, { queryKey, queryFn, gcTime: 0 });
+    return observer.subscribe(({ isFetching, isError, data, error }) => {
+      if (isFetching || !(isError || data)) return;
+      const to = queryKey;
+      setAnswer(isError ? { to, state: "failed", error } : { to, state: "ready", ...data });
+    });
+  }, [queryKey]);
+  // An answer that is under way may predate what she has just done.
+  const again = () =>
+    void cache.cancelQueries({ queryKey }).then(() => cache.refetchQueries({ queryKey }));
+  return answer?.to === queryKey ? { ...answer, again } : { state: "loading", again };
+}
+
 /** Asks again when one of `inputs` changes, and never shows the answer to another question. */
 export function useLoad<T>(ask: () => Promise<T>, inputs: readonly unknown[]): Load<T> {
-  const question = useMemo(() => ({}), inputs);
-  const [round, setRound] = useState(0);
-  const [answer, setAnswer] = useState<Omit<Load<T>, "again"> & { question: object }>();
-  useEffect(() => {
-    let wanted = true;
-    const asker = currentVisit();
-    ask().then(
-      (value) => wanted && setAnswer({ question, state: "ready", value }),
-      (error) => {
-        if (wanted) setAnswer({ question, state: "failed", error });
-        if (isKeyRefused(error) && asker?.signer && asker === currentVisit()) void signOut(error);
-      },
-    );
-    return () => {
-      wanted = false;
-    };
-  }, [question, round]);
-  const again = () => setRound((before) => before + 1);
-  useLayoutEffect(() => {
-    if (answer?.state !== "failed") return;
-    addEventListener("online", again);
-    return () => removeEventListener("online", again);
-  }, [answer]);
-  return answer?.question === question ? { ...answer, again } : { state: "loading", again };
+  return useQuery([SCREEN, "once"], () => ask(), inputs);
+}
+
+/** Also asks again when the ledger changes; `before` is the last answer. Not for a form's data. */
+export function useLive<T>(
+  ask: (before: T | undefined) => Promise<T>,
+  inputs: readonly unknown[],
+): Load<T> {
+  return useQuery(LIVE, (before: T | undefined) => ledgerSize().then(() => ask(before)), inputs);
+}
+
+/** Renders again when an entry of the cache under this first key gets a value. */
+export function useUpdates(first: string): void {
+  const [, render] = useState({});
+  useLayoutEffect(() => onUpdate(first, () => render({})), [first]);
 }
 
 export function Waiting({ text = t("shell.loading") }: { text?: string }) {

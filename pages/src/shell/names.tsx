@@ -1,8 +1,12 @@
-/** Display names from the gateway's directory (docs/reference/directory.md), kept in memory only. */
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
+/**
+ * Display names from the gateway's directory (docs/reference/directory.md), kept in memory only.
+ * Only parties that are shown are looked up: each lookup enters that party's access log.
+ */
+import { cache, cached } from "./cache";
 import { desk } from "./desk";
+import { useUpdates } from "./load";
 import { site } from "./site";
-import { currentVisit } from "./visit";
+import { currentVisit, visit } from "./visit";
 import { locale, t, UserError } from "./words";
 
 export interface Person {
@@ -10,103 +14,149 @@ export interface Person {
   name: string;
 }
 
-interface Names {
+interface Lists {
   /** The parties that have stored a list. */
   owners: string[];
   /** The owners of the registered lists in force, including an inherited one. */
   registered: string[];
-  byParty: Map<string, string>;
 }
 
-interface Cached {
-  latest?: Names;
-  request?: Promise<Names>;
-  isLoading: boolean;
-  /** Parties that were looked up already, with or without result. */
-  asked: Set<string>;
-}
-
-const cache = new Map<string, Cached>();
-/** One job at a time: a party may run only three, and screens have their own. */
-let queue: Promise<unknown> = Promise.resolve();
-
-addEventListener("visit", () => cache.clear());
+const NAMES = "names";
+const FRESH_MS = 300_000;
+const BATCH_PARTIES = 100;
 
 export const hasDirectory = (): boolean => site().desk.includes("directory-names");
 
 /** Lists are not replicated, so only this page's gateway is asked. */
 export const atThisGateway = () => ({ nodes: [site().profile.nodes[0]?.name ?? ""] });
 
-async function fetchNames(contract: string): Promise<Names> {
-  if (!hasDirectory() || !currentVisit() || ["", "ledger"].includes(contract)) {
-    return { owners: [], registered: [], byParty: new Map() };
+/** One job at a time: a party may run only three, and screens have their own. */
+let queue: Promise<unknown> = Promise.resolve();
+
+/** `options` is called when the job's turn has come. */
+async function ask(contract: string, options: () => Record<string, string>) {
+  const asker = currentVisit();
+  if (!hasDirectory() || !asker || ["", "ledger"].includes(contract)) {
+    options();
+    return { owners: [], registered: [], names: new Map<string, string>(), more: false };
   }
-  const work = await desk("directory-names", { options: { contract } }, atThisGateway());
+  const run = () =>
+    desk("directory-names", { options: { contract, ...options() } }, atThisGateway());
+  const job = queue.then(() => new Promise((resolve) => setTimeout(resolve))).then(run);
+  queue = job.catch(() => undefined);
+  const work = await job.catch((cause) => ({ exit: 1, messages: `${cause}`, output: "" }));
+  const {
+    owners = [],
+    registered = [],
+    names = {},
+    more = false,
+  } = JSON.parse(work.output || "{}");
+  const found = new Map(Object.entries<string>(names));
+  if (asker === currentVisit()) {
+    const isElsewhere = registered.length > 0 && owners.length === 0;
+    cache.setQueryData([NAMES, "unavailable", contract], work.exit !== 0 || isElsewhere);
+    if (work.exit === 0) cache.setQueryData([NAMES, "lists", contract], { owners, registered });
+    cache.setQueryData([NAMES, "known", contract], new Map([...knownIn(contract), ...found]));
+  }
   if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
-  const { owners, registered = [], names } = JSON.parse(work.output);
-  return { owners, registered, byParty: new Map(Object.entries<string>(names)) };
+  return { owners, registered, names: found, more };
 }
 
-function cached(contract: string): Cached {
-  const entry = cache.get(contract) ?? { isLoading: false, asked: new Set() };
-  cache.set(contract, entry);
-  return entry;
+const knownIn = (contract: string) =>
+  cache.getQueryData<Map<string, string>>([NAMES, "known", contract]) ?? new Map<string, string>();
+
+const listsIn = (contract: string) => cache.getQueryData<Lists>([NAMES, "lists", contract]);
+
+/** The parties of each contract's next job. */
+const batches = new Map<string, { parties: string[]; done: Promise<unknown> }>();
+
+function lookUp(contract: string, party: string): Promise<unknown> {
+  let batch = batches.get(contract);
+  if (batch === undefined || batch.parties.length === BATCH_PARTIES) {
+    const parties = [visit().party].filter(Boolean);
+    const close = () => batches.get(contract)?.parties === parties && batches.delete(contract);
+    const done = Promise.resolve().then(() =>
+      ask(contract, () => {
+        close();
+        return { party: parties.join("\n") || "ledger" };
+      }),
+    );
+    batch = { parties, done };
+    batches.set(contract, batch);
+  }
+  if (!batch.parties.includes(party)) batch.parties.push(party);
+  return batch.done;
 }
 
-export function reloadNames(contract: string): Promise<Names> {
-  const entry = cached(contract);
-  entry.isLoading = true;
-  entry.request = queue.then(async () => {
-    try {
-      entry.latest = await fetchNames(contract);
-      dispatchEvent(new Event("names"));
-      return entry.latest;
-    } catch (error) {
-      entry.request = undefined;
-      throw error;
-    } finally {
-      entry.isLoading = false;
-    }
-  });
-  queue = entry.request.catch(() => undefined);
-  return entry.request;
+/** Without a directory or an entry, the party's own name. */
+export async function partyName(contract: string, party: string): Promise<string> {
+  const isParty = /^[a-z0-9._:-]{1,64}$/.test(party);
+  const mayBeListed = hasDirectory() && contract !== "" && listsIn(contract)?.owners.length !== 0;
+  if (isParty && mayBeListed && currentVisit() && !knownIn(contract).has(party)) {
+    const read = () => lookUp(contract, party).then(Boolean, () => false);
+    await cached(["name asked", contract, party], read, FRESH_MS).catch(() => undefined);
+  }
+  return knownName(party, contract);
 }
 
-export const loadNames = (contract: string) => cached(contract).request ?? reloadNames(contract);
+export async function listsOf(contract: string): Promise<Lists> {
+  const read = async () => {
+    const { owners, registered } = await ask(contract, () => ({
+      party: visit().party || "ledger",
+    }));
+    return { owners, registered };
+  };
+  return cached([NAMES, "lists", contract], read, FRESH_MS);
+}
+
+/** After a request, which may have made names visible. */
+export function retryUnknownNames(): void {
+  void cache.invalidateQueries({ queryKey: ["name asked"] });
+  void cache.invalidateQueries({ queryKey: ["people"] });
+}
+
+/** After a list was stored. */
+export async function reloadNames(contract: string): Promise<void> {
+  retryUnknownNames();
+  cache.setQueryData([NAMES, "known", contract], new Map());
+  await ask(contract, () => ({ party: visit().party }));
+}
 
 /** Everybody whose name the visitor may see in this contract, sorted by name. */
 export async function knownPeople(contract: string): Promise<Person[]> {
+  const { names } = await cached(["people", contract], () => ask(contract, () => ({})), FRESH_MS);
   const { compare } = new Intl.Collator(locale());
-  const people = [...(await loadNames(contract)).byParty].map(([party, name]) => ({ party, name }));
+  const people = [...names].map(([party, name]) => ({ party, name }));
   return people.sort((a, b) => compare(a.name, b.name));
 }
 
-/** From the lists that are loaded. A contract that has a list takes no names from another's. */
-export function knownName(party: string, contract = ""): string {
-  const own = cache.get(contract)?.latest;
-  const lists = own?.owners.length ? [own] : [...cache.values()].map(({ latest }) => latest);
-  return lists.map((names) => names?.byParty.get(party)).find(Boolean) ?? party;
+/** Those whose name has these words. `more`: the words fit too many. */
+export async function searchPeople(contract: string, search: string) {
+  const read = () => ask(contract, () => ({ search }));
+  const { names, more } = await cached(["people", contract, search], read, FRESH_MS);
+  return { parties: [...names.keys()], more };
 }
 
-/** Renders the component again when names arrive. The result falls back to the party's own name. */
+/** From what was looked up. A contract that has a list takes no names from another's. */
+export function knownName(party: string, contract = ""): string {
+  if (listsIn(contract)?.owners.length) return knownIn(contract).get(party) ?? party;
+  const all = cache.getQueriesData<Map<string, string>>({ queryKey: [NAMES, "known"] });
+  return all.map(([, names]) => names?.get(party)).find(Boolean) ?? party;
+}
+
+/** The result looks a name up, and gives the party's own until the component renders again. */
 export function useNames(contract = ""): (party: string) => string {
-  const [, render] = useState({});
-  useLayoutEffect(() => {
-    const changed = () => render({});
-    addEventListener("names", changed);
-    return () => removeEventListener("names", changed);
-  }, []);
-  useEffect(() => {
-    if (contract) void loadNames(contract);
-  }, [contract]);
+  useUpdates(NAMES);
   return (party) => {
-    const { latest, asked, isLoading } = cached(contract);
-    // A row that was recorded since may have made this name visible.
-    const isNew = latest?.owners.length && !latest.byParty.has(party) && !asked.has(party);
-    asked.add(party);
-    if (isNew && !isLoading) void reloadNames(contract);
+    void partyName(contract, party);
     return knownName(party, contract);
   };
+}
+
+/** Whether identifiers are shown because this gateway lacks a list, or cannot read it. */
+export function useNamesUnavailable(): boolean {
+  useUpdates(NAMES);
+  return cache.getQueriesData({ queryKey: [NAMES, "unavailable"] }).some(([, lacks]) => lacks);
 }
 
 export function Name({ contract, party }: { contract?: string; party: string }) {

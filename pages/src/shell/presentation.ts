@@ -13,16 +13,33 @@ interface Presentation {
   labels?: Texts;
   phrases?: Texts;
   view?: unknown[];
+  tasks?: unknown[];
 }
 
 /** In order of precedence. */
 let files: Presentation[] = [];
 const byContract = new Map<string, Presentation[]>();
 
-export async function loadPresentations(): Promise<void> {
+const languages = new Set<Language>();
+
+/** Adds the texts of one language to the files. */
+export async function loadPresentations(tag: Language): Promise<void> {
+  if (languages.has(tag)) return;
+  const loaded = await fetchJson<Presentation[]>(`presentations.${tag}.json`);
+  languages.add(tag);
   const precision = ({ match }: Presentation) => match.events?.length ?? Number.MAX_SAFE_INTEGER;
-  files = await fetchJson<Presentation[]>("presentations.json");
-  files.sort((a, b) => +b.local - +a.local || precision(b) - precision(a));
+  if (files.length === 0) {
+    files = loaded.sort((a, b) => +b.local - +a.local || precision(b) - precision(a));
+    return;
+  }
+  for (const file of files) {
+    const same = loaded.find(({ name, local }) => name === file.name && local === file.local);
+    for (const section of ["labels", "phrases"] as const) {
+      for (const [key, texts] of Object.entries(file[section] ?? {})) {
+        Object.assign(texts, same?.[section]?.[key]);
+      }
+    }
+  }
 }
 
 /** Finds a contract's files. Until then it has no translations. */
@@ -46,6 +63,11 @@ export function isKindOf(template: string, contract: string): boolean {
 
 export function viewFileOf(contract: string): Presentation | undefined {
   return byContract.get(contract)?.find(({ view }) => view !== undefined);
+}
+
+/** Of the first file that has any. */
+export function tasksOf(contract: string): unknown[] {
+  return byContract.get(contract)?.find(({ tasks }) => tasks !== undefined)?.tasks ?? [];
 }
 
 function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {

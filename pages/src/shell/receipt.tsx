@@ -3,7 +3,6 @@ import { type Ledger, NotProved, OthersData, type ProvedRecord, verifyReceipt } 
 import { Ledger as Writing } from "concordat/proto/ledger";
 import { save } from "./controls";
 import * as format from "./format";
-import { Notice } from "./layout";
 import { Loaded, useLoad } from "./load";
 import { visit } from "./visit";
 import { t } from "./words";
@@ -20,27 +19,24 @@ export async function prove(receipt: string, policy: string): Promise<Proof> {
   return { record, receipt, policy, seal: policy.trimEnd().slice(-64) };
 }
 
-export function Proved({ proof }: { proof: Proof }) {
+/** `isOpen`: the receipt is what the screen is about. */
+export function Proved({ proof, isOpen }: { proof: Proof; isOpen?: boolean }) {
   const { position, time, cosigned } = proof.record;
   const values = { position, time: format.time(time), institutions: format.list(cosigned) };
   return (
-    <Notice tone="good" live="status">
-      <p data-receipt={`${position}`}>
-        <strong>{t("receipt.proved")}.</strong> {t("receipt.says", values)}
-      </p>
-      <details>
-        <summary>{t("receipt.keep")}</summary>
-        <p>{t("receipt.keep.help")}</p>
-        <div class="buttons">
-          <button type="button" onClick={() => save(`${position}.tlog-proof`, proof.receipt)}>
-            {t("receipt.save")}
-          </button>
-          <button type="button" onClick={() => save("ledger.policy", proof.policy)}>
-            {t("receipt.save_policy")}
-          </button>
-        </div>
-      </details>
-    </Notice>
+    <details class="receipt" open={isOpen} data-receipt={`${position}`}>
+      <summary>{t("receipt.proved")}</summary>
+      <p>{t("receipt.says", values)}</p>
+      <p>{t("receipt.keep.help")}</p>
+      <div class="buttons">
+        <button type="button" onClick={() => save(`${position}.tlog-proof`, proof.receipt)}>
+          {t("receipt.save")}
+        </button>
+        <button type="button" onClick={() => save("ledger.policy", proof.policy)}>
+          {t("receipt.save_policy")}
+        </button>
+      </div>
+    </details>
   );
 }
 
@@ -60,7 +56,9 @@ export function Receipt({
   position,
   ledger = visit().ledger,
   request = sent.get(position),
+  isOpen,
 }: {
+  isOpen?: boolean;
   position: bigint;
   request?: RequestName;
   ledger?: Ledger;
@@ -76,7 +74,7 @@ export function Receipt({
   }, [position]);
   return (
     <Loaded load={load} waiting={t("receipt.checking")}>
-      {(proof) => <Proved proof={proof} />}
+      {(proof) => <Proved proof={proof} isOpen={isOpen} />}
     </Loaded>
   );
 }

@@ -4,6 +4,7 @@ import type { Profile } from "concordat";
 type Detail =
   | "name"
   | "logo"
+  | "color"
   | "address"
   | "phone"
   | "email"

@@ -83,7 +83,8 @@ export class Visit {
   }
 
   static async open(identity: Identity): Promise<Visit> {
-    return new Visit(identity, await Ledger.open(profileOf(identity), optionsOf(identity)));
+    const options = { ...optionsOf(identity), batch: true };
+    return new Visit(identity, await Ledger.open(profileOf(identity), options));
   }
 
   /** A ledger that asks this node alone. It ends with the visit. */
@@ -131,9 +132,7 @@ export class Visit {
   }
 
   async #askSchemas(): Promise<SchemaReply[]> {
-    const contracts = await this.contracts();
-    const names = [...new Set(contracts.map(({ name }) => name))];
-    const schemas = await Promise.all(names.map((name) => this.ledger.schema(name)));
+    const schemas = await this.ledger.schemas();
     schemas.forEach(matchPresentations);
     const daysLeft = Math.min(
       ...schemas.map(({ untilOpt, today }) => (untilOpt.value ?? Infinity) - today),

@@ -1,6 +1,7 @@
 /** The reader's language, and the texts of words.tsv in it. */
 
-import { LANGUAGES, WORDS } from "../gen/words";
+import { LANGUAGES, type WORDS } from "../gen/words";
+import { fetchJson } from "./site";
 import { browserStorage } from "./web-storage";
 
 export type Word = keyof typeof WORDS;
@@ -12,6 +13,12 @@ const known = (tag: string | null): Language | undefined =>
 let chosen: Language =
   known(browserStorage.getItem("language")) ?? navigator.languages.map(known).find(Boolean) ?? "en";
 
+const catalogs: Partial<Record<Language, Record<string, string>>> = {};
+
+export async function loadWords(tag: Language): Promise<void> {
+  catalogs[tag] ??= await fetchJson<Record<string, string>>(`words.${tag}.json`);
+}
+
 export function language(): Language {
   return chosen;
 }
@@ -22,17 +29,21 @@ export function locale(): string {
   return own ?? (chosen === "en" ? "en-GB" : chosen);
 }
 
-export function chooseLanguage(tag: string): void {
-  chosen = known(tag) ?? chosen;
+/** Its words must be loaded. */
+export function chooseLanguage(tag: Language): void {
+  chosen = tag;
   browserStorage.setItem("language", chosen);
 }
 
 export function languageNames(): [Language, string][] {
-  return LANGUAGES.map((one, column) => [one, WORDS.language[column] ?? one]);
+  return LANGUAGES.map((tag) => {
+    const name = new Intl.DisplayNames(tag, { type: "language" }).of(tag) ?? tag;
+    return [tag, name.replace(/^./, (letter) => letter.toUpperCase())];
+  });
 }
 
 export function isWord(key: string): key is Word {
-  return Object.hasOwn(WORDS, key);
+  return Object.hasOwn(catalogs[chosen] ?? {}, key);
 }
 
 /** With a `count` that is singular in this language, the row KEY.one is taken if there is one. */
@@ -40,7 +51,7 @@ export function t(key: Word, values: Record<string, string | number | bigint> = 
   const one = `${key}.one`;
   const singular =
     isWord(one) && new Intl.PluralRules(chosen).select(Number(values.count)) === "one";
-  const text = WORDS[singular ? one : key][LANGUAGES.indexOf(chosen)] ?? key;
+  const text = catalogs[chosen]?.[singular ? one : key] ?? key;
   return text.replace(/\{(\w+)\}/g, (hole, name) => `${values[name] ?? hole}`);
 }
 

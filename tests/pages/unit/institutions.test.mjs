@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
 import { test } from "node:test";
 import { askMajority } from "pages/ballot/gateways";
-import { DOCUMENT, poll } from "pages/check/quorum";
+import { DOCUMENT, poll } from "pages/proofs/quorum";
 import { homeNodes, loadSite } from "pages/shell/site";
 
 const DOWN = undefined;

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Amount } from "concordat";
-import { showScheme } from "pages/care/contracts";
+import { SCHEMES } from "pages/care/contracts";
+import { cache } from "pages/shell/cache";
 import { copyEntries, forecast, nextMonth, overlap, periodsOf, sharesOf } from "pages/care/months";
 import { addMonths, daysOf, ranges } from "pages/community/calendar";
 
@@ -43,7 +44,7 @@ test("copied hours keep their weekday", () => {
 });
 
 test("a budget runs out on the first day that it cannot pay", () => {
-  showScheme({}, { families: [{ measure: "EUR" }] });
+  cache.setQueryData(SCHEMES, [{ currency: "EUR" }]);
   const budget = { before: "2025-01-01" };
   const [paid, own] = [new Amount("310.00 EUR"), new Amount("0.00 EUR")];
   const claims = [{ ...JANUARY, agreement: "a", status: "approved", taken: paid, paid, own }];

@@ -1,9 +1,13 @@
 // Hours, days and times as people type them, in Paris.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { hours, lastDayCodec, spelled, typedMinutes } from "pages/care/durations";
-import { typedDay, typedDuration, typedTime, writtenDuration } from "pages/forms/days";
-import { chooseLanguage, t } from "pages/shell/words";
+import { typedDay, typedDuration, typedTime, writtenDuration } from "pages/values/days";
+import { chooseLanguage, loadWords, t } from "pages/shell/words";
+
+globalThis.fetch = async (name) => new Response(readFileSync(name));
+await Promise.all(["en", "fr"].map(loadWords));
 
 test("hours are read in each notation", () => {
   for (const text of ["4:30", "4,5", "4.5", "4 h 30", "4u30", " 4H30 min"]) {

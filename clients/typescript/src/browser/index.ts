@@ -102,7 +102,7 @@ export class Ledger extends BaseLedger {
 
   /** From a profile's URL or content. It connects at the first call. */
   static async open(source: string | URL | Profile, options: LedgerOptions = {}): Promise<Ledger> {
-    checkOptions(options, ["as", "signer", "timeout", "token"]);
+    checkOptions(options, ["as", "signer", "timeout", "token", "batch"]);
     const profile = await load(source);
     const signer = options.signer === undefined ? undefined : checkSigner(options.signer);
     const links = linksOf(profile, options);

@@ -90,7 +90,7 @@ export class Ledger extends BaseLedger {
    * ~/.config/concordat/profile.json. It connects at the first call.
    */
   static async open(source?: string | URL | Profile, options: LedgerOptions = {}): Promise<Ledger> {
-    checkOptions(options, ["as", "signer", "timeout", "passphrase"]);
+    checkOptions(options, ["as", "signer", "timeout", "passphrase", "batch"]);
     const { profile, path, keys } = load(
       source ?? process.env.CONCORDAT_PROFILE ?? join(homedir(), ".config/concordat/profile.json"),
     );

@@ -1,0 +1,169 @@
+/** What stands around every screen, and which screen an address leads to. */
+import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { AccountAlert } from "../accounts/alert";
+import { Entry, Join } from "../entry";
+import { SessionWarning } from "../entry/guard";
+import { PasskeyRequired } from "../entry/required";
+import { Outbox } from "../outbox/outbox";
+import { currentPath } from "../shell/address";
+import { cache } from "../shell/cache";
+import { purgeDrafts } from "../shell/drafts";
+import { applyColor, Contact, LegalLinks } from "../shell/institution";
+import { Notice, Nowhere } from "../shell/layout";
+import { OUTAGE } from "../shell/live";
+import { type Load, Loaded, useLoad, useUpdates } from "../shell/load";
+import { useNamesUnavailable } from "../shell/names";
+import { loadPresentations } from "../shell/presentation";
+import { Problem } from "../shell/problem";
+import { institution, loadSite, site } from "../shell/site";
+import type { Service } from "../shell/task";
+import { currentVisit, resume, type Visit } from "../shell/visit";
+import { chooseLanguage, type Language, language, loadWords, t, UserError } from "../shell/words";
+import { AREAS, type Area, admits, servicesAt } from "./areas";
+import { Header, Links } from "./header";
+import { Home } from "./home";
+
+const PREFETCH_MS = 10_000;
+const loadScreens = () => import("./screens");
+
+/** An open page must outlast its gateway, so the other screens come before she needs them. */
+function prefetchScreens(): void {
+  const prefetch = () => void loadScreens().catch(() => undefined);
+  setTimeout(prefetch, PREFETCH_MS);
+  for (const input of ["pointerdown", "keydown"]) addEventListener(input, prefetch, { once: true });
+}
+
+/** It begins while the words are still loading. */
+export async function start(words: Promise<void>): Promise<void> {
+  if (!isSecureContext) throw await words.then(() => new UserError(t("shell.insecure")));
+  await Promise.all([loadSite(), loadPresentations(language()), words]);
+  applyColor();
+  prefetchScreens();
+  await resume();
+  const purgeOthers = () => currentVisit() && purgeDrafts();
+  purgeOthers();
+  addEventListener("visit", purgeOthers);
+}
+
+function lacksPasskey(visit: Visit | undefined): boolean {
+  const identity = visit?.identity;
+  return !!identity && "signer" in identity && !identity.passkey && site().signIn.require_passkey;
+}
+
+/** The browser would open it, and what was entered might be gone. */
+function refuseStrayFile(event: DragEvent): void {
+  const { dataTransfer, target } = event;
+  const wanted = target instanceof HTMLInputElement && target.type === "file";
+  if (wanted || !dataTransfer?.types.includes("Files")) return;
+  event.preventDefault();
+  dataTransfer.dropEffect = "none";
+}
+
+function AreaScreen({ name, path }: { name: Area["name"]; path: string[] }) {
+  const load = useLoad(loadScreens, []);
+  if (load.value === undefined) {
+    // A module that failed to load is not fetched again.
+    return <Loaded load={{ ...load, again: () => location.reload() }}>{() => null}</Loaded>;
+  }
+  const View = load.value.SCREENS[name];
+  return <View path={path} />;
+}
+
+function Screen({ services }: { services: Load<Service[]> }) {
+  const [failure, reset] = useErrorBoundary();
+  const visitor = currentVisit();
+  const [first = "", ...path] = currentPath();
+  useEffect(reset, [location.hash]);
+  if (failure) return <Problem error={failure} />;
+  if (first === "join") return <Join path={path} />;
+  const isStart = ["", "staff"].includes(first) || (first === "cases" && path.length === 0);
+  const area = AREAS.find(({ name }) => name === (isStart && !visitor?.signer ? "council" : first));
+  const isOpen =
+    area?.for === "anybody" || (first === "keys" && ["leave", "paper"].includes(`${path}`));
+  if (lacksPasskey(visitor) && !isOpen) return <PasskeyRequired />;
+  if (isStart && visitor?.signer) return <Home services={services} />;
+  if (area && admits(area, visitor)) return <AreaScreen name={area.name} path={path} />;
+  if (visitor) return <Nowhere />;
+  const isForStaff = first === "staff" || (!isStart && area?.for === "both");
+  return <Entry key={isForStaff} forStaff={isForStaff} />;
+}
+
+function Conditions() {
+  useUpdates(OUTAGE);
+  const isOffline = cache.getQueryData([OUTAGE]);
+  const lacksNames = useNamesUnavailable();
+  return (
+    <>
+      {!!isOffline && (
+        <Notice tone="warn" live="alert">
+          {t("shell.outage")}
+        </Notice>
+      )}
+      {lacksNames && !isOffline && <Notice tone="info">{t("shell.no_names")}</Notice>}
+    </>
+  );
+}
+
+function Footer() {
+  const links = useLoad(() => servicesAt("footer", undefined), []).value ?? [];
+  const { nodes, origin } = site().profile;
+  const host = institution().name ?? nodes[0]?.institution ?? "";
+  return (
+    <footer>
+      <p class="links">
+        <Links services={links} />
+        <LegalLinks />
+      </p>
+      <Contact />
+      <details>
+        <summary>{t("shell.about")}</summary>
+        {t("shell.served", { institution: host, origin })}
+      </details>
+    </footer>
+  );
+}
+
+export function App({ started }: { started: Promise<void> }) {
+  const [, render] = useState({});
+  useEffect(() => {
+    for (const event of ["hashchange", "visit"]) addEventListener(event, () => render({}));
+    for (const event of ["dragover", "drop"] as const) addEventListener(event, refuseStrayFile);
+  }, []);
+  const start = useLoad(() => started, []);
+  const visitor = currentVisit();
+  const isAdmitted = !!visitor && !lacksPasskey(visitor);
+  const services = useLoad(async () => (isAdmitted ? servicesAt("menu", visitor) : []), [visitor]);
+  // A first bill or mandate may have come since.
+  useEffect(() => {
+    if (services.value && currentPath().length === 0) services.again();
+  }, [currentPath().length === 0]);
+  async function translate(tag: Language): Promise<void> {
+    await Promise.all([loadWords(tag), loadPresentations(tag)]).then(
+      () => chooseLanguage(tag),
+      String,
+    );
+    render({});
+  }
+  document.documentElement.lang = language();
+  return (
+    <>
+      <Header visitor={visitor} services={services.value ?? NONE} onLanguage={translate} />
+      <main key={visitor}>
+        <Loaded load={{ ...start, again: () => location.reload() }}>
+          {() => (
+            <>
+              {visitor && <SessionWarning />}
+              {visitor && <Conditions />}
+              {visitor && <Outbox />}
+              {visitor?.signer && isAdmitted && <AccountAlert />}
+              <Screen services={services} />
+            </>
+          )}
+        </Loaded>
+      </main>
+      {start.state === "ready" && <Footer />}
+    </>
+  );
+}
+
+const NONE: Service[] = [];

@@ -1,0 +1,124 @@
+/** The areas of the pages, in the order of the menus. #/NAME/PATH... leads into one. */
+
+import { holdsCards, isIdentifier } from "../card/access";
+import { careServices, careTasks } from "../care/home";
+import { communityServices, communityTasks } from "../community/home";
+import { supervisedCurrencies, tills } from "../currency/access";
+import { hasRegistry } from "../directory/registry";
+import { loadEntitlements } from "../documents/entitlements";
+import { myServices, myTasks } from "../my/home";
+import { nameOf } from "../my/shapes";
+import { href } from "../shell/address";
+import { hasDirectory } from "../shell/names";
+import { contractsSignedByVisitor } from "../shell/roles";
+import { site } from "../shell/site";
+import type { Service, Task } from "../shell/task";
+import { type Visit, visit } from "../shell/visit";
+import { t, type Word } from "../shell/words";
+import { signatureTasks } from "../signing/queue";
+import { allCases, caseServices } from "../view/cases";
+import { tasksIn } from "../view/tasks";
+import type { SCREENS } from "./screens";
+
+export interface Area {
+  name: keyof typeof SCREENS;
+  /** This only tidies the pages up: the nodes decide who sees what. */
+  for: "party" | "staff" | "both" | "anybody";
+  /** Where its links are. */
+  place: "menu" | "account" | "footer";
+  title: Word;
+  /** Its links for this visitor. Default: one with its title. */
+  services?(): Promise<Service[]>;
+  /** One promise for each part that may fail by itself. */
+  tasks?(): Promise<Promise<Task[]>[]>;
+}
+
+export const linkTo = (
+  { name, title }: Pick<Area, "name" | "title">,
+  contracts?: string[],
+): Service => ({
+  href: href(name),
+  title: () => t(title),
+  contracts,
+});
+
+/** An area with one link, which is offered if `concerns` finds anything. */
+function offeredIf(area: Area, concerns: () => Promise<boolean | string[]> | boolean): Area {
+  async function services(): Promise<Service[]> {
+    const found = await concerns();
+    if (Array.isArray(found)) return found.length > 0 ? [linkTo(area, found)] : [];
+    return found ? [linkTo(area)] : [];
+  }
+  return { ...area, services };
+}
+
+const inMenu = { for: "party", place: "menu" } as const;
+const inAccount = { for: "party", place: "account" } as const;
+const isStaff = () => visit().signer === undefined;
+const signsForContract = async () => (await contractsSignedByVisitor()).length > 0;
+
+export const AREAS: Area[] = [
+  {
+    ...inMenu,
+    name: "community",
+    title: "community.title",
+    services: communityServices,
+    tasks: communityTasks,
+  },
+  offeredIf({ ...inMenu, name: "till", title: "till.title" }, async () =>
+    (await tills()).map(({ schema }) => nameOf(schema)),
+  ),
+  {
+    ...inMenu,
+    name: "cases",
+    title: "cases.title",
+    services: caseServices,
+    tasks: async () => (await allCases()).filter(({ isBroken }) => !isBroken).map(tasksIn),
+  },
+  { ...inMenu, name: "care", title: "care.title", services: careServices, tasks: careTasks },
+  { ...inMenu, name: "my", title: "my.title", services: myServices, tasks: myTasks },
+  offeredIf({ ...inMenu, name: "documents", title: "documents.title" }, async () =>
+    (await loadEntitlements()).map(({ contract }) => contract),
+  ),
+  offeredIf({ ...inMenu, name: "card", title: "card.title" }, holdsCards),
+  offeredIf({ ...inMenu, name: "identify", title: "identify.title" }, isIdentifier),
+  offeredIf({ ...inMenu, name: "circulation", title: "report.title" }, async () =>
+    (await supervisedCurrencies()).map(nameOf),
+  ),
+  offeredIf({ ...inMenu, for: "both", name: "council", title: "council.title" }, isStaff),
+  offeredIf({ ...inMenu, for: "both", name: "operator", title: "operator.title" }, isStaff),
+  { ...inAccount, name: "keys", title: "keys.title" },
+  offeredIf({ ...inAccount, name: "accounts", title: "accounts.title" }, hasRegistry),
+  { ...inAccount, name: "looks", title: "looks.title" },
+  offeredIf(
+    { ...inAccount, name: "directory", title: "directory.title" },
+    async () => hasDirectory() && signsForContract(),
+  ),
+  offeredIf(
+    { ...inAccount, for: "both", name: "invitations", title: "invite.title" },
+    async () => site().desk.includes("invitation-letters") && (isStaff() || signsForContract()),
+  ),
+  offeredIf(
+    { ...inAccount, name: "sign", title: "cosign.title", tasks: async () => [signatureTasks()] },
+    signsForContract,
+  ),
+  { ...inAccount, name: "forms", title: "forms.title" },
+  offeredIf({ ...inAccount, for: "anybody", name: "setup", title: "setup.area" }, isStaff),
+  { for: "anybody", place: "footer", name: "check", title: "check.title" },
+  offeredIf({ for: "anybody", place: "footer", name: "vote", title: "ballot.title" }, () =>
+    site().desk.includes("ballot-status"),
+  ),
+];
+
+export function admits(area: Area, visitor: Visit | undefined): boolean {
+  if (area.for === "anybody") return true;
+  if (visitor === undefined) return false;
+  return area.for === "both" || area.for === (visitor.signer ? "party" : "staff");
+}
+
+/** An area that cannot tell is offered: its own screen then says what is the matter. */
+export async function servicesAt(place: Area["place"], visitor: Visit | undefined) {
+  const areas = AREAS.filter((area) => area.place === place && admits(area, visitor));
+  const all = areas.map((area) => area.services?.().catch(() => [linkTo(area)]) ?? [linkTo(area)]);
+  return (await Promise.all(all)).flat();
+}

@@ -1,0 +1,111 @@
+/** The home page: what waits for the visitor in all services, and what was decided. */
+import * as format from "../shell/format";
+import { Badge, Card, Page } from "../shell/layout";
+import { ledgerNow } from "../shell/live";
+import { type Load, Loaded, useLive } from "../shell/load";
+import { Problem } from "../shell/problem";
+import { deadlineOf, type Service, type Task } from "../shell/task";
+import { language, t } from "../shell/words";
+import { AREAS } from "./areas";
+
+async function loadTasks() {
+  const parts = await Promise.all(
+    AREAS.map((area) => area.tasks?.() ?? []).map(async (some) => Promise.allSettled(await some)),
+  );
+  const all = parts.flat().flatMap((part) => (part.status === "fulfilled" ? part.value : []));
+  const keyOf = ({ href, title, subject }: Task) => JSON.stringify([href, title, subject]);
+  const distinct = [...new Map(all.map((task) => [keyOf(task), task])).values()];
+  const moreLast = (a: Task, b: Task) => +!!a.isMore - +!!b.isMore;
+  return {
+    waiting: distinct
+      .filter(({ decided }) => !decided)
+      .sort((a, b) => moreLast(a, b) || deadlineOf(a) - deadlineOf(b)),
+    decided: distinct
+      .filter(({ decided }) => decided)
+      .sort((a, b) => moreLast(a, b) || `${b.decided}`.localeCompare(`${a.decided}`)),
+    failures: parts.flat().flatMap((part) => (part.status === "rejected" ? [part.reason] : [])),
+  };
+}
+
+const SOON_MS = 7 * 86_400_000;
+
+function Deadline({ due }: { due: Date | string }) {
+  const left = deadlineOf({ due }) - +ledgerNow();
+  const text = due instanceof Date ? format.time(due) : format.day(due);
+  return (
+    <Badge tone={left < 0 ? "bad" : left < SOON_MS ? "warn" : "info"}>
+      {t(left < 0 ? "home.overdue" : "home.due", { due: text })}
+    </Badge>
+  );
+}
+
+/** The whole item is the link's target. */
+function Tasks({ tasks }: { tasks: Task[] }) {
+  return (
+    <ul class="tasks">
+      {tasks.map(({ href, title, subject, amount, due, decided, isMore }, at) => (
+        <li key={at}>
+          <a href={href}>
+            <strong>{title}</strong> {subject && <span>{subject}</span>}
+          </a>
+          {amount && <b class="figures">{amount}</b>}
+          {due && <Deadline due={due} />}
+          {decided && !isMore && <span class="hint">{format.day(decided)}</span>}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Services({ services }: { services: Service[] }) {
+  if (services.length === 0) return <p>{t("home.no_services")}</p>;
+  return (
+    <Card title={t("home.services")}>
+      <ul class="tasks">
+        {services.map(({ href, title, shortcut }) => (
+          <li key={href}>
+            <a href={href}>
+              <strong>{title()}</strong>
+            </a>
+            {shortcut && (
+              <a class="button primary" href={shortcut.href}>
+                {shortcut.title()}
+              </a>
+            )}
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+export function Home({ services }: { services: Load<Service[]> }) {
+  const load = useLive(loadTasks, [language()]);
+  return (
+    <div class="narrow">
+      <Page title={t("home.title")}>
+        <Loaded load={load}>
+          {({ waiting, decided, failures }) => (
+            <>
+              <Card title={t("home.waiting")}>
+                {failures.length > 0 && (
+                  <Problem error={failures[0]}>
+                    <p>{t("home.incomplete")}</p>
+                  </Problem>
+                )}
+                {waiting.length + failures.length === 0 && <p>{t("home.nothing")}</p>}
+                {waiting.length > 0 && <Tasks tasks={waiting} />}
+              </Card>
+              {decided.length > 0 && (
+                <Card title={t("home.decided")}>
+                  <Tasks tasks={decided} />
+                </Card>
+              )}
+              <Loaded load={services}>{(all) => <Services services={all} />}</Loaded>
+            </>
+          )}
+        </Loaded>
+      </Page>
+    </div>
+  );
+}

@@ -1,0 +1,45 @@
+/** The screen of each area. They are a file of their own, which the home page does not wait for. */
+import { Accounts } from "../accounts";
+import { Vote } from "../ballot";
+import { Cards } from "../card";
+import { Identify } from "../card/identify";
+import { Care } from "../care";
+import { Cases } from "../cases";
+import { Check } from "../check";
+import { CommunityPage } from "../community";
+import { Sign } from "../cosign";
+import { Council } from "../council";
+import { ReportPage, TillPage } from "../currency";
+import { Lists } from "../directory";
+import { Documents } from "../documents";
+import { KeysPage } from "../entry/keys";
+import { Forms } from "../forms";
+import { Invitations } from "../invitations";
+import { AccessLog } from "../looks";
+import { My } from "../my";
+import { OperatorPage } from "../operator";
+import { Setup } from "../setup";
+
+export const SCREENS = {
+  accounts: Accounts,
+  card: Cards,
+  care: Care,
+  cases: Cases,
+  check: Check,
+  circulation: ReportPage,
+  community: CommunityPage,
+  council: Council,
+  directory: Lists,
+  documents: Documents,
+  forms: Forms,
+  identify: Identify,
+  invitations: Invitations,
+  keys: KeysPage,
+  looks: AccessLog,
+  my: My,
+  operator: OperatorPage,
+  setup: Setup,
+  sign: Sign,
+  till: TillPage,
+  vote: Vote,
+};

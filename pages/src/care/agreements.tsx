@@ -1,0 +1,133 @@
+/** Agreements with caregivers: the holder's list, registering one, and the office's approval. */
+
+import type { Values } from "../forms/draft";
+import * as format from "../shell/format";
+import { Card } from "../shell/layout";
+import { labelKeys } from "../shell/presentation";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import type { Codec } from "../values/codecs";
+import { titleOf } from "../values/labels";
+import { scheme } from "./contracts";
+import type { Dossier } from "./dossier";
+import { hoursCodec, spelled } from "./durations";
+import { About, peopleExcept, useNameOf } from "./names";
+import { careName, Doing, Go, hourlyRate, type Screen } from "./parts";
+import { type Agreement, one, type Paper, rows } from "./rows";
+import { newId, sealing } from "./sealing";
+
+/** An id is a random part, a space and the holder's label, in 40 bytes. */
+const LABEL_BYTES_MAX = 27;
+const labelIn = (id: unknown) => `${id}`.replace(/^[0-9a-f]{12} /, "");
+
+function labelCodec(): Codec {
+  const prefix = newId();
+  function read(text: string): string {
+    if (new TextEncoder().encode(text).length <= LABEL_BYTES_MAX) return `${prefix} ${text}`;
+    throw new UserError(t("forms.text.long", { count: LABEL_BYTES_MAX }));
+  }
+  return { read, write: labelIn, label: t("care.label"), hint: t("care.label.hint") };
+}
+
+export function Terms({ terms: { functions, rate, minutes, from, until } }: { terms: Agreement }) {
+  const parts = [
+    format.list(functions.map(careName)),
+    hourlyRate(rate),
+    minutes && t("care.terms.hours", { hours: spelled(minutes) }),
+    t("care.terms.from", { day: format.day(from) }),
+    until && t("care.terms.until", { day: format.day(until) }),
+  ];
+  return <p class="hint">{parts.filter(Boolean).join(", ")}</p>;
+}
+
+export function Agreements(props: { dossier: Dossier; holder: string; mayAct: boolean }) {
+  const { dossier, holder, mayAct } = props;
+  const nameOf = useNameOf();
+  const agreements = dossier.agreements.filter((it) => it.holder === holder);
+  const papers = dossier.papers.filter(({ issuer }) => issuer === holder);
+  const mandate = dossier.held.find((it) => it.holder === holder);
+  const mayRegister =
+    mayAct && (!mandate || ["parent", "guardian", "curator"].includes(mandate.type));
+  return (
+    <Card title={t("care.agreements", { holder: nameOf(holder) })}>
+      {agreements.map((terms) => (
+        <div class="care-item" key={terms.id}>
+          <h3>
+            {nameOf(terms.caregiver)} · {labelIn(terms.id)}
+          </h3>
+          <Terms terms={terms} />
+          <div class="buttons">
+            {mayAct && <Go to={["hours", terms.id]} text={t("care.hours")} />}
+            {mayRegister && <Go to={["register", holder, terms.id]} text={t("care.version")} />}
+          </div>
+        </div>
+      ))}
+      {papers.map(({ id, no }) => (
+        <p key={`${id}/${no}`}>{t("care.agreement.waits", { id: labelIn(id) })}</p>
+      ))}
+      {agreements.length + papers.length === 0 && <p>{t("care.agreements.none")}</p>}
+      {mayRegister && (
+        <div class="buttons">
+          <Go
+            to={["register", holder]}
+            text={titleOf({ contract: scheme().documents, event: "register" })}
+          />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+/** With an id, the next version of that agreement. */
+export function Register({ standing, path: [holder = visit().party, id] }: Screen) {
+  async function ask() {
+    const earlier = id ? await rows<Paper>(scheme().documents, "document", [id]) : [];
+    const ward = holder === visit().party ? undefined : holder;
+    return {
+      ...sealing("seal", true),
+      above: <About holder={holder} />,
+      codecs: { id: labelCodec() },
+      given: { id: t("care.label.default"), since: standing.today },
+      fixed: { id, no: BigInt(earlier.length + 1), type: "agreement", ward },
+      without: ["seal", "ward", "until"],
+      hidden: ["type", "seal", "ward"],
+    };
+  }
+  return (
+    <Doing
+      contract={scheme().documents}
+      event="register"
+      lead="care.register.lead"
+      back={[]}
+      ask={ask}
+    />
+  );
+}
+
+export function Agree({ path: [id = "", no = ""] }: Screen) {
+  async function ask() {
+    const paper = await one<Paper>(scheme().documents, "document", [id, Number(no)]);
+    const [last] = await rows<Agreement & Values>(scheme().documents, "agreement", [id]);
+    const kinds = new Set([
+      ...labelKeys(scheme().care, "choice.care."),
+      ...(last?.functions ?? []),
+    ]);
+    return {
+      above: (
+        <>
+          <About holder={paper.issuer} />
+          <p>{t("care.agree.about", { id: labelIn(id), no })}</p>
+        </>
+      ),
+      fixed: { id, no: paper.no, holder: paper.issuer },
+      hidden: ["id", "no", "holder"],
+      given: { top_up: false, ...last, since: paper.from, until: undefined },
+      options: {
+        caregiver: await peopleExcept(paper.issuer),
+        functions: [...kinds].map((value) => ({ value, label: careName(value) })),
+      },
+      codecs: { minutes: hoursCodec(t("care.field.monthly")) },
+    };
+  }
+  return <Doing contract={scheme().documents} event="agree" back={["fund"]} ask={ask} />;
+}

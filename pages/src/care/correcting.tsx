@@ -1,0 +1,237 @@
+/** For officers: correcting a decided claim, confirming that, and declining a report. */
+import { Amount } from "concordat";
+import type { Values } from "../forms/draft";
+import { type Told, written } from "../forms/told";
+import * as format from "../shell/format";
+import { Card, Notice, Table } from "../shell/layout";
+import { labelKeys } from "../shell/presentation";
+import { t, UserError } from "../shell/words";
+import { titleOf } from "../values/labels";
+import { scheme } from "./contracts";
+import { Difference, Grounds } from "./corrected";
+import type { Draft, DraftLine, Report } from "./corrections";
+import { changeOf, kindsFiled, unchangedDays } from "./corrections";
+import { hours, hoursCodec } from "./durations";
+import { type Case, caseOf, Decided } from "./letter";
+import { useNameOf } from "./names";
+import { Asked, Code, careName, Doing, Go, hourlyRate, type Screen, tell } from "./parts";
+import { asReviewer, type Budget, type Entry, rows, rowsIfDeclared } from "./rows";
+
+const BACK = ["decide"];
+
+const titleFor = (event: string) => titleOf({ contract: scheme().care, event });
+
+function fileOf(id: string) {
+  return asReviewer(async (ledger) => {
+    const [found, [draft], days] = await Promise.all([
+      caseOf(id, ledger),
+      rowsIfDeclared<Draft>(scheme().care, "draft", [id], ledger),
+      rowsIfDeclared<DraftLine>(scheme().care, "draft_line", [id], ledger),
+    ]);
+    if (found === undefined) throw new UserError(t("care.unknown"));
+    return { found, draft, days };
+  });
+}
+
+function CaseCard({ found }: { found: Case }) {
+  return (
+    <Card>
+      <Decided {...found} />
+    </Card>
+  );
+}
+
+/** Why some of the corrected days are not paid in full. */
+function Cuts({ days }: { days: { code?: unknown; asked?: unknown; rate?: unknown }[] }) {
+  const isCapped = (day: (typeof days)[number]) =>
+    !day.code && new Amount(`${day.rate}`).count < new Amount(`${day.asked}`).count;
+  const codes = new Set(days.flatMap((day) => (isCapped(day) ? "R10" : (day.code ?? []))));
+  return (
+    <>
+      {[...codes].sort().map((code) => (
+        <Code key={code} code={`${code}`} />
+      ))}
+    </>
+  );
+}
+
+function tellDraft(told: Told) {
+  const [draft] = written(told, "draft");
+  if (draft === undefined) return tell(told);
+  return (
+    <>
+      <p>{t("care.correct.effect")}</p>
+      <Difference change={changeOf(draft.row)} />
+      <Cuts days={written(told, "draft_line").map(({ row }) => row)} />
+    </>
+  );
+}
+
+function tellCorrection(told: Told) {
+  const [correction] = written(told, "correction");
+  return correction ? <Difference change={changeOf(correction.row)} /> : tell(told);
+}
+
+/** An exception never gives a day more hours than its line has. */
+function withinLines(args: Values): Values {
+  type Hours = Pick<Entry, "day" | "minutes">;
+  const lines = args.lines as Hours[];
+  const allow = (args.allow as Hours[] | undefined)?.flatMap((allowed) => {
+    const line = lines.find(({ day }) => day === allowed.day);
+    if (line === undefined) return [];
+    return line.minutes < allowed.minutes ? { day: line.day, minutes: line.minutes } : allowed;
+  });
+  return { ...args, allow };
+}
+
+export function Correct({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const { found, draft } = await fileOf(id);
+    const [kinds, [budget]] = await asReviewer((ledger) =>
+      Promise.all([
+        kindsFiled(found.claim, ledger),
+        rows<Budget>(scheme().care, "budget", [found.claim.budget], ledger),
+      ]),
+    );
+    const offered = new Set([...labelKeys(scheme().care, "choice.care."), ...kinds.values()]);
+    return {
+      above: (
+        <>
+          <CaseCard found={found} />
+          {draft && <Notice tone="warn">{t("care.correct.replaces")}</Notice>}
+        </>
+      ),
+      fixed: { id, no: BigInt(found.history.corrections.length + 1) },
+      hidden: ["id", "no"],
+      given: unchangedDays({ ...found, kinds, cutsHours: budget?.hours !== "hold" }),
+      options: { "lines.care": [...offered].map((value) => ({ value, label: careName(value) })) },
+      codecs: { "lines.minutes": hoursCodec(), "allow.minutes": hoursCodec() },
+      carry: ["rate", "care"],
+      complete: withinLines,
+      action: t("care.correct.sign"),
+      tell: tellDraft,
+    };
+  }
+  return (
+    <Doing
+      contract={scheme().care}
+      event="correct_claim"
+      lead="care.correct.lead"
+      back={BACK}
+      ask={ask}
+    />
+  );
+}
+
+/** The days on which the draft differs from the claim. */
+function ChangedDays({ found, days }: { found: Case; days: DraftLine[] }) {
+  function describe(all: DraftLine[], day: string): string {
+    const line = all.find((it) => it.day === day);
+    return line?.minutes ? `${hours(line.minutes)}, ${hourlyRate(line.rate)}` : "–";
+  }
+  const changed = [...new Set([...found.lines, ...days].map(({ day }) => day))]
+    .sort()
+    .map((day) => ({ day, before: describe(found.lines, day), after: describe(days, day) }))
+    .filter(({ before, after }) => before !== after);
+  if (changed.length === 0) return null;
+  return (
+    <Table
+      caption={t("care.days")}
+      rows={changed}
+      columns={[
+        { head: t("arg.day"), cell: ({ day }) => format.day(day) },
+        { head: t("care.change.before"), cell: ({ before }) => before },
+        { head: t("care.change.after"), cell: ({ after }) => after },
+      ]}
+    />
+  );
+}
+
+function Proposal({ found, draft, days }: { found: Case; draft: Draft; days: DraftLine[] }) {
+  const officer = useNameOf()(draft.first);
+  return (
+    <Card title={t("care.correct.by", { officer })}>
+      <Grounds label={t("care.grounds.officer")} text={draft.reason} />
+      <ChangedDays found={found} days={days} />
+      <Cuts days={days} />
+      {draft.budget !== found.claim.budget && (
+        <p>{t("care.correct.budget", { budget: draft.budget })}</p>
+      )}
+      <Difference change={draft} />
+      <div class="buttons">
+        <Go to={["correct", draft.id]} text={t("care.propose.other")} />
+        <Go to={["drop", draft.id]} text={titleFor("drop_correction")} />
+      </div>
+    </Card>
+  );
+}
+
+export function ConfirmCorrection({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const { found, draft, days } = await fileOf(id);
+    if (draft === undefined) throw new UserError(t("care.confirm.nothing"));
+    return {
+      above: (
+        <>
+          <CaseCard found={found} />
+          <Proposal found={found} draft={draft} days={days} />
+        </>
+      ),
+      fixed: { id, no: draft.no, after: draft.after },
+      hidden: ["id", "no"],
+      action: titleFor("confirm_correction"),
+      tell: tellCorrection,
+    };
+  }
+  const lead = "care.confirm.lead";
+  return (
+    <Doing contract={scheme().care} event="confirm_correction" lead={lead} back={BACK} ask={ask} />
+  );
+}
+
+function OnCase({ event, id }: { event: string; id: string }) {
+  async function ask() {
+    const above = <CaseCard found={(await fileOf(id)).found} />;
+    return { above, fixed: { id }, hidden: ["id"], action: titleFor(event) };
+  }
+  return <Doing contract={scheme().care} event={event} back={BACK} ask={ask} />;
+}
+
+export const Decline = ({ path: [id = ""] }: Screen) => <OnCase event="decline_report" id={id} />;
+export const Drop = ({ path: [id = ""] }: Screen) => <OnCase event="drop_correction" id={id} />;
+
+function openWork() {
+  return asReviewer(async (ledger) => {
+    const [reports, drafts] = await Promise.all([
+      rowsIfDeclared<Report>(scheme().care, "report", [], ledger),
+      rowsIfDeclared<Draft>(scheme().care, "draft", [], ledger),
+    ]);
+    const isNew = ({ id, state }: Report) => state === "open" && !drafts.some((it) => it.id === id);
+    return [
+      ...drafts.map((it) => ({ ...it, screens: { recheck: "confirm_correction" } })),
+      ...reports
+        .filter(isNew)
+        .map((it) => ({ ...it, screens: { correct: "correct_claim", decline: "decline_report" } })),
+    ];
+  });
+}
+
+/** For an officer who reads by a grant, which the case view does not use. */
+export function OpenReports() {
+  return (
+    <Asked ask={openWork}>
+      {(all) =>
+        all.map(({ id, reason, screens }) => (
+          <div class="care-item" key={id}>
+            <Grounds label={`${id}:`} text={reason} />
+            <div class="buttons">
+              {Object.entries(screens).map(([screen, event]) => (
+                <Go key={screen} to={[screen, id]} text={titleFor(event)} />
+              ))}
+            </div>
+          </div>
+        ))
+      }
+    </Asked>
+  );
+}

@@ -1,0 +1,204 @@
+/** For officers: what waits, proposing, and confirming another's proposal. */
+
+import { type Shape, shapeOf, type Values } from "../forms/draft";
+import { href } from "../shell/address";
+import * as format from "../shell/format";
+import { Badge, Card, Notice } from "../shell/layout";
+import { LoadedList } from "../shell/list";
+import { gather } from "../shell/load";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { Calendar, dayName } from "./calendar";
+import { scheme } from "./contracts";
+import { Grounds } from "./corrected";
+import { OpenReports } from "./correcting";
+import { hours, hoursCodec, period, typedMinutes } from "./durations";
+import { type Case, caseOf, Decided } from "./letter";
+import { useNameOf } from "./names";
+import { Doing, Go, Live, type Screen, StatusBadge } from "./parts";
+import {
+  asReviewer,
+  type Claim,
+  isOpen,
+  type Line,
+  numbersOf,
+  type Standing,
+  waiting,
+} from "./rows";
+
+function openClaims(): Promise<Claim[]> {
+  return asReviewer(async (ledger) => {
+    const where = { status: ["held", "objected"] };
+    const open = await gather(ledger.rows<Claim>(scheme().care, "claim", [], { where }));
+    return open.sort((a, b) => a.decided.localeCompare(b.decided));
+  });
+}
+
+function Next({ standing, claim }: { standing: Standing; claim: Claim }) {
+  const { id, first, first_of } = claim;
+  if (claim.by.includes(visit().party)) return <>{t("care.decide.others")}</>;
+  const second = first !== undefined && first_of !== standing.officerOf;
+  const text = second ? "care.confirm" : first ? "care.propose.other" : "care.propose";
+  return <a href={href("care", second ? "confirm" : "propose", id)}>{t(text)}</a>;
+}
+
+/** For an officer who reads by a grant, which the case view does not use. */
+export function Waiting({ standing }: Screen) {
+  const stands = (claim: Claim) => (
+    <span>
+      <StatusBadge status={claim.status} />{" "}
+      {claim.overdue && <Badge tone="bad">{t("care.overdue")}</Badge>}{" "}
+      {claim.first && <Badge tone="warn">{t("care.decide.second")}</Badge>}
+    </span>
+  );
+  return (
+    <Card title={t("care.decide.waits")}>
+      <Live ask={openClaims}>
+        {(claims) =>
+          claims.length === 0 ? (
+            <p>{t("care.decide.none")}</p>
+          ) : (
+            <LoadedList
+              name="claims"
+              title={t("care.decide.waits")}
+              rows={claims}
+              columns={[
+                { head: t("care.claim"), text: ({ id }) => id },
+                {
+                  head: t("care.period"),
+                  text: ({ from, before }) => period(from, before),
+                  rank: ({ from }) => Date.parse(from),
+                },
+                { head: t("care.stands"), cell: stands },
+                {
+                  head: t("care.budget.held"),
+                  text: (it) => format.amount(waiting(it)),
+                  rank: (it) => Number(waiting(it).count),
+                  figures: true,
+                },
+                { head: t("care.next"), cell: (it) => <Next standing={standing} claim={it} /> },
+              ]}
+            />
+          )
+        }
+      </Live>
+      {standing.corrects && <OpenReports />}
+    </Card>
+  );
+}
+
+async function reviewed(id: string): Promise<Case> {
+  const found = await asReviewer((ledger) => caseOf(id, ledger));
+  if (found === undefined) throw new UserError(t("care.unknown"));
+  return found;
+}
+
+function File({ found, mayDiffer }: { found: Case; mayDiffer?: boolean }) {
+  const { id, first, pay } = found.claim;
+  const nameOf = useNameOf();
+  return (
+    <Card>
+      <Decided {...found} />
+      {first && pay && isOpen(found.claim) && (
+        <Notice tone="info">
+          <p>{t("care.proposed", { officer: nameOf(first), amount: format.amount(pay) })}</p>
+          {found.note && <Grounds label={t("care.grounds.officer")} text={found.note} />}
+          {mayDiffer && <Go to={["propose", id]} text={t("care.propose.other")} />}
+        </Notice>
+      )}
+    </Card>
+  );
+}
+
+/** One field for the hours of each held day, in place of the event's list. */
+function hoursFields(held: Line[]): Shape[] {
+  const codec = {
+    ...hoursCodec(),
+    read: (text: string) => (/^0+([:.,]0+)?$/.test(text) ? 0n : typedMinutes(text)),
+  };
+  const labelOf = (day: string) => `${t("care.field.hours")}: ${dayName(day)}`;
+  return held.map(({ day }) => ({
+    is: "leaf",
+    name: day,
+    label: labelOf(day),
+    optional: false,
+    codec,
+  }));
+}
+
+export function Propose({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const found = await reviewed(id);
+    const { claim, lines } = found;
+    const held = lines.filter(({ state }) => state === "held");
+    const where = { contract: scheme().care, event: "propose" };
+    const schema = await visit().ledger.schema(where.contract, { legalDate: claim.from });
+    const grounds = (schema.events.find(({ name }) => name === where.event)?.arguments ?? [])
+      .filter(({ name }) => name === "grounds")
+      .map((field) => shapeOf(schema, where, field));
+    async function expand(typed: Values): Promise<Values[]> {
+      const allow = held.map(({ day }) => ({ day, minutes: typed[day] as bigint }));
+      const isCut = held.some(({ day, minutes }) => (typed[day] as bigint) < minutes);
+      if (isCut && grounds.length > 0 && !typed.grounds)
+        throw new UserError(t("care.propose.reason"));
+      const reason = typed.grounds ? { grounds: typed.grounds } : {};
+      return [{ id, allow: allow.filter(({ minutes }) => minutes > 0n), ...reason }];
+    }
+    const typed = [...hoursFields(held), ...grounds];
+    const filed = new Map(lines.map(({ day, filed }) => [day, hours(filed)]));
+    return {
+      above: (
+        <>
+          <File found={found} />
+          <Card>
+            <Calendar span={claim} textOf={(day) => filed.get(day)} />
+          </Card>
+        </>
+      ),
+      legalDate: claim.from,
+      given: Object.fromEntries(held.map(({ day, minutes }) => [day, minutes])),
+      plan: { typed, shown: typed, expand, batch: typed.length > 0 ? undefined : await expand({}) },
+    };
+  }
+  return (
+    <Doing
+      contract={scheme().care}
+      event="propose"
+      lead="care.propose.lead"
+      back={["decide"]}
+      ask={ask}
+    />
+  );
+}
+
+export function Confirm({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const found = await reviewed(id);
+    const { from, pay } = found.claim;
+    if (pay === undefined) throw new UserError(t("care.confirm.nothing"));
+    return {
+      above: <File found={found} mayDiffer />,
+      legalDate: from,
+      fixed: { id, pay },
+      hidden: ["id"],
+    };
+  }
+  return (
+    <Doing
+      contract={scheme().care}
+      event="confirm"
+      lead="care.confirm.lead"
+      back={["decide"]}
+      ask={ask}
+    />
+  );
+}
+
+export function Excuse({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const found = await reviewed(id);
+    const fixed = { agreement: found.claim.agreement, no: numbersOf(id).no };
+    return { above: <File found={found} />, fixed, hidden: ["agreement", "no"] };
+  }
+  return <Doing contract={scheme().office} event="excuse_delay" back={["decide"]} ask={ask} />;
+}

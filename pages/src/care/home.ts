@@ -1,0 +1,151 @@
+/** What waits for holders, representatives and caregivers, and what was decided for them. */
+import type { Amount } from "concordat";
+import { href } from "../shell/address";
+import * as format from "../shell/format";
+import { gather } from "../shell/load";
+import { partyName } from "../shell/names";
+import type { Service, Task } from "../shell/task";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { taskRows } from "../view/tasks";
+import { period } from "./durations";
+import { asTimesheet, isPending, periodDue, type SheetRow } from "./engagement";
+import { type Agreement, type Claim, lastDay, worthOf } from "./rows";
+import { type Ranked, rankedSchemes } from "./standing";
+
+const isResident = ({ rank }: Ranked) => rank > 1;
+
+export async function careServices(): Promise<Service[]> {
+  const own = (await rankedSchemes()).filter(isResident);
+  const contracts = own.flatMap(({ scheme }) => [scheme.care, scheme.documents]);
+  return own.length > 0 ? [{ href: href("care"), title: () => t("care.title"), contracts }] : [];
+}
+
+const linkIn = ({ scheme }: Ranked, ...path: string[]) => href("care", "in", scheme.care, ...path);
+
+async function about({ scheme }: Ranked, holder = "", caregiver?: string): Promise<string> {
+  async function nameOf(party: string): Promise<string> {
+    const name = await partyName(scheme.care, party);
+    return name === party ? partyName(scheme.documents, party) : name;
+  }
+  const [client, carer] = await Promise.all([holder, caregiver ?? ""].map(nameOf));
+  return t(caregiver ? "care.about" : "care.for", { holder: client ?? "", caregiver: carer ?? "" });
+}
+
+function rowsOfAgreements<T>({ scheme }: Ranked, table: string, ids: string[]): Promise<T[]> {
+  const where = { agreement: [...new Set(ids)].slice(0, 100) };
+  return ids.length > 0
+    ? gather(visit().ledger.rows<T>(scheme.care, table, [], { where }))
+    : Promise.resolve([]);
+}
+
+async function toApprove(of: Ranked): Promise<Task[]> {
+  const sheets = (await taskRows<SheetRow>(of.standing.schema, "approve")).map(asTimesheet);
+  const claims = await rowsOfAgreements<Claim>(
+    of,
+    "claim",
+    sheets.map(({ agreement }) => agreement),
+  );
+  const hers = sheets.filter((it) => it.caregiver !== visit().party && isPending(it, claims));
+  return Promise.all(
+    hers.map(async (sheet) => ({
+      href: linkIn(of, "approve", sheet.agreement, sheet.from),
+      title: t("care.todo.approve", { period: period(sheet.from, sheet.before) }),
+      subject: await about(of, sheet.holder, sheet.caregiver),
+      amount: format.amount(worthOf(sheet.lines, of.scheme.currency)),
+      due: lastDay(of.standing, "holder_weeks", sheet.handed_over, sheet.from),
+    })),
+  );
+}
+
+/** A caregiver's next month, and those that were sent back. */
+async function toSend(of: Ranked): Promise<Task[]> {
+  const { scheme, standing } = of;
+  if (!standing.takesHours || scheme.documents === "") return [];
+  const where = { caregiver: visit().party };
+  const agreements = await gather(
+    visit().ledger.rows<Agreement>(scheme.documents, "agreement", [], { where }),
+  );
+  const ids = agreements.map(({ id }) => id);
+  const [claims, rows] = await Promise.all([
+    rowsOfAgreements<Claim>(of, "claim", ids),
+    rowsOfAgreements<SheetRow>(of, "timesheet", ids),
+  ]);
+  const sheets = rows.map(asTimesheet);
+  const tasks = agreements.map(async (terms) => {
+    const due = periodDue(terms, standing, claims, sheets);
+    if (due === undefined || due.before > standing.today) return [];
+    const isReturned = sheets.some((it) => it.agreement === terms.id && it.from === due.from);
+    const named = { period: period(due.from, due.before) };
+    return {
+      href: linkIn(of, "hours", terms.id, due.from),
+      title: t(isReturned ? "care.todo.returned" : "care.todo.hours", named),
+      subject: await about(of, terms.holder),
+      due: due.until,
+    };
+  });
+  return (await Promise.all(tasks)).flat();
+}
+
+function decisionTitle(claim: Claim): string {
+  const named = { period: period(claim.from, claim.before) };
+  const refused = claim.claimed.subtract(claim.paid);
+  return refused.count > 0n && ["approved_cut", "rejected"].includes(claim.status)
+    ? t("care.todo.refused", { ...named, amount: format.amount(refused) })
+    : t("care.news.decided", named);
+}
+
+async function decisions(of: Ranked): Promise<Task[]> {
+  const { schema } = of.standing;
+  type Note = { id: string; holder: string; day: string; answered?: string };
+  const [decided, reviewed, ...notes] = await Promise.all([
+    taskRows<Claim>(schema, "decided"),
+    taskRows<Claim>(schema, "reviewed"),
+    taskRows<Note>(schema, "corrected"),
+    taskRows<Note>(schema, "corrected_for_caregiver"),
+    taskRows<Note>(schema, "declined"),
+  ]);
+  const news = notes.flat().map(async ({ id, holder, day, answered }) => {
+    const [claim] = await gather(visit().ledger.rows<Claim>(of.scheme.care, "claim", [id]));
+    const named = { period: claim ? period(claim.from, claim.before) : id };
+    const title = t(answered ? "care.news.declined" : "care.news.corrected", named);
+    return {
+      href: linkIn(of, "claim", id),
+      title,
+      subject: await about(of, holder),
+      decided: answered ?? day,
+    };
+  });
+  const isCorrected = ({ id, decided }: Claim) =>
+    notes.flat().some((note) => note.id === id && !note.answered && note.day >= decided);
+  const claims = [...decided, ...reviewed.filter(({ by }) => by.length > 0)]
+    .filter((claim) => !isCorrected(claim))
+    .map(async (claim) => ({
+      href: linkIn(of, "claim", claim.id),
+      title: decisionTitle(claim),
+      subject: await about(of, claim.holder),
+      decided: claim.decided,
+    }));
+  return Promise.all([...news, ...claims]);
+}
+
+async function recoveries(of: Ranked): Promise<Task[]> {
+  const schema = (await visit().schemas()).find(
+    ({ contract }) => contract?.name === of.scheme.recovery,
+  );
+  type Recovery = { debtor: string; amount: Amount; decided: string };
+  const all = schema ? await taskRows<Recovery>(schema, "demanded") : [];
+  return Promise.all(
+    all.map(async ({ debtor, amount, decided }) => ({
+      href: linkIn(of, "own"),
+      title: t("care.recovery", { debtor: await partyName(of.scheme.care, debtor) }),
+      amount: format.amount(amount),
+      decided,
+    })),
+  );
+}
+
+export async function careTasks(): Promise<Promise<Task[]>[]> {
+  const own = (await rankedSchemes()).filter(isResident);
+  return own.flatMap((of) => [toApprove, toSend, decisions, recoveries].map((tasks) => tasks(of)));
+}

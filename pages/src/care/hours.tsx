@@ -1,0 +1,144 @@
+/** Entering a month: a caregiver hands it over, and a holder or representative files it. */
+import { useEffect, useRef, useState } from "preact/hooks";
+import { href } from "../shell/address";
+import { BackLink } from "../shell/back";
+import { Choice, Field } from "../shell/controls";
+import { useDraft } from "../shell/drafts";
+import { Card, Notice, Page } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { choiceOf, labelOf } from "../values/labels";
+import { ClaimSigning } from "./approval";
+import { Month } from "./calendar";
+import { scheme } from "./contracts";
+import { period } from "./durations";
+import { daysAsArguments, type Engagement, engagementOf, entriesOf } from "./engagement";
+import { HoursForm, type Typed, typedOf } from "./hours-form";
+import type { Period } from "./months";
+import { About } from "./names";
+import { Asked, type Screen } from "./parts";
+import type { Entry } from "./rows";
+import { Signing } from "./signing";
+
+interface Props {
+  of: Engagement;
+  today: string;
+  /** She hands the hours over instead of filing them. */
+  isCaregiver: boolean;
+}
+
+interface StepsProps extends Props {
+  span: Period;
+  earlier: Entry[];
+  /** Set during the review. */
+  lines: Entry[] | undefined;
+  setLines(lines?: Entry[]): void;
+}
+
+function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: StepsProps) {
+  const draft = useDraft<Typed>(["hours", scheme().care, of.terms.id, span.from]);
+  const typed = { ...typedOf(earlier), ...draft.edits };
+  const sheet = of.sheets.find(({ from }) => from === span.from);
+  const received = sheet?.handed_over ?? typed.received ?? today;
+  if (lines === undefined) {
+    return (
+      <>
+        {sheet?.returned && (
+          <Notice tone="warn">
+            {t("care.sheet.returned")}. {choiceOf(scheme().care, "why", sheet.returned)}
+          </Notice>
+        )}
+        <HoursForm {...{ of, span, typed, draft }} onEntries={setLines}>
+          {!isCaregiver && !sheet && (
+            <Field
+              type="date"
+              required
+              max={today}
+              label={labelOf({ contract: scheme().care, event: "submit" }, "handed_over")}
+              value={received}
+              onValue={(day) => draft.edit({ received: day })}
+            />
+          )}
+        </HoursForm>
+      </>
+    );
+  }
+  const common = { draft: draft.id, hasForm: true, onChange: () => setLines(undefined) };
+  return (
+    <>
+      <Month span={span} entries={lines} />
+      {isCaregiver ? (
+        <Signing
+          {...common}
+          event="hand_over"
+          parts={[
+            { args: { agreement_id: of.terms.id, since: span.from, ...daysAsArguments(lines) } },
+          ]}
+        />
+      ) : (
+        <ClaimSigning {...common} of={of} sheet={{ ...span, handed_over: received, lines }} />
+      )}
+    </>
+  );
+}
+
+function Months(props: Props & { from: string | undefined }) {
+  const { open, terms } = props.of;
+  const [from, setFrom] = useState(props.from);
+  const [lines, setLines] = useState<Entry[]>();
+  const box = useRef<HTMLDivElement>(null);
+  const hasReviewed = useRef(false);
+  useEffect(() => {
+    hasReviewed.current ||= lines !== undefined;
+    if (hasReviewed.current) box.current?.focus();
+  }, [lines]);
+  const span = open.find((it) => it.from === from) ?? open[0];
+  if (span === undefined) return <p>{t("care.hours.none")}</p>;
+  function choose(day: string): void {
+    // The address keeps the month for a reload, without moving the focus as a navigation would.
+    history.replaceState(null, "", href("care", "hours", terms.id, day));
+    setFrom(day);
+  }
+  const options = open.map((it) => [it.from, period(it.from, it.before)] as const);
+  const chooses = options.length > 1 && lines === undefined;
+  return (
+    <div ref={box} tabIndex={-1}>
+      <About {...span.terms} />
+      <Card title={chooses ? undefined : period(span.from, span.before)}>
+        {chooses && (
+          <Choice label={t("care.period")} options={options} value={span.from} onValue={choose} />
+        )}
+        <Asked key={span.from} ask={() => entriesOf(props.of, span)}>
+          {(earlier) => <Steps {...props} {...{ span, earlier, lines, setLines }} />}
+        </Asked>
+      </Card>
+    </div>
+  );
+}
+
+export function Hours({ standing, path: [id = "", from] }: Screen) {
+  return (
+    <Page title={t("care.hours")}>
+      <Asked ask={() => engagementOf(id, standing)}>
+        {(of) => (
+          <>
+            <Months
+              of={of}
+              from={from}
+              today={standing.today}
+              isCaregiver={standing.takesHours && of.terms.caregiver === visit().party}
+            />
+            {of.budgets.length > 0 && (
+              <p>
+                <a href={href("care", "file", of.terms.holder, id)}>{t("care.file.other")}</a>
+              </p>
+            )}
+          </>
+        )}
+      </Asked>
+      <div class="buttons">
+        <BackLink href={href("care")} />
+      </div>
+    </Page>
+  );
+}

@@ -1,0 +1,279 @@
+/** A decision as a letter: what was decided, why, what you can do, and until when. */
+import type { Ledger } from "concordat";
+import * as format from "../shell/format";
+import { Contact } from "../shell/institution";
+import { Card, Facts, Notice, Page, Table } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { addDays } from "../values/days";
+import { choiceOf, labelOf, titleOf } from "../values/labels";
+import { scheme } from "./contracts";
+import { Corrections, Grounds, Reported, ReportLink } from "./corrected";
+import { type History, historyOf } from "./corrections";
+import { mandatesHeld, mayActFor } from "./dossier";
+import { hours, period } from "./durations";
+import { timesheetsOf } from "./engagement";
+import { About, useNameOf } from "./names";
+import {
+  Amounts,
+  budgetName,
+  Code,
+  Go,
+  hourlyRate,
+  Live,
+  Reasons,
+  type Screen,
+  StatusBadge,
+} from "./parts";
+import { Progress, paymentsOf } from "./payments";
+import type { Budget, Claim, Line, Reason, Standing } from "./rows";
+import { follows, fundsOf, isDecided, isOpen, lastDay, rows, rowsIfDeclared } from "./rows";
+
+export interface Case {
+  claim: Claim;
+  reasons: Reason[];
+  lines: Line[];
+  /** Of the objection. */
+  ground?: string;
+  /** The officers' reason for their latest proposal or decision. */
+  note?: string;
+  history: History;
+}
+
+export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined> {
+  const [[claim], reasons, lines, [filing], [objection], [note], history] = await Promise.all([
+    rows<Claim>(scheme().care, "claim", [id], by),
+    rows<Reason>(scheme().care, "reason", [id], by),
+    rows<Line>(scheme().care, "line", [id], by),
+    rowsIfDeclared<{ caregiver: string; day: string }>(scheme().care, "filing", [id], by),
+    rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id], by),
+    rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id], by),
+    historyOf(id, by),
+  ]);
+  if (claim === undefined) return undefined;
+  return {
+    claim: { ...claim, caregiver: filing?.caregiver, filed: filing?.day },
+    ...{ reasons, lines, history },
+    ground: objection?.ground,
+    note: note?.reason,
+  };
+}
+
+/** A caregiver reads the reasons that concern her own days, not those about the client. */
+function LineReasons({ lines }: Case) {
+  const capped = ({ asked, rate, code }: Line) => code !== "R09" && asked.count > rate.count;
+  const codes = new Set(
+    lines.flatMap((line) => [line.code ?? [], capped(line) ? "R10" : []].flat()),
+  );
+  return (
+    <>
+      {[...codes].sort().map((code) => (
+        <Code key={code} code={code} />
+      ))}
+      <p class="hint">{t("care.letter.private")}</p>
+    </>
+  );
+}
+
+function Days({ claim, lines }: Case) {
+  const counted = (line: Line) =>
+    line.state !== "held" || claim.first ? hours(line.allowed) : t("care.reason.waits");
+  return (
+    <details>
+      <summary>{t("care.days")}</summary>
+      <Table
+        caption={t("care.days")}
+        rows={lines}
+        columns={[
+          { head: t("arg.day"), cell: ({ day }) => format.day(day) },
+          { head: t("care.days.filed"), cell: ({ filed }) => hours(filed), figures: true },
+          { head: t("care.days.counted"), cell: counted, figures: true },
+          { head: t("arg.rate"), cell: ({ rate }) => hourlyRate(rate), figures: true },
+          { head: t("arg.reason"), cell: ({ code }) => code },
+        ]}
+      />
+    </details>
+  );
+}
+
+/** What was decided and why; `cure`: for the one who can do something about it. */
+export function Decided(props: Case & { cure?: boolean }) {
+  const { claim, reasons, lines, ground, history } = props;
+  const nameOf = useNameOf();
+  const byLine =
+    reasons.length === 0 && claim.status !== "approved" && claim.caregiver === visit().party;
+  const isFirst = !["objected", "upheld", "revised"].includes(claim.status);
+  const day = format.day(claim.decided);
+  const isCorrected =
+    isFirst && isDecided(claim) && history.corrections.at(-1)?.day === claim.decided;
+  const isProposed = isOpen(claim) && claim.first !== undefined;
+  const note = props.note && !isProposed && (
+    <Grounds label={t("care.grounds.officers")} text={props.note} />
+  );
+  return (
+    <>
+      <About {...claim} />
+      <p>
+        <StatusBadge status={claim.status} />
+      </p>
+      <p>
+        {t("care.letter.about", {
+          period: period(claim.from, claim.before),
+          actor: nameOf(claim.actor),
+        })}
+      </p>
+      <h2>{t("care.letter.what")}</h2>
+      <p>{t(`care.said.${isCorrected ? "corrected" : claim.status}`, { day })}</p>
+      <Amounts decision={claim} />
+      {claim.by.length > 0 && (
+        <p>{t("care.letter.by", { officers: format.list(claim.by.map(nameOf)) })}</p>
+      )}
+      {!isFirst && note}
+      {ground && (
+        <p>
+          {labelOf({ contract: scheme().care, event: "object" }, "ground")}:{" "}
+          {choiceOf(scheme().care, "ground", ground)}
+        </p>
+      )}
+      <Corrections corrections={history.corrections} />
+      {(reasons.length > 0 || byLine) && (
+        <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>
+      )}
+      <Reasons decision={claim} reasons={reasons} cure={props.cure && isFirst}>
+        {isFirst && note}
+      </Reasons>
+      {byLine && <LineReasons {...props} />}
+      {lines.length > 0 && <Days {...props} />}
+      {history.reports.map((report) => (
+        <Reported key={report.id} report={report} />
+      ))}
+      {claim.overdue && isOpen(claim) && (
+        <Notice tone="warn">
+          <Code code="R22" cure={props.cure} />
+        </Notice>
+      )}
+    </>
+  );
+}
+
+/** The caregiver's term, or the holder's if that ends sooner. */
+function fileUntil(standing: Standing, from: string, before: string, handedOver?: string): string {
+  const carer = lastDay(standing, "carer_weeks", addDays(before, -1), from);
+  const holder = handedOver && lastDay(standing, "holder_weeks", handedOver, from);
+  return holder && holder < carer ? holder : carer;
+}
+
+function Again({ id, until, today }: { id: string; until: string; today: string }) {
+  return (
+    <>
+      <p>
+        {t(until >= today ? "care.can.again" : "care.can.again_late", { day: format.day(until) })}
+      </p>
+      <div class="buttons">
+        <Go to={["again", id]} text={t("care.again")} primary />
+      </div>
+    </>
+  );
+}
+
+function Remedies(props: Case & { standing: Standing; handedOver?: string; later?: Claim }) {
+  const { standing, claim, later, history } = props;
+  const { id, status } = claim;
+  if (later) return <Go to={["claim", later.id]} text={t("care.can.later")} />;
+  const mayObject = status === "approved_cut" || status === "rejected";
+  const mayAgain = status === "rejected" || status === "withdrawn";
+  const mayReport = standing.corrects && isDecided(claim) && history.reports[0]?.state !== "open";
+  const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
+  const objection = until >= standing.today ? "care.can.object" : "care.can.object_late";
+  const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
+  return (
+    <>
+      {(status === "approved" || isOpen(claim)) && <p>{t("care.can.nothing")}</p>}
+      {(status === "upheld" || status === "revised") && <p>{t("care.can.court")}</p>}
+      {mayAgain && <Again id={id} until={again} today={standing.today} />}
+      {mayObject && <p>{t(objection, { day: format.day(until) })}</p>}
+      {mayReport && <p>{t("care.can.report")}</p>}
+      <div class="buttons">
+        {mayReport && <ReportLink id={id} />}
+        {mayObject && (
+          <Go to={["object", id]} text={titleOf({ contract: scheme().care, event: "object" })} />
+        )}
+        {status === "held" && claim.paid.add(claim.own).count === 0n && (
+          <Go
+            to={["withdraw", id]}
+            text={titleOf({ contract: scheme().care, event: "withdraw" })}
+          />
+        )}
+      </div>
+    </>
+  );
+}
+
+/** Nothing for a caregiver, who may not read the budget. */
+async function budgetFacts(id: string): Promise<() => [string, string][]> {
+  const [budget] = await rows<Budget>(scheme().care, "budget", [id]);
+  const funds = budget && (await fundsOf([id])).get(id);
+  return () =>
+    budget && funds
+      ? [
+          [t("care.letter.budget"), budgetName(budget)],
+          [t("care.letter.left"), format.amount(funds.left)],
+        ]
+      : [];
+}
+
+async function letterOf(standing: Standing, id: string) {
+  const [found, claims, held, payments] = await Promise.all([
+    caseOf(id),
+    rows<Claim>(scheme().care, "claim"),
+    mandatesHeld(standing.today),
+    paymentsOf([{ id }]),
+  ]);
+  if (found === undefined) throw new UserError(t("care.unknown"));
+  const { claim } = found;
+  const sheet = (await timesheetsOf(claim.agreement)).find((it) => it.claim === id);
+  const budget = await budgetFacts(claim.budget);
+  const later = claims.findLast((other) => follows(other.id, id));
+  const mayAct = mayActFor(claim.holder ?? claim.actor, held);
+  return () => (
+    <>
+      <Decided {...found} cure={mayAct && !later} />
+      {payments.length > 0 && <h2>{t("care.letter.payment")}</h2>}
+      <Progress id={id} payments={payments} />
+      {budget().length > 0 && <Facts items={budget()} />}
+      <h2>{t("care.letter.can")}</h2>
+      {mayAct && <Remedies {...found} {...{ standing, later }} handedOver={sheet?.handed_over} />}
+      {standing.officerOf && standing.corrects && isDecided(claim) && (
+        <div class="buttons">
+          <Go
+            to={["correct", id]}
+            text={titleOf({ contract: scheme().care, event: "correct_claim" })}
+          />
+        </div>
+      )}
+      <p>{t("care.letter.ask")}</p>
+      <Contact />
+      <p class="hint">
+        {t("arg.ref")}: {id}
+      </p>
+    </>
+  );
+}
+
+export function Letter({ standing, path: [id = ""] }: Screen) {
+  return (
+    <Page title={t("care.claim")}>
+      <div class="letter">
+        <Card>
+          <Live ask={() => letterOf(standing, id)}>{(body) => body()}</Live>
+        </Card>
+      </div>
+      <div class="buttons">
+        <Go to={standing.officerOf ? ["decide"] : []} text={t("shell.back")} />
+        <button type="button" onClick={() => print()}>
+          {t("care.print")}
+        </button>
+      </div>
+    </Page>
+  );
+}

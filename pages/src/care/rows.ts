@@ -1,0 +1,294 @@
+/** The contracts of care, their rows, and who the visitor is to them. */
+import { Amount, type Key, Ledger, OthersData, Refused } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
+import { Query } from "concordat/proto/query";
+import { gather } from "../shell/load";
+import { site } from "../shell/site";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { addDays, dateOf } from "../values/days";
+import { scheme } from "./contracts";
+
+export function sum(amounts: Amount[]): Amount {
+  return amounts.reduce((a, b) => a.add(b), new Amount(0n, 2, scheme().currency));
+}
+
+export type Status =
+  | "approved"
+  | "approved_cut"
+  | "held"
+  | "rejected"
+  | "withdrawn"
+  | "objected"
+  | "upheld"
+  | "revised";
+
+export interface Decision {
+  status: Status;
+  claimed: Amount;
+  /** From the budget: paid, or set aside. */
+  taken: Amount;
+  paid: Amount;
+  own: Amount;
+}
+
+export interface Claim extends Decision {
+  /** AGREEMENT/NUMBER/ATTEMPT */
+  id: string;
+  agreement: string;
+  budget: string;
+  from: string;
+  before: string;
+  actor: string;
+  holder?: string;
+  /** Not in the row: from its agreement or filing. */
+  caregiver?: string;
+  /** Not in the row: the day of its filing. */
+  filed?: string;
+  decided: string;
+  by: string[];
+  first?: string;
+  first_of?: string;
+  pay?: Amount;
+  overdue?: string;
+}
+
+export interface Reason {
+  code: string;
+  amount: Amount;
+  hold: boolean;
+}
+
+export interface Line {
+  day: string;
+  filed: bigint;
+  minutes: bigint;
+  allowed: bigint;
+  asked: Amount;
+  rate: Amount;
+  state: "free" | "held" | "refused";
+  code?: string;
+}
+
+/** A day of care, as it is handed over and filed. */
+export interface Entry {
+  day: string;
+  minutes: bigint;
+  rate: Amount;
+  care: string;
+  /** Of these minutes, those that were another kind of care. */
+  others?: { minutes: bigint; care: string }[];
+}
+
+export interface Timesheet {
+  agreement: string;
+  from: string;
+  before: string;
+  holder: string;
+  caregiver: string;
+  handed_over: string;
+  lines: Entry[];
+  returned?: string;
+  claim?: string;
+}
+
+export interface Budget {
+  id: string;
+  holder: string;
+  law: string;
+  from: string;
+  before: string;
+  hours: "cut" | "hold";
+}
+
+export interface Award {
+  id: string;
+  holder: string;
+  funder: string;
+  amount: Amount;
+}
+
+export interface Agreement {
+  id: string;
+  no: bigint;
+  holder: string;
+  caregiver: string;
+  rate: Amount;
+  functions: string[];
+  minutes?: bigint;
+  from: string;
+  until?: string;
+}
+
+export interface Paper {
+  id: string;
+  no: bigint;
+  issuer: string;
+  type: string;
+  from: string;
+}
+
+export interface Attestation {
+  id: string;
+  type: string;
+  issuer: string;
+  holder: string;
+  agent: string;
+  scope: "approve" | "view";
+  from: string;
+  until: string;
+  limit?: Amount;
+  may_pass_on: boolean;
+  state: "active" | "revoked";
+  effective?: string;
+  suspended?: boolean;
+  after?: string;
+}
+
+/** Those that the visitor may see. */
+export function rows<T>(contract: string, table: string, keys: Key[] = [], by = visit().ledger) {
+  return gather(by.rows<T>(contract, table, keys));
+}
+
+/** Whether today's version of the contract has this table. */
+export async function declares(contract: string, table: string): Promise<boolean> {
+  const schema = (await visit().schemas()).find((it) => it.contract?.name === contract);
+  return !!schema?.tables.some(({ name }) => name === table);
+}
+
+/** Filing and review follow the version of a claim's first day, which may lack an argument. */
+export async function takes(event: string, argument: string, legalDate: string): Promise<boolean> {
+  const { events } = await visit().ledger.schema(scheme().care, { legalDate });
+  return events.some((it) => it.name === event && it.arguments.some((a) => a.name === argument));
+}
+
+/** For tables that earlier versions of the contracts lack. */
+export async function rowsIfDeclared<T>(
+  contract: string,
+  table: string,
+  keys: Key[] = [],
+  by?: Ledger,
+) {
+  return (await declares(contract, table)) ? rows<T>(contract, table, keys, by) : [];
+}
+
+/** Whether the visitor may read only part of a table. `key` is any first key that has no row. */
+export async function isFiltered(
+  place: string,
+  key: string,
+  contract = scheme().care,
+): Promise<boolean> {
+  const asked = { contract, place, keys: [key] };
+  return (await visit().ledger.call(Query.method.rows, asked)).sifted;
+}
+
+export async function one<T>(contract: string, table: string, keys: Key[], by?: Ledger) {
+  const [row] = await rows<T>(contract, table, keys, by);
+  if (row === undefined) throw new UserError(t("care.unknown"));
+  return row;
+}
+
+export type Funds = Record<"granted" | "left", Amount>;
+
+const FUNDS = ["granted", "avail"];
+const BUDGETS_PER_CALL = 128;
+
+/**
+ * The accounts of budgets, if the visitor may read them. Nothing else gives what is granted or left:
+ * a row of `awarded` keeps the first amount when the budget is amended.
+ */
+export async function fundsOf(ids: string[]): Promise<Map<string, Funds>> {
+  const found = new Map<string, Funds>();
+  try {
+    for (let from = 0; from < ids.length; from += BUDGETS_PER_CALL) {
+      const some = ids.slice(from, from + BUDGETS_PER_CALL);
+      const accounts = some.flatMap((id) =>
+        FUNDS.map((family) => [scheme().care, family, id] as const),
+      );
+      const all = await visit().ledger.balances(accounts);
+      for (const id of some) {
+        const [source, left] = all.splice(0, 2) as [Amount, Amount];
+        found.set(id, { granted: source.negate(), left });
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof OthersData)) throw error;
+  }
+  return found;
+}
+
+type HasStatus = Pick<Decision, "status">;
+
+export const isOpen = ({ status }: HasStatus): boolean =>
+  status === "held" || status === "objected";
+export const isDecided = (it: HasStatus): boolean => !isOpen(it) && it.status !== "withdrawn";
+export const waiting = (it: Decision): Amount =>
+  isOpen(it) ? it.taken.subtract(it.paid) : sum([]);
+
+/** Whether it keeps other claims from covering its days. */
+export function isAlive(it: Decision): boolean {
+  return isOpen(it) || it.paid.add(it.own).count > 0n;
+}
+
+/** Rounded once, as the contract does. */
+export function worthOf(entries: Entry[], currency = scheme().currency): Amount {
+  const total = entries.reduce((all, { minutes, rate }) => all + minutes * rate.count, 0n);
+  return new Amount((total + 30n) / 60n, 2, currency);
+}
+
+export function numbersOf(id: string): { no: bigint; attempt: bigint } {
+  const [no = "0", attempt = "0"] = id.split("/").slice(-2);
+  return { no: BigInt(no), attempt: BigInt(attempt) };
+}
+
+/** Whether `other` is a later attempt at the same claim. */
+export function follows(other: string, id: string): boolean {
+  const stem = (text: string) => text.replace(/[^/]*$/, "");
+  return stem(other) === stem(id) && numbersOf(other).attempt > numbersOf(id).attempt;
+}
+
+export interface Standing {
+  today: string;
+  schema: SchemaReply;
+  /** The institution whose officer she is. */
+  officerOf?: string;
+  /** She is an officer, but no read policy opens the claims to her. */
+  needsGrant: boolean;
+  /** She is the payer, the office or the city. */
+  isInstitution: boolean;
+  payer: string;
+  /** The contract's version has timesheets. */
+  takesHours: boolean;
+  /** It has reports of mistakes, and corrections. */
+  corrects: boolean;
+  /** It accepts days of up to 24 hours, with several kinds of care. */
+  takesWholeDays: boolean;
+}
+
+/**
+ * The last day of one of the contract's terms in weeks. The holidays are closed to a holder, so the
+ * true one may be later, but never earlier.
+ */
+export function lastDay({ schema }: Standing, term: string, from: string, law: string): string {
+  const { values = [] } = schema.terms.find(({ name }) => name === term) ?? {};
+  const value = values.findLast(({ fromOpt }) => !fromOpt.case || dateOf(fromOpt.value) <= law);
+  const day = addDays(from, 7 * Number(value?.json ?? 0));
+  return addDays(day, [1, 0, 0, 0, 0, 0, 2][new Date(day).getUTCDay()] ?? 0);
+}
+
+/** An officer reads claims by the read policy, or else by a grant, in a session of its own. */
+export async function asReviewer<T>(read: (ledger: Ledger) => Promise<T>): Promise<T> {
+  const { party, signer, ledger: own } = visit();
+  if (!(await isFiltered("claim", "-"))) return read(own);
+  const ledger = await Ledger.open({ ...site().profile, auditor: party }, { signer });
+  try {
+    return await read(ledger);
+  } catch (cause) {
+    if (!(cause instanceof Refused) || !["DENIED", "OTHERS_DATA"].includes(cause.reason)) {
+      throw cause;
+    }
+    throw new UserError(t("care.no_grant"), { cause });
+  } finally {
+    ledger.close();
+  }
+}

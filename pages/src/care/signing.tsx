@@ -1,0 +1,201 @@
+/** Shows what a timesheet or claim would do, and signs it. */
+
+import type { Done, Signer } from "concordat";
+import type { ComponentChildren } from "preact";
+import type { Values } from "../forms/draft";
+import { type Told, toldOf, written } from "../forms/told";
+import { prepare, trial } from "../forms/trial";
+import { Confirm, useConfirmation } from "../outbox/confirm";
+import { subjectOf } from "../outbox/subject";
+import { useBackToForm } from "../shell/back";
+import type { DraftVersion } from "../shell/drafts";
+import * as format from "../shell/format";
+import { Notice, type Tone } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { phraseOf } from "../shell/presentation";
+import { firstFailure } from "../shell/problem";
+import { Receipt } from "../shell/receipt";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { scheme } from "./contracts";
+import { ReportLink } from "./corrected";
+import { overlap } from "./months";
+import { Asked, Go, TONES, tell } from "./parts";
+import { type Claim, declares, isAlive, isDecided, rows, type Status } from "./rows";
+
+/** One event of the request. A month that two budgets pay has two, named after them. */
+interface Part {
+  name?: string;
+  args: Values;
+}
+
+interface Props {
+  event: "hand_over" | "submit";
+  parts: Part[];
+  draft?: DraftVersion;
+  onChange(): void;
+  /** The browser's Back calls `onChange` too. */
+  hasForm?: boolean;
+  /** Further buttons. */
+  children?: ComponentChildren;
+}
+
+/** The ledger accepts a claim of which it pays nothing, as a decision that is open to objection. */
+function toneOf(told: Told): Tone {
+  const status = written(told, "claim")[0]?.row.status as Status | undefined;
+  return told.end === "accepted" ? TONES[status ?? "approved"] : "bad";
+}
+
+/** The hours are filed already, by her or by somebody else. */
+export function Approved({ claims }: { claims: Claim[] }) {
+  return (
+    <>
+      <p>
+        <strong>{t("care.already")}</strong>
+      </p>
+      {claims.map((claim) => (
+        <div class="buttons" key={claim.id}>
+          <Go to={["claim", claim.id]} text={t("care.read")} />
+          {isDecided(claim) && <MayReport id={claim.id} />}
+        </div>
+      ))}
+    </>
+  );
+}
+
+function MayReport({ id }: { id: string }) {
+  return useLoad(() => declares(scheme().care, "report"), []).value ? <ReportLink id={id} /> : null;
+}
+
+const isRepeat = ({ action, end, text }: Told) =>
+  action === "submit" && end === "rejected" && /^(REPLAY|R05) /.test(text);
+
+/** Since this page was loaded, another tab or person has filed these hours, or taken their number. */
+function Repeat({ told: { args, dry } }: { told: Told }) {
+  const span = { from: `${args.since}`, before: `${args.before}` };
+  const ask = async () =>
+    (await rows<Claim>(scheme().care, "claim")).filter(
+      (it) => it.agreement === args.agreement_id && isAlive(it) && overlap(it, span),
+    );
+  return (
+    <Asked ask={ask}>
+      {(claims) => (
+        <Notice tone={claims.length > 0 ? "info" : "warn"} focus={!dry}>
+          {claims.length > 0 ? <Approved claims={claims} /> : <p>{t("care.outdated")}</p>}
+        </Notice>
+      )}
+    </Asked>
+  );
+}
+
+/** What decides the tone: a rejected event, else the first claim that is not approved in full. */
+function worstOf(all: Told[]): Told | undefined {
+  const failure = firstFailure(all);
+  return (
+    all.find((told) => told === failure) ?? all.find((told) => toneOf(told) !== "good") ?? all[0]
+  );
+}
+
+function Filed({ told }: { told: Told }) {
+  const [claim] = told.dry ? [] : written(told, "claim");
+  const status = claim?.row.status as Status | undefined;
+  return (
+    <>
+      {tell(told) ?? (told.text && <p>{phraseOf(scheme().care, told.text)}</p>)}
+      {status && isDecided({ status }) && <MayReport id={`${claim?.keys[0]}`} />}
+    </>
+  );
+}
+
+function Result({ all, parts, heading }: { all: Told[]; parts: Part[]; heading: string }) {
+  const worst = worstOf(all);
+  if (worst === undefined) return null;
+  if (isRepeat(worst)) return <Repeat told={worst} />;
+  const shown = worst.end === "accepted" ? all : [worst];
+  return (
+    <Notice
+      tone={worst.dry && toneOf(worst) === "good" ? "info" : toneOf(worst)}
+      focus={!worst.dry}
+      live={worst.dry ? "status" : undefined}
+    >
+      <p>
+        <strong>{heading}</strong>
+      </p>
+      {shown.map((told, index) => (
+        <div key={index}>
+          {shown.length > 1 && <h3>{parts[index]?.name}</h3>}
+          <Filed told={told} />
+        </div>
+      ))}
+    </Notice>
+  );
+}
+
+function Outcome({ done, event, parts }: Props & { done: Done }) {
+  const { ledger } = visit();
+  const more = useLoad(
+    () => Promise.all(done.outcomes.map((it) => ledger.explain(it.position))),
+    [],
+  );
+  const heading = t(done.accepted ? `care.done.${event}` : "forms.rejected");
+  const all = done.outcomes.map((outcome, index) =>
+    toldOf(outcome, parts[index]?.args ?? {}, false, more.value?.[index]),
+  );
+  return (
+    <>
+      <Result all={all} parts={parts} heading={heading} />
+      {done.accepted && <Receipt position={done.position} />}
+    </>
+  );
+}
+
+export function Signing(props: Props) {
+  const { event, parts, draft, onChange } = props;
+  const batch = parts.map((part) => part.args);
+  const [args = {}] = batch;
+  const act = { contract: scheme().care, event, args, batch, signer: visit().signer as Signer };
+  const tried = useLoad(() => trial(act), [args.budget_id]);
+  const confirmation = useConfirmation({
+    subject: subjectOf(act, { since: format.day(`${args.since}`) }),
+    draft,
+    sign: (notAfter) => prepare(act, [], notAfter),
+    onDone() {},
+  });
+  const { result } = confirmation;
+  useBackToForm(props.hasForm && result?.is !== "recorded" ? onChange : undefined);
+  if (result?.is === "recorded") return <Outcome {...props} done={result.done} />;
+  const others = (primary: boolean) => (
+    <>
+      <button type="button" class={primary ? "primary" : undefined} onClick={onChange}>
+        {t("forms.change")}
+      </button>
+      {props.children}
+    </>
+  );
+  const label = t(`care.sign.${event}`);
+  return (
+    <Loaded load={tried} waiting={t("forms.trying")}>
+      {({ told, each }) =>
+        told && (told.end !== "accepted" || each.every((one) => toneOf(one) === "bad")) ? (
+          <>
+            <Result all={each} parts={parts} heading={t("care.forecast.refused")} />
+            {!isRepeat(told) && <div class="buttons">{others(true)}</div>}
+            {told.end === "accepted" && (
+              <details>
+                <summary>{t("care.anyway")}</summary>
+                <Confirm of={confirmation} label={label} />
+              </details>
+            )}
+          </>
+        ) : (
+          <>
+            {event === "submit" && <Result all={each} parts={parts} heading={t("care.forecast")} />}
+            <Confirm of={confirmation} label={label}>
+              {others(false)}
+            </Confirm>
+          </>
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,134 @@
+/** A caregiver's clients, months and payments. */
+import type { Amount } from "concordat";
+import { Action, save } from "../shell/controls";
+import { desk } from "../shell/desk";
+import * as format from "../shell/format";
+import { Card, Facts } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { language, t, UserError } from "../shell/words";
+import { Terms } from "./agreements";
+import { Claims } from "./claims";
+import { scheme } from "./contracts";
+import type { Dossier } from "./dossier";
+import { period } from "./durations";
+import { periodDue } from "./engagement";
+import { useNameOf } from "./names";
+import { Go, Live } from "./parts";
+import { type Agreement, rowsIfDeclared, type Standing, sum } from "./rows";
+
+type Props = { dossier: Dossier; standing: Standing };
+
+function Client({ terms, dossier, standing }: Props & { terms: Agreement }) {
+  const { id } = terms;
+  const holder = useNameOf()(terms.holder);
+  const due = periodDue(terms, standing, dossier.claims, dossier.sheets);
+  return (
+    <div class="care-item">
+      <h3>{holder}</h3>
+      <Terms terms={terms} />
+      {due && (
+        <p>
+          {t("care.todo.send", {
+            period: period(due.from, due.before),
+            day: format.day(due.until),
+          })}
+        </p>
+      )}
+      {standing.takesHours && (
+        <Go
+          to={["hours", id, ...(due ? [due.from] : [])]}
+          text={t("care.hours.for", { holder })}
+          primary={!!due}
+        />
+      )}
+    </div>
+  );
+}
+
+export function Work(props: Props) {
+  const { agreements, claims, sheets, history } = props.dossier;
+  const isOwn = ({ caregiver }: { caregiver?: string }) => caregiver === visit().party;
+  return (
+    <>
+      <Card title={t("care.clients")}>
+        {agreements.filter(isOwn).map((terms) => (
+          <Client key={terms.id} {...props} terms={terms} />
+        ))}
+      </Card>
+      {[...claims, ...sheets].some(isOwn) && (
+        <Card title={t("care.work")}>
+          <Claims
+            claims={claims.filter(isOwn)}
+            sheets={sheets.filter(isOwn)}
+            history={history}
+            other="holder"
+          />
+        </Card>
+      )}
+    </>
+  );
+}
+
+type Transfer = { who: string; amount: Amount; ref?: string };
+
+async function loadIncome() {
+  const { party, ledger } = visit();
+  const [entries, items, owed] = await Promise.all([
+    rowsIfDeclared<Transfer & { booked: string; undone: boolean }>(scheme().care, "bank_entry"),
+    rowsIfDeclared<Transfer & { batch: string; state: string; payout?: bigint }>(
+      scheme().care,
+      "bank_item",
+    ),
+    ledger.balance(scheme().care, "payable", party),
+  ]);
+  const open = items.filter(({ who, state }) => who === party && state === "open");
+  const paid = entries
+    .filter(({ who, amount, undone }) => who === party && amount.count < 0n && !undone)
+    .map((entry) => ({ ...entry, order: items.find((it) => it.ref === entry.ref && it.payout) }))
+    .sort((a, b) => b.booked.localeCompare(a.booked));
+  return { owed, ordered: sum(open.map(({ amount }) => amount)), paid };
+}
+
+async function saveAdvice(batch: string, payer: string): Promise<void> {
+  const options = { contract: scheme().care, selection: batch, lang: language(), "list-of": payer };
+  const { files, messages } = await desk("remittance", { options });
+  if (files[0] === undefined) throw new UserError(t("care.advice.failed"), { cause: messages });
+  save(`${batch}.pdf`, files[0].content);
+}
+
+export function Income({ standing }: { standing: Standing }) {
+  return (
+    <Live ask={loadIncome}>
+      {({ owed, ordered, paid }) =>
+        (paid.length > 0 || owed.add(ordered).count > 0n) && (
+          <Card title={t("care.mine")}>
+            <div class="amounts">
+              <Facts
+                items={[
+                  [t("care.mine.owed"), format.amount(owed)],
+                  [t("care.mine.ordered"), format.amount(ordered)],
+                ]}
+              />
+            </div>
+            {paid.map(({ ref, amount, booked, order }) => (
+              <div class="care-item" key={ref}>
+                <p>
+                  {t("care.payout.paid", {
+                    amount: format.amount(amount.negate()),
+                    day: format.day(booked),
+                  })}
+                </p>
+                {order && (
+                  <Action
+                    label={t("care.advice")}
+                    run={() => saveAdvice(order.batch, standing.payer)}
+                  />
+                )}
+              </div>
+            ))}
+          </Card>
+        )
+      }
+    </Live>
+  );
+}

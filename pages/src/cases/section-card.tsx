@@ -1,0 +1,151 @@
+/** Shows one section. */
+
+import { Amount } from "concordat";
+import * as format from "../shell/format";
+import { Card, type Column, Facts, Figure, Table } from "../shell/layout";
+import { extendList, isNarrowed, List } from "../shell/list";
+import { type Colour, Plot } from "../shell/plot";
+import { phraseOf } from "../shell/presentation";
+import { t } from "../shell/words";
+import { inDisplayUnit, showAmount, unitSymbol } from "../values/codecs";
+import { postingTitle } from "../values/labels";
+import type { Button, Content, Line } from "../view/content";
+import { type Cell, factsOf } from "../view/display";
+import { compare, isDay } from "../view/values";
+import { Payment } from "./payment";
+
+const BARS: Colour[] = ["sky", "leaf", "grey"];
+const LINES: Colour[] = ["red", "sun"];
+
+export function Buttons({ buttons, primary }: { buttons: Button[]; primary?: boolean }) {
+  if (buttons.length === 0) return null;
+  return (
+    <div class="buttons">
+      {buttons.map(({ label, href }, at) => (
+        <a key={href} href={href} class={primary && at === 0 ? "button primary" : "button"}>
+          {label}
+        </a>
+      ))}
+    </div>
+  );
+}
+
+/** Columns without any value are left out. */
+export function Lines({ title, lines }: { title: string; lines: Line[] }) {
+  const columns = (lines[0]?.cells ?? []).flatMap(({ label }, at): Column<Line>[] => {
+    const sample = lines.find(({ cells }) => cells[at]?.text)?.cells[at]?.value;
+    const figures = at > 0 && (sample instanceof Amount || typeof sample === "bigint");
+    function cell({ cells, href }: Line) {
+      const text = cells[at]?.text || undefined;
+      return at === 0 && href ? <a href={href}>{text ?? t("cases.open")}</a> : text;
+    }
+    return at === 0 || sample !== undefined ? [{ head: label, cell, figures }] : [];
+  });
+  if (lines.some(({ buttons }) => buttons.length > 0)) {
+    columns.push({ head: t("cases.actions"), cell: (line) => <Buttons buttons={line.buttons} /> });
+  }
+  return lines.length > 0 ? <Table caption={title} columns={columns} rows={lines} /> : null;
+}
+
+function tickOf({ value, text }: Cell): string {
+  if (isDay(value)) return format.day(`${value}`, { day: "numeric", month: "short" });
+  if (!(value instanceof Date)) return text;
+  return format.time(value, { weekday: "short", hour: "2-digit", minute: "2-digit" });
+}
+
+function Chart({ schema, section, points }: Content) {
+  const sorted = points.toSorted(([a], [b]) => compare(a?.value, b?.value));
+  const [axis = [], ...columns] = (sorted[0] ?? []).map((_, at) =>
+    sorted.map((r) => r[at] as Cell),
+  );
+  const scaled = ({ value }: Cell) =>
+    value instanceof Amount ? inDisplayUnit(schema, value) : value;
+  const seriesOf = (some: Cell[][], colours: Colour[]) =>
+    some.map((cells, at) => ({
+      label: cells[0]?.label ?? "",
+      colour: colours[at % colours.length] as Colour,
+      values: cells.map((cell) => (cell.text ? Number.parseFloat(`${scaled(cell)}`) : null)),
+      text: (index: number) => cells[index]?.text ?? "",
+    }));
+  const bars = seriesOf(columns.slice(0, section.plot?.y.length), BARS);
+  const amount = columns[0]?.map(scaled).find((value) => value instanceof Amount);
+  return (
+    <Plot
+      title={format.list(bars.map(({ label }) => label))}
+      head={axis[0]?.label ?? ""}
+      labels={axis.map(({ text }) => text)}
+      ticks={axis.map(tickOf)}
+      unit={unitSymbol(amount?.unit ?? "")}
+      series={bars}
+      lines={seriesOf(columns.slice(bars.length), LINES)}
+    />
+  );
+}
+
+function Postings({ schema, title, postings }: Content) {
+  const contract = schema.contract?.name ?? "";
+  const clauses = schema.events.flatMap((event) => event.clauses);
+  const reasonOf = (clause: string) =>
+    postingTitle(contract, clause) ??
+    phraseOf(contract, clauses.find(({ number }) => number === clause)?.title ?? clause);
+  const style = { dateStyle: "medium", timeStyle: "short" } as const;
+  return (
+    <Table
+      caption={title}
+      rows={postings}
+      columns={[
+        {
+          head: t("arg.reason"),
+          cell: ({ clause, time }) => (
+            <>
+              {reasonOf(clause)}
+              <div class="hint">{format.time(time, style)}</div>
+            </>
+          ),
+        },
+        { head: t("arg.amount"), cell: ({ amount }) => showAmount(schema, amount), figures: true },
+      ]}
+    />
+  );
+}
+
+/** `isQuiet`: another card of the page has the main action. */
+export function SectionCard(props: { content: Content; isQuiet?: boolean; onChange(): void }) {
+  const { content, onChange } = props;
+  const { title, figures, facts, lines, points, postings, list, section } = content;
+  const isEmpty = lines.length + points.length + postings.length === 0;
+  const extend = () => {
+    extendList(list.name, list.state);
+    onChange();
+  };
+  return (
+    <Card title={title}>
+      {content.hint && <p class="cases-text">{content.hint}</p>}
+      {figures.length > 0 && (
+        <div class="cases-figures">
+          {figures.map(({ name, label, text }) => (
+            <Figure key={name} label={label} value={text} />
+          ))}
+        </div>
+      )}
+      {facts.length > 0 && <Facts items={factsOf(facts)} />}
+      {content.transfer && <Payment {...content.transfer} />}
+      <Buttons buttons={content.buttons} primary={!section.rows && !props.isQuiet} />
+      {points.length > 0 && <Chart {...content} />}
+      {section.columns && (
+        <List {...list} onChange={onChange}>
+          <Lines title={title} lines={lines} />
+        </List>
+      )}
+      {postings.length > 0 && <Postings {...content} />}
+      {content.empty && isEmpty && !list.more && !isNarrowed(list.state) && (
+        <p role="status">{content.empty}</p>
+      )}
+      {list.more && !section.columns && (
+        <button type="button" onClick={extend}>
+          {t("list.more")}
+        </button>
+      )}
+    </Card>
+  );
+}

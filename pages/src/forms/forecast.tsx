@@ -1,0 +1,43 @@
+/** What a dry run says, and the same words for the outcome. */
+import type { SchemaEvent } from "concordat/proto/contracts";
+import type { ComponentChildren } from "preact";
+import { Notice } from "../shell/layout";
+import { t } from "../shell/words";
+import { Money } from "./money";
+import { Account, type Told, Why } from "./told";
+import type { Tried } from "./trial";
+
+export interface Wording {
+  declared: SchemaEvent | undefined;
+  /** Own words for a dry run and for the outcome, in place of the contract's. */
+  tell?: ((told: Told) => ComponentChildren) | undefined;
+}
+
+/** `all`: every event of the request, where it has several. */
+export function Words({
+  told,
+  all = [told],
+  declared,
+  tell,
+}: Wording & { told: Told; all?: Told[] }) {
+  return (
+    <>
+      {tell?.(told) || <Why told={told} declared={declared} />}
+      {told.end === "accepted" && <Money all={all} />}
+      <Account told={told} />
+    </>
+  );
+}
+
+export function Forecast({ told, each, ...wording }: Wording & Tried) {
+  if (told === undefined) return <p>{t("forms.untried")}</p>;
+  const passes = told.end === "accepted";
+  return (
+    <Notice tone={passes ? "info" : "warn"} live="status">
+      <p>
+        <strong>{t(passes ? "forms.would_pass" : "forms.would_fail")}</strong>
+      </p>
+      <Words {...wording} told={told} all={each} />
+    </Notice>
+  );
+}

@@ -1,0 +1,71 @@
+/** A household's energy, accounts and wallet on the home page. */
+
+import type { Amount } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
+import { href } from "../shell/address";
+import * as format from "../shell/format";
+import type { Service, Task } from "../shell/task";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { taskRows } from "../view/tasks";
+import { type Holdings, holdings } from "./holdings";
+import { isAmongMembers } from "./payment";
+import { periodOf, periodText } from "./periods";
+import { nameOf } from "./shapes";
+
+/** Named after what she has. */
+export function titleOf({ meters, billers, ways }: Holdings): string {
+  const hasEnergy = meters.length + billers.length > 0;
+  if (ways.some(isAmongMembers)) return t(hasEnergy ? "my.title.both" : "my.title.wallet");
+  return t(hasEnergy ? "my.title.energy" : "my.title");
+}
+
+export async function myServices(): Promise<Service[]> {
+  const held = await holdings();
+  const all = [...held.meters, ...held.accounts, ...held.ways];
+  if (all.length === 0) return [];
+  const scan = { href: href("my", "scan"), title: () => t("my.scan.pay") };
+  const contracts = all.map(({ schema }) => nameOf(schema));
+  const shortcut = held.ways.some(isAmongMembers) ? scan : undefined;
+  return [{ href: href("my"), title: () => titleOf(held), contracts, shortcut }];
+}
+
+type Invoice = {
+  period: string;
+  months: bigint;
+  issued: string;
+  gross: Amount;
+  side: string;
+  revision: bigint;
+};
+type Reminder = { pay_by: string };
+
+/** Only after a reminder: until then a direct debit may settle it. */
+async function toPay(schema: SchemaReply, reminders: Reminder[]): Promise<Task[]> {
+  const { ledger, party } = visit();
+  const last = reminders.at(-1);
+  const balance = last && (await ledger.balance(nameOf(schema), "wallet", party));
+  if (!last || !balance || balance.count >= 0n) return [];
+  const amount = format.amount(balance.negate());
+  return [{ href: href("my", "bills"), title: t("my.reminded"), amount, due: last.pay_by }];
+}
+
+export async function myTasks(): Promise<Promise<Task[]>[]> {
+  return (await holdings()).billers.map(async (schema) => {
+    const [invoices, reminders] = await Promise.all([
+      taskRows<Invoice>(schema, "invoice"),
+      taskRows<Reminder>(schema, "reminder"),
+    ]);
+    const issued = invoices.map(({ period, months, issued, gross, side }): Task => {
+      const billed = periodOf(period, Number(months));
+      return {
+        href: href("my", "bills", billed, nameOf(schema)),
+        title: t("my.why.billed", { month: periodText(billed) }),
+        subject: t(side === "used" ? "my.bill.bought" : "my.bill.sold"),
+        amount: format.amount(gross),
+        decided: issued,
+      };
+    });
+    return [...issued, ...(await toPay(schema, reminders))];
+  });
+}

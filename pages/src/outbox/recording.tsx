@@ -1,0 +1,85 @@
+/** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
+
+import type { Done } from "concordat";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { confirmPresence } from "../entry/passkey";
+import { Action } from "../shell/controls";
+import * as format from "../shell/format";
+import { Notice } from "../shell/layout";
+import { retryUnknownNames } from "../shell/names";
+import { rejectionText } from "../shell/problem";
+import { Receipt } from "../shell/receipt";
+import { t, UserError } from "../shell/words";
+import { isStale } from "./clock";
+import { type Actor, answerOf, prepare, type Unsigned } from "./requests";
+
+function Ended({ as, answers }: { as: Actor; answers: Done[] }) {
+  const outcomes = answers.flatMap((done) => done.outcomes);
+  const refused = outcomes.filter(({ end }) => end !== "accepted");
+  const reasons = refused.map(rejectionText);
+  const count = format.number(outcomes.length - refused.length);
+  return (
+    <>
+      <Notice tone={refused.length > 0 ? "bad" : "good"} focus>
+        <p>{t("community.recorded", { count, all: format.number(outcomes.length) })}</p>
+        {[...new Set(reasons)].map((text) => (
+          <p key={text}>
+            {reasons.filter((one) => one === text).length} × {text}
+          </p>
+        ))}
+      </Notice>
+      <Receipt position={answers.at(-1)?.position ?? 0n} ledger={as.ledger} />
+    </>
+  );
+}
+
+/** It belongs to one list of requests: give it that as its key. */
+export function Recording(props: {
+  as: Actor;
+  requests: Unsigned[];
+  label: string;
+  onDone?(): void;
+}) {
+  const { as, requests } = props;
+  const run = useRef({ answers: [] as Done[] }).current;
+  const [answered, setAnswered] = useState<number>();
+  const shown = useRef(true);
+  useEffect(() => {
+    return () => {
+      shown.current = false;
+    };
+  }, []);
+  const ended = answered === requests.length;
+  useEffect(() => {
+    if (answered === undefined || ended) return;
+    const warn = (event: Event) => event.preventDefault();
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [answered === undefined || ended]);
+  async function record(): Promise<void> {
+    await confirmPresence();
+    setAnswered(run.answers.length);
+    for (const request of requests.slice(run.answers.length)) {
+      const began = Date.now();
+      const signed = await prepare(as, request);
+      if (!shown.current) return; // its preview is gone, perhaps because an answer was wrong
+      if (isStale(began)) throw new UserError(t("community.interrupted"));
+      run.answers.push(await answerOf(as, signed));
+      setAnswered(run.answers.length);
+    }
+    retryUnknownNames();
+    props.onDone?.();
+  }
+  if (ended) return <Ended as={as} answers={run.answers} />;
+  return (
+    <>
+      <p class="hint">{t("community.repeat")}</p>
+      <div class="buttons">
+        <Action kind="primary" name="confirm" label={props.label} run={record} />
+      </div>
+      {answered !== undefined && (
+        <progress aria-label={t("community.progress")} max={requests.length} value={answered} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,58 @@
+/** The one cache of what the pages have read. Nothing in it outlasts a visit. */
+import { QueryClient } from "@tanstack/query-core";
+
+export const cache = new QueryClient({
+  defaultOptions: {
+    queries: {
+      // The library already goes from node to node, and says when none answers.
+      retry: false,
+      networkMode: "always",
+      refetchOnWindowFocus: false,
+      refetchOnReconnect: ({ state }) => state.status === "error" && "always",
+      staleTime: Infinity,
+      gcTime: Infinity,
+      structuralSharing: false,
+    },
+  },
+});
+cache.mount();
+
+/** The first part of the keys of `useLoad` and `useLive`, which end with their components. */
+export const SCREEN = "screen";
+export const LIVE = [SCREEN, "live"];
+const CURRENT_KEPT_MS = 60_000;
+
+addEventListener("visit", () =>
+  cache.removeQueries({ predicate: ({ queryKey }) => queryKey[0] !== SCREEN }),
+);
+
+let changes = 0;
+
+/** How often the ledger was seen to change. */
+export const changeCount = (): number => changes;
+
+/** Outdates every `current` result, including those that are still under way. */
+export function noteChange(): void {
+  changes++;
+}
+
+type Key = (string | number)[];
+
+/** Reads once for all callers, for the rest of the visit or for `staleTime` milliseconds. */
+export function cached<T>(key: Key, read: () => Promise<T>, staleTime = Infinity): Promise<T> {
+  return cache.fetchQuery({ queryKey: key, queryFn: read, staleTime });
+}
+
+/** Reads once for all callers, until the ledger changes. */
+export function current<T>(key: Key, read: () => Promise<T>): Promise<T> {
+  const queryKey = ["current", changes, ...key];
+  return cache.fetchQuery({ queryKey, queryFn: read, gcTime: CURRENT_KEPT_MS });
+}
+
+/** Calls `changed` when an entry under this first key gets a value. Returns the way to stop. */
+export function onUpdate(first: string, changed: () => void): () => void {
+  return cache.getQueryCache().subscribe((event) => {
+    const hasValue = event.type === "updated" && event.action.type === "success";
+    if (hasValue && event.query.queryKey[0] === first) changed();
+  });
+}

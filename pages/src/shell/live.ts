@@ -1,0 +1,100 @@
+/** The one watch. Any record that the visitor may see refreshes every `useLive`. */
+
+import { Unavailable } from "concordat";
+import type { StatusReply } from "concordat/proto/operator";
+import { cache, changeCount, current, LIVE, noteChange } from "./cache";
+import { currentVisit, type Visit, visit } from "./visit";
+
+const POLL_MS = 100;
+/** Deadlines pass and read rights change without a record that the visitor sees. */
+const MAX_AGE_MS = 60_000;
+const RECONNECT_MS = 2000;
+const OUTAGE_SECONDS = 10;
+export const OUTAGE = "outage";
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** By the node's clock, as of the last ledgerSize(): a device's clock may be wrong. */
+export function ledgerNow(): Date {
+  return new Date(Date.now() + (cache.getQueryData<number>(["clock offset"]) ?? 0));
+}
+
+function status(): Promise<StatusReply> {
+  return current(["status"], async () => {
+    const reply = await visit().ledger.status();
+    const offsetMs = Number(reply.clockNs / 1_000_000n) - Date.now();
+    if (reply.clockNs > 0n) cache.setQueryData(["clock offset"], offsetMs);
+    return reply;
+  });
+}
+
+/** What is read after this includes all records below the result. */
+export async function ledgerSize(): Promise<bigint> {
+  return (await status()).at?.size ?? 0n;
+}
+
+/** The legal date of an event that names none. */
+export async function ledgerToday(): Promise<string> {
+  const timeZone = (await status()).zone || "UTC";
+  return new Intl.DateTimeFormat("sv", { timeZone }).format(ledgerNow());
+}
+
+/** A hidden tab holds no connection, since browsers allow only six per host in HTTP/1.1. */
+const isWanted = () =>
+  !document.hidden && !!cache.getQueryCache().find({ queryKey: LIVE, exact: false });
+
+/** Ends at the next record, after a request of this page, or when the screens are old. */
+async function nextChange({ ledger }: Visit, seen: number): Promise<void> {
+  const [stop, until] = [new AbortController(), performance.now() + MAX_AGE_MS];
+  const timer = setInterval(() => {
+    if (changeCount() !== seen || document.hidden || performance.now() > until) stop.abort();
+  }, POLL_MS);
+  try {
+    const filter = { fromPosition: await ledgerSize(), requests: false, effects: false };
+    await ledger.watch({ ...filter, timeout: OUTAGE_SECONDS, signal: stop.signal }).next();
+  } finally {
+    clearInterval(timer);
+    stop.abort();
+  }
+}
+
+/** The screens keep what they show until a node answers again. */
+async function outlast(visitor: Visit, error: unknown): Promise<void> {
+  while (error instanceof Unavailable && visitor === currentVisit()) {
+    cache.setQueryData([OUTAGE], true);
+    await sleep(RECONNECT_MS);
+    error = await visitor.ledger.status().then(
+      () => undefined,
+      (again) => again,
+    );
+  }
+  if (cache.getQueryData([OUTAGE])) cache.setQueryData([OUTAGE], false);
+  else await sleep(RECONNECT_MS);
+}
+
+async function follow(visitor: Visit): Promise<void> {
+  const waitWhile = async (holds: () => boolean) => {
+    while (holds() && visitor === currentVisit()) await sleep(POLL_MS);
+    return visitor === currentVisit();
+  };
+  let seen = changeCount();
+  while (await waitWhile(() => !isWanted())) {
+    await nextChange(visitor, seen).catch((error) => outlast(visitor, error));
+    // A read that is under way may have missed the record, and cannot be restarted.
+    if (!(await waitWhile(() => document.hidden || cache.isFetching({ queryKey: LIVE }) > 0)))
+      return;
+    const began = performance.now();
+    noteChange();
+    seen = changeCount();
+    await cache.invalidateQueries({ queryKey: LIVE });
+    // An import writes thousands of records, so a page rests for as long as it has read.
+    await sleep(performance.now() - began);
+  }
+}
+
+export function followVisits(): void {
+  addEventListener("visit", () => {
+    const visitor = currentVisit();
+    if (visitor) void follow(visitor);
+  });
+}

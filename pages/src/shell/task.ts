@@ -1,0 +1,32 @@
+/** What the services put on the home page. */
+
+export interface Task {
+  /** Where it is done, or read. */
+  href: string;
+  title: string;
+  /** Whose or which case it is. */
+  subject?: string | undefined;
+  amount?: string | undefined;
+  /** A time, or a last day. */
+  due?: Date | string | undefined;
+  /** The day of a decision, which asks for no action. */
+  decided?: string | undefined;
+  /** It leads to the rest of a long list. */
+  isMore?: boolean;
+}
+
+/** An entry of the main menu. Titles are functions, so that they follow the language. */
+export interface Service {
+  href: string;
+  title(): string;
+  /** Its people lists may have the visitor's name. */
+  contracts?: string[];
+  /** What she most often comes for. */
+  shortcut?: { href: string; title(): string } | undefined;
+}
+
+/** In milliseconds; tasks without a deadline come last. */
+export function deadlineOf({ due }: Pick<Task, "due">): number {
+  if (due === undefined) return Number.MAX_SAFE_INTEGER;
+  return due instanceof Date ? due.getTime() : Date.parse(`${due}T23:59:59`);
+}

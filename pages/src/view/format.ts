@@ -1,0 +1,67 @@
+/** The `view` of a presentation file (docs/reference/case-view.md). */
+
+export type Expression = string;
+
+/** Conditions that the node tests: a value, any of several, null for none, or bounds. */
+export type Filter = Record<string, unknown>;
+
+/** An item of `tasks` (docs/reference/presentation.md). */
+export interface DeclaredTask {
+  name: string;
+  table: string;
+  match?: Filter;
+  to: string;
+  due?: string;
+  since?: string;
+  section?: string;
+  mail?: boolean;
+}
+
+export const LIST_IMPORT = "import-list";
+export const INPUT_TYPES = ["text", "int", "bool", "date", "timestamp", "file", "files"] as const;
+
+export interface Input {
+  type?: (typeof INPUT_TYPES)[number];
+  default?: Expression;
+  choices?: Expression;
+  label?: Expression;
+  optional?: boolean;
+}
+
+export interface Action {
+  event?: string;
+  job?: string;
+  link?: Expression;
+  name?: string;
+  if?: Expression;
+  ask?: Record<string, Input>;
+  set?: Record<string, Expression>;
+  each?: Expression;
+  preview?: string;
+  signs?: string[];
+}
+
+export interface Section {
+  name: string;
+  tab?: string;
+  if?: Expression;
+  let?: Record<string, Expression>;
+  figures?: string[];
+  facts?: string[];
+  payment?: Record<"name" | "iban" | "amount" | "reference", Expression>;
+  statement?: Expression;
+  actions?: Action[];
+  rows?: Expression;
+  match?: Filter;
+  where?: Expression;
+  search?: string[];
+  columns?: string[];
+  attention?: Expression;
+  due?: Expression;
+  amount?: Expression;
+  details?: Section[];
+  row_actions?: Action[];
+  plot?: { x: string; y: string[]; lines?: string[] };
+}
+
+export const actionName = ({ name, event, job }: Action): string => name ?? event ?? job ?? "";
