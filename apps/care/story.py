@@ -9,6 +9,7 @@ import hashlib
 import json
 import secrets
 from datetime import date, timedelta
+from typing import Any
 
 from apps.common.demo import Failure, Story, main
 from apps.common.public_checks import enable_checks
@@ -46,10 +47,6 @@ def set_up_office(story: Story) -> None:
               "--as", OFFICE, *(f"--arg={value}" for value in common), party=OFFICE)
     for contract, owner in ((CARE, PAYER), (RECOVERY, PAYER), (DOCUMENTS, OFFICE)):
         story.store_list(contract, owner, story.files / "people.csv")
-    story.configure_gateway(institution_name="Zorgkantoor Rijnstad",
-                            institution_address="Voorbeeldstraat 1, 1234 AB Rijnstad",
-                            institution_phone="000 123 45 67",
-                            institution_email="pgb@rijnstad.example")
 
 
 def entitle_city(story: Story) -> None:
@@ -57,21 +54,18 @@ def entitle_city(story: Story) -> None:
                  until=story.today() + YEAR)
 
 
-def attest_parents(story: Story) -> dict[str, str]:
+def attest_parents(story: Story, mother: str = MOTHER) -> dict[str, str]:
     """Returns the ID of each parent's mandate."""
     story.step("Record, once, who Noor's parents are")
     try:
         entitle_city(story)
     except Failure:
         entitle_city(story)  # its first day must be today, and midnight may have passed
-    mandates = {parent: secrets.token_hex(8) for parent in (MOTHER, FATHER)}
+    mandates = {parent: secrets.token_hex(8) for parent in (mother, FATHER)}
     for parent, mandate in mandates.items():
         story.submit(CITY, MANDATES, "attest", id=mandate, type="parent", holder=NOOR,
                      agent=parent, scope="approve", since=month(story, -12), until=month(story, 60),
                      may_pass_on=True, evidence=secrets.token_hex(32))
-    enable_checks(story, "check_mandates", MANDATES, [CITY, COURT])
-    story.submit([CITY, COURT], MANDATES, "appoint", task="identify", who=OFFICER,
-                 until=story.today() + YEAR)
     return mandates
 
 
@@ -109,7 +103,7 @@ def agree(story: Story, signer: str, holder: str, caregiver: str, label: str) ->
 
 
 def hand_over(story: Story, caregiver: str, agreement: str, offset: int,
-              weekdays: set[int]) -> dict[str, object]:
+              weekdays: set[int]) -> dict[str, Any]:
     """Sends three hours for each of these weekdays, and returns the arguments of their claim."""
     _, rate, care = TERMS[caregiver]
     since, before = month(story, offset), month(story, offset + 1)
@@ -125,8 +119,15 @@ def set_up(story: Story) -> None:
     story.found("Europe/Amsterdam", managers=[OFFICE, CITY, PAYER])
     story.register(OFFICE, CITY, COURT, PAYER, OFFICER, CITY_OFFICER)
     set_up_office(story)
+    story.configure_gateway(institution_name="Zorgkantoor Rijnstad",
+                            institution_address="Voorbeeldstraat 1, 1234 AB Rijnstad",
+                            institution_phone="000 123 45 67",
+                            institution_email="pgb@rijnstad.example")
     story.register(MOTHER, FATHER, DAAN, ELS, LINDE)
     mandates = attest_parents(story)
+    enable_checks(story, "check_mandates", MANDATES, [CITY, COURT])
+    story.submit([CITY, COURT], MANDATES, "appoint", task="identify", who=OFFICER,
+                 until=story.today() + YEAR)
     story.facts["card"] = card = make_card(story, mandates[FATHER])
     story.step("Approve three agreements and claim their first month")
     at_home = agree(story, MOTHER, NOOR, ELS, "Na school")

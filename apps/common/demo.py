@@ -98,7 +98,7 @@ class Story:
         self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
                  "--gateways", "--gateway-host", "localhost", *PROTECTIONS, *self._lab_options,
                  *options,
-                 "--directory", *(f"--manager={party}" for party in managers))
+                 "--directory", "--requests", *(f"--manager={party}" for party in managers))
 
     def configure_gateway(self, institution: str = "ville", **settings: object) -> None:
         """Sets top-level, one-line keys of gateway.yaml and restarts the gateway."""
@@ -165,10 +165,12 @@ class Story:
         self.run("directory", "store", path, "--contract", contract, "--register", *options,
                  party=owner)
 
-    def invite(self, role: str, party: str, institution: str = "ville") -> None:
+    def invite(self, role: str, party: str, institution: str = "ville", hint: str = "") -> None:
         """Lists a role whose address holds an invitation. The party need not be registered."""
         letter = self.query("party", "invite", party, "--as", f"{institution}.officer")
         self.roles[role] = {"party": party, "address": letter["address"], "code": letter["code"]}
+        if hint:
+            self.roles[role]["hint"] = hint
 
     def link(self, role: str, page: str, institution: str = "ville") -> None:
         """Lists a role that needs no account, with a page such as "#/check"."""

@@ -1,5 +1,6 @@
 """A local currency: a shop's till, a customer, the board and the report for the city."""
 import csv
+from collections.abc import Collection
 
 from apps.common.demo import Story, main
 
@@ -25,21 +26,27 @@ def trade(story: Story, residents: list[str], shops: list[str]) -> None:
     story.submit(shops[1], CONTRACT, "redeem", coins="25 GAL")
 
 
-def set_up(story: Story) -> None:
+def admit_members(story: Story, registered: Collection[str] = ()) -> tuple[list[str], list[str]]:
+    """Deploys the contract, and returns the residents and the shops of the member list."""
     people = story.files / "members.csv"
     rows = list(csv.DictReader(people.read_text(encoding="utf-8").splitlines(), delimiter=";"))
     residents, shops = ([row["party"] for row in rows if row["kind"] == kind]
                         for kind in ("private", "business"))
-    story.found("Europe/Paris")
     add_measure(story, "measure GAL to 0.01")
-    story.register(BOARD, AUDITOR, *residents, *shops)
+    story.register(BOARD, AUDITOR, *(who for who in residents + shops if who not in registered))
     story.deploy("local")
     story.store_list(CONTRACT, BOARD, people)
-    story.configure_gateway(institution_name="Ville de Saint-Aubin")
     for row in rows:
         if row["kind"]:
             details = {key: row[key] for key in ("kind", "category") if row[key]}
             story.submit(BOARD, CONTRACT, "admit", who=row["party"], **details)
+    return residents, shops
+
+
+def set_up(story: Story) -> None:
+    story.found("Europe/Paris")
+    residents, shops = admit_members(story)
+    story.configure_gateway(institution_name="Ville de Saint-Aubin")
     trade(story, residents, shops)
     story.invite("shop", shops[0])
     story.invite("customer", residents[0])

@@ -16,6 +16,7 @@ import shutil
 from datetime import date, datetime
 from decimal import Decimal
 from pathlib import Path
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from apps.common.demo import Failure, Story, main, short_path
@@ -39,11 +40,11 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 class Community:
     """The manager's work, done with her key alone."""
 
-    def __init__(self, story: Story, survey: readings.Survey) -> None:
+    def __init__(self, story: Story, survey: readings.Survey, out: Path) -> None:
         self.story = story
         self.survey = survey
         self.members = people.members(survey.points)
-        self.out = story.folder / "documents" if story.args.dir else story.build / "demo-energy"
+        self.out = out  # for the documents; admit() empties it
         self.people = self.out / "members.csv"
         self.due: str | None = None  # of the latest invoices
         self.debtors: list[str] = []  # who got them
@@ -78,7 +79,8 @@ class Community:
         if story.args.data:
             story.detail(f"totals, gaps and unread columns: {short_path(log)}")
 
-    def bill(self, month: date) -> None:
+    def bill(self, month: date) -> list[Any]:
+        """Closes the month, and returns the bills of the members who get an invoice."""
         period = f"{month:%Y-%m}"
         self.story.run("community", "close", CONTRACT, period, party=MANAGER)
         output = self.story.run("bill", CONTRACT, period, "--strict",
@@ -93,6 +95,7 @@ class Community:
             self.due, self.debtors = invoice["due"], [bill["party"] for bill in buyers]
             self.story.detail(f"{buyers[0]['name']}, {Decimal(invoice['gross_cents']) / 100:.2f} "
                               f"EUR: {short_path(self.out / period / invoice['file'])}.pdf")
+        return buyers
 
     def collect(self, excepted: list[str]) -> None:
         if self.debtors == excepted:
@@ -155,7 +158,8 @@ def set_up(story: Story) -> None:
     story.configure_gateway(institution_name="Ville de Roquefort")
     story.register(MANAGER)
     story.deploy("community", effective=months[0])
-    community = Community(story, survey)
+    out = story.folder / "documents" if story.args.dir else story.build / "demo-energy"
+    community = Community(story, survey, out)
     community.admit()
     story.step(f"Import {'your' if story.args.data else 'generated'} readings, "
                f"{days[0]} to {days[-1]}")

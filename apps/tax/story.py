@@ -3,13 +3,12 @@ from apps.common.demo import Story, main
 
 CONTRACT = "taxes.annecy"
 OFFICE, COUNCIL, CONTROLLER = "annecy.fisc", "annecy.conseil", "annecy.controle"
+TAXPAYER, IBAN = "annecy.c1001", "FR4900000000000000000000001"
 
 
-def set_up(story: Story) -> None:
+def assess(story: Story, *import_options: str) -> None:
+    """Deploys the contract, sets the rate, imports the roll and prints the notices."""
     people = story.files / "people.csv"
-    story.found("Europe/Paris")
-    story.configure_gateway(institution_name="Régie des impôts d’Annecy",
-                            institution_iban="FR4900000000000000000000001")
     story.register(OFFICE, COUNCIL, CONTROLLER)
     story.deploy("tax")
     story.store_list(CONTRACT, OFFICE, people, "--checker", CONTROLLER)
@@ -21,15 +20,20 @@ def set_up(story: Story) -> None:
 
     story.step(f"The office imports {story.files / 'roll.csv'}")
     story.run("import", "list", story.files / "roll.csv", "--contract", CONTRACT, "--event=assess",
-              "--arg=kind=land", f"--arg=base_day={new_year}", party=OFFICE)
+              "--arg=kind=land", f"--arg=base_day={new_year}", *import_options, party=OFFICE)
 
     story.facts["notices"] = notices = story.folder / "notices.pdf"
     story.step(f"It prints the notices to {notices}")
     story.run("letters", "tax-notice", CONTRACT, "--lang=fr", "--pdf", notices, party=OFFICE)
 
+
+def set_up(story: Story) -> None:
+    story.found("Europe/Paris")
+    story.configure_gateway(institution_name="Régie des impôts d’Annecy", institution_iban=IBAN)
+    assess(story)
     story.step("It enters an objection that came by letter")
     story.submit(OFFICE, CONTRACT, "object", id="TF-1004", grounds="J’ai vendu ce garage en mars.")
-    story.invite("taxpayer", "annecy.c1001")
+    story.invite("taxpayer", TAXPAYER)
     story.invite("office", OFFICE)
     story.invite("controller", CONTROLLER)
     story.invite("council", COUNCIL)

@@ -43,13 +43,14 @@ def instant(day: date, zone: ZoneInfo) -> int:
     return int(datetime(day.year, day.month, day.day, tzinfo=zone).timestamp())
 
 
-def generate(path: str | Path, zone: ZoneInfo, months: int = 1) -> None:
+def generate(path: str | Path, zone: ZoneInfo, months: int = 1, consumers: int = CONSUMERS,
+             producers: int = PRODUCERS) -> None:
     """Writes every quarter-hour of the last whole months, in Wh."""
     first = following = datetime.now(zone).date().replace(day=1)
     for _ in range(months):
         first = (first - timedelta(days=1)).replace(day=1)
-    points = [f"c{i:02d}" for i in range(1, CONSUMERS + 1)] + \
-             [f"p{i:02d}" for i in range(1, PRODUCERS + 1)]
+    points = [f"c{i:02d}" for i in range(1, consumers + 1)] + \
+             [f"p{i:02d}" for i in range(1, producers + 1)]
     numbers = Numbers(20220701)
     size = {p: 600 + numbers.below(900) for p in points}  # in thousandths of the usual one
     with open(path, "w", encoding="utf-8") as f:
