@@ -105,7 +105,7 @@ class Demo:
 
     def found(self):
         run(LAB, "up", "--nodes", "3", "--strict-reads", "--gateways", "--dir", self.lab,
-            "--build", self.args.build)
+            "--gateway-host", "localhost", "--build", self.args.build)
 
     def readings(self):
         paths = self.args.data
@@ -218,7 +218,10 @@ class Demo:
             f"  as council or operator      with the token in {self.lab}/gateway.token\n"
             f"                              and vote with {self.lab}/energie/keys/governance.key\n"
             f"  as household {household:14} with the code {letter['code']}, or simply open\n\n"
-            f"  {letter['address']}\n")
+            f"  {letter['address']}\n\n"
+            "The manager prints the bills and orders the direct debits; the people list is stored\n"
+            "already. The council votes on the lower fee, the operator checks the nodes, and the\n"
+            "household reads its bill: one invoice from each seller.\n")
         if self.args.keep:
             return
         if not (sys.stdin.isatty() and sys.stdout.isatty()):

@@ -30,8 +30,10 @@ def set_up(story: Story) -> None:
     finished.close()
     finished.follow("count")
     running, codes = hold(story, "centre", "Budget participatif du Centre")
-    story.link("voter", f"#/vote/{CONTRACT}/{running.name}/{codes[-1]}")
-    story.link("result", f"#/vote/{CONTRACT}/{finished.name}", "social")
+    story.link("voter", f"#/vote/{CONTRACT}/{running.name}/{codes[-1]}",
+               hint="chooses up to three projects and casts a secret ballot")
+    story.link("result", f"#/vote/{CONTRACT}/{finished.name}", "social",
+               hint="reads the result of the finished vote, at another institution's gateway")
 
 
 if __name__ == "__main__":

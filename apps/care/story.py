@@ -24,6 +24,13 @@ NOOR, MOTHER, FATHER, DAAN = "p-7c41e9", "p-19af03", "p-e6527b", "p-b20d58"
 ELS, LINDE = "z-5d90a1", "z-82be14"
 TERMS = {ELS: ("informal", "22.50 EUR/h", "guidance"), LINDE: ("formal", "48.00 EUR/h", "day_care")}
 YEAR = timedelta(days=365)
+ROLES = (("parent", MOTHER, "Samira approves last month's hours of Noor's day care"),
+         ("second parent", FATHER, "Jeroen can approve the same hours, and has a mandate card"),
+         ("caregiver", ELS, "Els sends last month's hours to the parents"),
+         ("officer", OFFICER, "proposes a decision on Daan's held claim"),
+         ("second officer", CITY_OFFICER, "confirms the decision that the officer has proposed"),
+         ("office", OFFICE, "grants budgets, and enters the terms of new agreements"),
+         ("payer", PAYER, "creates the bank file that pays the approved claims"))
 
 
 def month(story: Story, offset: int) -> date:
@@ -138,12 +145,10 @@ def set_up(story: Story) -> None:
                                   (DAAN, "B-1042", hand_over(story, LINDE, other, -2, {5}))):
         story.submit(signer, CARE, "submit", budget_id=budget, **claim)
     hand_over(story, LINDE, day_care, -1, {6})
-    for role, party in (("parent", MOTHER), ("second parent", FATHER), ("caregiver", ELS),
-                        ("officer", OFFICER), ("second officer", CITY_OFFICER), ("office", OFFICE),
-                        ("payer", PAYER)):
-        story.invite(role, party)
-    story.link("receptionist", "#/check/card", "social")
-    story.roles["receptionist"]["hint"] = f"pastes this card, as a hand scanner would: {card}"
+    for role, party, hint in ROLES:
+        story.invite(role, party, hint=hint)
+    story.link("receptionist", "#/check/card", "social",
+               hint=f"pastes this card, as a hand scanner would: {card}")
     story.facts["months"] = [month(story, offset) for offset in (-2, -1, 0)]
 
 

@@ -58,7 +58,7 @@ class Story:
         self.build = build
         self.cli = build / PROGRAMS[0]
         self.args = argparse.Namespace()  # the command line, if main() runs the story
-        self.roles: dict[str, dict[str, str]] = {}  # a "hint" is printed below the "address"
+        self.roles: dict[str, dict[str, str]] = {}  # each has an "address", and its job as "hint"
         self.facts: dict[str, Any] = {}  # added to the output of --json
         self.zone_override: str | None = None
         self._lab_options = lab_options
@@ -165,16 +165,15 @@ class Story:
         self.run("directory", "store", path, "--contract", contract, "--register", *options,
                  party=owner)
 
-    def invite(self, role: str, party: str, institution: str = "ville", hint: str = "") -> None:
+    def invite(self, role: str, party: str, institution: str = "ville", *, hint: str) -> None:
         """Lists a role whose address holds an invitation. The party need not be registered."""
         letter = self.query("party", "invite", party, "--as", f"{institution}.officer")
-        self.roles[role] = {"party": party, "address": letter["address"], "code": letter["code"]}
-        if hint:
-            self.roles[role]["hint"] = hint
+        self.roles[role] = {"party": party, "address": letter["address"], "code": letter["code"],
+                            "hint": hint}
 
-    def link(self, role: str, page: str, institution: str = "ville") -> None:
+    def link(self, role: str, page: str, institution: str = "ville", *, hint: str) -> None:
         """Lists a role that needs no account, with a page such as "#/check"."""
-        self.roles[role] = {"address": f"{self.url(institution)}/{page}"}
+        self.roles[role] = {"address": f"{self.url(institution)}/{page}", "hint": hint}
 
 
 def parse_arguments(name: str, description: str | None,
@@ -216,8 +215,7 @@ def report(story: Story, args: argparse.Namespace) -> None:
     width = max(map(len, story.roles), default=0)
     for role, entry in story.roles.items():
         print(f"  {role:{width}}  {entry['address']}")
-        if "hint" in entry:
-            print(f"  {'':{width}}  {entry['hint']}")
+        print(f"  {'':{width}}  {entry['hint']}")
     if args.keep:
         print(f"\nStop and remove the ledger with: deploy/lab down --dir {story.folder}")
     elif sys.stdin.isatty() and sys.stdout.isatty():

@@ -48,10 +48,10 @@ def set_up(story: Story) -> None:
     residents, shops = admit_members(story)
     story.configure_gateway(institution_name="Ville de Saint-Aubin")
     trade(story, residents, shops)
-    story.invite("shop", shops[0])
-    story.invite("customer", residents[0])
-    story.invite("board", BOARD)
-    story.invite("auditor", AUDITOR)
+    story.invite("shop", shops[0], hint="enters an amount at the till and shows its QR code")
+    story.invite("customer", residents[0], hint="scans a till's code, or chooses a shop, and pays")
+    story.invite("board", BOARD, hint="admits members, and pays out what a shop has redeemed")
+    story.invite("auditor", AUDITOR, hint="prints the circulation report for the city")
 
 
 if __name__ == "__main__":

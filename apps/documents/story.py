@@ -43,8 +43,9 @@ def set_up(story: Story) -> None:
                  name="Ville de Saint-Lac, service de l’urbanisme")
     enable_checks(story, "check_documents", REGISTER, AUTHORITIES)
     issue_permits(story)
-    story.invite("issuer", ISSUER)
-    story.link("anybody", "#/check/document", "social")
+    story.invite("issuer", ISSUER, hint="certifies any file as a building permit")
+    story.link("anybody", "#/check/document", "social",
+               hint=f"checks a permit and its certificate from {story.facts['permits']}")
 
 
 if __name__ == "__main__":

@@ -133,12 +133,10 @@ class Community:
             points = [point for point in self.members if point.startswith(prefix)]
             if points:
                 number, row = self.members[points[0]]
-                story.invite(role, f"{CONTRACT}.m{number}")
-                story.roles[role]["hint"] = f"{row['name']} {task}"
-        story.invite("manager", MANAGER)
-        story.roles["manager"]["hint"] = "collects the unpaid invoices and pays the producers"
-        story.link("operator", "#/operator")
-        story.roles["operator"]["hint"] = f"signs in with the token in {story.folder}/gateway.token"
+                story.invite(role, f"{CONTRACT}.m{number}", hint=f"{row['name']} {task}")
+        story.invite("manager", MANAGER, hint="collects the unpaid invoices and pays the producers")
+        story.link("operator", "#/operator",
+                   hint=f"checks the nodes, with the token in {story.folder}/gateway.token")
 
 
 def set_up(story: Story) -> None:

@@ -64,8 +64,9 @@ def set_up(story: Story) -> None:
         story.store_list(contract, OPERATOR, story.files / "people.csv")
     open_market(story)
     put_motion(story)
-    for role, party in (("buyer", HOUSEHOLD), ("seller", SCHOOL), ("operator", OPERATOR)):
-        story.invite(role, party)
+    story.invite("buyer", HOUSEHOLD, hint="bids for the coming hours, and votes on the motion")
+    story.invite("seller", SCHOOL, hint="offers solar energy, and sees each auction's price")
+    story.invite("operator", OPERATOR, hint="admits members, books deposits and opens auctions")
 
 
 if __name__ == "__main__":

@@ -65,9 +65,10 @@ def set_up(story: Story) -> None:
                      contractor=CONTRACTOR, most=2000, every=INTERVAL_SECONDS)
     with contextlib.ExitStack() as running:
         run_bridge(story, running)
-    for role, party in {"operator": CITY, "deputy": DEPUTY, "gateway": GATEWAY,
-                        "contractor": CONTRACTOR}.items():
-        story.invite(role, party)
+    story.invite("operator", CITY, hint="adds to the budget, and decides on the held order")
+    story.invite("deputy", DEPUTY, hint="co-signs the operator's decision on the held order")
+    story.invite("gateway", GATEWAY, hint="sees the readings that its three sensors have sent")
+    story.invite("contractor", CONTRACTOR, hint="sees its orders and what the city owes for them")
 
 
 if __name__ == "__main__":

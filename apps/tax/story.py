@@ -33,10 +33,11 @@ def set_up(story: Story) -> None:
     assess(story)
     story.step("It enters an objection that came by letter")
     story.submit(OFFICE, CONTRACT, "object", id="TF-1004", grounds="J’ai vendu ce garage en mars.")
-    story.invite("taxpayer", TAXPAYER)
-    story.invite("office", OFFICE)
-    story.invite("controller", CONTROLLER)
-    story.invite("council", COUNCIL)
+    story.invite("taxpayer", TAXPAYER,
+                 hint="Léa Martin sees how to pay her tax, chooses instalments or objects")
+    story.invite("office", OFFICE, hint="answers the objection to TF-1004, or grants relief")
+    story.invite("controller", CONTROLLER, hint="co-signs relief that the office grants")
+    story.invite("council", COUNCIL, hint="sets next year's rate, which the office co-signs")
 
 
 if __name__ == "__main__":
