@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "gateway/http/gzip.h"
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
 #include "gateway/public_queue.h"
@@ -146,6 +147,11 @@ void call_start(struct call *c, struct bytes request, struct bytes last_id)
     if (strcmp(c->method->path, METHOD_WATCH) == 0) {
         watch_start(c, request, last_id);
         return;
+    }
+    if (strcmp(c->method->path, METHOD_SCHEMAS) == 0) {
+        struct bytes accepted;
+        (void)web_header(c->exchange, WEB_ACCEPT_ENCODING, &accepted);
+        c->compresses = gzip_is_accepted(accepted);
     }
     if (strcmp(c->method->path, METHOD_OPEN) == 0) {
         note_party(c, request);

@@ -35,6 +35,7 @@ struct call {
     struct public_task *public_task;
     struct rate_limit_session opening; /* the session that it opens */
     bool is_public;                    /* a public job, of which nothing is logged */
+    bool compresses;                   /* its response holds no secret, and the client takes gzip */
     bool counted, responded, ended;
 };
 

@@ -8,7 +8,6 @@
 #include "gateway/http/limits.h"
 #include "gateway/json/json.h"
 #include "gateway/security_events.h"
-#include "proto/methods.h"
 
 enum { FRAME_END = 2, FRAME_HEAD_SIZE = 5, ERROR_BYTES_MAX = 16 << 10 };
 
@@ -124,24 +123,13 @@ static void end(struct call *c, enum grpc_status status)
     web_end(c->exchange);
 }
 
-/* Schemas are large, and hold no secret. */
-static bool may_compress(const struct call *c)
-{
-    struct bytes accepted;
-    if (c->method == NULL || strcmp(c->method->path, METHOD_SCHEMAS) != 0) {
-        return false;
-    }
-    (void)web_header(c->exchange, WEB_ACCEPT_ENCODING, &accepted);
-    return gzip_is_accepted(accepted);
-}
-
 static void send_whole(struct call *c, const struct verdict *v, const char *type, struct bytes body)
 {
     struct head h = {.count = 0};
     struct buf compressed;
     buf_init(&compressed, body.size + 1);
     add(&h, "content-type", type);
-    if (may_compress(c) && gzip_compress(body, GZIP_FAST, &compressed)) {
+    if (c->compresses && gzip_compress(body, GZIP_FAST, &compressed)) {
         add(&h, "content-encoding", "gzip");
         body = buf_bytes(&compressed);
     }

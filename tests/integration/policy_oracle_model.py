@@ -240,6 +240,10 @@ def trigger(_w, t, h):
     yield "table per_day, emit act held gap stale restarted", to(h.city), to(h.deputy)
 
 
+def requests(_w, _t, _h):
+    yield "argument ask.*", to(lambda x: x.who)
+
+
 def vote(_w, t, h):
     def listed(roll):
         return anyone(lambda x, who: (x.id, who) in t[roll])

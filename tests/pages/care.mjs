@@ -315,7 +315,7 @@ async function decided(a, b) {
   const proposer = await open("officer.z1", "fr");
   await proposer.sees("care.no_grant");
   for (const party of Object.keys(OFFICERS)) await grantSight(party);
-  await proposer.press("shell.again");
+  await proposer.reload();
   const confirmer = await open("officer.g1", "nl");
   await decide(proposer, confirmer, "3", "67.50");
   await a.go("#/care/claim/AG-a%2F2%2F1");

@@ -392,7 +392,7 @@ async function sharedAccount({ payer, iban }) {
 async function removeDay(first, second) {
   await home(first);
   await first.press(linkBeside(first, "Daan Visser", "care:event.propose"));
-  await first.press(first.getByRole("button", { name: first.t("forms.remove", { no: 1 }) }));
+  await first.enter("care.field.hours", "0");
   await first.press("forms.check");
   await first.sees("care.propose.reason");
   await first.enter("care:arg.grounds", "Die dag was de opvang dicht");

@@ -12,17 +12,19 @@ function blocks(stage, name, kind) {
   return Array.from(found, (match) => match[1]).join("\n");
 }
 
+const members = (page) => page.getByRole("table", { name: "Members" }).locator("tbody tr");
+
 async function longList(stage, office) {
   const ledger = await stage.ledger("office.village");
   const admit = (_, at) => ({ contract: CONTRACT, event: "admit", args: { who: `v${1000 + at}` } });
   await (await ledger.prepareMany(Array.from({ length: 1200 }, admit))).send();
   await office.press("list.more");
   await office.sees("v1058");
-  await expect(office.locator("tbody tr")).toHaveCount(60);
+  await expect(members(office)).toHaveCount(60);
   await office.enter("list.search.in", "V2199");
   await office.press("list.search");
   await office.sees("v2199");
-  await expect(office.locator("tbody tr")).toHaveCount(1);
+  await expect(members(office)).toHaveCount(1);
   stage.ok("a long list is paged, and searched to its end");
 }
 
@@ -76,19 +78,19 @@ export async function ownContract(stage) {
   await office.press(link(office, "Admit"));
   await office.enter("arg.who", "ann");
   await submit(office);
-  const ann = await stage.signIn("ann");
+  const ann = await stage.signIn("ann", { at: "#/" });
   await ann.sees("home.nothing");
-  await expect(ann.locator("main a"), "she has nothing to do yet").toHaveCount(0);
   await office.press(link(office, "Pay in"));
   await office.enter("arg.amount", "12");
   await submit(office);
   await office.press(link(office, "Ask"));
   await signAndReturn(office);
-  await ann.sees("€12.00");
   await ann.sees("home.due");
   await stage.audit(ann, "tutorial-member");
-  await ann.press(link(ann, "Yes, I stay"));
+  await ann.press(ann.getByRole("link", { name: /Do you want to stay a member/ }));
   await signAndReturn(ann);
+  await ann.go(`#/cases/${CONTRACT}`);
+  await ann.sees("€12.00");
   await ann.press(link(ann, "Take out"));
   await ann.enter("arg.amount", "4.50");
   await submit(ann);

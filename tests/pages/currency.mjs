@@ -178,7 +178,7 @@ async function shops(stage, page) {
 }
 
 async function board(stage) {
-  const page = await stage.signIn(stage.story.roles.board.party, FRENCH);
+  const page = await stage.signIn(stage.story.roles.board.party, { ...FRENCH, at: "#/" });
   for (const text of ["local:view.payouts", "Épicerie Benali", "24,50"]) await page.sees(text);
   await step(stage, page, "currency-board");
   await page.go(`#/cases/${CONTRACT}`);

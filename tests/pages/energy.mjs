@@ -45,7 +45,6 @@ async function collect(stage) {
 async function operate(stage) {
   const { address, hint } = stage.story.roles.operator;
   const page = await stage.visit({ at: new URL(address).hash });
-  await page.press("entry.staff");
   await page.enter("entry.token", readFileSync(hint.split(" in ").at(-1), "utf8").trim());
   await page.press("entry.token.go");
   for (const node of ["energie", "social"]) await page.sees(node);

@@ -291,7 +291,6 @@ async function managersAndStaff(stage) {
     await page.keyboard.press("Enter");
     await page.sees(answer);
   }
-  await page.press("entry.staff");
   await page.enter("entry.token", "0".repeat(64));
   await page.press("entry.token.go");
   await page.sees("entry.token.unknown");

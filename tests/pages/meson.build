@@ -16,6 +16,7 @@ foreach name : [
   'currency',
   'energy',
   'entry',
+  'home',
   'key_sequences',
   'signin',
   'outbox',

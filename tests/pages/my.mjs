@@ -309,7 +309,7 @@ async function producer(stage, ledger) {
   const sold = (await figures(page, 1)).map((row) => digits(row[1]));
   const [row] = await all(ledger.rows(SOLAR, "daily", ["2025-10-01", "p02", "made", "2025-10-26"]));
   assert.equal(sum(sold), digits(row.local));
-  await page.route("**/desk/bill", (route) => route.fulfill({ status: 400, json: {} }));
+  await page.route("**/desk/bill", (route) => route.fulfill({ status: 400, json: { reason: "INVALID" } }));
   await page.go("#/my/bills/2025-10");
   await page.control("shell.again").waitFor();
   await page.unroute("**/desk/bill");
@@ -368,7 +368,7 @@ async function year(stage, ledger) {
   const shares = (await figures(page)).map((row) => digits(row[1]));
   assert.deepEqual(shares, await originOf(stage, books.YEAR, "y001", starts));
   await page.go("#/my");
-  await settled(page, page.t("my.title"));
+  await settled(page, page.t("my.title.energy"));
   await stage.audit(page, "my-full-overview");
   const limit = Number(stage.options["limit-ms"] ?? Infinity);
   assert.ok(Math.max(...times) <= limit, `the year took ${times.join(", ")} ms`);

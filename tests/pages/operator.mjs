@@ -142,7 +142,6 @@ export async function operator(stage) {
   await stage.audit(local, "operator-silent");
   await local.press("shell.sign_out");
   await local.go("#/operator");
-  await local.press("entry.staff");
   await local.enter("entry.token", token);
   await local.press("entry.token.go");
   await local.sees("operator.miss.node", { node: "ville" });

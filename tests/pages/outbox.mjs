@@ -249,8 +249,8 @@ async function duplicates() {
   await winner.goto("about:blank");
   await winner.unrouteAll({ behavior: "ignoreErrors" });
   await winner.goBack();
-  await names(winner, 19);
-  await winner.sees("outbox.paid");
+  await winner.sees(/-19[.,]00/);
+  await winner.go(PAY);
   await expect(winner.field("my.pay.amount")).toHaveValue("");
   assert.equal(await timesPaid(19), 2);
   stage.ok("a payment from another device is found on confirming, and can be repeated on purpose");

@@ -126,6 +126,7 @@ async function approve(stage, manager, { at, code }) {
 
 async function admit(stage, page, slots) {
   await page.press("keys.later");
+  await page.openService();
   await page.press("community.go.members");
   await page.press("community.list");
   const [head, own, buyer] = read((await page.saved("community.list.blank")).path).split("\r\n");

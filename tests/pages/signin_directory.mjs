@@ -46,7 +46,7 @@ async function storing(stage) {
   assert.match(await page.title(), /Gemeente Zuiderwoude$/);
   const logo = page.locator(".brand img[src='institution.svg']");
   await logo.evaluate((image) => image.decode());
-  const links = await page.locator(".account a").evaluateAll((all) => all.map(({ href }) => href));
+  const links = await page.locator("footer a").evaluateAll((all) => all.map(({ href }) => href));
   for (const link of ["tel:+31205550100", "https://zuiderwoude.example/privacy"]) {
     assert.ok(links.includes(link), `${links}`);
   }

@@ -1,0 +1,184 @@
+// One resident with four services, on a phone; and the tax office's lists and second signatures.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { link, rowsOf } from "./cases_steps.mjs";
+import { expect } from "./expect.mjs";
+import { step } from "./journey.mjs";
+import { PHONE, play } from "./stage.mjs";
+
+const HOME = { at: "#/", viewport: PHONE };
+const [OFFICE, CONTROLLER] = ["annecy.fisc", "annecy.controle"];
+const NOTICES = 70;
+
+const tasksOf = (page, title = "home.waiting") =>
+  page.locator(".card", { has: page.getByRole("heading", { name: page.t(title) }) }).locator("li");
+const euros = (text) => `€${text.split(" ")[0]}`;
+
+async function firstLoad(stage, page) {
+  const { resident, tax, timesheet } = stage.story;
+  await page.locator(".who").getByText(resident.name).waitFor();
+  await expect(tasksOf(page)).toHaveCount(2);
+  await expect(tasksOf(page, "home.services")).toHaveCount(3);
+  for (const { amount } of [tax, timesheet]) await tasksOf(page).getByText(euros(amount)).waitFor();
+  // The other screens are fetched in the background, after ten seconds or her first input.
+  const sizes = await page.evaluate(() =>
+    performance
+      .getEntriesByType("resource")
+      .filter(({ name }) => !/Health|screens\.js/.test(name))
+      .map(({ transferSize }) => transferSize),
+  );
+  const kB = Math.round(sizes.reduce((sum, size) => sum + size) / 1000);
+  assert.ok(kB <= 350 && sizes.length <= 35, `${kB} kB in ${sizes.length} requests`);
+  await expect(page.locator("header")).toHaveCSS("border-top-color", "rgb(0, 85, 164)");
+  await step(stage, page, "home");
+  await page.emulateMedia({ colorScheme: "dark" });
+  await step(stage, page, "home-dark");
+  await page.emulateMedia({ colorScheme: "light" });
+  stage.ok(`her home page has the tasks of all services: ${kB} kB in ${sizes.length} requests`);
+}
+
+async function oneTap(stage, page) {
+  const tap = async (item) => {
+    await page.go("#/");
+    await item.click();
+  };
+  await tap(tasksOf(page, "home.decided").first());
+  await page.sees("my.why.billed");
+  await step(stage, page, "home-invoice");
+  await tap(tasksOf(page).filter({ hasText: page.t("tax:task.pay") }));
+  await page.control("cases.copy.iban").waitFor();
+  await step(stage, page, "home-tax");
+  await tap(tasksOf(page).filter({ hasText: euros(stage.story.timesheet.amount) }));
+  await page.press("confirm");
+  await page.sees("care.done.submit");
+  await page.go("#/");
+  await expect(tasksOf(page)).toHaveCount(1);
+  await page.press(page.locator(".account > summary"));
+  await page.control("keys.title").waitFor();
+  await step(stage, page, "home-account");
+  await page.keyboard.press("Escape");
+  stage.ok("each task is one tap away, and leaves the list once it is done");
+}
+
+/** What a browser's page translation does. */
+function translate() {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const nodes = [];
+  while (walker.nextNode()) nodes.push(walker.currentNode);
+  for (const node of nodes.filter(({ data }) => data.trim())) {
+    node.replaceWith(Object.assign(document.createElement("font"), { textContent: node.data }));
+  }
+}
+
+async function proposeRelief(stage, page, amount) {
+  await page.go("#/");
+  await page.go(`#/forms/${stage.story.contracts.tax}/relieve`);
+  await page.enter("tax:arg.id", stage.story.tax.id);
+  await page.enter("arg.amount", amount);
+  await page.enter("arg.reason", "Cellar");
+  await page.press("forms.check");
+}
+
+async function secondSignature(stage, office, resident) {
+  const controller = await stage.signIn(CONTROLLER, HOME);
+  const request = tasksOf(controller).filter({ hasText: controller.t("tax:event.relieve") });
+  await proposeRelief(stage, office, "790.50");
+  await office.sees("more than the tax");
+  await expect(office.control("cosign.sign")).toHaveCount(0);
+  await proposeRelief(stage, office, "200");
+  await office.press("cosign.sign");
+  await request.click();
+  for (const text of [stage.story.resident.name, "€620.00", "€200.00"]) await controller.sees(text);
+  await controller.press("cosign.decline.open");
+  await controller.enter("arg.reason", "Only 20");
+  await step(stage, controller, "home-decline");
+  await controller.press("cosign.decline");
+  await controller.sees("cosign.decline.done");
+  await office.go("#/");
+  await tasksOf(office, "home.decided").getByText("Only 20").waitFor();
+  stage.ok("a request is tried before the first signature, and its second signer declines it");
+
+  await proposeRelief(stage, office, "20");
+  await office.press("cosign.sign");
+  await office.press("cosign.sent");
+  await office.control("cosign.withdraw").waitFor();
+  await step(stage, office, "home-sent");
+  await resident.evaluate(translate);
+  await proposeRelief(stage, controller, "20");
+  await controller.press("cosign.twin.open");
+  await controller.press("confirm");
+  await controller.sees("cosign.complete");
+  await step(stage, controller, "home-signed");
+  await expect(office.control("cosign.withdraw")).toHaveCount(0);
+  await tasksOf(resident).getByText("€600.00").waitFor();
+  stage.ok("who enters the same gets the waiting request; a translated page shows the new amount");
+  return controller;
+}
+
+async function strangersRequest(stage, controller) {
+  const stranger = await stage.ledger(stage.story.resident.party);
+  const until = new Date(Date.now() + 5 * 864e5).toISOString().slice(0, 10);
+  const [hash, of] = [new Uint8Array(32), stage.story.contracts.tax];
+  const args = { who: CONTROLLER, of, action: "relieve", from_position: 0, until, hash, key: hash };
+  const forged = { ...args, envelope: [hash] };
+  await stranger.submit("registry.requests", "ask", forged);
+  await (await stage.ledger(OFFICE)).submit("registry.requests", "ask", forged);
+  await controller.go("#/");
+  await controller.reload();
+  await controller.sees("home.nothing");
+  await controller.close();
+  stage.ok("a stranger's request, and one without a valid signature, are not shown");
+}
+
+async function lists(stage, office) {
+  const contract = stage.story.contracts.tax;
+  const ledger = await stage.ledger(OFFICE);
+  const { base_day } = (await ledger.rows(contract, "assessment").next()).value;
+  const events = Array.from({ length: NOTICES }, (_, no) => {
+    const args = { id: `TG-${100 + no}`, payer: `p${no}`, kind: "land", base: `${300 + no} EUR` };
+    return { contract, event: "assess", args: { ...args, base_day } };
+  });
+  await (await ledger.prepareMany(events)).send();
+  await office.go(`#/cases/${contract}/bills`);
+  const rows = rowsOf(office, "tax:view.bills");
+  await expect(rows).toHaveCount(10);
+  const search = async (text) => {
+    await office.enter("list.search.in", text);
+    await office.keyboard.press("Enter");
+  };
+  await search("tg-169");
+  await expect(rows).toHaveText([/TG-169/]);
+  await search(stage.story.resident.name.split(" ").reverse().join(" ").toUpperCase());
+  await expect(rows).toHaveText([new RegExp(stage.story.tax.id)]);
+  await office.press(link(office, stage.story.resident.name));
+  await office.press("shell.back");
+  await expect(rows).toHaveText([new RegExp(stage.story.tax.id)]);
+  await step(stage, office, "home-search");
+  await search("");
+  await office.choose("list.sort", "amount");
+  await expect(rows.first()).toHaveText(/TG-100/);
+  await office.press("list.more");
+  await office.reload();
+  await expect(rows).toHaveCount(60);
+  const lines = readFileSync((await office.saved("list.export")).path, "utf8").trim().split("\r\n");
+  assert.ok(lines.length > NOTICES && lines.some((line) => /^p69,TG-169,.*,52\.39,/.test(line)), `${lines}`);
+  await office.field("tax:field.status").selectOption("paid");
+  await office.sees("list.none");
+  stage.ok("the office searches by number and name, sorts, filters and exports; Back keeps the search");
+}
+
+await play(
+  async (stage) => {
+    const { party } = stage.story.resident;
+    const resident = await stage.signIn(party, HOME);
+    await firstLoad(stage, resident);
+    await oneTap(stage, resident);
+    const office = await stage.signIn(OFFICE, { at: "#/" });
+    await strangersRequest(stage, await secondSignature(stage, office, resident));
+    await lists(stage, office);
+    const elsewhere = await stage.signIn(party, { at: "#/care", node: "social" });
+    await elsewhere.sees("shell.no_names");
+    stage.ok("another institution's gateway says that it has no names");
+  },
+  { story: "city" },
+);
