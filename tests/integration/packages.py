@@ -316,10 +316,11 @@ def remove(desks):
     """What purging leaves is the ledger and its keys; of a node that never was, nothing."""
     ville, energie, _ = desks
     names = ("concordat concordat-gateway concordat-node concordat-verify libconcordat0"
-             " libconcordat-dev python3-concordat concordat-bridge")
+             " libconcordat-dev python3-concordat concordat-bridge concordat-mail")
     ville.must(f"apt-get remove -y {names}")
     check(ville.machine.show("ActiveState") != "active", "a removed package's node has stopped")
-    said = ville.must("apt-get purge -y concordat-node concordat-gateway concordat-bridge 2>&1")
+    said = ville.must("apt-get purge -y concordat-node concordat-gateway concordat-bridge"
+                      " concordat-mail 2>&1")
     check("stay in /var/lib/concordat /etc/concordat" in said, "purging says where the data is")
     left = ville.must("find / -xdev -name '*concordat*' -not -path '/root/*' -not -path '/proc/*'"
                       " -not -path '/var/log/*' -not -path '/var/cache/*' -not -path '/tmp/*'")

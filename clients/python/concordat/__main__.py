@@ -1,4 +1,4 @@
-"""python3 -m concordat: the command lines of the mirror and the bridge."""
+"""python3 -m concordat: the command lines of the mirror, the bridge and the mail service."""
 import argparse
 import json
 import logging
@@ -10,6 +10,7 @@ from .bridge_config import read_config
 from .bridge_retry import log
 from .errors import BadArgument, ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
+from .mail import add_mail_command, run_mail
 from .mirror import Mirror
 
 SUMMARY = "Copy a ledger's tables and postings into SQLite or PostgreSQL"
@@ -45,6 +46,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--verbose", action="store_true", help="also log accepted and duplicate messages")
     add("--deadline", metavar="SECONDS", type=float, default=30,
         help="how long to wait for a node before reporting an outage; default: 30")
+    add_mail_command(commands)
     add = commands.add_parser(
         "mirror", help=SUMMARY, description=SUMMARY, epilog=EPILOG, allow_abbrev=False,
         formatter_class=argparse.RawDescriptionHelpFormatter).add_argument
@@ -96,7 +98,7 @@ def main() -> int:
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # it is safe to end at any moment
     args = parse_arguments()
     try:
-        (run_bridge if args.command == "bridge" else run_mirror)(args)
+        {"bridge": run_bridge, "mail": run_mail, "mirror": run_mirror}[args.command](args)
     except ConcordatError as error:
         report(error, args.command)
         if isinstance(error, Unavailable):

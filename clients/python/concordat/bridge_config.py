@@ -60,15 +60,15 @@ def optional_module(name: str) -> Any:
     try:
         return importlib.import_module(name)
     except ImportError:
-        raise ProfileError(f"the bridge needs the module {name}", "run `apt install python3-yaml "
+        raise ProfileError(f"this command needs the module {name}", "run `apt install python3-yaml "
                            "python3-paho-mqtt` or `pip install PyYAML paho-mqtt`") from None
 
 
 class Section:
     """A YAML mapping. Scalars stay text, so that `no` and `010` mean what was typed."""
 
-    def __init__(self, path: str, node: Any, keys: str | None) -> None:
-        self._path, self._node = path, node
+    def __init__(self, path: str, node: Any, keys: str | None, see: str = SEE) -> None:
+        self._path, self._node, self._see = path, node, see
         self.nodes: dict[str, Any] = {}
         if node is None or node.id != "mapping":
             raise self.error("", "lines of the form `key: value` are expected")
@@ -80,10 +80,11 @@ class Section:
             if keys and name not in keys.split():
                 raise self.error(name, f"unknown key{nearest(name, keys.split())}")
 
-    def error(self, key: str, text: str, remedy: str = SEE) -> ProfileError:
+    def error(self, key: str, text: str, remedy: str = "") -> ProfileError:
         node = self.nodes.get(key, self._node)
         line = node.start_mark.line + 1 if node else 1
-        return ProfileError(f"{self._path}:{line}: {key + ': ' if key else ''}{text}", remedy)
+        return ProfileError(f"{self._path}:{line}: {key + ': ' if key else ''}{text}",
+                            remedy or self._see)
 
     def _get(self, key: str) -> Any:
         if key not in self.nodes:
@@ -91,14 +92,15 @@ class Section:
         return self.nodes[key]
 
     def section(self, key: str, keys: str | None) -> Section:
-        return Section(self._path, self._get(key), keys)
+        return Section(self._path, self._get(key), keys, self._see)
 
     def _items(self, key: str) -> list[Any]:
         node = self._get(key)
         return list(node.value) if node.id == "sequence" else [node]
 
     def sections(self, key: str, keys: str) -> list[Section]:
-        return [Section(self._path, n, keys) for n in self._items(key)] if key in self.nodes else []
+        items = self._items(key) if key in self.nodes else []
+        return [Section(self._path, node, keys, self._see) for node in items]
 
     def texts(self, key: str) -> list[str]:
         items = self._items(key)
@@ -219,15 +221,19 @@ def read_webhook(section: Section, profile: str) -> Webhook:
                    section.file("profile", profile), start == "beginning")
 
 
-def read_config(path: str) -> Config:
+def read_yaml(path: str, keys: str, see: str = SEE) -> Section:
     yaml = optional_module("yaml")
     try:
-        node = yaml.compose(read_file(path, SEE), Loader=yaml.BaseLoader)
+        node = yaml.compose(read_file(path, see), Loader=yaml.BaseLoader)
     except (yaml.YAMLError, RecursionError) as error:
         mark = getattr(error, "problem_mark", None)
         problem = f"{mark.line + 1}: {getattr(error, 'problem')}" if mark else " not UTF-8 text"
         raise ProfileError(f"{path}:{problem}", "save it as YAML, indented with spaces") from None
-    top = Section(path, node, "contract profile party state reorder_s mqtt inputs webhooks")
+    return Section(path, node, keys, see)
+
+
+def read_config(path: str) -> Config:
+    top = read_yaml(path, "contract profile party state reorder_s mqtt inputs webhooks")
     profile, endpoint = top.file("profile", ""), "url ca_file cert_file key_file"
     inputs = [read_input(section) for section in top.sections("inputs", "topic event args")]
     webhooks = [read_webhook(section, profile) for section in

@@ -1,0 +1,171 @@
+"""`python3 -m concordat mail`: its command line."""
+import argparse
+import csv
+import json
+import logging
+import os
+import secrets
+import sqlite3
+import sys
+import time
+from datetime import date
+from typing import Any
+
+from .errors import BadArgument, ConcordatError, NotFound, ProfileError, Unavailable
+from .ledger import Ledger
+from .mail_config import AN_ADDRESS, Config, is_address, read_config
+from .mail_directory import Contract
+from .mail_outbox import Outbox
+from .mail_service import Service, log
+from .mail_smtp import Letter, RelayDown, Undeliverable, send
+from .mail_sources import Tasks, table_of, tasks_of
+
+SUMMARY = "Send invoices, warnings and notices of tasks through an SMTP relay"
+EPILOG = """\
+The first run sends nothing that is already on the ledger. See docs/reference/mail.md.
+
+exit codes: 0 done, 1 failed, 2 wrong usage or configuration, 3 no node answers
+
+examples:
+  python3 -m concordat mail mail.yaml --test you@ville.example
+  python3 -m concordat mail mail.yaml --check
+  python3 -m concordat mail mail.yaml
+  python3 -m concordat mail mail.yaml --post > by-post.csv
+"""
+POST_COLUMNS = ["id", "day", "contract", "party", "kind", "name", "reason"]
+SAME_USER = "run as the service's user"
+
+
+def add_mail_command(commands: Any) -> None:
+    parser = commands.add_parser(
+        "mail", help=SUMMARY, description=SUMMARY, epilog=EPILOG, allow_abbrev=False,
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("config", help="the configuration file, in YAML")
+    add = parser.add_mutually_exclusive_group().add_argument
+    add("--check", action="store_true", help="show what each contract would send, and exit")
+    add("--test", metavar="ADDRESS", help="send a test message, and exit")
+    add("--once", action="store_true", help="send what is due, and exit")
+    add("--post", action="store_true", help="list what must go by post, as CSV")
+    add("--posted", metavar="ID", nargs="+", help="take items off that list; `all` for all")
+    add("--retry", metavar="ID", nargs="+", help="try to e-mail items of that list again, or `all`")
+    parser.add_argument("--json", action="store_true", help="with --post: one JSON object a line")
+    parser.add_argument("--deadline", metavar="SECONDS", type=float, default=30,
+                        help="how long to wait for a node; default: 30")
+
+
+def send_test(config: Config, address: str) -> None:
+    if not is_address(address):
+        raise BadArgument("--test", "this is not an e-mail address", f"give {AN_ADDRESS}")
+    try:
+        send(config, Letter(secrets.token_hex(16), address, config.language, "test"))
+    except RelayDown as error:
+        raise ConcordatError(str(error), "nothing was sent") from None
+    except Undeliverable as error:
+        raise ConcordatError(f"--test: {error}", "check the address, and that the relay lets this "
+                             "machine or relay.username send to it") from None
+    print(f"{config.relay.host} accepted a message for {address}")
+
+
+def check_contract(ledger: Ledger, config: Config, name: str) -> None:
+    try:
+        contract = Contract(ledger, config.directory, name)
+    except NotFound as error:
+        raise BadArgument("contracts", error.text, "`concordat contract list` shows them") from None
+    print(name)
+    if not contract.lists:
+        print("  no people list is stored here: only mailboxes get notices")
+    for people in contract.lists:
+        if people.registered:
+            print(f"  list of {people.owner}: {len(people.entries())} entries; warnings, and "
+                  + ("notices instead of documents" if contract.sensitive else "documents"))
+        else:
+            print(f"  list of {people.owner}: not registered, so no documents or warnings")
+    tasks = Tasks(ledger, config, contract, lambda _: contract)
+    for task in tasks_of(config, contract):
+        if table_of(contract, task["table"]) is None:
+            print(f"  task {task['name']}: this version has no table {task['table']}")
+            continue
+        count = sum(1 for _ in tasks.rows(task))
+        rows = ledger.rows(name, task["table"], page_size=1)
+        next(rows, None)
+        print(f"  task {task['name']}: {count} rows now" + (
+            f"; the profile reads only a part of {task['table']}, so grant it that table"
+            if rows.sifted else ""))
+
+
+def open_outbox(config: Config) -> Outbox:
+    if not os.path.exists(os.path.join(config.state, "outbox.db")):
+        raise ProfileError(f"state: found no outbox in {config.state}",
+                           f"start the service first, and {SAME_USER}")
+    return Outbox(config.state)
+
+
+def list_post(outbox: Outbox, as_json: bool) -> None:
+    writer = csv.writer(sys.stdout, lineterminator="\n")
+    if not as_json:
+        writer.writerow(POST_COLUMNS)
+    for item in outbox.items("post"):
+        cells = [item.id, date.fromtimestamp(item.queued).isoformat(), item.contract, item.party,
+                 item.kind, item.detail["name"], item.reason]
+        if as_json:
+            print(json.dumps(dict(zip(POST_COLUMNS, cells))))
+        else:
+            writer.writerow(cells)
+
+
+def change_post(outbox: Outbox, ids: list[str], again: bool) -> None:
+    ids = [item.id for item in outbox.items("post")] if ids == ["all"] else list(dict.fromkeys(ids))
+    with outbox.db:
+        for id_ in ids:
+            if not (outbox.retry(id_) if again else outbox.finish(id_, "post")):
+                raise BadArgument("--retry" if again else "--posted", f"{id_} is not on the list",
+                                  "nothing was changed; --post shows the IDs")
+    print(f"{'queued again' if again else 'taken off the list'}: {len(ids)}")
+
+
+def serve(ledger: Ledger, config: Config, once: bool) -> None:
+    import fcntl  # the other commands also run on Windows
+    try:
+        os.makedirs(config.state, 0o700, exist_ok=True)
+        fcntl.flock(os.open(config.state, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise ConcordatError(f"state: another process uses {config.state}", "stop it") from None
+    except OSError as error:
+        raise ProfileError(f"state: {config.state}: {error.strerror}", SAME_USER) from None
+    logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
+    log.setLevel(logging.INFO)
+    outbox = Outbox(config.state)
+    service = Service(ledger, config, outbox)
+    service.run_once()
+    log.info("messages waiting: %d; to send by post: %d", outbox.count("waiting"),
+             outbox.count("post"))
+    while not once:
+        time.sleep(config.interval_s)
+        service.run_once()
+    if service.problems:
+        is_down = any(isinstance(error, Unavailable) for error in service.problems.values())
+        raise (Unavailable if is_down else ConcordatError)(
+            "not everything was sent", "fix the causes above, and run it again")
+
+
+def run_mail(args: argparse.Namespace) -> None:
+    config = read_config(args.config)
+    try:
+        if args.test is not None:
+            send_test(config, args.test)
+        elif args.post:
+            list_post(open_outbox(config), args.json)
+        elif args.posted or args.retry:
+            change_post(open_outbox(config), args.posted or args.retry, bool(args.retry))
+        else:
+            with Ledger(config.profile, timeout=args.deadline) as ledger:
+                if not args.check:
+                    return serve(ledger, config, args.once)
+                for name in config.contracts:
+                    check_contract(ledger, config, name)
+                if not os.path.exists(os.path.join(config.directory, ".backup")):
+                    print("the directory has no backup, so documents are sent without one")
+                print(f"{args.config} is valid")
+    except sqlite3.Error as error:
+        raise ConcordatError(f"state: {config.state}/outbox.db: {error}",
+                             f"check the disk, and {SAME_USER}") from None

@@ -1,0 +1,192 @@
+"""Reads a contract's people lists and archive (docs/reference/directory.md and archive.md).
+
+The files are not trusted: a row or document counts only if it has the hash on the ledger.
+"""
+import contextlib
+import hashlib
+import json
+import os
+import re
+import sqlite3
+import unicodedata
+from collections.abc import Iterator
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from .errors import NotFound, ProfileError, UnknownContract
+from .ledger import Ledger
+from .mail_smtp import Undeliverable
+from .older_nodes import TOKEN
+from .wire import Message
+
+REGISTRY = "registry.directory"
+DETAILS = ("name address street postcode city country vat register language note visible email "
+           "iban bic holder mandate signed creditor").split()
+ERASURE_MARK = bytes(16)
+IDENTIFIER_MAX = 35
+Row = dict[str, Any]
+
+
+def committed(row: Row, column: str) -> str:
+    text = row[column] or (row["name"] if column == "holder" else "")
+    if column in ("iban", "bic", "creditor"):
+        compact = re.sub("[^A-Za-z0-9]", "", text).upper()[:IDENTIFIER_MAX]
+        return compact.removeprefix("IBAN") if column == "iban" else compact
+    text = re.sub("[ \t\r\n\xa0]+", lambda gap: "\n" if set(gap[0]) & set("\r\n") else " ", text)
+    return unicodedata.normalize("NFC", text.strip(" \n"))
+
+
+def commitment(contract: str, row: Row) -> bytes:
+    texts = ["concordat directory details 1", contract, row["party"], row["salt"].hex(),
+             *(committed(row, column) for column in DETAILS)]
+    return hashlib.sha256("".join(f"{text}\0" for text in texts).encode(errors="replace")).digest()
+
+
+class PeopleList:
+    """That of one role. `line` has the party in that role, then her predecessors."""
+
+    def __init__(self, ledger: Ledger, folder: Path, role: str, line: list[str]) -> None:
+        self._ledger, self._folder, self._contract = ledger, folder, folder.name
+        self.role, self.line = role, line
+        self.owner = next((party for party in line if any(self._rows("register", party))), "")
+        self.registered = bool(self.owner)
+        self.owner = self.owner or next(filter(self._is_stored, line), "")
+        # Another institution's list is at its own gateway.
+        self.is_here = any(map(self._is_stored, line))
+
+    def _is_stored(self, owner: str) -> bool:
+        return os.path.exists(self._folder / f"{owner}.db")
+
+    def _rows(self, table: str, owner: str, *keys: str) -> Iterator[Row]:
+        with contextlib.suppress(UnknownContract):
+            yield from self._ledger.rows(REGISTRY, table, owner, self._contract, *keys)
+
+    def _query(self, owner: str, sql: str, *values: str) -> list[Row]:
+        if not self._is_stored(owner):
+            return []
+        path = self._folder / f"{owner}.db"
+        try:  # a store replaces the file, and never changes it
+            db = sqlite3.connect(f"{path.as_uri()}?immutable=1", uri=True)
+            with contextlib.closing(db):
+                db.row_factory = sqlite3.Row
+                db.text_factory = lambda data: data.decode(errors="replace")
+                return [dict(row) for row in db.execute(sql, values)]
+        except sqlite3.Error as error:
+            raise ProfileError(f"directory: {path}: {error}", "run as the gateway's user, or run "
+                               f"`concordat directory verify {self._contract}`") from None
+
+    def entries(self) -> list[Row]:
+        """The owner's own entry is public, so it does not show that the others are readable."""
+        entries = list(self._rows("entry", self.owner))
+        if all(entry["who"] == self.owner for entry in entries) and self._query(
+                self.owner, "SELECT 1 FROM person WHERE line > 0 AND party <> ? LIMIT 1",
+                self.owner):
+            raise ProfileError(f"profile: it reads no entries of the people list of {self.owner}",
+                               f"use a certificate that names {self.line[0]}, or finish storing "
+                               "the list")
+        return entries
+
+    def issued(self) -> Iterator[Row]:
+        for owner in self.line:
+            yield from self._rows("issued", owner)
+
+    def version(self, party: str, details: bytes) -> Row | None:
+        rows = (row for owner in self.line
+                for row in self._query(owner, "SELECT * FROM person WHERE party = ?", party))
+        return next((row for row in rows if commitment(self._contract, row) == details), None)
+
+    def person(self, party: str) -> Row | None:
+        """Her row in force, or None if she is not listed."""
+        if not self.registered:
+            return next(iter(self._query(
+                self.owner, "SELECT * FROM person WHERE party = ? AND line > 0", party)), None)
+        entry = next(self._rows("entry", self.owner, party), None)
+        if entry is None or entry["details"].startswith(ERASURE_MARK):
+            return None
+        if row := self.version(party, entry["details"]):
+            return row
+        raise Undeliverable("the stored list lacks the signed row; run `concordat directory "
+                            f"verify {self._contract}`", permanent=False)
+
+
+def successions(ledger: Ledger, schema: Message) -> dict[str, list[str]]:
+    """For each role, its party and then her predecessors."""
+    lines = {role.name: [role.party] for role in schema.names.roles}
+    with contextlib.suppress(NotFound):  # a ledger can begin with a later version
+        while schema.contract.replaces:
+            schema = ledger.call("Contracts/Schema", {"contract": schema.contract.name,
+                                                      "version": schema.contract.replaces})
+            for role in schema.names.roles:
+                if role.name in lines and role.party not in lines[role.name]:
+                    lines[role.name].append(role.party)
+    return lines
+
+
+def is_sensitive(ledger: Ledger, schema: Message) -> bool:
+    """Whether its read policy has a `sensitive` declaration, which no schema reports."""
+    wanted = {"name": schema.contract.name, "version": schema.contract.version}
+    policy = ledger.call("Contracts/Get", wanted).policy.decode()
+    return any(token[0] == "sensitive" for token in TOKEN.finditer(policy))
+
+
+class Contract:
+    """A contract as it is today."""
+
+    def __init__(self, ledger: Ledger, directory: str, name: str) -> None:
+        self.name, self._folder = name, Path(directory, name)
+        if not os.access(directory, os.R_OK | os.X_OK) or (
+                os.path.exists(self._folder) and not os.access(self._folder, os.R_OK | os.X_OK)):
+            raise ProfileError(f"directory: cannot read {self._folder}",
+                               "name the gateway's directory, and run as the gateway's user")
+        self.schema = ledger.call("Contracts/Schema", {"contract": name})
+        self.roles = {role.name: role.party for role in self.schema.names.roles}
+        if not self.schema.HasField("names"):
+            raise ProfileError(f"{name}: the node does not report roles", "upgrade the nodes")
+        self.lists: list[PeopleList] = []
+        for role, line in successions(ledger, self.schema).items():
+            people = PeopleList(ledger, self._folder, role, line)
+            if people.is_here and all(people.owner != one.owner for one in self.lists):
+                self.lists.append(people)
+        self.sensitive = is_sensitive(ledger, self.schema)
+
+    def person(self, party: str) -> Row | None:
+        """From the first list that has an address for her."""
+        rows = (one.person(party) for one in self.lists)
+        return next((row for row in rows if row and row["email"]), None)
+
+    def _read(self, name: str) -> bytes:
+        try:
+            return (self._folder / "issued" / os.path.basename(name)).read_bytes()
+        except (OSError, ValueError):
+            return b""
+
+    def _damaged(self) -> Undeliverable:
+        return Undeliverable("the archive lacks the sealed document; run `concordat directory "
+                             f"verify {self.name}`", permanent=False)
+
+    def record(self, key: str, seal: str) -> Row:
+        text = self._read(f"{key}.json").partition(b',"record":')[2].removesuffix(b"}\n")
+        if hashlib.sha256(b"concordat/archive/v1\n" + text).hexdigest() != seal:
+            raise self._damaged()
+        record: Row = json.loads(text)
+        return record
+
+    def content(self, record: Row) -> bytes:
+        content = self._read(record["file"])
+        if hashlib.sha256(content).hexdigest() != record["sha256"]:
+            raise self._damaged()
+        return content
+
+    def is_backed_up(self, record: Row) -> bool:
+        """The marker has the start of the last backup. Without it, no backup is configured."""
+        marker = self._folder.parent / ".backup"
+        file = self._folder / "issued" / f"{record['key']}.json"
+        try:
+            return file.stat().st_mtime <= marker.stat().st_mtime
+        except FileNotFoundError:
+            return not marker.exists()
+
+
+def archived_at(record: Row) -> float:
+    return datetime.strptime(record["archived"], "%Y-%m-%dT%H:%M:%S%z").timestamp()

@@ -1,0 +1,129 @@
+"""What is sent, what waits and what must go by post. It has no names or addresses."""
+import hashlib
+import json
+import os
+import sqlite3
+import time
+from dataclasses import dataclass
+from typing import Any
+
+DAY_S = 86400
+RETRY_MAX_S = 3600
+SCHEMA = """
+PRAGMA secure_delete = ON;
+-- A source is a contract's documents, one of its people lists, or one of its tasks.
+CREATE TABLE IF NOT EXISTS source (name TEXT PRIMARY KEY, started REAL);
+-- state: waiting, post or done. An item that is done keeps only its ID and source.
+CREATE TABLE IF NOT EXISTS item (id TEXT PRIMARY KEY, source TEXT, state TEXT, kind TEXT,
+    contract TEXT, party TEXT, detail TEXT, queued REAL, next_try REAL, reason TEXT);
+CREATE INDEX IF NOT EXISTS by_source ON item (source);
+CREATE INDEX IF NOT EXISTS by_state ON item (state, party);
+-- The commitments that were last seen on the ledger.
+CREATE TABLE IF NOT EXISTS person (source TEXT, party TEXT, details BLOB, iban BLOB,
+    PRIMARY KEY (source, party));
+CREATE TABLE IF NOT EXISTS notified (address_hash TEXT PRIMARY KEY, at REAL);
+"""
+DONE = "state = 'done', kind = NULL, contract = NULL, party = NULL, detail = NULL, reason = NULL"
+COLUMNS = "id, kind, contract, party, detail, queued, reason"
+
+
+def digest(*parts: object) -> str:
+    return hashlib.sha256(json.dumps(parts, default=str).encode()).hexdigest()[:32]
+
+
+@dataclass(frozen=True)
+class Item:
+    id: str
+    kind: str  # document, task, account or address
+    contract: str
+    party: str
+    detail: dict[str, Any]
+    queued: float = 0
+    reason: str = ""
+
+
+class Outbox:
+    """Changes count when the caller's `with outbox.db:` ends."""
+
+    def __init__(self, folder: str) -> None:
+        self.db = sqlite3.connect(os.path.join(folder, "outbox.db"), timeout=60)
+        self.db.executescript(SCHEMA)
+
+    def started(self, source: str) -> float | None:
+        """When a source was first read. None on its first run, which this records."""
+        row = self.db.execute("SELECT started FROM source WHERE name = ?", (source,)).fetchone()
+        if row is None:
+            self.db.execute("INSERT INTO source VALUES (?, ?)", (source, time.time()))
+        return float(row[0]) if row else None
+
+    def known(self, source: str) -> set[str]:
+        return {id_ for id_, in self.db.execute("SELECT id FROM item WHERE source = ?", (source,))}
+
+    def add(self, source: str, item: Item) -> None:
+        self.db.execute("INSERT OR IGNORE INTO item VALUES (?, ?, 'waiting', ?, ?, ?, ?, ?, 0, '')",
+                        (item.id, source, item.kind, item.contract, item.party,
+                         json.dumps(item.detail), time.time()))
+
+    def skip(self, source: str, id_: str) -> None:
+        self.db.execute("INSERT OR IGNORE INTO item (id, source, state) VALUES (?, ?, 'done')",
+                        (id_, source))
+
+    def remove(self, ids: set[str]) -> None:
+        self.db.executemany("DELETE FROM item WHERE id = ?", ((id_,) for id_ in ids))
+
+    def people(self, source: str) -> dict[str, tuple[bytes, bytes]]:
+        return {party: (details, iban) for party, details, iban in self.db.execute(
+            "SELECT party, details, iban FROM person WHERE source = ?", (source,))}
+
+    def remember(self, source: str, party: str, details: bytes, iban: bytes) -> None:
+        self.db.execute("REPLACE INTO person VALUES (?, ?, ?, ?)", (source, party, details, iban))
+
+    def erase(self, source: str, contract: str, party: str) -> None:
+        self.db.execute("DELETE FROM person WHERE source = ? AND party = ?", (source, party))
+        self.db.execute(f"UPDATE item SET {DONE} WHERE state IN ('waiting', 'post') "
+                        "AND party = ? AND contract = ?", (party, contract))
+
+    def items(self, state: str) -> list[Item]:
+        """Those whose time has come. Warnings are urgent, so they are first."""
+        rows = self.db.execute(
+            f"SELECT {COLUMNS} FROM item WHERE state = ? AND next_try <= ? "
+            "ORDER BY kind IN ('document', 'task'), rowid", (state, time.time()))
+        return [Item(id_, kind, contract, party, json.loads(detail), queued, reason)
+                for id_, kind, contract, party, detail, queued, reason in rows]
+
+    def count(self, state: str) -> int:
+        query = "SELECT count(*) FROM item WHERE state = ?"
+        return int(self.db.execute(query, (state,)).fetchone()[0])
+
+    def finish(self, id_: str, state: str = "waiting") -> bool:
+        query = f"UPDATE item SET {DONE} WHERE id = ? AND state = ?"
+        return self.db.execute(query, (id_, state)).rowcount > 0
+
+    def postpone(self, item: Item, until: float) -> None:
+        self.db.execute("UPDATE item SET next_try = ? WHERE id = ?", (until, item.id))
+
+    def back_off(self, item: Item) -> None:
+        """The pause grows with the item's age."""
+        now = time.time()
+        self.postpone(item, now + min((now - item.queued) / 4, RETRY_MAX_S))
+
+    def to_post(self, item: Item, reason: str) -> None:
+        self.db.execute("UPDATE item SET state = 'post', next_try = 0, reason = ? WHERE id = ?",
+                        (reason, item.id))
+
+    def retry(self, id_: str) -> bool:
+        query = "UPDATE item SET state = 'waiting', queued = ? WHERE id = ? AND state = 'post'"
+        return self.db.execute(query, (time.time(), id_)).rowcount > 0
+
+    def last_notice(self, address: str) -> float:
+        """When the address got a notice within the last day, or 0."""
+        row = self.db.execute("SELECT at FROM notified WHERE address_hash = ? AND at > ?",
+                              (digest(address.lower()), time.time() - DAY_S)).fetchone()
+        return float(row[0]) if row else 0
+
+    def expire_notices(self) -> None:
+        self.db.execute("DELETE FROM notified WHERE at <= ?", (time.time() - DAY_S,))
+
+    def note_notice(self, address: str) -> None:
+        self.db.execute("REPLACE INTO notified VALUES (?, ?)",
+                        (digest(address.lower()), time.time()))

@@ -1,0 +1,179 @@
+"""The mail service: it reads the ledger into the outbox, and delivers the outbox.
+
+An item is marked as sent only after the relay has accepted it, so the process can be killed at
+any moment. A repeat has the same Message-ID.
+"""
+import contextlib
+import logging
+import time
+from collections.abc import Iterator
+
+from .errors import ConcordatError, Unavailable
+from .ledger import Ledger
+from .mail_config import Config, is_address
+from .mail_directory import REGISTRY, Contract, Row, archived_at, committed
+from .mail_outbox import DAY_S, Item, Outbox
+from .mail_smtp import Letter, RelayDown, Undeliverable, send
+from .mail_sources import Tasks, queue_documents, queue_warnings, tasks_of
+from .mail_texts import language_of
+
+log = logging.getLogger("concordat.mail")
+
+
+class Service:
+    def __init__(self, ledger: Ledger, config: Config, outbox: Outbox) -> None:
+        self._ledger, self._config, self._outbox = ledger, config, outbox
+        self._contracts: dict[str, Contract] = {}
+        self._read_at: dict[tuple[str, str], tuple[int, int]] = {}  # the ledger's day and size
+        self._reported: set[str] = set()
+        self.problems: dict[str, Exception] = {}  # of the last round
+
+    def _contract(self, name: str) -> Contract:
+        if name not in self._contracts:
+            self._contracts[name] = Contract(self._ledger, self._config.directory, name)
+        return self._contracts[name]
+
+    def _report(self, text: str, error: Exception) -> None:
+        """A lasting problem is logged once."""
+        if text not in self._reported and text not in self.problems:
+            log.warning("%s", text)
+        self.problems[text] = error
+
+    @contextlib.contextmanager
+    def _step(self, contract: str) -> Iterator[None]:
+        """One transaction, whose failure does not stop the others."""
+        try:
+            with self._outbox.db:
+                yield
+        except Unavailable:
+            raise
+        except ConcordatError as error:
+            self._report(f"{contract}: {error}", error)
+            for watched in contract, REGISTRY:
+                self._read_at.pop((contract, watched), None)
+
+    def _has_changed(self, contract: Contract, watched: str) -> bool:
+        """Returned rows enter people's access logs, so they are not read without cause."""
+        last = self._read_at.get((contract.name, watched))
+        now = self._read_at[contract.name, watched] = contract.schema.today, contract.schema.at.size
+        if last is None or last[0] != now[0] or last[1] > now[1]:
+            return True
+        if last == now:
+            return False
+        with self._ledger.watch(watched, from_position=last[1], ends="accepted", requests=False,
+                                follow=False) as watch:
+            return next(watch, None) is not None
+
+    def _read(self, contract: Contract) -> None:
+        registered = [people for people in contract.lists if people.registered]
+        if not registered or self._has_changed(contract, REGISTRY):
+            with self._step(contract.name):
+                queue_documents(self._outbox, self._config, contract)
+            for people in registered:
+                with self._step(contract.name):
+                    queue_warnings(self._outbox, contract, people)
+        if self._has_changed(contract, contract.name):
+            tasks = Tasks(self._ledger, self._config, contract, self._contract)
+            for task in tasks_of(self._config, contract):
+                with self._step(contract.name):
+                    tasks.queue(self._outbox, task)
+
+    def _recipient(self, contract: Contract, item: Item) -> tuple[str, str]:
+        """The address and language."""
+        row: Row | None
+        if "version" in item.detail:
+            details = bytes.fromhex(item.detail["version"])
+            row = next(filter(None, (people.version(item.party, details)
+                                     for people in contract.lists)), None)
+        else:
+            roles = [role for role, party in contract.roles.items() if party == item.party]
+            for name in item.party, *roles:
+                if name in self._config.mailboxes and (name in roles or name not in contract.roles):
+                    return self._config.mailboxes[name], self._config.language
+            row = contract.person(item.party)
+        if row is None or not (address := committed(row, "email")):
+            raise Undeliverable("no e-mail address", permanent=True)
+        if not is_address(address):
+            raise Undeliverable("the e-mail address is not valid", permanent=True)
+        return address, language_of(row["language"], self._config.language)
+
+    def _transmit(self, item: Item, letter: Letter) -> None:
+        send(self._config, letter)
+        with self._outbox.db:
+            self._outbox.finish(item.id)
+            if letter.text == "task":
+                self._outbox.note_notice(letter.address)
+        log.info("sent %s %s", "notice" if letter.text == "task" else item.kind, letter.id)
+
+    def _notify(self, item: Item, address: str, language: str) -> None:
+        """One notice covers all items that were queued before it."""
+        if not (last := self._outbox.last_notice(address)):
+            id_ = item.detail.get("message", item.id)
+            self._transmit(item, Letter(id_, address, language, "task"))
+        elif item.queued > last:
+            self._outbox.postpone(item, last + DAY_S)
+        else:
+            self._outbox.finish(item.id)
+
+    def _send(self, item: Item) -> None:
+        contract, record = self._contract(item.contract), {}
+        if item.kind == "document":
+            record = contract.record(item.detail["name"], item.detail["seal"])
+            if archived_at(record) < item.detail["not_before"]:
+                log.info("skipped %s: it was issued before the first run", item.detail["name"])
+                self._outbox.finish(item.id)
+                return
+        address, language = self._recipient(contract, item)
+        if item.kind == "task" or (record and contract.sensitive):
+            self._notify(item, address, language)
+        elif not record:
+            self._transmit(item, Letter(item.id, address, language, item.kind))
+        elif contract.is_backed_up(record):
+            text = "invoice" if record["kind"] == "invoice" else "letter"
+            self._transmit(item, Letter(item.id, address, language, text, record["number"],
+                                        contract.content(record)))
+        else:
+            raise Undeliverable("no backup has the document yet; if this lasts, see `journalctl -u "
+                                "concordat-directory-backup`", permanent=False)
+
+    def _is_overdue(self, item: Item) -> bool:
+        return bool(time.time() - item.queued >= self._config.give_up_days * DAY_S)
+
+    def _to_post(self, item: Item, reason: str) -> None:
+        self._outbox.to_post(item, reason)
+        log.warning("%s %s must go by post: %s; --post lists it", item.kind, item.id, reason)
+
+    def _deliver(self, item: Item) -> None:
+        try:
+            self._send(item)
+        except Undeliverable as error:
+            if error.permanent or self._is_overdue(item):
+                self._to_post(item, str(error))
+            else:
+                self._outbox.back_off(item)
+                self._report(f"{item.contract}: a message waits: {error}", error)
+
+    def _round(self) -> None:
+        for name in self._config.contracts:
+            with self._step(name):
+                self._read(self._contract(name))
+        try:
+            for item in self._outbox.items("waiting"):
+                if item.contract in self._contracts:
+                    with self._step(item.contract):
+                        self._deliver(item)
+        except RelayDown as error:
+            self._report(str(error), error)
+            with self._outbox.db:
+                for item in filter(self._is_overdue, self._outbox.items("waiting")):
+                    self._to_post(item, "the relay was unavailable")
+
+    def run_once(self) -> None:
+        with self._outbox.db:
+            self._outbox.expire_notices()
+        self._contracts, self._reported, self.problems = {}, set(self.problems), {}
+        try:
+            self._round()
+        except Unavailable as error:
+            self._read_at.clear()
+            self._report(f"ledger: {error}", error)

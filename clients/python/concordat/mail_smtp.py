@@ -1,0 +1,123 @@
+"""Composes messages, and hands them to the relay."""
+import contextlib
+import email.policy
+import email.utils
+import re
+import smtplib
+import ssl
+from dataclasses import dataclass
+from email.headerregistry import Address
+from email.message import EmailMessage
+
+from .mail_config import Config
+from .mail_texts import FRAMES, TEXTS
+
+TIMEOUT_S = 60
+POLICY = email.policy.SMTP.clone(cte_type="7bit")
+CLOSING, LOGIN_REQUIRED, TOO_LARGE = 421, 530, 552
+
+
+class RelayDown(Exception):
+    """No message can be sent now. The text names the setting to check."""
+
+
+class Undeliverable(Exception):
+    """This message cannot be sent. The text is stored, so it has no personal data."""
+
+    def __init__(self, reason: str, permanent: bool) -> None:
+        super().__init__(reason)
+        self.permanent = permanent
+
+
+@dataclass(frozen=True)
+class Letter:
+    id: str
+    address: str
+    language: str
+    text: str  # a key of TEXTS
+    number: str = ""
+    pdf: bytes = b""
+
+
+def header_text(text: str) -> str:
+    """Neither a line break nor an encoded word, which the email package would decode."""
+    return "".join(c if c.isprintable() else " " for c in text).replace("=?", "= ?")
+
+
+def compose(config: Config, letter: Letter) -> bytes:
+    subject, body = TEXTS[letter.text][letter.language]
+    message = EmailMessage(POLICY)
+    message["From"] = Address(header_text(config.name), addr_spec=config.sender)
+    message["To"] = letter.address
+    message["Subject"] = header_text(subject.format(letter.number))
+    message["Date"] = email.utils.formatdate(localtime=True)
+    message["Message-ID"] = f"<{letter.id}@{config.sender.partition('@')[2]}>"
+    message["Auto-Submitted"] = "auto-generated"  # RFC 3834: no out-of-office replies
+    message.set_content(FRAMES[letter.language].format(f"{body}\n\n{config.gateway}", config.name))
+    if letter.pdf:
+        name = re.sub(r"[^A-Za-z0-9._-]", "_", letter.number)[:60]
+        message.add_attachment(letter.pdf, maintype="application", subtype="pdf",
+                               filename=f"{name}.pdf")
+    message["Content-Language"] = letter.language
+    return message.as_bytes()
+
+
+def cause(error: OSError) -> str:
+    if not isinstance(error, smtplib.SMTPResponseException):
+        return str(error)
+    reply = error.smtp_error
+    text = reply.decode(errors="replace") if isinstance(reply, bytes) else reply
+    return f"{error.smtp_code} {header_text(text)}"
+
+
+def remedy(error: OSError) -> str:
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return "give the name in its certificate as relay.host, and its CA as relay.ca_file"
+    code = getattr(error, "smtp_code", 0)
+    if isinstance(error, smtplib.SMTPAuthenticationError) or code == LOGIN_REQUIRED:
+        return "check relay.username, relay.password_file and relay.tls"
+    if isinstance(error, smtplib.SMTPSenderRefused):
+        return "set `from` to an address that the relay accepts"
+    if isinstance(error, (ssl.SSLError, smtplib.SMTPNotSupportedError)):
+        return "check that relay.tls and relay.username suit relay.port"
+    return "check relay.host, relay.port and relay.tls, and that the relay is running"
+
+
+def refusal(code: int, reply: bytes | str) -> Exception:
+    """A reply often repeats the address, so only its codes are kept."""
+    if code in (CLOSING, LOGIN_REQUIRED):
+        return smtplib.SMTPResponseException(code, reply)
+    status = re.search(r"\b[45]\.\d{1,3}\.\d{1,3}\b", str(reply))
+    return Undeliverable(f"the relay answered {code}{f' {status[0]}' if status else ''}",
+                         permanent=code >= 500)
+
+
+def transmit(smtp: smtplib.SMTP, config: Config, letter: Letter) -> None:
+    if config.relay.tls == "starttls":
+        smtp.starttls(context=config.relay.context)
+    if config.relay.username:
+        smtp.login(config.relay.username, config.relay.password)
+    try:
+        smtp.sendmail(config.sender, [letter.address], compose(config, letter))
+    except smtplib.SMTPRecipientsRefused as error:
+        raise refusal(*error.recipients[letter.address]) from None
+    except (smtplib.SMTPDataError, smtplib.SMTPSenderRefused) as error:
+        if isinstance(error, smtplib.SMTPSenderRefused) and error.smtp_code != TOO_LARGE:
+            raise
+        raise refusal(error.smtp_code, error.smtp_error) from None
+    with contextlib.suppress(OSError):  # the message is already accepted
+        smtp.quit()
+
+
+def send(config: Config, letter: Letter) -> None:
+    """Each message has its own connection, so one refusal cannot affect the next message."""
+    relay, domain = config.relay, config.sender.partition("@")[2]
+    try:
+        smtp = (smtplib.SMTP_SSL(relay.host, relay.port, domain, timeout=TIMEOUT_S,
+                                 context=relay.context) if relay.tls == "implicit"
+                else smtplib.SMTP(relay.host, relay.port, domain, TIMEOUT_S))
+        with contextlib.closing(smtp):
+            transmit(smtp, config, letter)
+    except OSError as error:
+        text = f"relay {relay.host}:{relay.port}: {cause(error)}; {remedy(error)}"
+        raise RelayDown(text) from None

@@ -1,0 +1,182 @@
+"""Turns rows of the ledger into items of the outbox. A source's first run adds none."""
+import time
+from collections.abc import Callable, Iterator
+from datetime import date, datetime, timedelta, timezone
+from typing import Any
+
+from .errors import BadArgument
+from .ledger import Ledger
+from .mail_config import Config
+from .mail_directory import ERASURE_MARK, Contract, PeopleList, Row, committed
+from .mail_outbox import Item, Outbox, digest
+from .schema import TIMESTAMP
+from .values import day_of
+from .wire import Message
+
+REQUESTS = "registry.requests"
+DECISION_DAYS = 30
+
+
+def queue_documents(outbox: Outbox, config: Config, contract: Contract) -> None:
+    """Old documents can be sealed later, so each item also has the time of the first run."""
+    source = f"{contract.name} documents"
+    rows = [row for people in contract.lists if people.registered for row in people.issued()]
+    started, known = outbox.started(source), outbox.known(source)
+    for row in rows:
+        if (id_ := digest(contract.name, row["number"], row["seal"].hex())) in known:
+            continue
+        if started is None or row["number"].partition("-")[0] not in config.documents:
+            outbox.skip(source, id_)
+        else:
+            outbox.add(source, Item(id_, "document", contract.name, row["who"], {
+                "name": row["number"], "seal": row["seal"].hex(), "not_before": int(started)}))
+
+
+def warnings(contract: str, people: PeopleList, entry: Row,
+             seen: tuple[bytes, bytes] | None) -> list[Item] | None:
+    """For a changed entry. None if that cannot be told until the directory has her new row."""
+    party, new = entry["who"], entry["details"]
+    if seen is None:
+        kind, versions = "account", [new] if "payable" in entry else []
+    else:
+        rows = [people.version(party, details) for details in (seen[0], new)]
+        before, after = (committed(row, "email").lower() if row else "" for row in rows)
+        if seen[1] != entry["iban"]:
+            kind, versions = "account", [new] if before == after else [seen[0], new]
+        elif rows[1] is None:
+            return None
+        else:
+            kind = "address"
+            versions = [] if before in ("", after) else [seen[0], new] if after else [seen[0]]
+    return [Item(digest(contract, party, entry["no"], new.hex(), details.hex()), kind, contract,
+                 party, {"version": details.hex(),
+                         "name": "current address" if details == new else "previous address"})
+            for details in versions]
+
+
+def queue_warnings(outbox: Outbox, contract: Contract, people: PeopleList) -> None:
+    """A person who leaves the list is remembered, so adding her again hides no change."""
+    source, entries = f"{contract.name} people {people.role}", people.entries()
+    is_first, known = outbox.started(source) is None, outbox.people(source)
+    for entry in entries:
+        party, current = entry["who"], (entry["details"], entry["iban"])
+        if entry["details"].startswith(ERASURE_MARK):
+            outbox.erase(source, contract.name, party)
+        elif known.get(party) != current:
+            items = [] if is_first else warnings(contract.name, people, entry, known.get(party))
+            if items is not None:
+                outbox.remember(source, party, *current)
+            for item in items or ():
+                outbox.add(source, item)
+
+
+def tasks_of(config: Config, contract: Contract) -> list[Row]:
+    events = contract.schema.events
+    declared = {event.name for event in events} | {
+        f"{event.name}.{argument.name}" for event in events for argument in event.arguments}
+    for file in config.presentations:
+        match = file["match"]
+        if (declared.issuperset(match["events"]) if "events" in match
+                else contract.name in match["contracts"]):
+            return [task for task in file["tasks"] if task.get("mail") is not False]
+    return []
+
+
+def table_of(contract: Contract, name: str) -> Message | None:
+    return next((table for table in contract.schema.tables if table.name == name), None)
+
+
+def filter_of(task: Row, table: Message, today: date) -> Row | None:
+    """None if no row can match, because this version lacks a field or word."""
+    types = {field.name: field.type for field in (*table.keys, *table.fields)}
+    wanted, where = dict(task.get("match", {})), {}
+    if since := task.get("since"):
+        first = today - timedelta(DECISION_DAYS)
+        is_time = since in types and types[since].kind == TIMESTAMP
+        wanted[since] = {">=": datetime.combine(first, datetime.min.time(), timezone.utc)
+                         if is_time else first}
+    for name, value in wanted.items():
+        if name in types and types[name].words and isinstance(value, (str, list)):
+            value = [word for word in ([value] if isinstance(value, str) else value)
+                     if word in types[name].words]
+        if value == [] or (name not in types and value is not None):
+            return None
+        if name in types:
+            where[name] = value
+    return where
+
+
+class Tasks:
+    """The tasks of one contract."""
+
+    def __init__(self, ledger: Ledger, config: Config, contract: Contract,
+                 find: Callable[[str], Contract]) -> None:
+        self._ledger, self._config, self._contract, self._find = ledger, config, contract, find
+        self._today: date = day_of(contract.schema.today)
+
+    def rows(self, task: Row) -> Iterator[tuple[list[Any], Row]]:
+        """Each with its keys."""
+        table = table_of(self._contract, task["table"])
+        if table is None or (where := filter_of(task, table, self._today)) is None:
+            return
+        try:
+            for row in self._ledger.rows(self._contract.name, table.name, where=where):
+                yield [row[key.name] for key in table.keys], row
+        except BadArgument as error:
+            raise BadArgument(f"task {task['name']}", error.text,
+                              "correct its presentation file") from None
+
+    def _addressee(self, task: Row, keys: list[Any], row: Row) -> str:
+        to = task["to"]
+        name, _, field = to.partition(".")
+        if not field:
+            table = table_of(self._contract, task["table"])
+            is_field = table and any(one.name == to for one in (*table.keys, *table.fields))
+            return str(row.get(to, "") if is_field else self._contract.roles.get(to, ""))
+        if (table := table_of(self._contract, name)) is None:
+            return ""
+        found = self._ledger.rows(self._contract.name, name, *keys[:len(table.keys)])
+        return str(next(found, {}).get(field, ""))
+
+    def _is_genuine(self, row: Row) -> bool:
+        """Anybody can ask anybody to sign."""
+        both = {row["sender"], row["who"]}
+        return any(event.name == row["action"] and both <= set(event.signers.parties)
+                   for event in self._find(row["of"]).schema.events)
+
+    def _item(self, id_: str, task: Row, keys: list[Any], row: Row) -> Item | None:
+        about = self._contract.name
+        if about == REQUESTS:
+            about = row["of"]
+            if about not in self._config.contracts or (
+                    task["table"] == "waiting" and not self._is_genuine(row)):
+                return None
+        party = self._addressee(task, keys, row)
+        # A row can return to a task, and mail programs hide a repeated Message-ID.
+        detail = {"name": task["name"], "message": digest(id_, time.time())}
+        return Item(id_, "task", about, party, detail) if party else None
+
+    def _ids(self, source: str, task: Row, keys: list[Any], row: Row) -> Iterator[str]:
+        """That of the row, then that of its deadline if it is near."""
+        id_ = digest(source, keys, row.get(task["to"]), row.get(task.get("since", "")))
+        yield id_
+        due = row.get(task.get("due", ""))
+        due = due.date() if isinstance(due, datetime) else due
+        if isinstance(due, date) and 0 <= (due - self._today).days <= self._config.remind_days:
+            yield digest(id_, due)
+
+    def queue(self, outbox: Outbox, task: Row) -> None:
+        """A row that has left the task is forgotten, with its unsent notice."""
+        source, rows = f"{self._contract.name} task {task['name']}", list(self.rows(task))
+        known = outbox.known(source)
+        current = {id_: (keys, row) for keys, row in rows
+                   for id_ in self._ids(source, task, keys, row)}
+        is_first = outbox.started(source) is None
+        for id_, (keys, row) in current.items():
+            if id_ in known:
+                continue
+            if not is_first and (item := self._item(id_, task, keys, row)):
+                outbox.add(source, item)
+            else:
+                outbox.skip(source, id_)
+        outbox.remove(known - current.keys())
