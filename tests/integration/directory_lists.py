@@ -52,6 +52,37 @@ def replaced_by_operator(office: Office) -> None:
     office.restore(intact)
 
 
+def searched(office: Office) -> None:
+    def found(reader: str, text: str) -> list[str]:
+        return sorted(office.json("directory", "names", SOLAR, "--search", text, by=reader)["names"])
+
+    for text in ("dachs rose", "ROSÉ", "ros, da", "Rose\u0301"):
+        equal(found(OWN, text), ["roof"], f"the owner finds her by '{text}'")
+    equal(found(OWN, "holder"), sorted(["bakery", "home", OWN]), "a word finds all who have it")
+    equal([found(OWN, text) for text in ("achs", "rose holder", "%", "")], [[]] * 4,
+          "every word must begin a word of the name")
+    equal((found("home", "dachs"), found("home", "bakery")), (["roof"], []),
+          "a member finds her supplier, but not a stranger")
+    asked = office.json("directory", "names", SOLAR, "--party=bakery", "--party=roof", by="home")
+    equal(sorted(asked["names"]), ["home", OWN, "roof"], "nor by the stranger's party name")
+
+
+def filtered(office: Office) -> None:
+    def meters(*conditions: str, by: str = OWN) -> list[str]:
+        rows = office.bench.lines("rows", SOLAR, "member", *(f"--where={c}" for c in conditions),
+                                  profile=office.profiles[by])
+        return [row["key"][0] for row in rows]
+
+    equal(meters("meter=home", "meter = bakery", "meter=nobody"), ["bakery", "home"], "any of three")
+    equal(meters("meter>bakery", "meter<roof", "since is not null"), ["home"], "all conditions hold")
+    equal(meters("meter=bakery", by="home"), [], "a filter shows no hidden row")
+    for condition, cause in (("meter==roof", "is no condition"), ("metre=roof", "metre"),
+                             ("since>soon", "since")):
+        done = office.bench.run("rows", SOLAR, "member", "--where", condition, code=(1, 2),
+                                profile=office.profiles[OWN])
+        check(cause in done.stderr, f"{condition} is refused")
+
+
 def saved_again(office: Office) -> None:
     heading, *rows = office.file.read_text("utf-8").splitlines()
     text = "\n".join([heading, *reversed(rows)]).replace(",", ";").replace(" ", "\u00a0 ")
@@ -176,8 +207,8 @@ def main(bench: Any, _args: object) -> None:
     bench.up(3, 3000, ["--gateways", "--no-pages"])
     office = Office(bench)
     office.enrol("roof", "home")
-    for part in (without_index, replaced_by_operator, saved_again, bad_files, foreign_list,
-                 personal_export, released_jobs, erased_from_workbook):
+    for part in (without_index, replaced_by_operator, searched, filtered, saved_again, bad_files,
+                 foreign_list, personal_export, released_jobs, erased_from_workbook):
         part(office)
 
 

@@ -344,6 +344,8 @@ static void rows_are_read(struct concordat_ledger *l)
     GOOD(rows_are(l, &(struct concordat_rows_options){.from = TEXTS("2"), .through = TEXTS("4")},
                   "234"));
     GOOD(rows_are(l, &(struct concordat_rows_options){.before = TEXTS("3")}, "12"));
+    const char *const *where = TEXTS("number=1", "number=4", "number=5", "number<5");
+    GOOD(rows_are(l, &(struct concordat_rows_options){.where = where}, "14"));
     GOOD(concordat_balance(l, KINDS, "jar", TEXTS(ODD, "3"), &a, &error) && a.count == 50 &&
          a.decimals == 2 && same(a.unit, "EUR"));
     FAILS(concordat_balance(l, KINDS, "purse", TEXTS("a"), &a, &error), CONCORDAT_REFUSED, "purse");

@@ -93,7 +93,7 @@ APPLICATIONS = [
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",
-    "pages_tax", "demo_energy*", "pages_energy", "pages_accounts", "pages_books",
+    "pages_tax", "demo_energy*", "pages_energy", "pages_accounts", "pages_books", "pages_home",
     # guides
     "guide_*", "tutorial_*", "clients_page", "contract_tutorial", "founding", "personal_data",
 ]

@@ -122,6 +122,10 @@ test("legal dates, and rows of every type", async () => {
   assert.deepEqual(row, { begun: new c.Time(begun), planned: "2025-05-05", stops: typed, number });
   assert.equal(`${row.begun}`, begun);
   assert.deepEqual(await all(ledger.rows(CLUB, "trip", [row.begun])), [row]);
+  const matching = (where) => all(ledger.rows(CLUB, "trip", [], { where }));
+  assert.deepEqual(await matching({ number, planned: { "<=": "2025-05-05" } }), [row]);
+  assert.deepEqual(await matching({ begun: { ">": row.begun } }), []);
+  await fails(matching({ numbr: 1 }), c.BadArgument);
   await ledger.submit(CLUB, "confirm", { begun });
   await ledger.submit(CLUB, "review", { begun });
   // One of these zones always has another day than the ledger; a first try may meet a midnight.

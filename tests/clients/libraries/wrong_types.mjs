@@ -72,7 +72,7 @@ const API = [
       roles: [Object.create(await ledger.schema(C)), options("signal")],
       balance: [C, "purse", PARTY],
       balances: [[[C, "port"]], options("local")],
-      rows: [C, "berth", [], options("from through before descending pageSize local")],
+      rows: [C, "berth", [], options("from through before descending where pageSize local")],
       statement: [
         C,
         "purse",
