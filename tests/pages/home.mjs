@@ -133,7 +133,7 @@ async function strangersRequest(stage, controller) {
 async function lists(stage, office) {
   const contract = stage.story.contracts.tax;
   const ledger = await stage.ledger(OFFICE);
-  const { base_day } = (await ledger.rows(contract, "assessment").next()).value;
+  const base_day = stage.story.new_year;
   const events = Array.from({ length: NOTICES }, (_, no) => {
     const args = { id: `TG-${100 + no}`, payer: `p${no}`, kind: "land", base: `${300 + no} EUR` };
     return { contract, event: "assess", args: { ...args, base_day } };

@@ -96,6 +96,8 @@ async function requiredPasskey(stage, party, earlier) {
   await earlier.sees("passkey.required");
   await step(stage, earlier, "signin-required");
   await earlier.press("passkey.create");
+  await earlier.press("keys.later"); // it is her only key, so a paper code is offered
+  await earlier.go("#/looks");
   await earlier.reach("looks.again");
   for (const one of [old, page, earlier]) await one.close();
   stage.ok("where a passkey is required, codes and stored keys only create one");

@@ -40,9 +40,8 @@ export async function start(words: Promise<void>): Promise<void> {
   applyColor();
   prefetchScreens();
   await resume();
-  const purgeOthers = () => currentVisit() && purgeDrafts();
-  purgeOthers();
-  addEventListener("visit", purgeOthers);
+  purgeDrafts();
+  for (const event of ["visit", "storage", "pageshow"]) addEventListener(event, purgeDrafts);
 }
 
 function lacksPasskey(visit: Visit | undefined): boolean {

@@ -1,7 +1,7 @@
 /** Signing out, and what becomes of the key that this browser holds. */
 import { Refused } from "concordat";
 import { go, href } from "../shell/address";
-import { purgeDrafts } from "../shell/drafts";
+import { endDraftsInAllTabs } from "../shell/drafts";
 import { site } from "../shell/site";
 import { forget, keep, recall } from "../shell/store";
 import { currentVisit, OWN, signOut, visit } from "../shell/visit";
@@ -54,7 +54,7 @@ async function dropKeyInUse(): Promise<void> {
 export async function endVisit(why?: unknown): Promise<void> {
   if (why === undefined) history.replaceState(null, "", href());
   await signOut(why);
-  if (why === undefined) purgeDrafts();
+  if (why === undefined) endDraftsInAllTabs();
   if (site().staff) location.assign("oidc/back?logout=");
 }
 

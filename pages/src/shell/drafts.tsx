@@ -6,10 +6,12 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { site } from "./site";
 import { currentVisit } from "./visit";
-import { tabStorage } from "./web-storage";
+import { browserStorage, tabStorage } from "./web-storage";
 import { t } from "./words";
 
 const ROOT = "draft/";
+/** Changes when somebody signs out on purpose. Each tab keeps the value that it last saw. */
+const SIGN_OUT = "last-sign-out";
 
 export interface DraftVersion {
   key: string;
@@ -32,12 +34,19 @@ function load<T>(key: string): { version: string; edits: Partial<T>; restored: b
   return { version: "", edits: {}, ...JSON.parse(stored ?? "{}"), restored: stored !== null };
 }
 
-/** Removes the drafts of everybody who is not signed in. They outlast a session that times out. */
+/** Drafts outlast a session that times out, but not a sign-out in any tab, or another's sign-in. */
 export function purgeDrafts(): void {
-  for (const key of tabStorage.keys()) {
-    const isOwn = currentVisit() !== undefined && key.startsWith(prefix());
-    if (key.startsWith(ROOT) && !isOwn) tabStorage.removeItem(key);
+  const last = browserStorage.getItem(SIGN_OUT) ?? "";
+  const hasSignedOut = last !== (tabStorage.getItem(SIGN_OUT) ?? last);
+  for (const key of tabStorage.keys().filter((one) => one.startsWith(ROOT))) {
+    if (hasSignedOut || (currentVisit() && !key.startsWith(prefix()))) tabStorage.removeItem(key);
   }
+  tabStorage.setItem(SIGN_OUT, last);
+}
+
+export function endDraftsInAllTabs(): void {
+  browserStorage.setItem(SIGN_OUT, crypto.randomUUID());
+  purgeDrafts();
 }
 
 /** A draft that was edited since is kept. */
