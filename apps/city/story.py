@@ -118,9 +118,9 @@ def fill_wallet(story: Story) -> None:
 def invite(story: Story) -> None:
     story.invite("resident", RESIDENT,
                  hint=f"{PERSON['name']} approves her child's hours, and sees what she has to pay")
-    story.invite("caregiver", care.ELS, hint="Els sends last month's hours for Samira to approve")
+    story.invite("caregiver", care.ELS, hint="Els sends a month's hours for Samira to approve")
     story.invite("tax office", tax.OFFICE,
-                 hint="assesses Samira's tax, books her payment and answers her objection")
+                 hint="assesses a tax, and answers Samira's objection")
     story.invite("controller", tax.CONTROLLER, hint="co-signs relief that the tax office grants")
     story.invite("shop", SHOPS[0], hint="shows a payment code at the till, and refunds a purchase")
 

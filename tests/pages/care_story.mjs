@@ -402,7 +402,8 @@ async function removeDay(first, second) {
   await second.sees("Die dag was de opvang dicht");
   await sign(second, "33-confirm");
   const daan = await byLetter(DAAN);
-  await daan.press("care.read");
+  await daan.go("#/");
+  await daan.press(daan.getByRole("link", { name: euros(144) }));
   await expect(daan.locator(".code:visible")).toHaveText([daan.t("care.review.refused") + euros(144)]);
   await daan.sees("Die dag was de opvang dicht");
   await look(daan, "34-reason");
@@ -473,8 +474,11 @@ async function corrections(officers, mother) {
   const linde = await byLetter(LINDE);
   await home(mother);
   for (const [page, other] of [[mother, "Zorggroep De Linde"], [linde, "Noor de Vries"]]) {
-    for (const text of [more, less, "Twee uur te weinig ingevuld"]) await page.sees(text);
+    await page.go("#/");
+    await page.press(page.getByRole("link", { name: page.t("care.news.corrected", { period: later }) }));
+    for (const text of [more, "Twee uur te weinig ingevuld"]) await page.sees(text);
     await page.sees("care.payout.due", { amount: euros(96) });
+    await home(page);
     await look(page, page === mother ? "39-parent" : "39-caregiver");
     if (page === mother) await expect(page.locator(".figure strong")).toHaveText(euros(now));
     await page.press(claimOf(page, earlier, other));
@@ -507,7 +511,7 @@ async function recover(first, second) {
   await first.press("forms.change");
   await first.enter("arg.amount", "24");
   await send(first, "41-recovery");
-  await home(second);
+  await second.go(`#/cases/${RECOVERY}`);
   await second.press("care-recovery:event.decide");
   await second.press("forms.yes");
   await send(second, "41-recovery-decision");

@@ -18,8 +18,9 @@ export async function putMotion(stage, clerk, keeper) {
   await step(stage, clerk, "vote-put");
   await submit(clerk);
 
-  await keeper.sees("vote:choice.task.roll");
-  await keeper.press(link(keeper, ROOF));
+  await keeper.go("#/");
+  await keeper.sees(ROOF);
+  await keeper.press(link(keeper, keeper.t("vote:choice.task.roll")));
   await keeper.press("vote:event.import-list");
   const list = "Liste 2027\nSociétaire;Rue\ncanal.m2;Quai Nord\ncanal.m3;Quai Sud\n";
   const restore = await reword(keeper, "import-list");
@@ -51,9 +52,10 @@ export async function putMotion(stage, clerk, keeper) {
 }
 
 export async function castBallot(stage, page) {
-  await page.sees("vote:choice.task.vote");
+  await page.go("#/");
+  await page.sees(BATTERY);
   await step(stage, page, "start");
-  await page.press(link(page, BATTERY));
+  await page.press(link(page, page.t("vote:choice.task.vote")));
   await page.sees("plafonnée à 18 000 €");
   await step(stage, page, "vote-motion");
   await page.press("vote:event.cast");
@@ -66,7 +68,7 @@ export async function castBallot(stage, page) {
   await submit(page);
   await (await stage.ledger("canal.m2")).submit(VOTES, "cast", { id: "batterie", choice: "blank" });
   await page.sees("vote:view.ballot.hint");
-  await page.press("shell.back");
+  await page.go(`#/cases/${VOTES}`);
   await rowsOf(page, "vote:view.motions").filter({ hasText: "Oui" }).waitFor();
   assert.equal(await page.getByText(ROOF).count(), 0, "she is not on that roll");
   await expect(page.control("vote:event.put")).toHaveCount(0);

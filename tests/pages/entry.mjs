@@ -282,6 +282,8 @@ async function managersAndStaff(stage) {
   await page.press("entry.staff");
   await page.upload("entry.file", `${key}.pub`);
   await page.sees("entry.file.format");
+  await page.upload("entry.file", stage.scratch("hsm.key", "pkcs11:token=city;object=anna\n"));
+  await page.sees("entry.file.hsm");
   await page.upload("entry.file", key);
   for (const [typed, answer] of [
     ["wrong", "entry.file.passphrase"],

@@ -72,9 +72,10 @@ function translate() {
 
 async function proposeRelief(stage, page, amount) {
   await page.go("#/");
+  await page.sees("home.waiting");
   await page.go(`#/forms/${stage.story.contracts.tax}/relieve`);
   await page.enter("tax:arg.id", stage.story.tax.id);
-  await page.enter("arg.amount", amount);
+  await page.enter("tax:arg.relieve.amount", amount);
   await page.enter("arg.reason", "Cellar");
   await page.press("forms.check");
 }
@@ -89,6 +90,7 @@ async function secondSignature(stage, office, resident) {
   await office.press("cosign.sign");
   await request.click();
   for (const text of [stage.story.resident.name, "€620.00", "€200.00"]) await controller.sees(text);
+  await controller.sees("tax:account.owed.in");
   await controller.press("cosign.decline.open");
   await controller.enter("arg.reason", "Only 20");
   await step(stage, controller, "home-decline");
@@ -97,6 +99,21 @@ async function secondSignature(stage, office, resident) {
   await office.go("#/");
   await tasksOf(office, "home.decided").getByText("Only 20").waitFor();
   stage.ok("a request is tried before the first signature, and its second signer declines it");
+
+  await proposeRelief(stage, office, "30");
+  await office.press("cosign.sign");
+  await controller.go("#/");
+  await request.click();
+  await controller.control("cosign.decline.open").waitFor();
+  await proposeRelief(stage, office, "40");
+  await office.sees("cosign.related");
+  await office.go("#/");
+  await tasksOf(office, "home.decided").filter({ hasText: "€30.00" }).click();
+  await office.press("cosign.withdraw");
+  await expect(office.control("cosign.withdraw")).toHaveCount(0);
+  await controller.press("confirm");
+  await controller.sees("cosign.gone");
+  stage.ok("the sender sees what waits; a withdrawn request is not signed from an open tab");
 
   await proposeRelief(stage, office, "20");
   await office.press("cosign.sign");
@@ -110,6 +127,7 @@ async function secondSignature(stage, office, resident) {
   await controller.sees("cosign.complete");
   await step(stage, controller, "home-signed");
   await expect(office.control("cosign.withdraw")).toHaveCount(0);
+  await office.sees("cosign.answer.yes");
   await tasksOf(resident).getByText("€600.00").waitFor();
   stage.ok("who enters the same gets the waiting request; a translated page shows the new amount");
   return controller;
@@ -146,8 +164,11 @@ async function lists(stage, office) {
     await office.enter("list.search.in", text);
     await office.keyboard.press("Enter");
   };
-  await search("tg-169");
-  await expect(rows).toHaveText([/TG-169/]);
+  const spellings = { "tg-169": 169, "TG168": 168, "tg 167": 167, "166": 166, "RF00 TG16 5": 165 };
+  for (const [text, no] of Object.entries(spellings)) {
+    await search(text);
+    await expect(rows).toHaveText([new RegExp(`TG-${no}`)]);
+  }
   await search(stage.story.resident.name.split(" ").reverse().join(" ").toUpperCase());
   await expect(rows).toHaveText([new RegExp(stage.story.tax.id)]);
   await office.press(link(office, stage.story.resident.name));
@@ -162,6 +183,8 @@ async function lists(stage, office) {
   await expect(rows).toHaveCount(60);
   const lines = readFileSync((await office.saved("list.export")).path, "utf8").trim().split("\r\n");
   assert.ok(lines.length > NOTICES && lines.some((line) => /^p69,TG-169,.*,52\.39,/.test(line)), `${lines}`);
+  assert.match(lines[1], /TG-100/, "the export is sorted like the list");
+  assert.ok(lines.some((line) => /,620\.00,.*600\.00,/.test(line)), "it has what is left to pay");
   await office.field("tax:field.status").selectOption("paid");
   await office.sees("list.none");
   stage.ok("the office searches by number and name, sorts, filters and exports; Back keeps the search");

@@ -61,7 +61,7 @@ async function objections(stage, office, page) {
   await office.sees("<b>n’est pas</b>");
   await step(stage, office, "tax-objection");
   await office.press("tax:event.uphold");
-  await office.enter("arg.amount", "20");
+  await office.enter("tax:arg.relieve.amount", "20");
   await office.enter("arg.reason", "Cave déduite");
   await office.press("forms.check");
   await cosign(stage, office, "annecy.controle", "tax-relief");

@@ -7,9 +7,11 @@ import { partyName } from "../shell/names";
 import type { Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { addDays } from "../values/days";
 import { taskRows } from "../view/tasks";
 import { period } from "./durations";
-import { asTimesheet, isPending, periodDue, type SheetRow } from "./engagement";
+import { asTimesheet, isClaimed, isPending, periodDue, type SheetRow } from "./engagement";
+import type { Span } from "./months";
 import { type Agreement, type Claim, lastDay, worthOf } from "./rows";
 import { type Ranked, rankedSchemes } from "./standing";
 
@@ -72,19 +74,27 @@ async function toSend(of: Ranked): Promise<Task[]> {
     rowsOfAgreements<SheetRow>(of, "timesheet", ids),
   ]);
   const sheets = rows.map(asTimesheet);
-  const tasks = agreements.map(async (terms) => {
-    const due = periodDue(terms, standing, claims, sheets);
-    if (due === undefined || due.before > standing.today) return [];
-    const isReturned = sheets.some((it) => it.agreement === terms.id && it.from === due.from);
-    const named = { period: period(due.from, due.before) };
+  async function taskOf(terms: Agreement, span: Span, title: "returned" | "hours"): Promise<Task> {
     return {
-      href: linkIn(of, "hours", terms.id, due.from),
-      title: t(isReturned ? "care.todo.returned" : "care.todo.hours", named),
+      href: linkIn(of, "hours", terms.id, span.from),
+      title: t(`care.todo.${title}`, { period: period(span.from, span.before) }),
       subject: await about(of, terms.holder),
-      due: due.until,
+      due: lastDay(standing, "carer_weeks", addDays(span.before, -1), span.from),
     };
+  }
+  const tasks = agreements.flatMap((terms) => {
+    const returned = sheets.filter(
+      (it) => it.agreement === terms.id && it.returned && !isClaimed(terms.id, it, claims),
+    );
+    const due = periodDue(terms, standing, claims, sheets);
+    const isNew =
+      due && due.before <= standing.today && !returned.some((it) => it.from === due.from);
+    return [
+      ...returned.map((sheet) => taskOf(terms, sheet, "returned")),
+      ...(isNew ? [taskOf(terms, due, "hours")] : []),
+    ];
   });
-  return (await Promise.all(tasks)).flat();
+  return (await Promise.all(tasks)).filter(({ due }) => `${due}` >= standing.today);
 }
 
 function decisionTitle(claim: Claim): string {

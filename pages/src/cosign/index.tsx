@@ -1,6 +1,6 @@
 /** #/sign: review a request that another party prepared, and sign it with one's own key. */
 
-import { Refused, type Signer } from "concordat";
+import { type Outcome as Decision, Refused, type Signer } from "concordat";
 import { useState } from "preact/hooks";
 import { Forecast } from "../forms/forecast";
 import { trialOf } from "../forms/trial";
@@ -24,6 +24,8 @@ import { Deadline, PassOn, SignAndPassOn } from "../signing/hand-over";
 import {
   addressOf,
   closeRequest,
+  declineRequest,
+  isStillWaiting,
   meaningOf,
   namesAsSigner,
   type Waiting,
@@ -49,12 +51,15 @@ const unlessRefused = (error: unknown) =>
   error instanceof Refused ? undefined : Promise.reject(error);
 
 /** Also withdraws her own equal request. What is left behind expires by itself. */
-async function tidyQueue(waiting: Waiting | undefined): Promise<void> {
+async function tidyQueue(waiting: Waiting | undefined, outcomes: Decision[] = []): Promise<void> {
   if (waiting === undefined) return;
+  const answer = firstFailure(outcomes)
+    ? declineRequest(waiting, t("cosign.refused"))
+    : closeRequest(waiting);
   const isTwin = ({ partly }: Waiting) => meaningOf(partly) === meaningOf(waiting.partly);
   const withdrawTwins = async () =>
     Promise.all((await waitingRequests("sender")).filter(isTwin).map(withdrawRequest));
-  await Promise.allSettled([closeRequest(waiting), withdrawTwins()]);
+  await Promise.allSettled([answer, withdrawTwins()]);
 }
 
 async function inspect(partly: PartlySigned, waiting?: Waiting) {
@@ -75,13 +80,14 @@ async function inspect(partly: PartlySigned, waiting?: Waiting) {
   );
   const declared = schema?.events.find(({ name }) => name === first?.action);
   const title = titleOf({ contract: first?.contract ?? "", event: first?.action ?? "" });
-  if (waiting && (done || isExpired)) await tidyQueue(waiting);
+  if (done) await tidyQueue(waiting, done.outcomes);
   return { ...partly, hasSigned, isExpired, done, tried, declared, title, waiting };
 }
 
 type Inspected = Awaited<ReturnType<typeof inspect>>;
 
-function signCopy({ request }: PartlySigned) {
+async function signCopy({ request, waiting }: Inspected) {
+  if (waiting && !(await isStillWaiting(waiting))) throw new UserError(t("cosign.gone"));
   return visit()
     .ledger.restore(request.bytes)
     .sign(visit().signer as Signer);
@@ -96,9 +102,9 @@ function LastSignature({ of, onSigned }: Step) {
     subject: subjectOfBody(of.body),
     identity: of.body.events.map(({ contract, action, args }) => [contract, action, `${args}`]),
     sign: () => signCopy(of),
-    onDone() {
+    onDone({ outcomes }) {
       onSigned();
-      void tidyQueue(of.waiting);
+      void tidyQueue(of.waiting, outcomes);
     },
   });
   const { result } = confirmation;

@@ -8,9 +8,9 @@ import { Loaded, useLive } from "../shell/load";
 import { Name } from "../shell/names";
 import { t, UserError } from "../shell/words";
 import {
+  type Answered,
   addressOf,
-  type Declined,
-  declinedRequests,
+  answeredRequests,
   declineRequest,
   gistOf,
   titleOfRow,
@@ -28,14 +28,14 @@ function describe(one: Waiting): string {
 
 export function Queue() {
   const load = useLive(
-    () => Promise.all([waitingRequests("who"), waitingRequests("sender"), declinedRequests()]),
+    () => Promise.all([waitingRequests("who"), waitingRequests("sender"), answeredRequests()]),
     [],
   );
   const head = t("cosign.request");
   const withdraw = (one: Waiting) => confirmPresence().then(() => withdrawRequest(one));
   return (
     <Loaded load={load}>
-      {([waiting, sent, declined]) => (
+      {([waiting, sent, answered]) => (
         <>
           {waiting.length > 0 && (
             <Card title={t("home.waiting")}>
@@ -78,11 +78,11 @@ export function Queue() {
               <p class="hint">{t("cosign.withdraw.hint")}</p>
             </Card>
           )}
-          {declined.length > 0 && (
-            <Card title={t("cosign.refusals")}>
-              <Table<Declined>
-                caption={t("cosign.refusals")}
-                rows={declined}
+          {answered.length > 0 && (
+            <Card title={t("cosign.answers")}>
+              <Table<Answered>
+                caption={t("cosign.answers")}
+                rows={answered}
                 columns={[
                   { head, cell: titleOfRow },
                   {
@@ -90,7 +90,11 @@ export function Queue() {
                     cell: (one) => <Name contract={one.of} party={one.who} />,
                   },
                   { head: t("arg.day"), cell: ({ day }) => format.day(day) },
-                  { head: t("arg.reason"), cell: ({ reason }) => reason },
+                  {
+                    head: t("cosign.answer"),
+                    cell: ({ reason }) =>
+                      reason ? t("cosign.answer.no", { reason }) : t("cosign.answer.yes"),
+                  },
                 ]}
               />
             </Card>

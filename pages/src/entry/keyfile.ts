@@ -14,7 +14,7 @@ const HMAC_SHA256 = "2a864886f70d0209";
 const AES_256_CBC = "60864801650304012a";
 
 export class KeyFileError extends UserError {
-  constructor(readonly problem: "locked" | "passphrase" | "format") {
+  constructor(readonly problem: "locked" | "passphrase" | "format" | "hsm") {
     super(t(`entry.file.${problem}`));
   }
 }
@@ -67,6 +67,7 @@ export async function keysOfPkcs8(der: Bytes): Promise<CryptoKeyPair> {
 
 /** The private half cannot be exported. Throws KeyFileError. */
 export async function openKeyFile(text: string, passphrase = ""): Promise<CryptoKeyPair> {
+  if (/^\s*pkcs11:/.test(text)) throw new KeyFileError("hsm");
   const [, locked, body] = /-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([^-]+)-/.exec(text) ?? [];
   try {
     const der = new Uint8Array(base64Decode(body ?? ""));

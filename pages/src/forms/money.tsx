@@ -33,6 +33,18 @@ function accountLabel({ contract, family, amount }: Change): string {
   return contractLabel(contract, `account.${family}`) ?? common;
 }
 
+/** Others' accounts, where the presentation file says what money in or out of them means. */
+function explained(changes: Change[]): [string, string][] {
+  const sums = new Map<string, Amount>();
+  for (const { contract, family, amount } of changes) {
+    const isIn = amount.count > 0n;
+    const label = contractLabel(contract, `account.${family}.${isIn ? "in" : "out"}`);
+    const size = isIn ? amount : amount.negate();
+    if (label !== undefined) sums.set(label, sums.get(label)?.add(size) ?? size);
+  }
+  return [...sums].map(([label, sum]) => [label, format.amount(sum)]);
+}
+
 export function Money({ all }: { all: Told[] }) {
   const changes = changesOf(all);
   const totals = new Map<string, Amount>();
@@ -47,5 +59,6 @@ export function Money({ all }: { all: Told[] }) {
     ]);
   const moved = [...totals.values()].map((amount) => format.amount(amount));
   if (moved.length === 0) return null;
-  return <Facts items={own.length > 0 ? own : [[t("forms.money"), format.list(moved)]]} />;
+  const named = [...own, ...explained(changes.filter(({ isOwn }) => !isOwn))];
+  return <Facts items={named.length > 0 ? named : [[t("forms.money"), format.list(moved)]]} />;
 }

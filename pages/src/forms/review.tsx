@@ -18,7 +18,14 @@ import { firstFailure } from "../shell/problem";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { SignAndPassOn } from "../signing/hand-over";
-import { addressOf, meaningOf, type Waiting, waitingRequests } from "../signing/queue";
+import {
+  addressOf,
+  gistOf,
+  meaningOf,
+  titleOfRow,
+  type Waiting,
+  waitingRequests,
+} from "../signing/queue";
 import { decode } from "../signing/request";
 import { titleOf } from "../values/labels";
 import type { Shape } from "./draft";
@@ -41,11 +48,14 @@ type Common = Telling & { act: Act; declared: SchemaEvent };
 const actTitle = ({ act, named = act.event }: Common) =>
   titleOf({ contract: act.contract, event: named });
 
-/** A request that would do the same, and waits for her signature or for somebody else's. */
+/** A waiting request that would do the same, or else one about the same case. */
 async function twinOf(act: Act) {
-  const meaning = meaningOf(decode((await prepareUnsigned(act)).bytes));
-  const all = await Promise.all([waitingRequests("who"), waitingRequests("sender")]);
-  return all.flat().find(({ partly }) => meaningOf(partly) === meaning);
+  const partly = decode((await prepareUnsigned(act)).bytes);
+  const { subject } = gistOf({ partly });
+  const all = (await Promise.all([waitingRequests("who"), waitingRequests("sender")])).flat();
+  const same = all.find((one) => meaningOf(one.partly) === meaningOf(partly));
+  const related = all.find((one) => one.of === act.contract && gistOf(one).subject === subject);
+  return { same, related: subject === "" || same ? undefined : related };
 }
 
 function Twin({ twin }: { twin: Waiting }) {
@@ -130,7 +140,13 @@ export function Review(props: ReviewProps) {
               <Facts items={[[t("forms.legal"), format.day(legalDate)]]} />
             )}
             <Forecast {...result} declared={props.declared} tell={props.tell} />
-            {twin && <Twin twin={twin} />}
+            {twin?.same && <Twin twin={twin.same} />}
+            {twin?.related && (
+              <Notice tone="warn">
+                {t("cosign.related", { act: titleOfRow(twin.related) })}{" "}
+                <a href={href("sign")}>{t("cosign.title")}</a>
+              </Notice>
+            )}
             {others.length === 0 ? (
               <Confirm
                 secondary={wouldFail}
@@ -139,7 +155,7 @@ export function Review(props: ReviewProps) {
               >
                 {back}
               </Confirm>
-            ) : twin || wouldFail ? (
+            ) : twin?.same || wouldFail ? (
               <div class="buttons">{back}</div>
             ) : (
               <SignAndPassOn sign={(notAfter) => prepare(act, [], notAfter)} onSigned={passedOn}>

@@ -255,6 +255,7 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
           )}
           {bought.length > 0 && <Figure label={t("my.bill.owed")} value={euros(bill.owed_cents)} />}
         </div>
+        {collected === 0 && bill.owed_cents > 0 && <p>{t("my.bill.how")}</p>}
         {collected > 0 && (
           <Notice tone="info">{t("my.bill.collected", { amount: euros(collected) })}</Notice>
         )}

@@ -6,12 +6,15 @@ import { gather, Loaded, useLoad } from "../shell/load";
 import { Name } from "../shell/names";
 import { Receipt } from "../shell/receipt";
 import { t } from "../shell/words";
+import { clockOf, dayOf } from "./calendar";
 import type { Way } from "./payment";
+import { zoneOf } from "./payment";
 import { nameOf } from "./shapes";
 import { isRefund, noteOf, type Transfer, transfersFrom } from "./transfers";
 
 export function Paid({ way, transfer }: { way: Way; transfer: Transfer }) {
   const { amount, payee, memo, time, position } = transfer;
+  const zone = zoneOf(way.schema);
   return (
     <Notice tone="good" focus>
       <div class="till-display">
@@ -24,7 +27,8 @@ export function Paid({ way, transfer }: { way: Way; transfer: Transfer }) {
         )}
         <p>{noteOf(memo)}</p>
         <p class="hint">
-          {format.time(time)} · {t("till.number")} {`${position}`}
+          {format.day(dayOf(+time, zone))}, {clockOf(+time, zone)}· {t("till.number")}{" "}
+          {`${position}`}
         </p>
       </div>
     </Notice>

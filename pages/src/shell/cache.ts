@@ -7,15 +7,16 @@ export const cache = new QueryClient({
       // The library already goes from node to node, and says when none answers.
       retry: false,
       networkMode: "always",
-      refetchOnWindowFocus: false,
-      refetchOnReconnect: ({ state }) => state.status === "error" && "always",
       staleTime: Infinity,
       gcTime: Infinity,
       structuralSharing: false,
     },
   },
 });
-cache.mount();
+
+addEventListener("online", () =>
+  cache.refetchQueries({ type: "active", predicate: ({ state }) => state.status === "error" }),
+);
 
 /** The first part of the keys of `useLoad` and `useLive`, which end with their components. */
 export const SCREEN = "screen";

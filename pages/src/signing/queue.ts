@@ -7,7 +7,7 @@ import { href } from "../shell/address";
 import { cached, noteChange } from "../shell/cache";
 import * as format from "../shell/format";
 import { hex } from "../shell/hex";
-import { ledgerSize } from "../shell/live";
+import { ledgerSize, ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
 import { partyName } from "../shell/names";
 import { contractsSignedByVisitor } from "../shell/roles";
@@ -31,7 +31,8 @@ interface Row {
 }
 
 export type Waiting = Row & { from: bigint; partly: PartlySigned };
-export type Declined = Row & { day: string; reason: string };
+/** Without a reason, it was signed. */
+export type Answered = Row & { day: string; reason?: string };
 
 const sha256 = async (bytes: Uint8Array) =>
   new Uint8Array(await crypto.subtle.digest("SHA-256", Uint8Array.from(bytes)));
@@ -112,9 +113,14 @@ export async function waitingRequests(as: "who" | "sender"): Promise<Waiting[]> 
   return (await Promise.all(all)).flat();
 }
 
-export async function declinedRequests(): Promise<Declined[]> {
+export async function answeredRequests(): Promise<Answered[]> {
   if ((await cosigners()).length === 0) return [];
-  return gather(visit().ledger.rows<Declined>(QUEUE, "declined", [visit().party]));
+  return gather(visit().ledger.rows<Answered>(QUEUE, "answered", [visit().party]));
+}
+
+/** Asked just before signing: the page may have been open since it was withdrawn. */
+export async function isStillWaiting({ who, sender, hash }: Row): Promise<boolean> {
+  return (await gather(visit().ledger.rows(QUEUE, "waiting", [who, sender, hash]))).length > 0;
 }
 
 async function submit(event: string, args: Record<string, unknown>): Promise<void> {
@@ -158,16 +164,26 @@ export const meaningOf = ({ body }: Pick<PartlySigned, "body">): string =>
 export const addressOf = ({ sender, hash }: Row) => href("sign", "waiting", sender, hex(hash));
 export const titleOfRow = ({ of, action }: Row) => titleOf({ contract: of, event: action });
 
-/** The first text and the first amount of its arguments. */
-export function gistOf({ partly }: Waiting): { subject: string; amount: string | undefined } {
-  const values = Object.values(partly.events[0]?.args ?? {});
-  const amount = values.find((value) => value instanceof Amount);
-  const subject = values.find((value) => typeof value === "string") ?? "";
-  return { subject, amount: amount && format.amount(amount) };
+/** Its first text, which is usually the case's number. Other amounts than `amount` could mislead. */
+export function gistOf({ partly }: Pick<Waiting, "partly">) {
+  const args: Record<string, unknown> = { ...partly.events[0]?.args };
+  const subject = `${Object.values(args).find((value) => typeof value === "string") ?? ""}`;
+  return {
+    subject,
+    amount: args.amount instanceof Amount ? format.amount(args.amount) : undefined,
+  };
 }
 
 export async function signatureTasks(): Promise<Task[]> {
-  const [waiting, declined] = await Promise.all([waitingRequests("who"), declinedRequests()]);
+  const [waiting, sent, answered] = await Promise.all([
+    waitingRequests("who"),
+    waitingRequests("sender"),
+    answeredRequests(),
+  ]);
+  const named = async (one: Row) => ({
+    who: await partyName(one.of, one.who),
+    act: titleOfRow(one),
+  });
   const toSign = waiting.map(async (one): Promise<Task> => {
     const { subject, amount } = gistOf(one);
     const from = t("cosign.from", { sender: await partyName(one.of, one.sender) });
@@ -179,13 +195,21 @@ export async function signatureTasks(): Promise<Task[]> {
       due: new Date(+new Time(one.partly.body.notAfterNs)),
     };
   });
-  const refusals = declined.map(
+  const pending = sent.map(
     async (one): Promise<Task> => ({
       href: href("sign"),
-      title: t("cosign.declined", { who: await partyName(one.of, one.who), act: titleOfRow(one) }),
-      subject: one.reason,
+      title: t("cosign.pending", await named(one)),
+      ...gistOf(one),
+      decided: await ledgerToday(),
+    }),
+  );
+  const answers = answered.map(
+    async (one): Promise<Task> => ({
+      href: href("sign"),
+      title: t(one.reason ? "cosign.declined" : "cosign.signed", await named(one)),
+      subject: one.reason ?? "",
       decided: one.day,
     }),
   );
-  return Promise.all([...toSign, ...refusals]);
+  return Promise.all([...toSign, ...pending, ...answers]);
 }

@@ -11,7 +11,7 @@ import { choiceOf, maySign, titleOf } from "../values/labels";
 import { type Cell, cellsOf, fieldLabel, heading, sentence } from "./display";
 import { type Action, actionName, type Section } from "./format";
 import { evaluated } from "./lists";
-import { findRows, listRows, type Match } from "./matches";
+import { findRows, listRows, type Match, sortBy } from "./matches";
 import { NO_ROW, rowKey, sectionScope } from "./route";
 import type { Scope } from "./scope";
 import { Place, Rows, unlessHidden } from "./source";
@@ -83,14 +83,14 @@ async function filtersOf(scope: Scope, section: Section) {
   });
 }
 
-/** The heading and all matches, in the order of their keys. */
+/** The heading and all matches. */
 async function exported(scope: Scope, section: Section, state: ListState): Promise<CsvCell[][]> {
   const { name, columns = [] } = section;
   const { matches } = await findRows(scope, section, { ...state, limit: Infinity });
   const rows: CsvCell[][] = [columns.map((one) => fieldLabel(scope.source.contract, name, one))];
   const plain = ({ value, text }: Cell) =>
     value instanceof Amount || typeof value === "bigint" ? value : isDay(value) ? `${value}` : text;
-  for await (const { result } of evaluated(matches, (one) =>
+  for await (const { result } of evaluated(await sortBy(section, matches, state.sort), (one) =>
     cellsOf((one as Match).scope, name, columns),
   )) {
     rows.push(result.map(plain));

@@ -41,16 +41,39 @@ interface Found {
   note?: string | undefined;
 }
 
-/** Numbers are often typed in the other case. */
-const spellings = (text: string) => [...new Set([text, text.toUpperCase(), text.toLowerCase()])];
+/** "tf 1001", "1001" and the payment reference "RF86 TF10 01" all mean TF-1001, in a list of TF-. */
+function spellings(text: string, examples: unknown[]): string[] {
+  const compact = text
+    .toUpperCase()
+    .replace(/[\s./-]/g, "")
+    .replace(/^RF\d\d(?=.)/, "");
+  const digits = /\d+$/.exec(compact)?.[0] ?? "";
+  const prefixes = digits ? examples.map((one) => `${one}`.replace(/\d+$/, "")) : [];
+  const inSeries = prefixes
+    .filter((one) =>
+      one
+        .toUpperCase()
+        .replace(/[\s./-]/g, "")
+        .endsWith(compact.slice(0, -digits.length)),
+    )
+    .map((one) => one + digits);
+  const hyphenated = compact.replace(/(?<=\D)(?=\d)/, "-");
+  return [
+    ...new Set([text, text.toUpperCase(), text.toLowerCase(), compact, hyphenated, ...inSeries]),
+  ];
+}
 
 /** One query for each way in which the text can name a row. */
 async function searchesOf(rows: Rows, fields: string[], text: string) {
   const typed = fields.flatMap((name) => rows.declared(name) ?? []);
   const ofKind = (kind: Kind) => typed.filter(({ type }) => (type?.item ?? type)?.kind === kind);
-  const byText = ofKind(Kind.STRING).flatMap((field) => {
-    const fits = new TextEncoder().encode(text).length <= (field.type?.maxBytes ?? 0);
-    return fits ? [rows.matching({ [field.name]: spellings(text) })] : [];
+  const examples = /\d$/.test(text) ? ((await arrayOf(rows, FIRST_ROWS)) as Fields[]) : [];
+  const byText = ofKind(Kind.STRING).flatMap(({ name, type }) => {
+    const fitting = spellings(
+      text,
+      examples.map((row) => row[name]),
+    ).filter((one) => new TextEncoder().encode(one).length <= (type?.maxBytes ?? 0));
+    return fitting.length > 0 ? [rows.matching({ [name]: fitting })] : [];
   });
   const { parties, more } =
     ofKind(Kind.PARTY).length > 0
@@ -117,8 +140,9 @@ export async function findRows(outer: Scope, section: Section, wanted: Wanted): 
   return { matches, more: false, count: matches.length, note };
 }
 
-async function sortBy(section: Section, matches: Match[], sort: string): Promise<Match[]> {
+export async function sortBy(section: Section, matches: Match[], sort: string): Promise<Match[]> {
   const name = sort.replace("-", "");
+  if (!section.columns?.includes(name)) return matches;
   const collator = new Intl.Collator(locale(), { numeric: true });
   const cellOf = async (one: unknown) =>
     (await cellsOf((one as Match).scope, section.name, [name]))[0];

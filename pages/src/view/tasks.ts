@@ -37,7 +37,8 @@ async function addressedByLookup(rows: Rows, to: string, people: string[]): Prom
   for await (const { item, result } of evaluated(await arrayOf(rows, CANDIDATES_MAX), async (row) =>
     lookUp(row),
   )) {
-    if (people.includes(`${(result as Fields | undefined)?.[field]}`)) found.push(item as Fields);
+    const party = (result as Fields | undefined)?.[field] as string;
+    if (people.includes(party)) found.push(item as Fields);
   }
   return found;
 }
