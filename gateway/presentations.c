@@ -146,7 +146,7 @@ err presentations_join(const char *delivered, const char *local, struct buf *out
                          : err_ok();
 }
 
-/* Leaves each key its text in that language, or else the English one that the pages fall back to. */
+/* Leaves each key its text in that language, or else the English one, as the pages do. */
 static void keep_language(json_t *section, const char *language)
 {
     for (void *at = json_object_iter(section); at != NULL;

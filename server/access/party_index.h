@@ -78,7 +78,7 @@ struct index_matches {
 bool party_index_rows(struct node *n, struct bytes table, struct bytes value,
                       const struct kv_range *range, struct index_matches *matches);
 
-/* Forgets that a row, given by its stored key, once contained the value. The index must be ready. */
+/* Forgets that the row with this stored key once contained the value. The index must be ready. */
 void party_index_drop_row(struct node *n, struct bytes table, struct bytes value, struct bytes row);
 
 bool party_index_records(struct node *n, uint64_t term, uint64_t from,

@@ -1,5 +1,5 @@
-/* Pages of rows and records for a search or a restricted caller: the party index's candidates where it helps,
- * otherwise all. Loop thread only. */
+/* Pages of rows and records for a search or a restricted caller: the party index's candidates
+ * where it helps, otherwise all. Loop thread only. */
 #ifndef SERVER_SERVICE_INDEXED_H
 #define SERVER_SERVICE_INDEXED_H
 

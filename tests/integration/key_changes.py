@@ -103,7 +103,8 @@ def expiry(town):
     for wrong in ("2020-01-01", "30", "0d", "tomorrow"):
         done = town.bench.run("party", "invite", "noa", "--as", "ville.officer", "--expires", wrong,
                               code=2)
-        check("--expires: give days" in done.stderr, f"--expires {wrong} is refused")
+        check(("in the past" if wrong[:4] == "2020" else "give days") in done.stderr,
+              f"--expires {wrong} is refused")
 
 
 def listing(town):

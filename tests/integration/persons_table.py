@@ -39,8 +39,8 @@ def reads(paid, given, diet):
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no milk", "-00H---"
     yield "Query/Rows", {"contract": MEALS, "place": "meeting"}, "keyless", "---h---"
     diets = {"requests": [{"contract": MEALS, "place": "diet"}]}
-    yield "Query/RowsBatch", diets, "no nuts", "-xxx---"
-    yield "Query/RowsBatch", diets, "no milk", "-00H---"
+    yield "Query/RowsBatch", diets, "no nuts", "-xxx0--"  # a refused query has an empty reply
+    yield "Query/RowsBatch", diets, "no milk", "-00H0--"
     for secret, letters in (("no nuts", "-xxx0--"), ("no milk", "-00H0--"), ("4813.00", "-0xxx--")):
         yield "Ledger/Watch", {"until_now": True}, secret, letters
     for call in ("Contracts/Explain", "Ledger/GetOutcome", "Ledger/GetReceipt"):

@@ -241,7 +241,7 @@ def trigger(_w, t, h):
 
 
 def requests(_w, _t, _h):
-    yield "argument ask.*", to(lambda x: x.who)
+    yield "argument ask", to(lambda x: x.who)
 
 
 def vote(_w, t, h):

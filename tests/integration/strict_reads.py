@@ -171,7 +171,7 @@ def strangers(d, claimed, request_id):
                                  and '\\"no\\":9' not in line)
             # Contract sources name every kind of status.
             leaks = [s for s in SECRETS if s in text and
-                     (s, call) != ("detention", "Proposals/List")]
+                     (s != "detention" or call not in ("Proposals/List", "Contracts/Schemas"))]
             assert not leaks and (NO in text or not refused), (name, call, fields, leaks, text)
         refusals = {shown(reader, "Contracts/Explain", {"party": "mother", **guess}) for guess in (
             {"request_id": request_id}, {"request_id": request_id, "event_index": 7},

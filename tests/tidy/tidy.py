@@ -29,7 +29,7 @@ FOREIGN = {
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["formats/config/", "formats/template/settings.c"],
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
-    r"zlib\.h": ["gateway/site.c"],
+    r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
     r"jansson\.h": ["apps/", "cli/", "clients/", "backup/", "gateway/", "formats/list/", "tests/"],
     r"expat\.h": ["formats/table/", "tests/"],

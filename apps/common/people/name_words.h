@@ -1,4 +1,4 @@
-/* The words of a person's name, as a search compares them: without accents, case and punctuation. */
+/* The words of a name, as a search compares them: without accents, case and punctuation. */
 #ifndef APPS_COMMON_PEOPLE_NAME_WORDS_H
 #define APPS_COMMON_PEOPLE_NAME_WORDS_H
 
