@@ -12,6 +12,7 @@
 #include "gateway/jobs/process.h"
 #include "gateway/jobs/sandbox.h"
 #include "gateway/managers.h"
+#include "gateway/monitor.h"
 #include "gateway/public_queue.h"
 #include "gateway/response.h"
 #include "gateway/route.h"
@@ -181,6 +182,7 @@ static void on_signal(void *ctx, int number)
         reload_tokens(g);
         renew_pages(g);
         renew_certificate(g);
+        monitor_check(g->monitor);
         return;
     }
     log_info("stopping");
@@ -228,6 +230,8 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
                                   .request_ns = s->request_s * NS_PER_S,
                                   .stall_ns = s->stall_s * NS_PER_S};
     TRY(web_new(&o, &g->web, reterr));
+    TRY(monitor_new(g, &g->monitor, reterr));
+    metrics_listen(g);
     if (g->desk != NULL) {
         job_process_sweep();
     }
@@ -252,6 +256,8 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
 
 void gateway_close(struct gateway *g)
 {
+    metrics_close(&g->metrics);
+    monitor_free(g->monitor);
     web_free(g->web);
     public_queue_free(g->public_queue);
     issuer_close(&g->issuer);

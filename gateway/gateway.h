@@ -15,6 +15,7 @@
 #include "crypto/sha256.h"
 #include "gateway/http/web.h"
 #include "gateway/issuer.h"
+#include "gateway/metrics.h"
 #include "gateway/network.h"
 #include "gateway/node_trust.h"
 #include "gateway/rate_limit.h"
@@ -44,6 +45,8 @@ struct gateway {
     struct issuer issuer;
     struct public_queue *public_queue; /* NULL: there are no public jobs */
     size_t ahead_bytes;                /* of all watches */
+    struct monitor *monitor;           /* NULL until it runs */
+    struct metrics metrics;
     struct loop_timer sweep, refresh;
     struct loop_signal *signals[3];
     bool draining;

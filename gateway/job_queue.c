@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include <jansson.h>
+
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -162,6 +164,19 @@ static void note_security(const struct call *c, const struct job *job)
     }
 }
 
+/* The caller sees only that sign-up fails, and cannot repair the registrar. */
+static void log_failed_key_job(struct gateway *g, const struct job_queue_task *t)
+{
+    json_t *answer = json_loadb((const char *)t->answer.data, t->answer.size, 0, NULL);
+    const json_int_t code = json_integer_value(json_object_get(answer, "exit"));
+    if (code != 0) {
+        g->metrics.key_jobs_failed++;
+        log_warn("registrar: %s exited with %d; if this repeats, run `concordat doctor`",
+                 t->work.order.job->name, (int)code);
+    }
+    json_decref(answer);
+}
+
 static void tell(struct call *c, const struct job_queue_task *t)
 {
     if (t->forged) {
@@ -170,6 +185,9 @@ static void tell(struct call *c, const struct job_queue_task *t)
                         "body with the key that opened the session");
     } else if (!failed(t->outcome)) {
         note_security(c, t->work.order.job);
+        if (t->work.registrar != NULL) {
+            log_failed_key_job(c->gateway, t);
+        }
         response_work(c, buf_bytes(&t->answer));
     } else if (err_is(t->outcome, ERR_INVALID)) {
         response_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);

@@ -4,10 +4,13 @@
 
 #include "base/version.h"
 #include "crypto/secret.h"
+#include "gateway/credentials.h"
+#include "gateway/doctor.h"
 #include "gateway/gateway.h"
+#include "gateway/monitor.h"
 
 static const char HELP[] =
-    "usage: concordat-gateway --config FILE [--check]\n\n"
+    "usage: concordat-gateway --config FILE [--check | --diagnose]\n\n"
     "Serve a Concordat node's API over HTTP and JSON\n\n"
     "Each call is `POST /concordat.v1.SERVICE/METHOD` (Connect protocol). Watch is\n"
     "also available as server-sent events. `GET /openapi.json` describes the API, and\n"
@@ -23,6 +26,8 @@ static const char HELP[] =
     "  -c, --config FILE  configuration file (YAML)\n"
     "      --check        validate the configuration, certificates, keys and tokens\n"
     "                     without listening or contacting the node\n"
+    "      --diagnose     try the credentials at the node, and print the findings as\n"
+    "                     JSON for `concordat doctor`\n"
     "      --example-config\n"
     "                     print a configuration with all keys and their defaults\n"
     "  -h, --help         show this help\n"
@@ -32,6 +37,17 @@ static const char HELP[] =
     "  concordat-gateway --config gateway.yaml --check\n"
     "  concordat-gateway --config /etc/concordat-gateway/gateway.yaml\n\n"
     "exit codes: 0 clean shutdown, 1 cannot start, 2 usage error\n";
+
+/* A gateway with an expired credential still serves the others, so these are only warnings. */
+static void report_check(const struct gateway *g)
+{
+    struct credentials_check c = {g->settings, &g->network, json_array(), false, NULL};
+    credentials_check(&c);
+    printf("%s: %s\n", g->settings->path,
+           monitor_log_problems(c.findings, NULL) == 0 ? "everything is in order"
+                                                       : "it can start, but see the warnings");
+    json_decref(c.findings);
+}
 
 static int run(const char *path, bool check)
 {
@@ -45,14 +61,14 @@ static int run(const char *path, bool check)
         if (!failed(e) && !check) {
             log_info("concordat-gateway %s starts with %s", version_text(), path);
             e = gateway_run(&gateway, &why);
+        } else if (!failed(e)) {
+            report_check(&gateway);
         }
         gateway_close(&gateway);
     }
     settings_done(&settings);
     if (failed(e)) {
         log_error("%s", why.text);
-    } else if (check) {
-        printf("%s: everything is in order\n", path);
     }
     return failed(e) ? 1 : 0;
 }
@@ -60,12 +76,17 @@ static int run(const char *path, bool check)
 int main(int argc, char **argv)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},   {"check", no_argument, NULL, 'k'},
-        {"example-config", no_argument, NULL, 'e'}, {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},        {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'},
+        {"check", no_argument, NULL, 'k'},
+        {"example-config", no_argument, NULL, 'e'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"diagnose", no_argument, NULL, 'd'},
+        {NULL, 0, NULL, 0},
     };
     const char *path = NULL;
     bool check = false;
+    bool diagnose = false;
     for (int o; (o = getopt_long(argc, argv, "c:hV", options, NULL)) != -1;) {
         switch (o) {
         case 'c':
@@ -73,6 +94,9 @@ int main(int argc, char **argv)
             break;
         case 'k':
             check = true;
+            break;
+        case 'd':
+            diagnose = true;
             break;
         case 'e':
             settings_print_example(stdout);
@@ -96,5 +120,5 @@ int main(int argc, char **argv)
     signal(SIGHUP, SIG_IGN); /* until it serves */
     log_start();
     secret_start();
-    return run(path, check);
+    return diagnose ? doctor_print_findings(path) : run(path, check);
 }

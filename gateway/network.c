@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "base/require.h"
+#include "clients/core/profile.h"
 #include "crypto/keyfile.h"
 
 enum { PROFILE_BYTES_MAX = 256 << 10 };
@@ -132,4 +133,19 @@ void network_put_public(const struct network *n, json_t *more, struct buf *b)
     buf_printf(b, "%s\n", text);
     free(text);
     json_decref(all);
+}
+
+bool network_node_profile(const struct settings *s, const struct network *n, struct profile *ret)
+{
+    const char *id = json_string_value(json_object_get(n->profile, "ledger_id"));
+    *ret = (struct profile){0};
+    if (id == NULL || failed(hex_decode(bytes_text(id), ret->ledger_id, sizeof ret->ledger_id))) {
+        return false;
+    }
+    ret->path = s->profile;
+    ret->origin = json_string_value(json_object_get(n->profile, "origin"));
+    ret->nodes[ret->node_count++] =
+        (struct profile_node){.name = s->node, .address = s->node_address};
+    ret->cas[ret->ca_count++] = s->authority;
+    return true;
 }

@@ -23,6 +23,12 @@ err network_read(const struct settings *s, struct network *ret,
 
 void network_done(struct network *n);
 
+struct profile;
+
+/* The gateway's node for a client, without a credential; it has views of both arguments. False: the
+ * settings name no profile, so the ledger is unknown. */
+bool network_node_profile(const struct settings *s, const struct network *n, struct profile *ret);
+
 /* The Content-Security-Policy of the pages, with a NUL. */
 void network_put_policy(const struct network *n, struct buf *b);
 

@@ -4,9 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <jansson.h>
-
-#include "base/hex.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "clients/core/trust_refresh.h"
@@ -64,7 +61,6 @@ struct node_trust *node_trust_new(struct loop *loop, const struct settings *s,
 {
     struct node_trust *t = mem_new(1, sizeof *t);
     struct profile *p = &t->profile;
-    const char *id = json_string_value(json_object_get(n->profile, "ledger_id"));
     t->job = (struct pool_job){.run = learn_run, .done = learn_done};
     t->loop = loop;
     t->settings = s;
@@ -72,12 +68,7 @@ struct node_trust *node_trust_new(struct loop *loop, const struct settings *s,
     for (size_t i = 0; i < CA_CERTS_MAX; i++) {
         buf_init(&t->proved[i], CERT_BYTES_MAX);
     }
-    if (id != NULL && !failed(hex_decode(bytes_text(id), p->ledger_id, sizeof p->ledger_id))) {
-        p->path = s->profile;
-        p->origin = json_string_value(json_object_get(n->profile, "origin"));
-        p->nodes[p->node_count++] =
-            (struct profile_node){.name = s->node, .address = s->node_address};
-        p->cas[p->ca_count++] = s->authority;
+    if (network_node_profile(s, n, p)) {
         authorities_read(p->path, p->ledger_id, &t->known);
         take_known(t);
     }

@@ -95,6 +95,7 @@ static void respond(struct call *c, unsigned http, struct head *h, size_t size)
         add(h, "access-control-expose-headers", EXPOSED);
     }
     c->responded = true;
+    metrics_count_response(&c->gateway->metrics, http);
     web_respond(c->exchange, http, h->fields, h->count, size);
 }
 

@@ -26,6 +26,9 @@ static const struct config_key KEYS[] = {
     {AT(listen), ADDRESS, false, 0, "127.0.0.1:7180",
      "host:port for HTTP/1.1 and HTTP/2. A non-loopback host requires `certificate` or "
      "`trusted_proxies`"},
+    {AT(metrics), TEXT, false, 0, "127.0.0.1:9465",
+     "host:port for Prometheus metrics. It is plain HTTP, so keep it private; if left out, "
+     "disabled"},
     {AT(certificate), PATH, false, 0, "gateway.crt",
      "certificate chain (PEM) for TLS 1.3; if left out, plain HTTP"},
     {AT(private_key), PATH, false, 0, "gateway.key",
@@ -248,6 +251,9 @@ err gateway_settings_load(const char *path, struct settings *ret, struct errtext
     if ((ret->certificate == NULL) != (ret->private_key == NULL)) {
         return err_fail(reterr, ERR_INVALID, "%s: give certificate and private_key, or neither",
                         path);
+    }
+    if (ret->metrics != NULL && failed(address_parse(ret->metrics, &(struct address){0}, reterr))) {
+        return err_wrapf(reterr, (err){ERR_INVALID}, "%s: metrics", path);
     }
     if (ret->certificate == NULL && ret->trusted_proxies.count == 0 && !is_loopback(ret->listen)) {
         return err_fail(reterr, ERR_INVALID,

@@ -27,6 +27,7 @@ struct settings {
     const char *path;
     const char *node_address, *institution, *node, *authority;
     const char *listen;
+    const char *metrics;                   /* NULL: none */
     const char *certificate, *private_key; /* both NULL: plain */
     const char *origins[SETTINGS_LIST_MAX];
     size_t origin_count;

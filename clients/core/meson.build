@@ -4,7 +4,7 @@ client_lib = static_library(
   'client',
   files(
     'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'conditions.c',
-    'contract_fetch.c', 'cosigners.c',
+    'contract_fetch.c', 'cosigners.c', 'diagnosis.c',
     'home_node.c', 'json_bytes.c', 'login.c', 'node_table.c', 'profile.c', 'request.c',
     'session_ask.c', 'state_cache.c', 'trust.c', 'trust_refresh.c', 'changes.c', 'recovery_link.c',
     'row_fields.c', 'rows.c',

@@ -404,3 +404,38 @@ groups:
         annotations:
           summary: "Nearly all connection slots of {{ $labels.instance }} are in use"
           remedy: "raise `clients_max`, and the limit of open files (LimitNOFILE=)"
+      - alert: ConcordatGatewayDown
+        expr: "up{job='concordat-gateway'} == 0"
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The gateway {{ $labels.instance }} does not answer"
+          remedy: "start concordat-gateway there, then run `concordat doctor`"
+      - alert: ConcordatGatewayCredential
+        expr: "concordat_gateway_credential_problems > 0"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.setting }} of {{ $labels.instance }} fails, or expires within 30 days"
+          remedy: "`concordat doctor` names the file and the remedy"
+      - alert: ConcordatGatewayErrors
+        expr: "sum by (job, instance) (rate(concordat_gateway_responses_total{class='5xx'}[5m])) > 0.05 * sum by (job, instance) (rate(concordat_gateway_responses_total[5m]))"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Over 5% of the calls to {{ $labels.instance }} fail"
+          remedy: "run `concordat doctor` there"
+      - alert: ConcordatGatewayStreamsFull
+        expr: "concordat_gateway_streams > 0.9 * concordat_gateway_streams_max"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nearly all streams of {{ $labels.instance }} are in use"
+          remedy: "raise `streams_max`"
+      - alert: ConcordatGatewayBackupOld
+        expr: "time() - concordat_gateway_backup_time_seconds > 3600"
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The people lists and documents of {{ $labels.instance }} have no recent backup"
+          remedy: "see `journalctl -u concordat-directory-backup`"

@@ -68,6 +68,26 @@ METRIC_ALERTS = [
      "raise `clients_max`, and the limit of open files (LimitNOFILE=)"),
 ]
 
+GATEWAY_ALERTS = [
+    ("ConcordatGatewayDown", "critical", "1m", "up{job='concordat-gateway'} == 0",
+     "The gateway {{ $labels.instance }} does not answer",
+     "start concordat-gateway there, then run `concordat doctor`"),
+    ("ConcordatGatewayCredential", "warning", "0s", "concordat_gateway_credential_problems > 0",
+     "{{ $labels.setting }} of {{ $labels.instance }} fails, or expires within 30 days",
+     "`concordat doctor` names the file and the remedy"),
+    ("ConcordatGatewayErrors", "warning", "5m",
+     "sum by (job, instance) (rate(concordat_gateway_responses_total{class='5xx'}[5m])) > 0.05 * "
+     "sum by (job, instance) (rate(concordat_gateway_responses_total[5m]))",
+     "Over 5% of the calls to {{ $labels.instance }} fail", "run `concordat doctor` there"),
+    ("ConcordatGatewayStreamsFull", "warning", "5m",
+     "concordat_gateway_streams > 0.9 * concordat_gateway_streams_max",
+     "Nearly all streams of {{ $labels.instance }} are in use", "raise `streams_max`"),
+    ("ConcordatGatewayBackupOld", "warning", "15m",
+     "time() - concordat_gateway_backup_time_seconds > 3600",
+     "The people lists and documents of {{ $labels.instance }} have no recent backup",
+     "see `journalctl -u concordat-directory-backup`"),
+]
+
 
 def alarms() -> list[tuple[str, str, str]]:
     """The rows of the list; what shares a name is one."""
@@ -131,7 +151,7 @@ def rules() -> str:
             "groups:\n  - name: concordat-alarms\n    rules:\n")
     text += "".join(alarm_rule(*row) for row in alarms())
     text += "  - name: concordat-figures\n    rules:\n"
-    return text + "".join(rule(*row) for row in METRIC_ALERTS)
+    return text + "".join(rule(*row) for row in METRIC_ALERTS + GATEWAY_ALERTS)
 
 
 def main() -> int:

@@ -11,3 +11,6 @@ scrape_configs:
   - job_name: concordat # the alerts and the dashboard go by this name
     static_configs:
       - targets: ["127.0.0.1:9464"]
+  - job_name: concordat-gateway # remove it if this machine has no gateway
+    static_configs:
+      - targets: ["127.0.0.1:9465"]

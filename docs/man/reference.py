@@ -26,6 +26,9 @@ LABELS = {
     "concordat_authority_": "{institution}",
     "concordat_build_info": "{version}",
     "concordat_capacity_": "{resource}",
+    "concordat_gateway_build_info": "{version}",
+    "concordat_gateway_credential_": "{setting}",
+    "concordat_gateway_responses_total": "{class}",
     "concordat_node_info": "{origin,ledger,institution,node}",
     "concordat_peer_": "{institution,node}",
     "concordat_refusals_total": "{reason}",
@@ -198,6 +201,10 @@ def metrics() -> list[str]:
     def labels(name: str) -> str:
         return next((text for prefix, text in LABELS.items() if name.startswith(prefix)), "")
 
+    def listing(path: str) -> str:
+        return table(["Metric", "Type", "Description"], [
+            (f"`{name}{labels(name)}`", kind, meaning) for name, kind, meaning in tables.metrics(path)])
+
     return [
         "# Metrics", prose("""
         With `metrics` [configured](configuration.md), a node serves `GET /metrics` in the
@@ -205,8 +212,9 @@ def metrics() -> list[str]:
         stable across releases, and label cardinality does not grow with use. Durations are in
         seconds and timestamps in Unix time. Each [alarm](alarms.md) always has a series with an
         empty `node` label, which is 0 while the alarm is not raised."""),
-        table(["Metric", "Type", "Description"], [(f"`{name}{labels(name)}`", kind, meaning)
-                                                  for name, kind, meaning in tables.metrics()])]
+        listing(tables.METRICS), "## Gateway",
+        "A gateway has its own `metrics` setting. No metric names a caller.",
+        listing(tables.GATEWAY_METRICS)]
 
 
 def errors() -> list[str]:

@@ -8,6 +8,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 ALARMS = "server/monitor/alarm_list.h"
 METRICS = "server/monitor/metrics.c"
+GATEWAY_METRICS = "gateway/metrics.c"
 REASONS = "proto/reason.h"
 REASON_TEXTS = "proto/concordat/v1/ledger.proto"
 LIMITS = "base/limits.h"
@@ -44,9 +45,9 @@ def expiry_steps() -> list[tuple[int, str]]:
             for days, severity in macro_rows(ALARMS, "EXPIRY_STEPS", r"(\d+)", r"(\w+)")]
 
 
-def metrics() -> list[tuple[str, str, str]]:
+def metrics(path: str = METRICS) -> list[tuple[str, str, str]]:
     """Name, type and help text, sorted by name."""
-    text = source(METRICS)
+    text = source(path)
     name = r'"((?:concordat|process)_\w+)"'
     found = {metric: (kind, meaning) for kind, metric, meaning in
              re.findall(rf"\b(gauge|counter)\(v,\s*{name},\s*{STRING}", text)}
@@ -54,7 +55,7 @@ def metrics() -> list[tuple[str, str, str]]:
         metric = match[1] or re.findall(rf"{match[2]}\[\] = {name}", text[:match.start()])[-1]
         found[metric] = (match[3], match[4])
     if missing := set(re.findall(name, text)) - set(found):
-        raise SystemExit(f"{METRICS}: no type and help text found for {sorted(missing)}")
+        raise SystemExit(f"{path}: no type and help text found for {sorted(missing)}")
     return [(metric, *found[metric]) for metric in sorted(found)]
 
 

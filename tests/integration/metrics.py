@@ -56,7 +56,7 @@ def address_of(bench, name):
 class Prometheus:
     """A real one on loopback, with the rules that are delivered."""
 
-    def __init__(self, bench, seconds=1):
+    def __init__(self, bench, seconds=1, gateways=()):
         self.folder = os.path.join(bench.folder, "prometheus")
         os.makedirs(self.folder)
         self.address = f"127.0.0.1:{harness.lab_module.free_ports(1, 0)[0]}"
@@ -68,6 +68,8 @@ rule_files: [{json.dumps(RULES)}]
 scrape_configs:
   - job_name: concordat
     static_configs: [{{targets: {targets}}}]
+  - job_name: concordat-gateway
+    static_configs: [{{targets: {json.dumps(list(gateways))}}}]
 """)
         with open(os.path.join(self.folder, "log.txt"), "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(
@@ -321,12 +323,19 @@ def main(bench, args):
     if args.cost:
         cost(bench)
         return
-    bench.up(3, options=["--metrics"])
-    prometheus = Prometheus(bench)
+    gateway = f"127.0.0.1:{harness.lab_module.free_ports(1, 0)[0]}"
+    bench.up(3, options=["--metrics", "--gateways", "--no-pages"])
+    bench.kill("ville/gateway")
+    with open(bench.lab.path("ville", "gateway", "gateway.yaml"), "a", encoding="utf-8") as f:
+        f.write(f"metrics: {gateway}\n")
+    bench.start("ville/gateway")
+    prometheus = Prometheus(bench, gateways=[gateway])
     try:
         work(bench)
         text_is_good(bench)
         dashboard_has_data(bench, prometheus)
+        done = tool("check", "metrics", given=get(gateway))
+        check(done.returncode == 0, f"promtool takes the gateway's metrics {done.stderr.strip()}")
         groups = prometheus.ask("rules")["groups"]
         bad = [r["name"] for g in groups for r in g["rules"] if r["health"] != "ok"]
         check(len(groups) == 2 and not bad, f"every alert can be computed {bad}")

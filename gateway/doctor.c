@@ -1,0 +1,72 @@
+#include "gateway/doctor.h"
+
+#include "gateway/credentials.h"
+#include "gateway/gateway.h"
+
+static void list_protections(const struct settings *s, json_t *findings)
+{
+    const struct diagnosis d = {findings, "gateway"};
+    const struct {
+        bool on;
+        const char *effect, *remedy;
+    } protections[] = {
+        {s->signed_changes, "a session alone can change keys and people lists",
+         "set `signed_changes: true`"},
+        {s->sign_out_s > 0, "nobody is signed out for inactivity", "set `sign_out_s: 1800`"},
+        {s->require_passkey, "passkeys are optional", "for care data, set `require_passkey: true`"},
+        {s->security_log_per_s > 0, "there is no security log", "set `security_log_per_s: 20`"},
+        {s->metrics != NULL, "there are no metrics", "set `metrics: 127.0.0.1:9465`"},
+    };
+    for (size_t i = 0; i < sizeof protections / sizeof *protections; i++) {
+        if (!protections[i].on) {
+            diagnosis_add(d, DIAGNOSIS_OFF, protections[i].remedy, "%s", protections[i].effect);
+        }
+    }
+}
+
+static json_t *describe(const struct gateway *g)
+{
+    const struct settings *s = g->settings;
+    const json_t *own = json_array_get(g->network.shown, 0);
+    return json_pack("{ss sb sb sb sb ss* ss* sO* sO*}", "listen", s->listen, "tls",
+                     s->certificate != NULL, "trusts_proxy", s->trusted_proxies.count > 0, "pages",
+                     g->site != NULL, "registrar", s->registrar != NULL, "metrics", s->metrics,
+                     "directory", s->directory, "url", json_object_get(own, "gateway"), "ledger_id",
+                     json_object_get(g->network.profile, "ledger_id"));
+}
+
+static json_t *examine(struct settings *s, json_t *findings, struct errtext *reterr)
+{
+    const char *directory = s->directory;
+    struct gateway g;
+    json_t *report = NULL;
+    s->directory = NULL; /* or it would be created, by the wrong user */
+    const err e = gateway_open(&g, s, reterr);
+    s->directory = directory;
+    if (!failed(e)) {
+        credentials_check(&(struct credentials_check){s, &g.network, findings, true, NULL});
+        list_protections(s, findings);
+        report = describe(&g);
+    }
+    gateway_close(&g);
+    return report;
+}
+
+int doctor_print_findings(const char *config)
+{
+    const struct diagnosis d = {json_array(), "gateway"};
+    struct settings s;
+    struct errtext why;
+    json_t *report =
+        failed(gateway_settings_load(config, &s, &why)) ? NULL : examine(&s, d.findings, &why);
+    if (report == NULL) {
+        diagnosis_add(d, DIAGNOSIS_PROBLEM, "correct this before the gateway restarts", "%s",
+                      why.text);
+        report = json_object();
+    }
+    json_object_set_new(report, "findings", d.findings);
+    const int failure = json_dumpf(report, stdout, JSON_COMPACT);
+    json_decref(report);
+    settings_done(&s);
+    return failure == 0 && putchar('\n') != EOF ? 0 : 1;
+}
