@@ -12,6 +12,7 @@
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"
 #include "clients/core/client.h"
+#include "clients/core/diagnosis.h"
 
 enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA = 16 << 20 };
 #define STATUS_DEADLINE_NS (UINT64_C(4) * NS_PER_S)
@@ -307,6 +308,21 @@ err status_ask(const struct profile *p, const char *only, struct arena *a,
     return best == NULL ? e : err_ok();
 }
 
+/* Nodes raise alarms only for their own certificates. */
+static void warn_of_expiry(const struct profile *p)
+{
+    const struct diagnosis d = {json_array(), "profile"};
+    if (p->cert != NULL) {
+        (void)diagnosis_certificate(d, p->cert, DIAGNOSIS_RENEW);
+    }
+    const json_t *finding = json_array_get(d.findings, 0);
+    if (diagnosis_is(finding, DIAGNOSIS_PROBLEM) && json_object_get(finding, "expires") != NULL) {
+        complain(EXIT_DONE, "warning: %s; %s", diagnosis_text(finding, "text"),
+                 diagnosis_text(finding, "remedy"));
+    }
+    json_decref(d.findings);
+}
+
 static int run(const struct given *g)
 {
     struct errtext why;
@@ -319,6 +335,7 @@ static int run(const struct given *g)
     if (failed(e)) {
         return complain_err(e, &why);
     }
+    warn_of_expiry(&p);
     addresses_find(&p, only);
     for (size_t i = 0; i < p.node_count && !known; i++) {
         known = strcmp(p.nodes[i].name, only) == 0;

@@ -32,6 +32,7 @@ extern const struct command CERTIFY;
 extern const struct command RECEIPT_GET, RECEIPT_VERIFY, RECEIPT_SHOW, POLICY, STATEMENT_VERIFY;
 extern const struct command CONSISTENCY_GET, CONSISTENCY_VERIFY;
 extern const struct command BALANCE, ROWS, STATEMENT, TRIAL_BALANCE, OUTCOME, WATCH, STATUS;
+extern const struct command DOCTOR, CERTIFICATE_RENEW;
 extern const struct command BALANCES, LETTERS;
 extern const struct command AUDIT, EXPORT, UPGRADE_STATUS, UPGRADE_RAISE;
 extern const struct command RECOVER_PLAN, RECOVER_PROPOSE, RECOVER_SIGN, RECOVER_START;

@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "base/utf8.h"
+#include "cli/genesis/current_ca.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "net/address.h"
@@ -16,6 +17,11 @@
 static bool is_own(const struct found_files *f, struct bytes institution)
 {
     return bytes_equal(institution, bytes_text(f->own.institution));
+}
+
+static bool has_file(const struct found_files *f, const char *name, struct arena *a)
+{
+    return access(founder_path(&f->own, a, name), F_OK) == 0;
 }
 
 /* ---- gateway URLs ---- */
@@ -85,6 +91,38 @@ static err listen_at(const struct found_files *f, struct bytes address, struct a
     return err_ok();
 }
 
+/* Replaces the line of a key, or adds it. */
+static const char *with_setting(const char *text, const char *key, const char *value,
+                                struct arena *a)
+{
+    const char *lines = arena_printf(a, "\n%s", text);
+    const char *line = strstr(lines, arena_printf(a, "\n%s:", key));
+    if (line == NULL) {
+        return arena_printf(a, "%s\n%s: %s\n", text, key, value);
+    }
+    return arena_printf(a, "%.*s%s: %s%s", (int)(line - lines), text, key, value,
+                        strchrnul(line + 1, '\n'));
+}
+
+/* The operator's file, changed only by the options that she has given. */
+static err update_node(const struct found_files *f, const char *const values[3], struct arena *a,
+                       const char **ret, struct errtext *reterr)
+{
+    struct buf file;
+    buf_init(&file, KEYFILE_BYTES_MAX);
+    const err e = keyfile_read_public(founder_path(&f->own, a, "node/node.yaml"), &file, reterr);
+    *ret = arena_text(a, buf_bytes(&file));
+    buf_done(&file);
+    if (f->data != NULL) {
+        *ret = with_setting(*ret, "data", values[0], a);
+    }
+    if (f->listen != NULL) {
+        *ret = with_setting(*ret, "listen_client", arena_printf(a, "\"%s\"", values[1]), a);
+        *ret = with_setting(*ret, "listen_peer", arena_printf(a, "\"%s\"", values[2]), a);
+    }
+    return e;
+}
+
 static err write_node(const struct found_files *f, struct arena *a, struct errtext *reterr)
 {
     const struct genesis *g = f->genesis->genesis;
@@ -119,13 +157,32 @@ static err write_node(const struct found_files *f, struct arena *a, struct errte
         "private_key: node.key\n"
         "head_key: head.key\n",
         f->own.origin, f->own.institution, arena_text(a, node->name), quoted, client, peer);
+    const err e = has_file(f, "node/node.yaml", a)
+                      ? update_node(f, (const char *[]){quoted, client, peer}, a, &text, reterr)
+                      : err_ok();
     free(quoted);
     json_decref(data);
+    TRY(e);
     return keyfile_write_public(founder_path(&f->own, a, "node/node.yaml"), bytes_text(text),
                                 reterr);
 }
 
 /* ---- the profile ---- */
+
+/* After a CA rotation, the institution's file has the CA of its node's certificate as well. */
+static err write_authority(const struct cert *founding, const struct cert *current,
+                           const char *path, struct errtext *reterr)
+{
+    struct buf pem;
+    buf_init(&pem, KEYFILE_BYTES_MAX);
+    cert_pem(founding, &pem);
+    if (current != NULL) {
+        cert_pem(current, &pem);
+    }
+    const err e = keyfile_write_public(path, buf_bytes(&pem), reterr);
+    buf_done(&pem);
+    return e;
+}
 
 /* The CAs of all, so that people can ask any node. `folder` is that of the profile, and each path
  * in it begins with `prefix`. */
@@ -140,8 +197,9 @@ static err write_authorities(const struct found_files *f, const char *folder, co
             const char *name =
                 arena_printf(a, k == 0 ? "%s.crt" : "%s-%u.crt", arena_text(a, in->name), k + 1);
             TRY(cert_from_der(in->ca_certs[k], &cert, reterr));
-            err e = cert_write(
-                cert, arena_printf(a, "%s/%s/%s%s", f->own.dir, folder, prefix, name), reterr);
+            const char *path = arena_printf(a, "%s/%s/%s%s", f->own.dir, folder, prefix, name);
+            err e = write_authority(cert, k == 0 && is_own(f, in->name) ? f->rotated_ca : NULL,
+                                    path, reterr);
             cert_free(cert);
             TRY(e);
             json_array_append_new(paths, json_sprintf("%s%s", prefix, name));
@@ -231,6 +289,7 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
         "# remove trusted_proxies, and add certificate and private_key.\n"
         "listen: 127.0.0.1:7180\n"
         "trusted_proxies: [127.0.0.1]\n"
+        "# metrics: 127.0.0.1:9465\n"
         "# Your institution in the web UI. Fill in and uncomment what applies.\n"
         "# institution_name: NAME\n"
         "# institution_logo: logo.svg\n"
@@ -247,14 +306,11 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
         e = write_json(founder_path(&f->own, a, "gateway/profile.json"), profile, a, reterr);
     }
     json_decref(profile);
-    TRY(e);
+    if (failed(e) || has_file(f, "gateway/gateway.yaml", a)) {
+        return e;
+    }
     return keyfile_write_public(founder_path(&f->own, a, "gateway/gateway.yaml"), bytes_text(text),
                                 reterr);
-}
-
-static bool has_file(const struct found_files *f, const char *name, struct arena *a)
-{
-    return access(founder_path(&f->own, a, name), F_OK) == 0;
 }
 
 const char *found_files_officer(const struct found_files *files, struct arena *a)
@@ -310,8 +366,25 @@ static err write_profile(const struct found_files *f, struct arena *a, struct er
     return e;
 }
 
+static err read_rotated_ca(const struct found_files *f, struct arena *a, struct cert **ret,
+                           struct errtext *reterr)
+{
+    const char *dir = NULL;
+    if (!has_file(f, "node/node.crt", a)) {
+        return err_ok();
+    }
+    TRY(current_ca_find(f->own.dir, a, &dir, reterr));
+    return strcmp(dir, founder_path(&f->own, a, "institution")) == 0
+               ? err_ok()
+               : cert_read(arena_printf(a, "%s/ca.crt", dir), ret, reterr);
+}
+
 err found_files_write(const struct found_files *files, struct arena *a, struct errtext *reterr)
 {
-    TRY(write_node(files, a, reterr));
-    return write_profile(files, a, reterr);
+    struct found_files f = *files;
+    err e = read_rotated_ca(files, a, &f.rotated_ca, reterr);
+    e = failed(e) ? e : write_node(&f, a, reterr);
+    e = failed(e) ? e : write_profile(&f, a, reterr);
+    cert_free(f.rotated_ca);
+    return e;
 }

@@ -189,6 +189,13 @@ def configuration(mail: Mail) -> None:
     for key, wrong in ("ca_file", untrusting), ("username", relay | {"username": "other"}):
         said = mail.run("--test", "you@ville.example", code=1, relay=wrong)
         check(f"relay.{key}" in said and not mail.relay.take(), said.strip())
+    for settings, level in (relay, "ok"), (relay | {"username": "other"}, "problem"):
+        config = mail.command(relay=settings)[-1]
+        path = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
+        done = subprocess.run([f"{mail.story.build}/cli/concordat", "doctor", "--mail-config", config,
+                               "--json"], env=mail.environment | {"PATH": path}, capture_output=True)
+        [finding] = [f for f in json.loads(done.stdout)["findings"] if f["part"] == "mail"]
+        check(finding["level"] == level and not mail.relay.take(), f"doctor: {finding['text']}")
     said = mail.run("--post", code=2, relay={"host": "relay.invalid", "tls": "none"})
     check("tls: none would send" in said, "plain SMTP is only for the loopback interface")
     mail.run("--test", "you@ville.example", name='É", <x@y.example>\nBcc: =?utf-8?q?=0AX:_1?=')

@@ -92,6 +92,7 @@ foreach name, call : {
   'directory_signed': [files('directory_signed.py'), []],
   'directory_backup': [files('directory_backup.py'), []],
   'mail_service': [files('mail_service.py'), []],
+  'doctor': [files('doctor.py'), []],
   'decades': [files('decades.py'), []],
   'decide': [files('decide.py'), []],
   'demo': [files('demo.py'), []],

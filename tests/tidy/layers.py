@@ -35,7 +35,7 @@ SUBFOLDERS = {
     "apps/common": [".", "people", "archive", "directory", "lists", "bank", "letters"],
     "apps/ballot": ["format", "election", "."],
     "apps/energy": ["meter", "bill", "invoice", "import", "billing", "books", "."],
-    "cli": ["genesis", "recovery", "authoring", "commands", "."],
+    "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

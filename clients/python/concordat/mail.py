@@ -17,7 +17,7 @@ from .mail_config import AN_ADDRESS, Config, is_address, read_config
 from .mail_directory import Contract
 from .mail_outbox import Outbox
 from .mail_service import Service, log
-from .mail_smtp import Letter, RelayDown, Undeliverable, send
+from .mail_smtp import Letter, RelayDown, Undeliverable, connection, send
 from .mail_sources import Tasks, table_of, tasks_of
 
 SUMMARY = "Send invoices, warnings and notices of tasks through an SMTP relay"
@@ -44,6 +44,7 @@ def add_mail_command(commands: Any) -> None:
     add = parser.add_mutually_exclusive_group().add_argument
     add("--check", action="store_true", help="show what each contract would send, and exit")
     add("--test", metavar="ADDRESS", help="send a test message, and exit")
+    add("--connect", action="store_true", help="sign in to the relay, send nothing, and exit")
     add("--once", action="store_true", help="send what is due, and exit")
     add("--post", action="store_true", help="list what must go by post, as CSV")
     add("--posted", metavar="ID", nargs="+", help="take items off that list; `all` for all")
@@ -64,6 +65,14 @@ def send_test(config: Config, address: str) -> None:
         raise ConcordatError(f"--test: {error}", "check the address, and that the relay lets this "
                              "machine or relay.username send to it") from None
     print(f"{config.relay.host} accepted a message for {address}")
+
+
+def try_relay(config: Config) -> None:
+    try:
+        with connection(config):
+            print(f"{config.relay.host} accepts the connection")
+    except RelayDown as error:
+        raise ConcordatError(str(error), "no mail can be sent") from None
 
 
 def check_contract(ledger: Ledger, config: Config, name: str) -> None:
@@ -153,6 +162,8 @@ def run_mail(args: argparse.Namespace) -> None:
     try:
         if args.test is not None:
             send_test(config, args.test)
+        elif args.connect:
+            try_relay(config)
         elif args.post:
             list_post(open_outbox(config), args.json)
         elif args.posted or args.retry:

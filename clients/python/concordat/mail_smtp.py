@@ -5,6 +5,7 @@ import email.utils
 import re
 import smtplib
 import ssl
+from collections.abc import Iterator
 from dataclasses import dataclass
 from email.headerregistry import Address
 from email.message import EmailMessage
@@ -93,10 +94,6 @@ def refusal(code: int, reply: bytes | str) -> Exception:
 
 
 def transmit(smtp: smtplib.SMTP, config: Config, letter: Letter) -> None:
-    if config.relay.tls == "starttls":
-        smtp.starttls(context=config.relay.context)
-    if config.relay.username:
-        smtp.login(config.relay.username, config.relay.password)
     try:
         smtp.sendmail(config.sender, [letter.address], compose(config, letter))
     except smtplib.SMTPRecipientsRefused as error:
@@ -105,19 +102,29 @@ def transmit(smtp: smtplib.SMTP, config: Config, letter: Letter) -> None:
         if isinstance(error, smtplib.SMTPSenderRefused) and error.smtp_code != TOO_LARGE:
             raise
         raise refusal(error.smtp_code, error.smtp_error) from None
-    with contextlib.suppress(OSError):  # the message is already accepted
-        smtp.quit()
 
 
-def send(config: Config, letter: Letter) -> None:
-    """Each message has its own connection, so one refusal cannot affect the next message."""
+@contextlib.contextmanager
+def connection(config: Config) -> Iterator[smtplib.SMTP]:
     relay, domain = config.relay, config.sender.partition("@")[2]
     try:
         smtp = (smtplib.SMTP_SSL(relay.host, relay.port, domain, timeout=TIMEOUT_S,
                                  context=relay.context) if relay.tls == "implicit"
                 else smtplib.SMTP(relay.host, relay.port, domain, TIMEOUT_S))
         with contextlib.closing(smtp):
-            transmit(smtp, config, letter)
+            if relay.tls == "starttls":
+                smtp.starttls(context=relay.context)
+            if relay.username:
+                smtp.login(relay.username, relay.password)
+            yield smtp
+            with contextlib.suppress(OSError):  # any message is already accepted
+                smtp.quit()
     except OSError as error:
         text = f"relay {relay.host}:{relay.port}: {cause(error)}; {remedy(error)}"
         raise RelayDown(text) from None
+
+
+def send(config: Config, letter: Letter) -> None:
+    """Each message has its own connection, so one refusal cannot affect the next message."""
+    with connection(config) as smtp:
+        transmit(smtp, config, letter)

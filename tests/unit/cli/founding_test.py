@@ -316,7 +316,31 @@ def found(folder, secret):
         profile = json.load(f)
     check(profile["nodes"][0]["name"] == "ville" and "office" in profile["parties"], "a profile")
     gateway_urls(f"{folder}/ville", [*finish, "../social/social.sig"])
+    finished_again(f"{folder}/ville", [*finish, "../social/social.sig"])
     exchanged(folder, files, join)
+
+
+def finished_again(home, finish):
+    """Years later, with the operator's edits and another CA."""
+    def read(name):
+        with open(f"{home}/founding/{name}", encoding="utf-8") as f:
+            return f.read()
+
+    for name in ("node/node.yaml", "gateway/gateway.yaml"):
+        with open(f"{home}/founding/{name}", "a", encoding="utf-8") as f:
+            f.write("log_level: warn\n")
+    node, gateway = read("node/node.yaml"), read("gateway/gateway.yaml")
+    run("keygen", "authority", "--institution-dir=founding/institution", "--dir=ca-2", cwd=home)
+    run("certificate", "renew", "--institution-dir=ca-2", cwd=home)
+    finish = [*finish, "--gateway", "https://ville.example"]
+    check("copy the current one" in run(*finish, cwd=home, code=2), "a missing CA is named")
+    os.rename(f"{home}/ca-2", f"{home}/founding/ca-2")
+    run(*finish, cwd=home)
+    check(read("ca-2/ca.crt") in read("gateway/ville.crt"), "the gateway gets the current CA")
+    check((read("node/node.yaml"), read("gateway/gateway.yaml")) == (node, gateway), "edits stay")
+    run(*finish, "--data=/srv/ledger", cwd=home)
+    changed = set(read("node/node.yaml").splitlines()) - set(node.splitlines())
+    check(changed == {'data: "/srv/ledger"'}, "an option changes only its own line")
 
 
 def gateway_urls(home, finish):

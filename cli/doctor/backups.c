@@ -1,0 +1,162 @@
+/* The ledger's backups, and the gateway's directory with its lists, archive and backup. */
+#include <dirent.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "apps/common/directory/backup_age.h"
+#include "backup/catalog.h"
+#include "cli/doctor/tool.h"
+
+enum { HOUR_S = 3600, BACKUP_HOURS_MAX = 72 };
+
+#define SEE_BACKUP_LOG "see `journalctl -u concordat-backup`, then start that service"
+
+static void report_backup(struct doctor *d, const struct backup *b)
+{
+    const struct diagnosis backups = doctor_part(d, "backups");
+    const long long hours = ((int64_t)time(NULL) - (int64_t)(b->current_ns / NS_PER_S)) / HOUR_S;
+    struct backup_check check;
+    backup_check_read(b->dir, &check);
+    if (hours >= BACKUP_HOURS_MAX) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_BACKUP_LOG,
+                      "the newest backup, %s, is %lld days old", b->dir, hours / 24);
+    } else if (!check.proved) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_BACKUP_LOG, "%s is not verified%s%s", b->dir,
+                      check.is ? ": " : "", check.is ? check.why : "");
+    } else {
+        diagnosis_add(backups, DIAGNOSIS_OK, NULL, "%s is verified, and %lld hours old", b->dir,
+                      hours);
+    }
+    if (b->key_id[0] == '\0') {
+        diagnosis_add(backups, DIAGNOSIS_OFF,
+                      "set BACKUP_KEY with `systemctl edit concordat-backup`",
+                      "backups are not encrypted");
+    }
+}
+
+static bool share_file_system(const char *a, const char *b)
+{
+    struct stat first;
+    struct stat second;
+    return stat(a, &first) == 0 && stat(b, &second) == 0 && first.st_dev == second.st_dev;
+}
+
+void doctor_check_backups(struct doctor *d, const struct config *c)
+{
+    const struct diagnosis backups = doctor_part(d, "backups");
+    char newest[BACKUP_PATH_MAX];
+    struct errtext why;
+    struct backup b;
+    if (c->backups == NULL) {
+        diagnosis_add(backups, DIAGNOSIS_OFF, "set `backups` to their directory in node.yaml",
+                      "nothing monitors the ledger's backups");
+        return;
+    }
+    if (failed(backups_newest(c->backups, newest, &why))) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_BACKUP_LOG, "%s", why.text);
+        return;
+    }
+    if (failed(backup_read(newest, &b, &why))) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_BACKUP_LOG, "%s", why.text);
+    } else {
+        report_backup(d, &b);
+    }
+    backup_done(&b);
+    if (share_file_system(c->backups, c->data)) {
+        diagnosis_add(backups, DIAGNOSIS_OFF, "move them, or copy them to another machine",
+                      "backups are on the disk of the node's data");
+    }
+}
+
+/* ---- the directory ---- */
+
+static void report_lists(struct doctor *d, const char *contract, const json_t *lists)
+{
+    const struct diagnosis part = doctor_part(d, "lists");
+    for (size_t i = 0; i < json_array_size(lists); i++) {
+        const json_t *list = json_array_get(lists, i);
+        const json_t *problems = json_object_get(list, "problems");
+        const char *owner = diagnosis_text(list, "owner");
+        if (json_array_size(problems) == 0) {
+            diagnosis_add(part, DIAGNOSIS_OK, NULL, "%s: the list and archive of %s are intact",
+                          contract, owner);
+        } else {
+            diagnosis_add(part, DIAGNOSIS_PROBLEM,
+                          "`concordat directory verify` lists all; restore the directory's backup",
+                          "%s, %s: %s", contract, owner,
+                          diagnosis_text(json_array_get(problems, 0), "text"));
+        }
+    }
+}
+
+/* Verifying repairs indexes, so only the directory's owner may do it. */
+static void verify_contract(struct doctor *d, const char *directory, const char *contract)
+{
+    const char *remedy = arena_printf(
+        &d->arena,
+        "as the gateway's user, with the list owner's profile, run `concordat doctor` or "
+        "`concordat directory verify %s --directory %s`",
+        contract, directory);
+    struct stat facts;
+    if (d->level == 0 || stat(directory, &facts) != 0 || facts.st_uid != geteuid()) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, remedy,
+                      "%s: lists and archive were not verified", contract);
+        return;
+    }
+    const struct tool_result r = doctor_run(
+        d,
+        (const char *[]){"/proc/self/exe", "directory", "verify", contract, "--directory",
+                         directory, "--profile", d->profile, "--json", NULL},
+        0);
+    json_t *report = json_loads(r.output, 0, NULL);
+    if (json_object_get(report, "lists") == NULL) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, remedy, "%s: %s", contract,
+                      r.error);
+    }
+    report_lists(d, contract, json_object_get(report, "lists"));
+    json_decref(report);
+}
+
+static void report_directory_backup(struct doctor *d, const char *folder_path)
+{
+    const struct diagnosis backups = doctor_part(d, "backups");
+    struct folder folder = {.path = ""};
+    snprintf(folder.path, sizeof folder.path, "%s", folder_path);
+    const struct backup_age age = backup_age_read(&folder);
+    if (!age.configured) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "set up concordat-directory-backup.timer",
+                      "people lists and issued documents are in no backup");
+    } else if (age.overdue) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "see `journalctl -u concordat-directory-backup`",
+                      "the backup of people lists and issued documents is overdue");
+    } else {
+        diagnosis_add(backups, DIAGNOSIS_OK, NULL, "the directory's backup is %lld minutes old",
+                      (long long)age.seconds / 60);
+    }
+}
+
+static int is_contract_folder(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.' && strcmp(entry->d_name, "lost+found") != 0;
+}
+
+void doctor_check_directory(struct doctor *d, const char *directory)
+{
+    struct dirent **entries = NULL;
+    const int count = scandir(directory, &entries, is_contract_folder, alphasort);
+    if (count < 0) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_PROBLEM,
+                      "run the doctor as root; if the folder is lost, restore its backup",
+                      "%s cannot be read", directory);
+    } else if (count > 0) {
+        report_directory_backup(d, arena_printf(&d->arena, "%s/%s", directory, entries[0]->d_name));
+    }
+    for (int i = 0; i < count; i++) {
+        verify_contract(d, directory, entries[i]->d_name);
+        free(entries[i]);
+    }
+    free((void *)entries);
+}

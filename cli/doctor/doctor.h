@@ -1,0 +1,34 @@
+/* The checks of `concordat doctor`. Each tries one part of an installation, and adds findings
+ * (clients/core/diagnosis.h). A part that depends on a broken one is left out. */
+#ifndef CLI_DOCTOR_DOCTOR_H
+#define CLI_DOCTOR_DOCTOR_H
+
+#include "clients/core/diagnosis.h"
+#include "server/config/config.h"
+
+struct doctor {
+    json_t *findings;
+    struct arena arena;
+    const char *profile; /* the file with which the ledger was asked; NULL: none */
+    uint32_t level;      /* the ledger's feature level; 0: no node has answered */
+};
+
+static inline struct diagnosis doctor_part(const struct doctor *d, const char *part)
+{
+    return (struct diagnosis){d->findings, part};
+}
+
+/* The profile's credential, each node, the alarms and this machine's clock. */
+void doctor_check_ledger(struct doctor *d, const struct profile *p);
+
+/* This machine's node, with its backups. */
+void doctor_check_node(struct doctor *d, const char *config);
+void doctor_check_backups(struct doctor *d, const struct config *c);
+
+/* This machine's gateway, with its proxy, sign-up and directory. */
+void doctor_check_gateway(struct doctor *d, const char *config);
+void doctor_check_directory(struct doctor *d, const char *directory);
+
+void doctor_check_mail(struct doctor *d, const char *config);
+
+#endif

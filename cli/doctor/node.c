@@ -1,0 +1,69 @@
+/* The node and the mail service, which check their own configuration. */
+#include <string.h>
+
+#include "cli/doctor/tool.h"
+
+static void list_protections(struct doctor *d, const struct config *c)
+{
+    const struct diagnosis node = doctor_part(d, "node");
+    if (c->person_quota_mib == 0) {
+        diagnosis_add(node, DIAGNOSIS_OFF, "set `person_quota_mib: 8` on all nodes",
+                      "one person can write without limit");
+    }
+    if (c->security_log_per_s == 0) {
+        diagnosis_add(node, DIAGNOSIS_OFF, "set `security_log_per_s: 20`",
+                      "there is no security log");
+    }
+    if (c->metrics == NULL) {
+        diagnosis_add(node, DIAGNOSIS_OFF, "set `metrics: 127.0.0.1:9464`", "there are no metrics");
+    }
+}
+
+void doctor_check_node(struct doctor *d, const char *config)
+{
+    static const char REMEDY[] = "correct this before the node restarts";
+    const struct diagnosis node = doctor_part(d, "node");
+    struct config c;
+    struct errtext why;
+    if (failed(config_load(config, &c, &why))) {
+        diagnosis_add(node, DIAGNOSIS_PROBLEM, REMEDY, "%s", why.text);
+        return;
+    }
+    const struct tool_result r =
+        doctor_run(d, (const char *[]){"concordatd", "--config", config, "--check", NULL}, 0);
+    if (r.exit == 0) {
+        diagnosis_add(node, DIAGNOSIS_OK, NULL, "%s and its keys are valid", config);
+    } else if (r.exit < 0) {
+        diagnosis_add(node, DIAGNOSIS_SKIPPED, "install concordat-node", "%s", r.error);
+    } else {
+        const char *level = strstr(r.error, " ERROR "); /* it is a line of the node's log */
+        diagnosis_add(node, DIAGNOSIS_PROBLEM, REMEDY, "%s",
+                      level == NULL ? r.error : level + strlen(" ERROR "));
+    }
+    (void)diagnosis_certificate(node, c.certificate, DIAGNOSIS_RENEW);
+    if (c.metrics != NULL) {
+        doctor_check_metrics(d, "node", c.metrics);
+    }
+    list_protections(d, &c);
+    doctor_check_backups(d, &c);
+    config_done(&c);
+}
+
+void doctor_check_mail(struct doctor *d, const char *config)
+{
+    static const char *const CHECKS[] = {"--connect", "--check"};
+    const struct diagnosis mail = doctor_part(d, "mail");
+    for (size_t i = 0; i < sizeof CHECKS / sizeof *CHECKS; i++) {
+        /* -P: never a package in the working directory. */
+        const struct tool_result r = doctor_run(
+            d,
+            (const char *[]){"python3", "-P", "-m", "concordat", "mail", config, CHECKS[i], NULL},
+            0);
+        if (r.exit != 0) {
+            diagnosis_add(mail, DIAGNOSIS_PROBLEM, "correct this, and restart concordat-mail", "%s",
+                          r.error);
+            return;
+        }
+    }
+    diagnosis_add(mail, DIAGNOSIS_OK, NULL, "the relay and the ledger accept the mail service");
+}
