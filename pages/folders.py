@@ -17,7 +17,8 @@ def main() -> None:
     try:
         graphlib.TopologicalSorter(imports).prepare()
     except graphlib.CycleError as error:
-        steps = [f"  {imports[user][used]} imports {used}/" for used, user in pairwise(error.args[1])]
+        steps = [f"  {imports[user][used]} imports {used}/"
+                 for used, user in pairwise(error.args[1])]
         sys.exit("\n".join(["folders form a cycle; move what both need into a lower one:", *steps]))
 
 

@@ -62,8 +62,8 @@ bool diagnosis_certificate(struct diagnosis d, const char *path, const char *rem
     } else if (now > facts.not_after_s) {
         finding = diagnosis_add(d, DIAGNOSIS_PROBLEM, remedy, "%s has expired", path);
     } else if (days <= DIAGNOSIS_EXPIRY_DAYS) {
-        finding = diagnosis_add(d, DIAGNOSIS_PROBLEM, remedy, "%s expires within %lld days", path,
-                                days);
+        finding =
+            diagnosis_add(d, DIAGNOSIS_PROBLEM, remedy, "%s expires within %lld days", path, days);
     } else {
         finding = diagnosis_add(d, DIAGNOSIS_OK, NULL, "%s is valid for %lld days", path, days);
     }

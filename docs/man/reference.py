@@ -203,7 +203,8 @@ def metrics() -> list[str]:
 
     def listing(path: str) -> str:
         return table(["Metric", "Type", "Description"], [
-            (f"`{name}{labels(name)}`", kind, meaning) for name, kind, meaning in tables.metrics(path)])
+            (f"`{name}{labels(name)}`", kind, meaning)
+            for name, kind, meaning in tables.metrics(path)])
 
     return [
         "# Metrics", prose("""

@@ -142,6 +142,8 @@ def disorder(town):
     check(log.count("malformed message on 'town/p0/up'") == len(bad) and "field at: missing" in log,
           "each malformed message is reported")
     check("not on time" in log and "not the gateway" in log, "so is each rejected one")
+    check("buses has no cursor" in log and "set mqtt.client_id" in log,
+          "a start without state says what a lost state would have missed")
     town.broker.publish(town.messages("p1", [1, 2, 3, 5, 6]))
     town.recorded("p1", 6)
     town.broker.publish(town.messages("p1", [4, 7, 8]))

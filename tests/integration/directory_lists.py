@@ -54,7 +54,8 @@ def replaced_by_operator(office: Office) -> None:
 
 def searched(office: Office) -> None:
     def found(reader: str, text: str) -> list[str]:
-        return sorted(office.json("directory", "names", SOLAR, "--search", text, by=reader)["names"])
+        reply = office.json("directory", "names", SOLAR, "--search", text, by=reader)
+        return sorted(reply["names"])
 
     for text in ("dachs rose", "ROSÉ", "ros, da", "Rose\u0301"):
         equal(found(OWN, text), ["roof"], f"the owner finds her by '{text}'")
@@ -73,8 +74,8 @@ def filtered(office: Office) -> None:
                                   profile=office.profiles[by])
         return [row["key"][0] for row in rows]
 
-    equal(meters("meter=home", "meter = bakery", "meter=nobody"), ["bakery", "home"], "any of three")
-    equal(meters("meter>bakery", "meter<roof", "since is not null"), ["home"], "all conditions hold")
+    equal(meters("meter=home", "meter = bakery", "meter=nobody"), ["bakery", "home"], "any value")
+    equal(meters("meter>bakery", "meter<roof", "since is not null"), ["home"], "all must hold")
     equal(meters("meter=bakery", by="home"), [], "a filter shows no hidden row")
     for condition, cause in (("meter==roof", "is no condition"), ("metre=roof", "metre"),
                              ("since>soon", "since")):

@@ -77,7 +77,8 @@ class Installation:
         found = [f for f in json.loads(done.stdout)["findings"] if f["level"] == "problem"]
         assert done.returncode == bool(found) and all(f["remedy"] for f in found), done
         # A busy machine's disk may really be slow.
-        return [f"{f['part']}: {f['text']}; {f['remedy']}" for f in found if "-slow" not in f["text"]]
+        return [f"{f['part']}: {f['text']}; {f['remedy']}" for f in found
+                if "-slow" not in f["text"]]
 
     def names(self, part, *words, before=()):
         found = self.problems(before)
@@ -113,8 +114,8 @@ class Installation:
 def healthy(it):
     report = json.loads(it.doctor("--json").stdout)["findings"]
     equal({f["part"] for f in report if f["level"] == "ok"},
-          {"profile", "peers", "ledger", "clock", "node", "backups", "registrar", "tokens", "gateway",
-           "proxy", "lists"}, "every part of a healthy installation is tried")
+          {"profile", "peers", "ledger", "clock", "node", "backups", "registrar", "tokens",
+           "gateway", "proxy", "lists"}, "every part of a healthy installation is tried")
     off = " ".join(f["remedy"] for f in report if f["level"] == "off")
     check("person_quota_mib" in off and "BACKUP_KEY" in off and "sign_out_s" in off,
           "protections that are off are listed with their settings")
@@ -142,8 +143,8 @@ def credentials(it):
     with it.keeping("signup/client.crt"):
         it.issue("signup", "--renew", days_ago=826)
         it.names("registrar", "has expired", "certificate renew")
-        done = subprocess.run([f"{it.bench.build}/gateway/concordat-gateway", "--config", it.gateway,
-                               "--check"], capture_output=True, text=True, check=True)
+        done = subprocess.run([f"{it.bench.build}/gateway/concordat-gateway", "--check",
+                               "--config", it.gateway], capture_output=True, text=True, check=True)
         check("in order" not in done.stdout and "has expired" in done.stderr, "--check warns too")
         os.kill(it.bench.lab.pid("ville/gateway"), signal.SIGHUP)
         wait_for(lambda: it.metric('concordat_gateway_credential_problems{setting="registrar"}'),

@@ -4,7 +4,6 @@ import base64
 import datetime
 import hashlib
 import json
-import re
 import os
 import re
 import time
@@ -24,7 +23,8 @@ def b64(data):
 
 def invite(town, party, expires):
     """The code's key, by docs/internals/web-ui.md."""
-    letter = town.bench.json("party", "invite", party, "--as", "ville.officer", "--expires", expires)
+    letter = town.bench.json("party", "invite", party, "--as", "ville.officer",
+                             "--expires", expires)
     text = f"concordat/code/v1\n{town.ledger_id}\n{party}\n{letter['code'].replace('-', '')[:26]}\n"
     town.settle()
     return Ed25519PrivateKey.from_private_bytes(hashlib.sha256(text.encode()).digest())
@@ -50,7 +50,8 @@ def change(town, party, key, /, **values):
     wire = body.SerializeToString()
     signature = key.sign(b"concordat/request/v1\n" + hashlib.sha256(wire).digest())
     return ledger_pb2.Envelope(body=wire, signatures=[
-        {"key_id": hashlib.sha256(public(key)).digest(), "signature": signature}]).SerializeToString()
+        {"key_id": hashlib.sha256(public(key)).digest(), "signature": signature}
+    ]).SerializeToString()
 
 
 def purposes(town, party):
@@ -78,7 +79,8 @@ def invitation(town):
                         town.bench.log("ville"))
     equal(logged, [("key_revoke", b64(public(code))[:8]), ("key_add", b64(public(phone))[:8])],
           "the security log names both keys")
-    for name, reader in ("she", mia), ("her institution", town.certified("ville", "ville", "client")):
+    institution = town.certified("ville", "ville", "client")
+    for name, reader in ("she", mia), ("her institution", institution):
         entries = reader.ask("Ledger/Watch", until_now=True, actions=["key_change"])
         equal(len(entries), 1, f"{name} reads the record, which has two effects")
 
@@ -88,7 +90,8 @@ def invitation(town):
     equal(mia.ask("Ledger/Submit", envelope=forged, wait=1), "UNKNOWN_KEY",
           "a session without her key adds none")
     by_file = change(town, "lea", town.key("lea"), key=public(thief), purpose="browser")
-    equal(mia.ask("Ledger/Submit", envelope=by_file, wait=1), "CHANGE_REFUSED", "nor does a key file")
+    equal(mia.ask("Ledger/Submit", envelope=by_file, wait=1), "CHANGE_REFUSED",
+          "nor does a key file")
     equal(purposes(town, "mia"), ["passkey"], "she has one key")
 
 
@@ -140,7 +143,8 @@ def jobs(town):
         def post(job, signed_for=None, signed_order=None):
             headers = {"concordat-session": own, "content-type": "application/json"}
             if signed_for:
-                digest = hashlib.sha256(json.dumps(signed_order or orders[job]).encode()).hexdigest()
+                signed = json.dumps(signed_order or orders[job])
+                digest = hashlib.sha256(signed.encode()).hexdigest()
                 text = f"concordat/job/v1\n{job}\n{signed_for}\n{digest}\n"
                 headers["concordat-signature"] = town.key("nurse").sign(text.encode()).hex()
             return gateway.ask("POST", f"/desk/{job}", headers, json.dumps(orders[job]).encode())

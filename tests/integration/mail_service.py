@@ -192,8 +192,8 @@ def configuration(mail: Mail) -> None:
     for settings, level in (relay, "ok"), (relay | {"username": "other"}, "problem"):
         config = mail.command(relay=settings)[-1]
         path = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
-        done = subprocess.run([f"{mail.story.build}/cli/concordat", "doctor", "--mail-config", config,
-                               "--json"], env=mail.environment | {"PATH": path}, capture_output=True)
+        command = [f"{mail.story.build}/cli/concordat", "doctor", "--mail-config", config, "--json"]
+        done = subprocess.run(command, env=mail.environment | {"PATH": path}, capture_output=True)
         [finding] = [f for f in json.loads(done.stdout)["findings"] if f["part"] == "mail"]
         check(finding["level"] == level and not mail.relay.take(), f"doctor: {finding['text']}")
     said = mail.run("--post", code=2, relay={"host": "relay.invalid", "tls": "none"})

@@ -120,7 +120,8 @@ def person(c, token):
     code, screen = typed(c, PIN, "looks", "--profile", c.folder / "lea/profile.json")
     equal((code, screen.count("PIN of")), (0, 1), "she types the PIN once for several signatures")
 
-    quirks = os.path.join(os.path.dirname(os.path.abspath(c.cli)), "../tests/faulty/pkcs11_quirks.so")
+    quirks = os.path.join(os.path.dirname(os.path.abspath(c.cli)),
+                          "../tests/faulty/pkcs11_quirks.so")
     token.write("lea/lea.key", f"{token.uri('card')}&module-path={quirks}\n")
     check("transfer" in c.run("contract", "list", profile="lea/profile.json"),
           "a token with a BIT STRING point, and whose user is logged in already, signs")

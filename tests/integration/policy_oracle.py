@@ -214,7 +214,8 @@ def write(d, c, draw, today):
         kind, _, name = event.name.partition("_")
         weight = 4 if re.search(rf"\b{name or kind}\b", c.policy) else 0.5
         weight *= {"remove": 0.1, "emit": 0.5}.get(kind, 3 if name in ("latest", "custody") else 1)
-        events += [event] * int(weight + draw.random())
+        # install_policy learns from the first records who reads an event's whole decision.
+        events += [event] * max(int(weight + draw.random()), event.name in c.events)
     draw.shuffle(events)
     for part, signer in ((events[5:], "writer"), (events[:5], draw.choice(PEOPLE))):
         body = d.body(signer, c.name, "")

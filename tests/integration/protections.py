@@ -75,9 +75,10 @@ def node_log(town):
               "ville.officer", "--node", "social")
     eva.start("Persons/Close")
     lines = security_lines(bench.log("social"))[before:]
-    keys = {name: open(bench.lab.path("mia.key.pub")).read().split("ed25519:")[1][:8]
-            if name == "mia" else base64.b64encode(Reader(town, "social").signed(name)["public_key"]).decode()[:8]
-            for name in ("eva", "tom", "mia")}
+    keys = {name: base64.b64encode(Reader(town, "social").signed(name)["public_key"]).decode()[:8]
+            for name in ("eva", "tom")}
+    with open(bench.lab.path("mia.key.pub"), encoding="utf-8") as f:
+        keys["mia"] = f.read().split("ed25519:")[1][:8]
     equal([re.sub(r"about=\d+", "about=POSITION", line) for line in lines], [
         f"sign-in who=eva key={keys['eva']}",
         f"sign-in-failed who=lea about=UNKNOWN_KEY key={keys['tom']}",

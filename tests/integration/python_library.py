@@ -154,8 +154,9 @@ def dates_and_rows(ledger):
     check(listed() == sorted(keys) and listed(descending=True) == sorted(keys)[::-1]
           and listed("a", from_=2) == keys[2:4] and listed(through=("a", 2)) == keys[1:3]
           and listed(from_=ODD, before="b") == keys[:1], "rows by pages, orders and ranges")
-    equal([listed(where=where) for where in ({"no": [1, 3], "raw": None}, {"label": "a", "no": {"<": 3}},
-                                             {"moment": {"present": True}, "due": due})],
+    filters = ({"no": [1, 3], "raw": None}, {"label": "a", "no": {"<": 3}},
+               {"moment": {"present": True}, "due": due})
+    equal([listed(where=where) for where in filters],
           [keys[3:], keys[1:3], keys[:1]], "rows by conditions")
     with raises(c.BadArgument, "where.number"):
         listed(where={"number": 1})

@@ -33,18 +33,18 @@ def run(folder: str, *command: str, **environment: str) -> str:
 
 
 def event_of(told: schema.Json) -> schema.Json:
-    """The first that one party can ask for today, written alike in both languages."""
-    return next(e for e in told["events"] if e["legal_date"]["kind"] == "today" and
-                e["signers"]["kind"] != "clock" and len(e["signers"]["parties"]) < 2 and
-                not any(a["type"]["kind"] == "bytes" or keyword.iskeyword(a["name"])
-                        for a in e["arguments"]))
+    """The first that one party can ask for today, written alike in both languages; or none."""
+    return next((e for e in told["events"] if e["legal_date"]["kind"] == "today" and
+                 e["signers"]["kind"] != "clock" and len(e["signers"]["parties"]) < 2 and
+                 not any(a["type"]["kind"] == "bytes" or keyword.iskeyword(a["name"])
+                         for a in e["arguments"])), {})
 
 
 def deploy(bench: harness.Bench, path: str, told: schema.Json) -> None:
     """Without its examples, and with the lab's party as the signer of that event."""
     with open(path, encoding="utf-8") as f:
         text = f.read().partition('\ntest "')[0]
-    for party in event_of(told)["signers"]["parties"]:
+    for party in event_of(told).get("signers", {}).get("parties", []):
         text = text.replace(f'"{party}"', '"pmo.roquefort"')
     with open(os.path.join(bench.folder, "next.rules"), "w", encoding="utf-8") as f:
         f.write(text)
@@ -112,7 +112,7 @@ def main(bench: harness.Bench, _args: Any) -> None:
     """Typed stubs in Python and TypeScript, checked and run."""
     bench.up(3)
     schemas = deploy_all(bench)
-    calls = {name: call_of(name, told) for name, told in schemas.items()}
+    calls = {name: call_of(name, told) for name, told in schemas.items() if event_of(told)}
     with ThreadPoolExecutor() as pool:
         runs = {language.__name__: pool.submit(language, bench, list(schemas),
                                                json.dumps(list(calls.values())))

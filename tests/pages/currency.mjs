@@ -139,7 +139,7 @@ async function refund(stage, shop, customer) {
   await shop.enter("my.pay.amount", "10");
   await step(stage, shop, "currency-refund");
   await shop.press("my.pay.next");
-  await shop.press("my.pay.now");
+  await shop.press("till.refund.now");
   await shop.sees("till.refunded");
   await customer.sees("70,50");
   await step(stage, customer, "currency-overview");

@@ -72,7 +72,8 @@ def random_value(kind, parties, now):
     day = now.date() + timedelta(days=RNG.choice([-40, -1, 0, 0, 1, 40]))
     return {"party": RNG.choice(parties), "int": RNG.randrange(4), "bool": RNG.random() < .5,
             "date": str(RNG.choice([day, day.replace(day=1)])), "timestamp": f"{day}T10:00:00Z",
-            "string": RNG.choice("abc"), "list": [],
+            "string": RNG.choice("abc"), "bytes": "ab" * 32,
+            "list": ["ab"] if "<bytes" in kind else [],
             }.get(re.match(r"\w+", kind)[0], f"{RNG.randrange(50)} {kind}")
 
 

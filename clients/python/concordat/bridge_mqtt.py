@@ -17,6 +17,9 @@ class Subscriber:
         self._broker, self._topics, self._queue = broker, topics, queue
         self._name = f"broker {broker.host}:{broker.port}"
         self._backoff = Backoff(self._name)
+        if queue.is_new and not broker.client_id:
+            log.warning("%s: this is a new session, without messages that an earlier one has "
+                        "queued; set mqtt.client_id, so that it survives a lost state", self._name)
 
     def _client(self) -> Any:
         versions = getattr(self._mqtt, "CallbackAPIVersion", None)  # since paho-mqtt 2

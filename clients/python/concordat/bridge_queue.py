@@ -38,8 +38,9 @@ class Queue:
                     (id integer primary key, received real, topic text, payload blob);
                 create table if not exists client (id text)""")
             # Brokers need only accept 23 letters and digits (MQTT 3.1.1, 3.1.3.1).
-            self._db.execute("insert into client select ? where not exists (select * from client)",
-                             [f"concordat{secrets.token_hex(7)}"])
+            self.is_new: bool = self._db.execute(
+                "insert into client select ? where not exists (select * from client)",
+                [f"concordat{secrets.token_hex(7)}"]).rowcount > 0
             self.client_id: str = self._db.execute("select id from client").fetchone()[0]
         except (OSError, sqlite3.Error) as error:
             raise ConcordatError(f"{folder}: {error}",

@@ -67,6 +67,9 @@ class Sender:
         """Creates the cursor file on the first run."""
         self.check()
         end = self._ledger.call("Contracts/List", {"page_size": 1}).at.size
+        if not self._webhook.replays and not os.path.exists(self._cursor):
+            log.warning("%s has no cursor, so it skips all earlier events; if the state was lost, "
+                        "delete %s and set `start: beginning`", self._name, self._cursor)
         return self._ledger.watch(self._contract, ends="accepted", requests=False,
                                   from_position=0 if self._webhook.replays else end,
                                   checkpoint=self._cursor, checkpoint_every=CURSOR_EVERY)

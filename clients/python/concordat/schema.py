@@ -214,18 +214,20 @@ class Schema:
             if name not in types:
                 raise self.bad(f"where.{name}", f"{table.name} has only {', '.join(types)}")
             type_ = types[name].item if types[name].kind == LIST else types[name]
-            tests = (wanted if isinstance(wanted, Mapping) else
-                     {"present": False} if wanted is None else {"=": wanted})
+            tests: Mapping[str, object] = {"present": False} if wanted is None else {"=": wanted}
+            if isinstance(wanted, Mapping):
+                tests = wanted
             for sign, value in tests.items():
                 if sign == "present":
-                    found.append({"field": name, "test": "TEST_PRESENT" if value else "TEST_ABSENT"})
+                    test = "TEST_PRESENT" if value else "TEST_ABSENT"
+                    found.append({"field": name, "test": test})
                     continue
                 if sign not in TESTS:
                     raise self.bad(f"where.{name}", f"{sign} is not among {', '.join(TESTS)}")
                 values = value if sign == "=" and isinstance(value, (list, tuple, set)) else [value]
                 found.append({"field": name, "test": TESTS[sign], "values": [
-                    str(one) if type_.kind == AMOUNT else self._key_text(type_, one, f"where.{name}")
-                    for one in values]})
+                    str(one) if type_.kind == AMOUNT
+                    else self._key_text(type_, one, f"where.{name}") for one in values]})
         return found
 
     def _key_text(self, type_: Message, value: object, path: str) -> str:

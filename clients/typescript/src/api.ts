@@ -1,6 +1,7 @@
 /** What the package exports on every platform. */
 export { Amount, type AmountLike } from "./amount.js";
 export { type CheckpointStore, storageCheckpoint } from "./checkpoint.js";
+export type { Wanted, Where } from "./conditions.js";
 export type { Abortable } from "./context.js";
 export type { Done, Explanation, Outcome, Simulation } from "./done.js";
 export type { Effect } from "./effects.js";
@@ -26,7 +27,6 @@ export {
 } from "./errors.js";
 export type { Json } from "./json.js";
 export type { Listing } from "./listing.js";
-export type { Wanted, Where } from "./conditions.js";
 export type { Args, Event, Options } from "./prepare.js";
 export type { Profile } from "./profile.js";
 export { type ProvedRecord, verifyReceipt } from "./proof/receipt.js";

@@ -48,7 +48,8 @@ export function conditionsOf(checker: Checker, table: SchemaTable, where: Where)
     const type = typeOf(table, field) ?? checker.fail(path, `${table.name} has no such field`);
     const isPlain = type.kind === Kind.AMOUNT || (type.kind === Kind.STRING && !type.words.length);
     const textOf = (one: unknown) => (isPlain ? `${one}` : keyText(checker.value(type, one, path)));
-    const tests = wanted === null ? { present: false } : isBounds(wanted) ? wanted : { "=": wanted };
+    const tests =
+      wanted === null ? { present: false } : isBounds(wanted) ? wanted : { "=": wanted };
     return Object.entries(tests).flatMap(([sign, value]): Condition[] => {
       if (value === undefined) return [];
       if (sign === "present") {

@@ -1,5 +1,5 @@
 /** From events with plain arguments to a signed request, by the schemas of their contracts. */
-import { SchemaLegalDate_Kind as Dated } from "./gen/concordat/v1/contracts_pb.js";
+
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { encodeArgs } from "./args.js";
 import { fromHex, hex } from "./bytes.js";
@@ -9,6 +9,7 @@ import { dayByDryRun, dayBySchema, legalDay } from "./dating.js";
 import { type Id, requestId, saltOf, seal } from "./envelope.js";
 import { BadArgument, checkOptions, messageOf, refusal } from "./errors.js";
 import {
+  SchemaLegalDate_Kind as Dated,
   type SchemaEvent,
   type SchemaReply,
   SchemaSigners_Kind as Signed,

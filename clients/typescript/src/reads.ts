@@ -1,8 +1,8 @@
 /** Balances, rows and statements, named by typed keys and told as typed values. */
 import { type Amount, amountTold } from "./amount.js";
+import { conditionsOf, meetsAll, WHERE_REVISION, type Where } from "./conditions.js";
 import { type Abortable, abortable, type Context } from "./context.js";
 import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
-import { conditionsOf, meetsAll, type Where, WHERE_REVISION } from "./conditions.js";
 import type { SchemaField, SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
@@ -140,7 +140,16 @@ export async function* rows(
   options: RowsOptions,
   view: View = {},
 ): AsyncGenerator<Row, void> {
-  checkOptions(options, ["descending", "from", "through", "before", "where", "pageSize", "local", "signal"]);
+  checkOptions(options, [
+    "descending",
+    "from",
+    "through",
+    "before",
+    "where",
+    "pageSize",
+    "local",
+    "signal",
+  ]);
   const context = abortable(shared, options);
   const page = paging(options);
   let { schema, table, ...places } = await context.schemas.use(contract, async (schemaOf) => {

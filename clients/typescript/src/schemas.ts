@@ -67,7 +67,8 @@ export class Schemas {
 
   /** Today's schemas, which replace those that were kept. */
   async all(): Promise<SchemaReply[]> {
-    const ask = (pageToken: Uint8Array) => this.caller.call(Contracts.method.schemas, { pageToken });
+    const ask = (pageToken: Uint8Array) =>
+      this.caller.call(Contracts.method.schemas, { pageToken });
     const all = await this.#pages(ask).then(
       (pages) => pages.flatMap(({ schemas }) => schemas),
       (error) => {

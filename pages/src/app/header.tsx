@@ -1,8 +1,10 @@
 /** The institution, the main menu and the account menu. */
+
 import { useEffect, useRef } from "preact/hooks";
 import { leave } from "../entry/leave";
 import { href } from "../shell/address";
 import { Brand } from "../shell/institution";
+import { ScrollingNav } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { Name, partyName } from "../shell/names";
 import { site } from "../shell/site";
@@ -100,9 +102,9 @@ export function Header(props: {
         {visitor && <AccountMenu key={visitor} visitor={visitor} services={services} />}
       </div>
       {services.length > 0 && (
-        <nav class="menu" aria-label={t("shell.menu")}>
+        <ScrollingNav class="menu" label={t("shell.menu")}>
           <Links services={[...home, ...services]} />
-        </nav>
+        </ScrollingNav>
       )}
     </header>
   );

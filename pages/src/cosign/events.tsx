@@ -4,10 +4,12 @@ import { useState } from "preact/hooks";
 import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
 import { useNames } from "../shell/names";
+import { contractLabel } from "../shell/presentation";
 import { t } from "../shell/words";
 import type { ShownEvent } from "../signing/request";
 import { writtenDuration } from "../values/days";
 import { labelOf, titleOf, type Where } from "../values/labels";
+import { isDay } from "../view/values";
 
 const PAGE_SIZE = 10;
 
@@ -17,12 +19,15 @@ function textOf(value: unknown, nameOf: (party: string) => string): string | und
   if (value instanceof Duration) return writtenDuration(value);
   if (typeof value === "boolean") return t(value ? "forms.yes" : "forms.no");
   if (typeof value === "object" && value !== null) return undefined;
+  if (isDay(value)) return format.day(`${value}`);
   const name = nameOf(`${value}`);
   return name === `${value}` ? name : `${name} (${value})`;
 }
 
 function Argument({ value, where }: { value: unknown; where: Where }) {
-  const text = textOf(value, useNames(where.contract));
+  const nameOf = useNames(where.contract);
+  const choice = typeof value === "string" && contractLabel(where.contract, `choice.${value}`);
+  const text = choice || textOf(value, nameOf);
   if (text !== undefined) return <bdi translate={false}>{text}</bdi>;
   const nested = (inner: unknown) => <Argument value={inner} where={where} />;
   if (!Array.isArray(value)) {

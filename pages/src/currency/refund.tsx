@@ -43,7 +43,14 @@ export function Refund({ way, position }: { way: Way; position: bigint }) {
           <Payment
             way={way}
             sources={[]}
-            preset={{ payee: sale.payer, memo: refundMemo(sale), suggested: rest, validate, after }}
+            preset={{
+              payee: sale.payer,
+              memo: refundMemo(sale),
+              suggested: rest,
+              validate,
+              after,
+              button: "till.refund.now",
+            }}
           />
         </>
       )}

@@ -269,7 +269,6 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
             {t("my.bill.print")}
           </button>
         </div>
-        <p class="hint on-screen">{t("my.bill.save.help")}</p>
       </Card>
       {[bought, sold].map(
         (papers) =>

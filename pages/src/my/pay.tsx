@@ -153,7 +153,7 @@ function Review(props: {
       {outcome === undefined && (
         <Confirm
           of={confirmation}
-          label={t(`my.${way.event}.now`, { amount: format.amount(amount) })}
+          label={t(preset?.button ?? `my.${way.event}.now`, { amount: format.amount(amount) })}
         >
           {back}
         </Confirm>

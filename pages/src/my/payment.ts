@@ -38,6 +38,8 @@ export interface Way {
 
 /** What a QR code, the list of shops or a refund has already decided. */
 export interface Preset {
+  /** Names the act, if it is not paying. */
+  button?: "till.refund.now";
   payee: string;
   amount?: string;
   memo?: string;

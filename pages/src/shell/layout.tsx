@@ -50,19 +50,37 @@ export function Card({ title, children }: { title?: string } & Children) {
 }
 
 /** A second row of them on a screen needs a `label`. */
+/** A row of links that scrolls sideways on a phone, with the current one in view. */
+export function ScrollingNav(props: { class: string; label: string } & Children) {
+  const nav = useRef<HTMLElement>(null);
+  const shown = useRef<Element>(null);
+  useEffect(() => {
+    const [row, current] = [nav.current, nav.current?.querySelector("[aria-current]")];
+    if (!row || !current || current === shown.current) return;
+    shown.current = current;
+    const [outer, inner] = [row.getBoundingClientRect(), current.getBoundingClientRect()];
+    row.scrollLeft += inner.left - outer.left - (outer.width - inner.width) / 2;
+  });
+  return (
+    <nav ref={nav} class={props.class} aria-label={props.label}>
+      {props.children}
+    </nav>
+  );
+}
+
 export function Tabs(props: {
   tabs: { href: string; label: string; current: boolean }[];
   label?: string;
 }) {
   const { tabs, label = t("shell.sections") } = props;
   return (
-    <nav class="tabs" aria-label={label}>
+    <ScrollingNav class="tabs" label={label}>
       {tabs.map(({ href, label, current }) => (
         <a key={href} href={href} aria-current={current ? "page" : undefined}>
           {label}
         </a>
       ))}
-    </nav>
+    </ScrollingNav>
   );
 }
 

@@ -87,7 +87,9 @@ async function present(section: Section, label: string, { match, due, decided }:
   const amount = section.amount
     ? await scope.value(section.amount)
     : cells.findLast(isAmount)?.value;
-  const facts = cells.filter((one) => one.text && !isAmount(one) && one.value !== due);
+  const facts = cells.filter(
+    (one) => one.text && !isAmount(one) && one.value !== due && typeof one.value !== "boolean",
+  );
   const [button, another] = buttons;
   return {
     href: page ?? (button && !another ? button.href : listOf(scope, section)),

@@ -109,7 +109,12 @@ export class Gateway implements Channel {
     const field = fieldRefusedByGateway(error.message);
     const value = field && Reflect.get(input, field);
     if (field && (value === true || value?.length > 0)) {
-      return this.#post(method, { ...input, [field]: value === true ? false : [] }, session, signal);
+      return this.#post(
+        method,
+        { ...input, [field]: value === true ? false : [] },
+        session,
+        signal,
+      );
     }
     throw failure(error, (name) => response.headers.get(name) ?? undefined);
   }

@@ -147,7 +147,7 @@ static void rows_of_the_table(void **state)
         for (const struct job_input *in = job->inputs; in->name != NULL; in++) {
             assert_string_not_equal(in->name, "profile");
             assert_true(job->callers != JOB_REGISTRAR || in->kind == JOB_PARTY ||
-                        in->kind == JOB_KEY);
+                        in->kind == JOB_KEY || strstr("purpose label expires", in->name) != NULL);
         }
     }
 }

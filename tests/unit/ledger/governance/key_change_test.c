@@ -89,7 +89,7 @@ static enum reason refusal_of(const struct plan *plan)
 /* NULL if she never had it. */
 static const struct ledger_key *key_of(int key)
 {
-    struct ledger_party lea;
+    static struct ledger_party lea; /* cppcheck takes its keys for a local array */
     uint8_t public[32];
     sign_key_public(w.keys[key], public);
     assert_true(ledger_party_find(w.ledger, bytes_text("lea"), &lea));
