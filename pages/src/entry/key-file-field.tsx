@@ -45,7 +45,7 @@ export function KeyFileField(props: {
       <Files
         label={props.label}
         hint={props.hint ?? t("entry.file.hint")}
-        error={state === "format" ? t("entry.file.format") : undefined}
+        error={state === "format" || state === "hsm" ? t(`entry.file.${state}`) : undefined}
         onFiles={([file]) => file && void open(file, "")}
       />
       {locked && state !== "open" && (
