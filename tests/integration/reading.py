@@ -105,7 +105,7 @@ class Model:
         token = b""
         while True:
             page = self.ask(call, page_size=size, page_token=token, local=True, **fields)
-            assert not isinstance(page, str) and page.revision == 3, (page, fields)
+            assert not isinstance(page, str) and page.revision == 4, (page, fields)
             found = page.rows if call == "Query/Rows" else page.postings
             assert len(found) == size or not page.next_page_token and (found or not token), fields
             items += found
