@@ -4,9 +4,10 @@ import importlib
 import json
 import sys
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 import harness  # type: ignore[import]
+from case_reads import cpu_ns
 from facts import Trouble
 from name_lookup import spent_ns
 from tax_roll import CONTRACT, OFFICE, Bill, Office
@@ -19,6 +20,12 @@ SEARCHES = 20
 def name_of(bill: Bill) -> str:
     """Everybody has the same first name, which is the worst case for the index of words."""
     return f"Zoé {''.join('bcdfghklmn'[int(digit)] + 'a' for digit in f'{bill.number:06}')}"
+
+
+class Cost(NamedTuple):
+    nodes_ns: int
+    job_ns: int
+    json_bytes: int
 
 
 class Clerk:
@@ -49,23 +56,25 @@ class Clerk:
         return self.bench.lines("rows", CONTRACT, "bill", "--where", condition,
                                 profile=self.bench.role(OFFICE))
 
-    def search(self, text: str) -> Any:
-        """As the web UI does: the text may be a number or a name."""
-        names = self.office.run("directory", "names", CONTRACT, "--search", text, self.directory)
-        rows = self.rows(f"id={text}") + self.rows(f"payer={next(iter(names['names']), 'none')}")
-        return names, rows
+    def nodes_ns(self) -> int:
+        return sum(cpu_ns(self.bench.lab.pid(node)) for node in self.bench.nodes)
 
-    def measure(self, text_of: Callable[[Bill], str]) -> tuple[int, int]:
-        """The median CPU time, and the most bytes of JSON."""
-        samples, sizes = [], []
-        for bill in self.office.bills[self.count // SEARCHES - 1:self.count:self.count // SEARCHES]:
-            before = spent_ns(self.bench)
-            names, rows = self.search(text_of(bill))
-            samples.append(spent_ns(self.bench) - before)
-            sizes.append(len(json.dumps([names, rows])))
-            if [row["row"]["id"] for row in rows] != [bill.id]:
-                raise Trouble(f"the search for {text_of(bill)} gave {rows}")
-        return sorted(samples)[SEARCHES // 2], max(sizes)
+    def search(self, text: str, bill: Bill) -> Cost:
+        """As the web UI does: a gateway's job looks the name up, and the node finds the rows."""
+        began, began_nodes = spent_ns(self.bench), self.nodes_ns()
+        names = self.office.run("directory", "names", CONTRACT, "--search", text, self.directory)
+        job_ns = spent_ns(self.bench) - began - (self.nodes_ns() - began_nodes)
+        rows = self.rows(f"id={text}") + self.rows(f"payer={next(iter(names['names']), 'none')}")
+        if [row["key"][0] for row in rows] != [bill.id]:
+            raise Trouble(f"the search for {text} gave {rows}")
+        return Cost(self.nodes_ns() - began_nodes, job_ns, len(json.dumps([names, rows])))
+
+    def measure(self, text_of: Callable[[Bill], str]) -> Cost:
+        """The medians."""
+        step = self.count // SEARCHES
+        costs = [self.search(text_of(bill), bill)
+                 for bill in self.office.bills[step - 1:self.count:step]]
+        return Cost(*(sorted(samples)[SEARCHES // 2] for samples in zip(*costs)))
 
 
 def suite_search(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
@@ -74,17 +83,19 @@ def suite_search(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, obj
     texts: dict[str, Callable[[Bill], str]] = {
         "number": lambda bill: bill.id,
         "name": lambda bill: f"{name_of(bill).split()[1].upper()} zoe"}
-    first: dict[str, int] = {}
+    first: dict[str, Cost] = {}
     try:
         bench.up(args.nodes, args.election_ms)
         clerk = Clerk(bench)
         for size in SIZES:
             clerk.grow_to(size)
             for kind, text_of in texts.items():
-                ns, size_bytes = clerk.measure(text_of)
-                yield {"figure": f"search by {kind}", "what": f"{size} notices", "ns": ns,
-                       "summary": f"{ns / 1e6:.0f} ms of CPU, {size_bytes} bytes"}
-                if ns > 2 * first.setdefault(kind, ns):
-                    raise Trouble(f"a search by {kind} costs {ns / first[kind]:.1f} times as much")
+                cost = clerk.measure(text_of)
+                yield {"figure": f"search by {kind}", "what": f"{size} notices", **cost._asdict(),
+                       "summary": f"nodes {cost.nodes_ns / 1e6:.1f} ms, name lookup "
+                                  f"{cost.job_ns / 1e6:.1f} ms, {cost.json_bytes} bytes"}
+                small = first.setdefault(kind, cost)
+                if cost.nodes_ns + cost.job_ns > 2 * (small.nodes_ns + small.job_ns):
+                    raise Trouble(f"a search by {kind} costs more than twice as much")
     finally:
         bench.down()
