@@ -26,7 +26,7 @@ async function withCode(stage, party, code) {
   const page = await stage.visit({ at: `#/join/${party}/${code}` });
   await addAuthenticator(page);
   await page.press("entry.code.go");
-  await page.isSignedIn();
+  await page.locator(".account, .who").first().waitFor(); // in this release, or an earlier one
   return page;
 }
 
@@ -99,9 +99,9 @@ await play(
       await returns(stage, person);
       await evict(person.page, `#/join/${person.party}/${person.paper}`);
       await person.page.press("entry.code.go");
-      await person.page.waitForURL(person === late ? /restored\/direct/ : /restored\/paper/);
+      await person.page.waitForURL(person === late ? /restored\/officer/ : /restored\/paper/);
     }
-    await (await withCode(stage, ...letters[1])).sees("keys.restored.direct");
+    await (await withCode(stage, ...letters[1])).sees("keys.restored.officer");
     await (await stage.signIn("pmo.roquefort", { at: "#/keys" })).sees("keys.kind.file");
     stage.ok("without a registrar all still sign in, also those who had not come back before");
   },
