@@ -17,20 +17,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct arena a;
     arena_init(&a, ARENA_BYTES_MAX);
     char *text = strndup((const char *)data, size);
-    REQUIRE(text != NULL);
+    require(text != NULL);
     char *rest = NULL;
     for (char *line = strtok_r(text, "\n", &rest); line != NULL;
          line = strtok_r(NULL, "\n", &rest)) {
         if (!failed(conditions_add(&q, line, &a, &why))) {
-            REQUIRE(q.where_count > 0);
+            require(q.where_count > 0);
         }
     }
-    REQUIRE(q.where_count <= ROW_CONDITIONS_MAX);
+    require(q.where_count <= ROW_CONDITIONS_MAX);
     for (size_t i = 0; i < q.where_count; i++) {
         const struct condition *c = &q.where[i];
         const bool compares = c->test != ROW_ABSENT && c->test != ROW_PRESENT;
-        REQUIRE(c->field.size > 0 && compares == (c->value_count > 0));
-        REQUIRE(c->value_count <= (c->test == ROW_ONE_OF ? ROW_CONDITION_VALUES_MAX : 1));
+        require(c->field.size > 0 && compares == (c->value_count > 0));
+        require(c->value_count <= (c->test == ROW_ONE_OF ? ROW_CONDITION_VALUES_MAX : 1));
     }
     free(text);
     arena_done(&a);
