@@ -81,9 +81,11 @@ class Installation:
                 if "-slow" not in f["text"]]
 
     def names(self, part, *words, before=()):
-        found = self.problems(before)
-        hits = [one for one in found if one.startswith(part + ":") and all(w in one for w in words)]
-        check(hits, hits[0] if hits else f"{part} with {words}, among {found}")
+        def hits(found):
+            return [f for f in found if f.startswith(part + ":") and all(w in f for w in words)]
+
+        # The doctor waits only seconds for a node, which a busy machine may exceed.
+        harness.note(hits(wait_for(lambda: self.problems(before), f"{part}: {words}", hits))[0])
         self.diagnosed += 1
 
     @contextlib.contextmanager
@@ -184,7 +186,8 @@ def renewal(it):
     check("expires within 5 days" in it.bench.run("status", code=(0, 1)).stderr, "status warns")
     later = certificates()
     check(all(later[file] > day for file, day in soon.items()), "one command renews them all")
-    equal((it.bench.run("status", code=(0, 1)).stderr, it.problems()), ("", []), "and all is well")
+    equal(it.bench.run("status", code=(0, 1)).stderr, "", "and the warning ends")
+    wait_for(it.problems, "no problem remains", lambda found: not found)
 
 
 def stored_data(it):
