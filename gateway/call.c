@@ -22,6 +22,7 @@ struct call *call_new(struct gateway *g, struct web_exchange *x)
     struct call *c = mem_new(1, sizeof *c);
     c->gateway = g;
     c->exchange = x;
+    web_origin(x, c->address);
     loop_timer_init(&c->beat, on_beat, c);
     return c;
 }

@@ -20,11 +20,13 @@ struct call {
     const char *job_name;                   /* static; NULL: it is no job */
     enum call_form form;
     bool json;
-    const char *origin;    /* that CORS allows; NULL: none */
-    const char *allow;     /* the methods of HTTP that its path takes */
-    struct caller *caller; /* once it is admitted; NULL: a token has no limits */
+    char address[ADDRESS_TEXT_SIZE]; /* the caller's; the exchange forgets a proxy's header */
+    const char *origin;              /* that CORS allows; NULL: none */
+    const char *allow;               /* the methods of HTTP that its path takes */
+    struct caller *caller;           /* once it is admitted; NULL: a token has no limits */
     struct upstream *uplink;
-    struct token *token; /* held; the one that it carries, or NULL */
+    const struct failover_node *via; /* NULL: the call is for this gateway's own node */
+    struct token *token;             /* held; the one that it carries, or NULL */
     struct job_queue_task *task;
     char *session;        /* owned; NULL: none */
     char *party;          /* owned: who opens a session, or is checked as a manager */

@@ -82,8 +82,9 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
                 json_array_append_new(jobs, json_string(job_table_at(i)->name));
             }
         }
-        json_t *more = json_pack("{so so* so*}", "desk", jobs, "branding",
-                                 branding_json(g->settings), "sign_in", sign_in_json(g->settings));
+        json_t *more = json_pack("{so so* so* so*}", "desk", jobs, "branding",
+                                 branding_json(g->settings), "sign_in", sign_in_json(g->settings),
+                                 "failover", failover_names(&g->failover));
         network_put_public(&g->network, more, &g->public_profile);
     }
     return g->settings->pages == NULL
@@ -262,6 +263,7 @@ void gateway_close(struct gateway *g)
     public_queue_free(g->public_queue);
     issuer_close(&g->issuer);
     job_queue_free(g->desk);
+    failover_close(&g->failover);
     tokens_close(&g->tokens);
     settings_done(&g->reloaded);
     for (size_t i = 0; i < sizeof g->signals / sizeof *g->signals; i++) {

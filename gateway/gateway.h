@@ -13,6 +13,7 @@
 
 #include "base/security_log.h"
 #include "crypto/sha256.h"
+#include "gateway/failover.h"
 #include "gateway/http/web.h"
 #include "gateway/issuer.h"
 #include "gateway/metrics.h"
@@ -34,6 +35,7 @@ struct gateway {
     struct buf policy;         /* of the pages: a text */
     struct buf public_profile; /* empty: there is none */
     struct job_queue *desk;    /* NULL: there is none */
+    struct failover failover;
     struct node_trust *trust;
     struct tokens tokens;
     struct settings reloaded; /* by SIGHUP, for the tokens alone */

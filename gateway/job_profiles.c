@@ -124,9 +124,14 @@ static char *end_profile(json_t *profile)
     return text;
 }
 
-char *job_profiles_of_person(const struct job_profiles *r, const char *party)
+char *job_profiles_of_person(const struct job_profiles *r, const char *party,
+                             const struct failover_node *via)
 {
     json_t *profile = begin_profile(r);
+    if (via != NULL) {
+        json_object_set_new(profile, "nodes",
+                            json_pack("[{ss ss}]", "name", via->name, "address", via->address));
+    }
     json_object_set_new(profile, "person", json_string(party));
     json_object_set_new(profile, "session", json_string("session"));
     return end_profile(profile);

@@ -3,7 +3,7 @@
 #ifndef GATEWAY_JOB_PROFILES_H
 #define GATEWAY_JOB_PROFILES_H
 
-#include "gateway/network.h"
+#include "gateway/failover.h"
 
 struct job_profiles {
     const struct settings *settings;
@@ -24,8 +24,10 @@ void job_profiles_close(struct job_profiles *r);
 
 /* The caller frees these texts. */
 
-/* With the session in the file `session` beside it, at this gateway's node alone. */
-char *job_profiles_of_person(const struct job_profiles *r, const char *party);
+/* With the session in the file `session` beside it, at the node that opened it: this gateway's
+ * own if `via` is NULL. */
+char *job_profiles_of_person(const struct job_profiles *r, const char *party,
+                             const struct failover_node *via);
 
 /* For `public_party`, with its key in the file `party.key` beside it. */
 char *job_profiles_of_public(const struct job_profiles *r);

@@ -88,7 +88,10 @@ bool job_queue_admit(struct call *c, const struct job *job)
 {
     const struct gateway *g = c->gateway;
     struct rate_limit_session who;
-    if (c->session == NULL && c->token == NULL) {
+    if (c->via != NULL && job->callers == JOB_REGISTRAR) {
+        response_refuse(c, 0, REASON_BUSY, "%s needs this gateway's own node; try later",
+                        job->name);
+    } else if (c->session == NULL && c->token == NULL) {
         response_refuse(c, 401, REASON_DENIED, "the desk needs a session or a token; sign in");
     } else if (c->session == NULL) {
         if (job->callers == JOB_REGISTRAR) {
@@ -231,13 +234,17 @@ static bool is_granted(struct job_queue_task *t, const struct grpc_result *resul
     return result->status == GRPC_OK;
 }
 
+static void launch(struct job_queue_task *t)
+{
+    log_debug("desk: %s starts", t->work.order.job->name);
+    t->state = TASK_RUNNING;
+    require(!failed(pool_submit(t->desk->pool, &t->job)));
+}
+
 static void on_vouched(void *ctx, const struct grpc_result *result)
 {
-    struct job_queue_task *t = ctx;
-    if (is_granted(t, result)) {
-        log_debug("desk: %s starts", t->work.order.job->name);
-        t->state = TASK_RUNNING;
-        require(!failed(pool_submit(t->desk->pool, &t->job)));
+    if (is_granted(ctx, result)) {
+        launch(ctx);
     }
 }
 
@@ -264,6 +271,8 @@ static void advance(struct loop_task *task)
         t->state = TASK_ASKING;
         if (t->work.registrar != NULL) {
             ask(t, METHOD_LIST_CONTRACTS, bytes_text(FIRST_PAGE), on_level);
+        } else if (t->call->via != NULL && t->session == NULL) {
+            launch(t); /* the command shows the token's certificate to the node itself */
         } else {
             ask(t, METHOD_NODES, bytes_text(""), on_vouched);
         }
@@ -331,7 +340,7 @@ void job_queue_start(struct call *c, const struct job *job)
     if (job->callers == JOB_REGISTRAR) {
         t->work.registrar = d->rights.registrar;
     } else if (c->session != NULL) {
-        t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party);
+        t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party, c->via);
         t->work.session = t->session;
     } else {
         t->work.profile = t->profile = job_profiles_of_token(&d->rights, &c->token->files);
@@ -365,6 +374,11 @@ err job_queue_new(struct gateway *g, struct job_queue **ret, struct errtext *ret
     TAILQ_INIT(&d->tasks);
     loop_task_init(&d->advance, advance, d);
     err e = job_profiles_open(&d->rights, s, &g->network, reterr);
+    if (!failed(e) && s->job_failover) {
+        const struct grpc_channel_options node = {
+            .loop = g->loop, .expect_node = true, .pool = g->pool};
+        e = failover_open(&g->failover, &g->network, d->rights.authorities, node, reterr);
+    }
     e = failed(e) ? e : pool_new(g->loop, DESK_RUNNING_MAX, DESK_TASKS_MAX, &d->pool, reterr);
     if (failed(e)) {
         job_queue_free(d);

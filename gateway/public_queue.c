@@ -123,9 +123,7 @@ static void on_done(struct pool_job *pooled)
 static bool admit(struct public_queue *q, struct call *c)
 {
     const struct gateway *g = q->gateway;
-    char address[ADDRESS_TEXT_SIZE];
-    web_origin(c->exchange, address);
-    struct caller *caller = rate_limit_find(&q->addresses, bytes_text(""), address);
+    struct caller *caller = rate_limit_find(&q->addresses, bytes_text(""), c->address);
     if (g->draining) {
         call_end_draining(c);
     } else if (rate_limit_admit(caller, false, loop_now_ns(g->loop)) != RATE_LIMIT_ADMITTED) {

@@ -184,7 +184,9 @@ static void take_token(struct call *c)
     if (find_token(c->gateway, c->exchange, &token) &&
         (token == NULL || tokens_hold(tokens, token))) {
         c->token = token;
-        c->uplink = token != NULL ? token->upstream : tokens->anonymous;
+        c->uplink = c->via != NULL  ? c->via->upstream
+                    : token != NULL ? token->upstream
+                                    : tokens->anonymous;
     }
 }
 
@@ -192,10 +194,8 @@ static bool is_within_limits(struct call *c)
 {
     struct gateway *g = c->gateway;
     const struct settings *s = g->settings;
-    char address[ADDRESS_TEXT_SIZE];
-    web_origin(c->exchange, address);
     struct caller *caller =
-        rate_limit_find(&g->callers, bytes_text(c->session != NULL ? c->session : ""), address);
+        rate_limit_find(&g->callers, bytes_text(c->session != NULL ? c->session : ""), c->address);
     const bool person = rate_limit_is_person(caller);
     const char *who = person ? "a person" : "an address";
     switch (rate_limit_admit(caller, c->form != CALL_UNARY, loop_now_ns(g->loop))) {
@@ -228,6 +228,9 @@ static bool admit(struct call *c)
     if (c->uplink == NULL) {
         response_refuse(c, 401, REASON_DENIED,
                         "this gateway does not know that token; ask its operator");
+    } else if (c->via != NULL && !upstream_is_away(g->tokens.anonymous)) {
+        response_refuse(c, 0, REASON_BUSY,
+                        FAILOVER_PREFIX " serves only while /health fails; use the usual path");
     } else if (c->form != CALL_UNARY && g->stream_count >= g->settings->streams_max) {
         response_refuse(c, 0, REASON_BUSY,
                         "this gateway has no place for more streams; try later, or another one");
@@ -384,10 +387,11 @@ static bool serve_page(struct call *c, struct bytes path)
 }
 
 /* False: it is no path of the desk. *ret is NULL if there is no such job. */
-static bool find_job(const struct web_exchange *x, const struct job **ret)
+static bool find_job(const struct gateway *g, const struct web_exchange *x, const struct job **ret)
 {
     const struct bytes desk = bytes_text("/desk/");
-    const struct bytes target = web_target(x);
+    struct bytes target = web_target(x);
+    (void)failover_take(&g->failover, &target);
     if (web_method(x) == WEB_OPTIONS || !bytes_has_prefix(target, desk)) {
         return false;
     }
@@ -401,7 +405,7 @@ static bool is_upload(void *ctx, const struct web_exchange *x)
     struct token *token = NULL;
     const struct job *job = NULL;
     struct bytes session;
-    return find_job(x, &job) && find_token(g, x, &token) &&
+    return find_job(g, x, &job) && find_token(g, x, &token) &&
            job_queue_takes_files(
                g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL, token != NULL);
 }
@@ -473,9 +477,8 @@ static void serve_options(struct call *c)
     }
 }
 
-static void serve(struct call *c)
+static void serve(struct call *c, struct bytes query)
 {
-    struct bytes query = web_target(c->exchange);
     const struct bytes path = web_text_take(&query, '?');
     c->method = descriptor_find_method(path);
     if (web_method(c->exchange) == WEB_OPTIONS) {
@@ -498,11 +501,13 @@ static void *on_request(void *ctx, struct web_exchange *x, enum web_trouble trou
     struct gateway *g = ctx;
     struct call *c = call_new(g, x);
     c->origin = allowed_origin(g, x);
+    struct bytes target = web_target(x);
+    c->via = failover_take(&g->failover, &target);
     const struct job *job = NULL;
-    if ((trouble == WEB_WHOLE || trouble == WEB_LONG_BODY) && find_job(x, &job)) {
+    if ((trouble == WEB_WHOLE || trouble == WEB_LONG_BODY) && find_job(g, x, &job)) {
         serve_desk(c, job, trouble);
     } else if (is_whole(c, trouble)) {
-        serve(c);
+        serve(c, target);
     }
     return c;
 }

@@ -35,11 +35,9 @@ void security_note(const struct call *c, enum security_event event, struct bytes
     if (c->is_public || c->gateway->security_log.lines_per_s == 0) {
         return;
     }
-    char address[ADDRESS_TEXT_SIZE];
     char text[SECURITY_LINE_SIZE];
-    web_origin(c->exchange, address);
     const struct security_line line = {.who = bytes_text(caller_of(c)),
-                                       .from = bytes_text(address),
+                                       .from = bytes_text(c->address),
                                        .what = bytes_text(target_of(c)),
                                        .about = about};
     if (security_log_line(&c->gateway->security_log, event, line, text)) {

@@ -85,6 +85,9 @@ static const struct config_key KEYS[] = {
     {AT(registrar), PATH, false, 0, "registrar.json",
      "profile with one officer's key, used to add and revoke the keys of signed-in users whose key "
      "has no purpose, as below feature level 4; if left out, only an officer changes such keys"},
+    {AT(job_failover), BOOL, false, 0, "false",
+     "while the node is down, jobs use another node of `profile`, and trust it to say who is "
+     "signed in. Their files stay here"},
     {AT(signed_changes), BOOL, false, 0, "false",
      "jobs that change keys or people lists need the party's signature, not only her session"},
     {AT(require_passkey), BOOL, false, 0, "false",

@@ -49,7 +49,7 @@ struct settings {
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;
     uint32_t security_log_per_s;
-    bool signed_changes, require_passkey;
+    bool signed_changes, require_passkey, job_failover;
     uint32_t sign_out_s;                                          /* 0: never */
     const char *public_party, *public_party_key, *credential_key; /* NULL: none */
     struct settings_contracts check_mandates, check_documents, ballots;

@@ -203,6 +203,11 @@ bool upstream_take_loss(struct upstream *u)
     return lost;
 }
 
+bool upstream_is_away(const struct upstream *u)
+{
+    return u->away;
+}
+
 uint64_t upstream_losses(const struct upstream *u)
 {
     return u->streams.losses;

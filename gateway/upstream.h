@@ -30,6 +30,9 @@ void upstream_set_tls(struct upstream *u, struct tls_ctx *tls);
 /* Whether a channel has failed since the last call. */
 bool upstream_take_loss(struct upstream *u);
 
+/* Whether a channel in use has failed, and none has connected since. */
+bool upstream_is_away(const struct upstream *u);
+
 /* How often a channel for streams was lost: while this stays the same, so does the node. */
 uint64_t upstream_losses(const struct upstream *u);
 

@@ -10,8 +10,7 @@ import { play } from "./stage.mjs";
 const DESKTOP = { viewport: { width: 1100, height: 800 } };
 
 /** The text of the last month's PDF file. */
-async function download(stage, role) {
-  const page = await signUp(stage, stage.story.roles[role], DESKTOP);
+async function download(stage, page, role) {
   const style = { month: "long", year: "numeric", timeZone: "UTC" };
   const name = new Date(stage.story.months.at(-1)).toLocaleDateString("en-GB", style);
   await page.getByRole("link", { name }).first().waitFor();
@@ -23,7 +22,6 @@ async function download(stage, role) {
   const issued = join(stage.story.documents, stage.story.months.at(-1).slice(0, 7), basename(path));
   assert.ok(readFileSync(path).equals(readFileSync(issued)), `${path} differs from the issued file`);
   await step(stage, page, `${role}-bill`);
-  await page.context().close();
   return execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
 }
 
@@ -52,10 +50,16 @@ async function operate(stage) {
 
 await play(
   async (stage) => {
-    const invoice = await download(stage, "household");
+    const [household, producer] = [
+      await signUp(stage, stage.story.roles.household, DESKTOP),
+      await signUp(stage, stage.story.roles.producer, DESKTOP),
+    ];
+    const overview = household.url();
+    const invoice = await download(stage, household, "household");
     assert.match(invoice, /Soleil de Roquefort.*Léa Martin.*Invoice FA-.*IBAN: FR76/s);
     const [, amount] = invoice.match(/We will collect €([\d.]+) by SEPA direct debit/);
-    assert.match(await download(stage, "producer"), /AF-\d{4}-\d{4}/);
+    assert.match(await download(stage, producer, "producer"), /AF-\d{4}-\d{4}/);
+    await producer.context().close();
     stage.ok(`the household has its invoice for ${amount} EUR, and the producer its credit note`);
 
     const debits = await collect(stage);
@@ -66,6 +70,20 @@ await play(
 
     await operate(stage);
     stage.ok("the operator sees the nodes");
+
+    const relay = () => fetch(`${stage.url()}/via/energie/health`);
+    assert.equal((await relay()).status, 429, "no other node is trusted while the own one runs");
+    await stage.kill("ville");
+    const jobOrigins = new Set();
+    household.on("request", (request) => {
+      if (request.url().includes("/desk/")) jobOrigins.add(new URL(request.url()).origin);
+    });
+    await household.goto(overview);
+    await household.reload();
+    assert.equal(await download(stage, household, "household"), invoice);
+    assert.equal((await relay()).status, 200);
+    assert.deepEqual([...jobOrigins], [stage.url()]);
+    stage.ok("while the city's node is down, its own gateway still delivers the invoice");
   },
   { story: "energy" },
 );

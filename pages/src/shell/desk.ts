@@ -63,9 +63,34 @@ async function managedBy(party: string): Promise<string | undefined> {
   )?.contract?.name;
 }
 
-async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
+/** A gateway, and the node that vouches for the caller there. */
+interface Route {
+  ledger: Ledger;
+  node: string;
+  gateway: string | undefined;
+  isThisGateway: boolean;
+}
+
+/** Those through other nodes come last, and only if one of the `errors` so far is an outage. */
+async function* routes(
+  nodes: string[],
+  ledger: Ledger | undefined,
+  errors: unknown[],
+): AsyncGenerator<Route> {
+  const { profile, failover } = site();
+  const own = profile.nodes[0]?.name ?? "";
+  for (const node of nodes) {
+    const gateway = profile.nodes.find(({ name }) => name === node)?.gateway;
+    yield { ledger: ledger ?? visit().ledger, node, gateway, isThisGateway: node === own };
+  }
+  if (ledger || !nodes.includes(own) || !errors.some((one) => one instanceof Unavailable)) return;
+  for (const { name, gateway } of failover)
+    yield { ledger: await visit().failover(), node: name, gateway, isThisGateway: true };
+}
+
+async function post(route: Route, call: Call, fresh = false) {
+  const { ledger, node, gateway } = route;
   const { job, body, managed } = call;
-  const gateway = site().profile.nodes.find(({ name }) => name === node)?.gateway;
   const away = (why: unknown) => new Unavailable(`${node}: ${why}`, "try again");
   const credentials = await ledger.headers(node, { fresh }).catch((error) => {
     // A node that has just come back may not have heard of a new key yet.
@@ -86,8 +111,8 @@ async function post(ledger: Ledger, node: string, call: Call, fresh = false) {
   if (response.ok && answer.exit === EXIT_UNKNOWN) throw away(answer.messages);
   if (response.ok && answer.exit !== undefined) return answer;
   const { reason, message = `HTTP ${response.status}` } = answer;
-  if (reason === "SESSION_ENDED" && !fresh) return post(ledger, node, call, true);
-  if (reason === "UNSIGNED" && !call.signs) return post(ledger, node, { ...call, signs: true });
+  if (reason === "SESSION_ENDED" && !fresh) return post(route, call, true);
+  if (reason === "UNSIGNED" && !call.signs) return post(route, { ...call, signs: true });
   if (response.status === 404) throw new JobNotOffered(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
   if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
@@ -106,7 +131,7 @@ export async function desk(
   { options = {}, files = [] }: Order,
   where: { ledger?: Ledger; signer?: Signer; nodes?: string[] } = {},
 ): Promise<Work> {
-  const { ledger = visit().ledger, nodes = homeNodes().map(({ name }) => name) } = where;
+  const { nodes = homeNodes().map(({ name }) => name) } = where;
   const encoded = files.map(async ({ role, file }) => {
     const content = base64Encode(new Uint8Array(await file.arrayBuffer()));
     return { role, name: file.name, content };
@@ -118,14 +143,12 @@ export async function desk(
   const until = performance.now() + 30_000;
   for (;;) {
     const errors: unknown[] = [];
-    for (const node of nodes) {
+    for await (const route of routes(nodes, where.ledger, errors)) {
       try {
         // Other gateways say so if they need it; older ones would refuse the header.
         const signs =
-          site().signIn.signed_changes &&
-          node === site().profile.nodes[0]?.name &&
-          SIGNED_JOBS.includes(job);
-        const work = await post(ledger, node, { job, body, managed, isOwnSession, signer, signs });
+          site().signIn.signed_changes && route.isThisGateway && SIGNED_JOBS.includes(job);
+        const work = await post(route, { job, body, managed, isOwnSession, signer, signs });
         const made: { name: string; content: string }[] = work.files ?? [];
         const findings = work.findings ?? findingsOfText(work.messages);
         return {

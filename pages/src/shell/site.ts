@@ -37,6 +37,8 @@ export interface Site {
   profile: Profile;
   /** The jobs of this gateway's desk. */
   desk: string[];
+  /** Other nodes, which this gateway reaches for its jobs while its own is down. */
+  failover: Profile["nodes"];
   /** Who has signed in at an OpenID Connect proxy, which adds her token to each call. */
   staff: string | undefined;
 }
@@ -58,11 +60,13 @@ export async function loadSite(): Promise<Site> {
   const staff = response.headers.get("concordat-staff") ?? undefined;
   const {
     desk = [],
+    failover = [],
     branding: institution = {},
     sign_in: signIn = DEFAULT_POLICY,
     ...profile
   }: Profile & {
     desk?: string[];
+    failover?: Profile["nodes"];
     branding?: Institution;
     sign_in?: SignInPolicy;
   } = await response.json();
@@ -78,6 +82,7 @@ export async function loadSite(): Promise<Site> {
     staff,
     signIn,
     desk,
+    failover: failover.map((node) => ({ ...node, gateway: `${gateway}/via/${node.name}` })),
     institution,
     publicUrl,
   };

@@ -70,6 +70,7 @@ export class Visit {
   /** In milliseconds. */
   expires = Infinity;
   readonly #others: Ledger[] = [];
+  #failover: Promise<Ledger> | undefined;
   #schemas: Promise<SchemaReply[]> | undefined;
   #schemasExpire = Infinity;
 
@@ -93,6 +94,16 @@ export class Visit {
     const ledger = await Ledger.open(profile, { ...optionsOf(this.identity), timeout });
     this.#others.push(ledger);
     return ledger;
+  }
+
+  /** A ledger that asks other nodes through this page's gateway. It ends with the visit. */
+  failover(): Promise<Ledger> {
+    const profile = { ...site().profile, nodes: site().failover };
+    this.#failover ??= Ledger.open(profile, optionsOf(this.identity)).then((ledger) => {
+      this.#others.push(ledger);
+      return ledger;
+    });
+    return this.#failover;
   }
 
   /**

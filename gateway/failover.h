@@ -1,0 +1,36 @@
+/* With `job_failover`, the paths under /via/NODE/ reach another node of the profile while this
+ * gateway's own is down. A browser opens a session there, and its jobs still run here, so their
+ * files stay in this institution. That node then says who the caller is. Loop thread only. */
+#ifndef GATEWAY_FAILOVER_H
+#define GATEWAY_FAILOVER_H
+
+#include "gateway/network.h"
+#include "gateway/upstream.h"
+
+#define FAILOVER_PREFIX "/via/"
+
+struct failover_node {
+    const char *name, *institution, *address; /* in the network's profile */
+    struct upstream *upstream;                /* without a client certificate */
+};
+
+struct failover {
+    struct failover_node nodes[NETWORK_NODES_MAX];
+    size_t count;
+};
+
+/* cas: the paths of the CA files, as a JSON array. options: all but address and TLS.
+ * IO, INVALID. failover_close follows in any case. */
+err failover_open(struct failover *f, const struct network *n, const struct json_t *cas,
+                  struct grpc_channel_options options, struct errtext *reterr) ERR_MUST_USE;
+
+void failover_close(struct failover *f);
+
+/* Removes /via/NODE from the start of a request's target, and returns that node. NULL: the target
+ * names none, and stays as it is. */
+const struct failover_node *failover_take(const struct failover *f, struct bytes *target);
+
+/* The nodes and their institutions, for /profile.json; NULL if there are none. */
+struct json_t *failover_names(const struct failover *f);
+
+#endif
