@@ -68,13 +68,19 @@ static err files_check(const char *dir, bool silent, struct errtext *reterr)
 }
 
 /* Up to where the newest cosigned head reaches. */
-static err reach_find(struct replaying *r, struct backup_check *ret)
+static err reach_find(struct replaying *r, const struct backup *b, struct backup_check *ret)
 {
     struct buf value;
     struct ledger_record record;
     struct replay_result now = replay_result(r->replay);
     uint64_t size =
         now.cosigned_size > r->before.cosigned_size ? now.cosigned_size : r->before.cosigned_size;
+    /* A new ledger has no head. The genesis is all of it, if a node has confirmed that. */
+    if (ledger_head(replay_ledger(r->replay)).position == 0 && b->current_ns > b->time_ns) {
+        ret->proved = true;
+        ret->time_ns = b->time_ns;
+        return err_ok();
+    }
     if (size == 0) {
         return err_fail(&r->why, ERR_NOT_FOUND,
                         "nothing is wrong, but nothing is proved either: the backup holds no "
@@ -111,6 +117,10 @@ static void proved_tell(const struct replaying *r, const struct backup *b,
     printf("%s: proved\n", b->dir);
     if (r->snapshot_height > 0) {
         printf("  from     the signed snapshot at height %" PRIu64 "\n", r->snapshot_height);
+    }
+    if (check->size == 0) {
+        puts("  reaches  the genesis; the ledger has no records yet");
+        return;
     }
     printf("  reaches  height %" PRIu64 ", record %" PRIu64 ", %s\n", check->height,
            check->size - 1, time);
@@ -151,7 +161,7 @@ static int verdict(struct replaying *r, const struct backup *b)
         snprintf(check.why, sizeof check.why, "%s", r->finding.text);
         code = EXIT_REFUSED;
     } else {
-        err e = reach_find(r, &check);
+        err e = reach_find(r, b, &check);
         if (failed(e)) {
             return complain(EXIT_REFUSED, "%s", r->why.text);
         }

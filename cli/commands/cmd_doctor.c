@@ -47,20 +47,21 @@ static const char *config_of(const struct given *g, const struct service *servic
     return may_exist(service->packaged) ? service->packaged : NULL;
 }
 
-/* That of the nightly backup, which `found finish` puts beside node.yaml; or NULL. */
-static const char *backup_profile(struct doctor *d, const char *node_config)
+/* A profile in the folder of node.yaml; or NULL. */
+static const char *node_profile(struct doctor *d, const char *node_config, const char *name)
 {
     const char *slash = node_config == NULL ? NULL : strrchr(node_config, '/');
     const int size = slash == NULL ? 0 : (int)(slash + 1 - node_config);
     const char *path =
-        arena_printf(&d->arena, "%.*sprofile.json", size, size > 0 ? node_config : "");
+        arena_printf(&d->arena, "%.*s%s", size, size > 0 ? node_config : "", name);
     return node_config != NULL && access(path, F_OK) == 0 ? path : NULL;
 }
 
 static void check_ledger(const struct given *g, struct doctor *d)
 {
     const struct diagnosis part = doctor_part(d, "profile");
-    const char *of_backup = backup_profile(d, config_of(g, &SERVICES[0]));
+    const char *of_backup = node_profile(d, config_of(g, &SERVICES[0]), "profile.json");
+    d->lists_profile = node_profile(d, config_of(g, &SERVICES[0]), "lists/profile.json");
     const struct profile_host host = {0};
     struct profile p;
     struct errtext why;

@@ -1,5 +1,5 @@
 /* concordat found keys, join, show, sign, finish: institutions that only share e-mail found a
- * ledger (docs/how-to/operate/bootstrap.md). `found check` is in cmd_found_check.c. */
+ * ledger (docs/how-to/operate/go-live.md). `found check` is in cmd_found_check.c. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -389,8 +389,7 @@ static void show_finished(const struct found_files *files, bool json, struct are
     if (has_gateway) {
         printf("  %s/   for /etc/concordat-gateway\n", gateway);
     }
-    printf("Next, there: concordat found check node.yaml\n"
-           "Then: systemctl enable --now concordat-node concordat-backup.timer\n");
+    printf("Next: concordat-configure %s\n", own->dir);
 }
 
 static int run_finish(const struct given *g)

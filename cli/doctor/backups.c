@@ -32,7 +32,7 @@ static void report_backup(struct doctor *d, const struct backup *b)
     }
     if (b->key_id[0] == '\0') {
         diagnosis_add(backups, DIAGNOSIS_OFF,
-                      "set BACKUP_KEY with `systemctl edit concordat-backup`",
+                      "remove `encrypt: false` from settings.yaml, or set the unit's BACKUP_KEY",
                       "backups are not encrypted");
     }
 }
@@ -92,25 +92,45 @@ static void report_lists(struct doctor *d, const char *contract, const json_t *l
     }
 }
 
-/* Verifying repairs indexes, so only the directory's owner may do it. */
+/* Verifying repairs indexes, so it runs as the directory's owner. Root becomes her, in the group
+ * that reads the profile. */
+static struct tool_result run_verify(struct doctor *d, const char *directory, const char *contract)
+{
+    enum { SETPRIV_WORDS = 4 };
+    const char *profile = d->lists_profile != NULL ? d->lists_profile : d->profile;
+    char *self = realpath("/proc/self/exe", NULL);
+    struct stat owner;
+    struct stat readers;
+    struct tool_result result = {-1, "", "only root and the directory's owner verify it"};
+    if (self != NULL && stat(directory, &owner) == 0 && stat(profile, &readers) == 0 &&
+        (owner.st_uid == geteuid() || geteuid() == 0)) {
+        const char *const argv[] = {"setpriv",
+                                    arena_printf(&d->arena, "--reuid=%u", owner.st_uid),
+                                    arena_printf(&d->arena, "--regid=%u", readers.st_gid),
+                                    "--clear-groups",
+                                    self,
+                                    "directory",
+                                    "verify",
+                                    contract,
+                                    arena_printf(&d->arena, "--directory=%s", directory),
+                                    arena_printf(&d->arena, "--profile=%s", profile),
+                                    "--json",
+                                    NULL};
+        result = doctor_run(d, owner.st_uid == geteuid() ? argv + SETPRIV_WORDS : argv, 0);
+    }
+    free(self);
+    return result;
+}
+
 static void verify_contract(struct doctor *d, const char *directory, const char *contract)
 {
-    const char *remedy = arena_printf(
-        &d->arena,
-        "as the gateway's user, with the list owner's profile, run `concordat doctor` or "
-        "`concordat directory verify %s --directory %s`",
-        contract, directory);
-    struct stat facts;
-    if (d->level == 0 || stat(directory, &facts) != 0 || facts.st_uid != geteuid()) {
-        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, remedy,
+    const char *remedy = "run the doctor as root, and name the list's owner under `managers`";
+    if (d->level == 0) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, "let the ledger answer first",
                       "%s: lists and archive were not verified", contract);
         return;
     }
-    const struct tool_result r = doctor_run(
-        d,
-        (const char *[]){"/proc/self/exe", "directory", "verify", contract, "--directory",
-                         directory, "--profile", d->profile, "--json", NULL},
-        0);
+    const struct tool_result r = run_verify(d, directory, contract);
     json_t *report = json_loads(r.output, 0, NULL);
     if (json_object_get(report, "lists") == NULL) {
         diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, remedy, "%s: %s", contract,
@@ -127,7 +147,7 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
     snprintf(folder.path, sizeof folder.path, "%s", folder_path);
     const struct backup_age age = backup_age_read(&folder);
     if (!age.configured) {
-        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "set up concordat-directory-backup.timer",
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "set `directory` under `backups` in settings.yaml",
                       "people lists and issued documents are in no backup");
     } else if (age.overdue) {
         diagnosis_add(backups, DIAGNOSIS_PROBLEM, "see `journalctl -u concordat-directory-backup`",

@@ -32,7 +32,7 @@ bool diagnosis_is(const json_t *finding, enum diagnosis_level level);
 /* A member of a finding; "" if it has none. */
 const char *diagnosis_text(const json_t *finding, const char *member);
 
-#define DIAGNOSIS_RENEW "run `concordat certificate renew`, and install the new certificate"
+#define DIAGNOSIS_RENEW "run `concordat-configure`, or `concordat certificate renew` by hand"
 
 /* Reads a certificate and checks its dates. False: it cannot be used now. */
 bool diagnosis_certificate(struct diagnosis d, const char *path, const char *remedy);

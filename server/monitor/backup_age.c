@@ -8,7 +8,7 @@
 #include "storage/smallfile.h"
 
 enum { PATH_SIZE = 4096 };
-#define READ_EVERY_NS (UINT64_C(60) * NS_PER_S)
+#define READ_EVERY_NS (UINT64_C(5) * NS_PER_S) /* the alarm clears soon after a backup */
 
 static void read_proved(struct pool_job *job)
 {
