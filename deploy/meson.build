@@ -16,8 +16,16 @@ install_data(
   'monitoring/concordat.rules.yml', 'monitoring/grafana-dashboard.json', 'monitoring/prometheus.yml',
   install_dir: share_dir / 'monitoring',
 )
-install_data('staff/apache.conf', install_dir: share_dir / 'staff')
-install_data('staff/concordat-staff', install_dir: get_option('sbindir'), install_mode: 'rwxr-xr-x')
+install_data('proxy/apache.conf', install_dir: share_dir / 'proxy')
+install_symlink('apache.conf', pointing_to: '../proxy/apache.conf', install_dir: share_dir / 'staff')
+install_subdir('configure', install_dir: share_dir, exclude_files: 'README.md', exclude_directories: '__pycache__')
+install_data('concordat-configure', install_dir: share_dir, install_mode: 'rwxr-xr-x')
+install_symlink(
+  'concordat-configure',
+  pointing_to: '..' / share_dir / 'concordat-configure',
+  install_dir: get_option('bindir'),
+)
+install_data('proxy/concordat-staff', install_dir: get_option('sbindir'), install_mode: 'rwxr-xr-x')
 install_data('concordat-directory-backup', install_dir: get_option('bindir'), install_mode: 'rwxr-xr-x')
 foreach unit : [
   'concordat-node.service', 'concordat-gateway.service', 'concordat-backup.service',

@@ -24,10 +24,9 @@ PROGRAMS = ("cli/concordat", "server/concordatd", "gateway/concordat-gateway")
 LAST_SAFE_TIME = datetime.time(23, 59, 45)
 PUBLIC_PARTIES = ",".join(f"{institution}.{service}" for service in ("box", "checker")
                           for institution in ("ville", "energie", "social"))
-PROTECTIONS = ("--level=4", "--draft", "--invitation-days=30",
-               "--set=person_quota_mib=8", f"--set=service_parties={PUBLIC_PARTIES}",
-               "--set=security_log_per_s=20", "--set-gateway=security_log_per_s=20",
-               "--set-gateway=signed_changes=true", "--set-gateway=sign_out_s=1800")
+# Passkeys stay optional, so that a visitor can also use the roles' key files.
+PROTECTIONS = ("--level=4", "--draft", "--invitation-days=30", "--protections",
+               f"--set=service_parties={PUBLIC_PARTIES}", "--set-gateway=require_passkey=false")
 
 AddOptions = Callable[[argparse.ArgumentParser], None]
 
@@ -101,16 +100,10 @@ class Story:
                  "--directory", "--requests", *(f"--manager={party}" for party in managers))
 
     def configure_gateway(self, institution: str = "ville", **settings: object) -> None:
-        """Sets top-level, one-line keys of gateway.yaml and restarts the gateway."""
-        name = f"{institution}/gateway"
-        config = self.folder / name / "gateway.yaml"
-        lines = [line for line in config.read_text(encoding="utf-8").splitlines()
-                 if line.partition(":")[0] not in settings]
-        lines += [f"{key}: {json.dumps(value, default=str, ensure_ascii=False)}"
-                  for key, value in settings.items()]
-        config.write_text("\n".join(lines) + "\n", encoding="utf-8")
-        self.lab("stop", name)
-        self.lab("start", name, "--wait")
+        """Sets keys of gateway.yaml and restarts the gateway."""
+        self.lab("set", f"{institution}/gateway",
+                 *(f"{key}={json.dumps(value, default=str, ensure_ascii=False)}"
+                   for key, value in settings.items()))
 
     def run(self, *arguments: str | Path, party: str | None = None) -> str:
         """Runs `concordat` with the party's own profile, or the lab's, which has every key."""

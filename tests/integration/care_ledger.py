@@ -26,11 +26,14 @@ others_start() {
 approve() {
     concordat vote "$1" yes --profile dam/profile.json --json | grep -c '"executed"'
 }
-sudo() {
-    case $1 in
-    install) "$@" ;;
-    systemctl) concordatd --config etc@care/node.yaml >zorg.log 2>&1 & ;;
-    esac
+concordat-configure() {
+    "$ROOT/deploy/concordat-configure" "$@"
+    if [ "${2-}" = --instance ]; then
+        printf '%s\n' 'server: none' 'instance: care' 'backups: none' 'node: {metrics: ~}' \
+            >care/settings.yaml
+    else
+        concordatd --config care/node/node.yaml >zorg.log 2>&1 &
+    fi
 }
 """
 
@@ -42,8 +45,7 @@ def main(bench, _args):
         (r"\b7201\b", ports[0]), (r"\b7202\b", ports[1]),
         ("ledger.zorg.example", "127.0.0.1 --no-passphrase"), ("found sign", "found sign --yes"),
         ("found finish", "found finish --listen 127.0.0.1"),
-        ("/usr/share/concordat", '"$ROOT"'), ("/var/lib/concordat", '"$PWD"/data'),
-        ("/etc/concordat", "etc"), ("-g concordat-node-care -m 440", "-m 400"),
+        ("/usr/share/concordat", '"$ROOT"'),
     ], setup=f"PORTS=({' '.join(ports)})\n{SETUP}")
 
 

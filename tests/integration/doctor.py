@@ -133,7 +133,7 @@ def configuration(it):
         it.names("node", "node.key", "chmod")
     with it.edited(it.gateway, it.metrics, it.bench.lab.node("energie/gateway")["listen"]):
         it.names("gateway", "has no metrics")
-    with it.edited(it.gateway, "pages: \"none\"\n", f"pages: {it.home}/site\n"):
+    with it.edited(it.gateway, "pages: none\n", f"pages: {it.home}/site\n"):
         (it.home / "site").mkdir()
         it.write("site/index.html", "<title>Ville</title>")
         with it.edited(it.gateway, "registrar:", "#"):
@@ -158,7 +158,7 @@ def credentials(it):
     with it.keeping("signup/client.key"):
         shutil.copy(it.home / "client/client.key", it.home / "signup/client.key")
         it.names("registrar", "signup/client.crt is refused")
-    key = it.home / "keys/officer-officer.key"
+    key = it.home / "gateway/registrar/officer.key"
     with it.keeping(key):
         key.write_bytes(subprocess.check_output(["openssl", "pkcs8", "-topk8", "-in", key,
                                                  "-passout", "pass:secret"]))

@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""Three people found a ledger by the commands of docs/how-to/operate/bootstrap.md. Each has a
+"""Three people found a ledger by the commands of go-live.md and install-by-hand.md. Each has a
 folder of their own, the test carries the mail, and what belongs to a whole machine (root, systemd,
 /etc, ports) is replaced."""
 import json
 import os
+import pathlib
 import pty
 import re
 import select
@@ -25,17 +26,19 @@ ANSWERS = [(r"passphrase for [^\n]*: $", PASSPHRASE), (r"The same again[^\n]*: $
 def steps():
     """(who, command) in the order of the page; a command without a name before it is the last
     one's, or of all three."""
-    with open(f"{harness.ROOT}/docs/how-to/operate/bootstrap.md", encoding="utf-8") as f:
-        page = re.sub(r"\\\n +", "", f.read())
-    check("    concordat found keys" in page, "the page has commands")
-    who = list(PEOPLE.values())
-    for line in page.split("\n"):
+    guides = pathlib.Path(harness.ROOT, "docs/how-to/operate")
+    founding = (guides / "go-live.md").read_text(encoding="utf-8").partition("\n## 4.")[0]
+    page = founding + "\n## " + (guides / "install-by-hand.md").read_text(encoding="utf-8")
+    who, is_command = list(PEOPLE.values()), False
+    for line in re.sub(r"\\\n +", "", page).split("\n"):
         name = re.match(r"(Anna|Bruno|Chloé|All three)\b", line)
         if name:
             who = [PEOPLE[name[1]]] if name[1] in PEOPLE else list(PEOPLE.values())
         if line.startswith("## "):
             who = list(PEOPLE.values())
-        if line.startswith("    "):
+        if line.startswith("```"):
+            is_command = line == "```sh"
+        elif is_command:
             yield who, line.strip()
 
 

@@ -294,14 +294,18 @@ def slow_senders(town: Town) -> None:
 
 
 def behind_nginx(town: Town) -> None:
-    """The block of docs/how-to/operate/gateway.md, with this test's port and files."""
+    """The directives of docs/how-to/operate/gateway.md, with this test's port and files."""
     nginx = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
     if nginx is None:
         harness.skip_part("the documented nginx block", "nginx is not installed")
         return
     with open(os.path.join(harness.ROOT, "docs/how-to/operate/gateway.md"), encoding="utf-8") as f:
-        block = f.read().partition("```nginx\n")[2].partition("```")[0]
-    check("proxy_pass" in block, "the guide has an nginx block")
+        table = f.read().partition("| In nginx |")[2].partition("\n\n")[0]
+    directives = "".join(f"{one};" for one in table.split("`")[1::2])
+    check("proxy_buffering" in directives, "the guide has directives for nginx")
+    block = ("server { listen 443 ssl http2; ssl_certificate /etc/ssl/ledger.crt;"
+             " ssl_certificate_key /etc/ssl/ledger.key;"
+             f" location / {{ proxy_pass http://127.0.0.1:7180; {directives} }} }}")
     with Gateway(town.bench, tokens=DESK, trusted_proxies="127.0.0.1") as gateway:
         way = os.path.join(gateway.folder, "s")
         block = block.replace("127.0.0.1:7180", f"127.0.0.1:{gateway.port}")

@@ -13,8 +13,7 @@ def main(bench, args):
     """Runs the commands of --page, with its hosts on loopback and its paths in a test folder."""
     ports = harness.lab_module.free_ports(len(ADDRESSES), 0)
     replace = [(address, f"127.0.0.1:{port}") for address, port in zip(ADDRESSES, ports)]
-    replace += [(r"ledger\.\w+\.example", "127.0.0.1"), (r" /(etc|var|mnt)/", r" $HOME/\1/"),
-                (r" -[og] concordat\b", ""), ("-m 440", "-m 600")]
+    replace += [(r"ledger\.\w+\.example", "127.0.0.1"), (r" /(etc|var|mnt)/", r" $HOME/\1/")]
     setup = ('. "$ROOT/tests/integration/operator_guides.sh"\n'
              f'found {" ".join(map(str, ports))} >/dev/null')
     try:

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The starting point of every operator guide: a running ledger of three institutions, founded as in
-# docs/how-to/operate/bootstrap.md. Each has a folder as its machine, with only its own keys.
+# docs/how-to/operate/go-live.md. Each has a folder as its machine, with only its own keys.
 # Functions stand in for sudo and systemd; booted.py tests the real units.
 MACHINES=$PWD
 ALL=(ville energie social)
@@ -69,9 +69,17 @@ update_peer() {
         --key energie=../energie/founding/institution/governance.key
 }
 
-listen_at() {
-    sed -i "s/^listen_client:.*/listen_client: $1/; s/^listen_peer:.*/listen_peer: $2/" \
-        "$HOME/etc/concordat/node.yaml"
+set_node() { sed -i -e "\$a\\  $1: $2" -e "/^  $1:/d" founding/settings.yaml; }
+
+# The real command writes the folder; copying and restarting stand in for its part on the server.
+concordat-configure() {
+    "$ROOT/deploy/concordat-configure" "$@" || return
+    cp founding/node/* etc/concordat/
+    if [ -e node.pid ] && kill -0 "$(cat node.pid)" 2>/dev/null; then
+        kill "$(cat node.pid)"
+        tail --pid "$(cat node.pid)" -s 0.05 -f /dev/null
+    fi
+    systemctl start concordat-node
 }
 
 refused() { if "$@"; then return 1; fi; }
@@ -100,8 +108,10 @@ found() {
     for name in "${ALL[@]}"; do
         on "$name"
         concordat found finish ../*/*.sig --data "$HOME/var/lib/concordat"
-        cp founding/node/* etc/concordat/
-        systemctl start concordat-node
+        "$ROOT/deploy/concordat-configure"
+        printf '%s\n' 'server: none' 'backups: none' 'node:' '  metrics: ~' >founding/settings.yaml
+        set_node data "$HOME/var/lib/concordat"
+        concordat-configure --offline
     done
     on ville
     healthy

@@ -148,7 +148,7 @@ def mail(sender, name, receivers):
 
 
 def found(desks):
-    """docs/how-to/operate/bootstrap.md without a terminal."""
+    """docs/how-to/operate/go-live.md without a terminal."""
     first = desks[0]
     for desk in desks:
         parties = "".join(f" --party {party}" for party in PARTIES[desk.name])
@@ -316,7 +316,8 @@ def remove(desks):
     """What purging leaves is the ledger and its keys; of a node that never was, nothing."""
     ville, energie, _ = desks
     names = ("concordat concordat-gateway concordat-node concordat-verify libconcordat0"
-             " libconcordat-dev python3-concordat concordat-bridge concordat-mail")
+             " libconcordat-dev python3-concordat concordat-bridge concordat-mail"
+             " concordat-configure")
     ville.must(f"apt-get remove -y {names}")
     check(ville.machine.show("ActiveState") != "active", "a removed package's node has stopped")
     said = ville.must("apt-get purge -y concordat-node concordat-gateway concordat-bridge"

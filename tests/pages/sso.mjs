@@ -71,7 +71,7 @@ await play(async (stage) => {
 
   function staff(...words) {
     const options = ["--dir", dir, "--map", map, "--unit", "none"];
-    execFileSync(join(stage.root, "deploy/staff/concordat-staff"), [...options, ...words]);
+    execFileSync(join(stage.root, "deploy/proxy/concordat-staff"), [...options, ...words]);
     const { gateways } = JSON.parse(readFileSync(stage.path("lab.json"), "utf8"));
     process.kill(gateways["ville/gateway"].pid, "SIGHUP");
   }

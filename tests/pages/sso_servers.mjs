@@ -30,8 +30,8 @@ async function logIn(provider, request, response) {
   return provider.interactionFinished(request, response, result);
 }
 
-async function startProvider(tls, url) {
-  const server = await listen(tls);
+/** `url` is the staff's host. */
+export function serveProvider(server, issuer, url) {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const client = {
     client_id: "concordat",
@@ -39,7 +39,7 @@ async function startProvider(tls, url) {
     redirect_uris: [`${url}/oidc/back`],
     id_token_signed_response_alg: "ES256",
   };
-  const provider = new Provider(`https://127.0.0.1:${server.address().port}`, {
+  const provider = new Provider(issuer, {
     clients: [client],
     jwks: { keys: [privateKey.export({ format: "jwk" })] },
     acrValues: ["eidas1", "eidas2"],
@@ -53,11 +53,10 @@ async function startProvider(tls, url) {
       ? logIn(provider, request, response)
       : serve(request, response),
   );
-  return provider.issuer;
 }
 
 function startApache(folder, defines) {
-  const delivered = readFileSync(join(ROOT, "deploy/staff/apache.conf"), "utf8");
+  const delivered = readFileSync(join(ROOT, "deploy/proxy/apache.conf"), "utf8");
   const lines = [
     ...MODULES.split(" ").map((m) => `LoadModule ${m}_module /usr/lib/apache2/modules/mod_${m}.so`),
     `Listen 127.0.0.1:${defines.PORT}`,
@@ -89,7 +88,9 @@ export async function startServers(gateway) {
   const reserved = await listen(tls);
   const { port } = reserved.address();
   const url = `https://localhost:${port}`;
-  const issuer = await startProvider(tls, url);
+  const provider = await listen(tls);
+  const issuer = `https://127.0.0.1:${provider.address().port}`;
+  serveProvider(provider, issuer, url);
   await once(reserved.close(), "close");
   const files = { CERTIFICATE: cert, PRIVATE_KEY: key, MAP: map };
   const addresses = { URL: url, PORT: port, GATEWAY: gateway, ISSUER: issuer };

@@ -265,7 +265,7 @@ def levels(folder):
 
 
 def found(folder, secret):
-    """The steps of bootstrap.md that need no node; tests/integration/founding.py has all."""
+    """The steps of go-live.md that need no node; tests/integration/founding.py has all."""
     os.makedirs(folder)
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
         f.write(CONTRACT)

@@ -1,0 +1,1 @@
+"""Configures an institution's server from its folder and one settings file."""

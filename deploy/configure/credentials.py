@@ -1,0 +1,170 @@
+"""Creates what the settings need, renews it, and registers the gateway's parties."""
+import json
+import os
+import secrets
+import shutil
+from datetime import datetime, timedelta, timezone
+
+from .errors import Failure, attempt, run
+from .folder import Folder
+from .ledger import KEY_PURPOSES_LEVEL, Ledger
+from .settings import PARTY, Settings, read_parties
+
+RENEW_DAYS = 180  # when the node's alarm begins
+PARTIES_MAX = 64  # of one certificate
+REGISTRAR_KEY = "gateway/registrar/officer.key"
+PUBLIC_KEY = "gateway/public.key"
+PUBLIC_JOBS = ("ballots", "check_mandates", "check_documents")
+
+
+def registrar(settings: Settings, folder: Folder, ledger: Ledger) -> str:
+    """The officer's name, or "". Older keys need her also at a level where new ones do not."""
+    if not settings.url or settings.registrar == "none" or "registrar" in settings.gateway:
+        return ""
+    needed = ledger.level < KEY_PURPOSES_LEVEL or folder.has(REGISTRAR_KEY)
+    return settings.registrar or ("desk" if needed else "")
+
+
+def public_party(settings: Settings, folder: Folder) -> str:
+    """The party of public jobs, or "" if there are none or the operator supplies its key."""
+    gateway = settings.gateway
+    if "public_party_key" in gateway or not any(key in gateway for key in PUBLIC_JOBS):
+        return ""
+    return gateway.text("public_party", PARTY, "a party", f"{folder.institution}.public")
+
+
+def renew(folder: Folder, always: bool) -> None:
+    listing = folder.concordat("certificate", "renew", folder.path, "--dry-run", "--json")
+    first = min(json.loads(line)["expires"] for line in listing.splitlines())
+    limit = datetime.now(timezone.utc) + timedelta(days=RENEW_DAYS)
+    if (always or first < limit.isoformat()) and folder.step(
+            f"renew all certificates; the first lasts until {first[:10]}"):
+        done = attempt(*folder.command("certificate", "renew", folder.path))
+        if done.returncode != 0 and always:
+            raise Failure(done.stderr.strip())
+        if done.returncode != 0:  # the CA's key may be locked away, and other changes can go on
+            folder.report({"action": "note", "text": f"not renewed: {done.stderr.strip()}"})
+
+
+def certificate(folder: Folder, subfolder: str, name: str, parties: list[str] | None) -> None:
+    """With other parties than last time, it gets a new key as well."""
+    known = folder.record.get("parties", {})
+    if folder.has(f"{subfolder}/client.crt") and parties in (None, known.get(subfolder)):
+        return
+    if folder.step(f"issue the certificate of {name}"
+                   + (f", which reads as {', '.join(parties)}" if parties else "")):
+        (folder.path / subfolder).mkdir(0o700, parents=True, exist_ok=True)
+        run(folder.program, "keygen", "client", name, "--institution-dir", folder.ca, "--force",
+            "--dir", folder.path / subfolder, *(f"--party={party}" for party in parties or []))
+        folder.remember(parties=known | {subfolder: parties or []})
+
+
+def secret(folder: Folder, name: str, purpose: str) -> None:
+    if not folder.has(name) and folder.step(f"create {purpose} in {folder.path / name}"):
+        folder.write(name, f"{secrets.token_hex(32)}\n".encode())
+        folder.has_new_keys = True
+
+
+def signing_key(folder: Folder, name: str, party: str) -> None:
+    if not folder.has(name) and folder.step(f"create the key of {party}"):
+        (folder.path / name).parent.mkdir(0o700, parents=True, exist_ok=True)
+        environment = {key: value for key, value in os.environ.items()
+                       if key != "CONCORDAT_PASSPHRASE_FILE"}  # the gateway has no passphrase
+        run(folder.program, "keygen", "party", party, "--out", folder.path / name, "--force",
+            env=environment)
+        folder.has_new_keys = True
+
+
+def list_owners(settings: Settings, folder: Folder) -> list[str]:
+    """As whom `concordat doctor` verifies people lists: the folder's parties, and managers."""
+    managers = settings.gateway.texts("managers", PARTY, "parties") or []
+    return sorted({*managers, *folder.json("profile.json").get("parties", {})})[:PARTIES_MAX]
+
+
+def create(settings: Settings, folder: Folder, ledger: Ledger) -> None:
+    backups = settings.backups
+    if backups.ledger:
+        certificate(folder, "node", "backup", None)
+    if backups.ledger and backups.encrypt:
+        secret(folder, "node/backup.key", "the key of the ledger's backups")
+    if settings.url and backups.directory:
+        secret(folder, "gateway/backup.password", "the password of the directory's backups")
+        certificate(folder, "node/lists", "doctor", list_owners(settings, folder))
+    if officer := registrar(settings, folder, ledger):
+        certificate(folder, "gateway/registrar", "registrar", None)
+        signing_key(folder, REGISTRAR_KEY, f"ledger.{folder.institution}.{officer}")
+    if party := public_party(settings, folder):
+        signing_key(folder, PUBLIC_KEY, party)
+    if needs_credential_key(settings) and not folder.has("gateway/credential.key") and folder.step(
+            "create the key that signs the answers to public checks"):
+        folder.write("gateway/credential.key", run(
+            "openssl", "genpkey", "-algorithm", "EC", "-pkeyopt",
+            "ec_paramgen_curve:P-256").encode())
+    for kind, readers in (("staff", settings.staff), ("tokens", settings.tokens)):
+        for name, reader in readers.items():
+            certificate(folder, f"gateway/{kind}/{name}", name, reader.parties)
+            secret(folder, f"gateway/{kind}/{name}/token", f"the token of {name}")
+    if settings.mail and "profile" not in settings.mail:
+        certificate(folder, "mail", "mail",
+                    read_parties(settings.mail) or list_owners(settings, folder))
+
+
+def needs_credential_key(settings: Settings) -> bool:
+    gateway = settings.gateway
+    return "credential_key" not in gateway and any(key in gateway for key in PUBLIC_JOBS[1:])
+
+
+def obsolete(settings: Settings, folder: Folder) -> list[str]:
+    """The subfolders of staff and tokens that the settings no longer name."""
+    staff = [path.parent for path in folder.path.glob("gateway/staff/*/account")
+             if path.parent.name not in settings.staff]
+    tokens = [path for path in folder.path.glob("gateway/tokens/*")
+              if path.name not in settings.tokens
+              and f"gateway/tokens/{path.name}" in folder.record.get("parties", {})]
+    return [str(path.relative_to(folder.path)) for path in staff + tokens]
+
+
+def keys_of(folder: Folder, party: str) -> list[str] | None:
+    """None: the party is not registered."""
+    profile = "officer.json" if folder.has("officer.json") else "profile.json"
+    done = attempt(folder.program, "key", "list", party, "--json",
+                   "--profile", folder.path / profile)
+    return [one["key"] for one in json.loads(done.stdout)["keys"]] if done.returncode == 0 else None
+
+
+def register(folder: Folder, party: str, key: str, signer: str) -> None:
+    keys = keys_of(folder, party)
+    public = folder.read(f"{key}.pub").decode().strip() if folder.has(key) else ""
+    registered = folder.record.get("registered", [])
+    if public in (keys or []):
+        return
+    if public in registered:
+        raise Failure(f"the key of {party} was revoked; for a new one, delete {folder.path / key}")
+    if folder.step(f"register {party} on the ledger"):
+        folder.concordat("party" if keys is None else "key", "add", party,
+                         "--key", folder.path / f"{key}.pub", "--as", signer)
+        folder.remember(registered=[*registered, public])
+
+
+def register_all(settings: Settings, folder: Folder, ledger: Ledger) -> None:
+    institution = folder.institution
+    if officer := registrar(settings, folder, ledger):
+        party = f"ledger.{institution}.{officer}"
+        register(folder, party, REGISTRAR_KEY, institution)
+        folder.remember(registrar=party)
+    if party := public_party(settings, folder):
+        officers = list(folder.json("profile.json").get("officers", {}))
+        if not officers:
+            raise Failure(f"an officer must register {party}; add one to profile.json")
+        register(folder, party, PUBLIC_KEY, officers[0])
+
+
+def retire_registrar(settings: Settings, folder: Folder, ledger: Ledger) -> None:
+    party = folder.record.get("registrar")
+    if party and not registrar(settings, folder, ledger) and folder.step(
+            f"revoke the key of {party}"):
+        key = folder.path / f"{REGISTRAR_KEY}.pub"
+        if key.exists() and key.read_text().strip() in (keys_of(folder, party) or []):
+            folder.concordat("key", "revoke", party, "--key", key, "--as", folder.institution)
+        shutil.rmtree(key.parent, ignore_errors=True)
+        folder.remember(registrar=None)

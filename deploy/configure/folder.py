@@ -1,0 +1,91 @@
+"""An institution's folder, as `concordat found` makes it, and what was done with it so far."""
+import functools
+import json
+import os
+from collections.abc import Callable
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from . import changes, layout
+from .errors import EXIT_USAGE, Failure, attempt, run
+
+PRIVATE = changes.Access(0o600)
+RECORD = "configured.json"
+FILE_BYTES_MAX = 8 << 20
+
+
+class Folder:
+    def __init__(self, path: Path, program: str, dry_run: bool,
+                 report: Callable[[dict[str, str]], None]) -> None:
+        self.path, self.program, self.dry_run, self.report = path, program, dry_run, report
+        names = sorted(path.glob("*/institution"))
+        if not names or not (path / "profile.json").exists():
+            raise Failure(f"{path} is not a finished founding folder; name the one of "
+                          "`concordat found finish`", EXIT_USAGE)
+        self.institution = names[0].read_text(encoding="utf-8").split()[0]
+        self.record: dict[str, Any] = self.json(RECORD) if self.has(RECORD) else {}
+        self.has_new_keys = False
+
+    def has(self, name: str) -> bool:
+        return (self.path / name).exists()
+
+    def read(self, name: str) -> bytes:
+        return (self.path / name).read_bytes()
+
+    def json(self, name: str) -> Any:
+        try:
+            return json.loads(self.read(name))
+        except ValueError as error:
+            raise Failure(f"{self.path / name}: {error}; correct or restore it") from None
+
+    def write(self, name: str, data: bytes | None) -> None:
+        assert not self.dry_run
+        changes.write(self.path / name, data, PRIVATE)
+
+    def remember(self, **facts: Any) -> None:
+        if not self.dry_run and facts != {key: self.record.get(key) for key in facts}:
+            self.write(RECORD, as_json(self.record | facts))
+        self.record |= facts
+
+    def step(self, text: str) -> bool:
+        """Announces an action, and returns whether to take it."""
+        self.report({"action": "step", "text": text})
+        return not self.dry_run
+
+    def command(self, *words: object) -> list[object]:
+        return [self.program, *words, "--profile", self.path / "profile.json"]
+
+    def concordat(self, *words: object) -> str:
+        return run(*self.command(*words))
+
+    @functools.cached_property
+    def ca(self) -> Path:
+        """The folder of the CA that has issued the node's certificate."""
+        for ca in sorted(self.path.glob("*/ca.crt")):
+            if attempt("openssl", "verify", "-no_check_time", "-CAfile", ca,
+                       self.path / "node/node.crt").returncode == 0:
+                return ca.parent
+        raise Failure(f"no CA in {self.path} has issued node/node.crt; put its folder there")
+
+    def service_files(self) -> dict[str, bytes]:
+        """All that the services' subfolders hold for the server."""
+        files = {}
+        for service in layout.SERVICES:
+            for folder, subfolders, names in os.walk(self.path / service, followlinks=True):
+                here = PurePosixPath(Path(folder).relative_to(self.path))
+                subfolders[:] = [one for one in subfolders if layout.is_installed(here / one)]
+                for name in filter(layout.is_installed, (here / one for one in names)):
+                    if (self.path / name).stat().st_size > FILE_BYTES_MAX:
+                        raise Failure(f"{self.path / name} is larger than 8 MiB; move it away")
+                    files[str(name)] = self.read(str(name))
+        guarded = [key.read_bytes() for name in ("ca.key", "governance.key")
+                   for key in self.path.glob(f"*/{name}")]
+        for file, data in files.items():
+            if data in guarded:
+                raise Failure(f"{self.path / file} is a CA or governance key, which must stay off "
+                              "the server; move it out of that subfolder")
+        return files
+
+
+def as_json(value: Any) -> bytes:
+    return (json.dumps(value, indent=2, ensure_ascii=False) + "\n").encode()

@@ -1,0 +1,115 @@
+"""What the configuration needs to know of the ledger. Without an answer, the last one counts."""
+import base64
+import json
+import ssl
+from dataclasses import asdict, dataclass
+from typing import Any
+
+from .errors import Failure, attempt, run
+from .folder import Folder, as_json
+
+KEY_PURPOSES_LEVEL = 4
+INVITATION_DAYS = 30
+PROFILES = ("profile.json", "officer.json")
+
+
+@dataclass(frozen=True)
+class Node:
+    name: str
+    institution: str
+    client: str
+    peer: str
+    head_keys: list[str]  # as in head.key.pub
+
+
+@dataclass(frozen=True)
+class Ledger:
+    level: int
+    nodes: list[Node]
+    is_live: bool = False
+
+    def holder(self, folder: Folder, keys: str) -> Node | None:
+        """The node that has the keys in that subfolder."""
+        name = f"{keys}/head.key.pub"
+        key = folder.read(name).decode().strip() if folder.has(name) else None
+        return next((node for node in self.nodes if key in node.head_keys), None)
+
+    def own(self, folder: Folder) -> Node:
+        node = self.holder(folder, "next") or self.holder(folder, "node") or next(
+            (one for one in self.nodes  # a recovery brings keys that no node has heard of yet
+             if one.institution == folder.institution and not self.is_live), None)
+        if node is None:
+            raise Failure(f"the ledger has no node with the keys in {folder.path / 'node'}; put "
+                          "the current ones there, or use --replace-node")
+        return node
+
+
+def last_known(folder: Folder, genesis: str) -> Ledger:
+    if known := folder.record.get("ledger"):
+        return Ledger(known["level"], [Node(**node) for node in known["nodes"]])
+    shown = json.loads(run(folder.program, "genesis", "show", folder.path / "node" / genesis,
+                           "--json"))
+    return Ledger(shown.get("level", 1),
+                  [Node(node["name"], node["institution"], node["client"], node["peer"],
+                        [node.get("head_key", "")]) for node in shown["nodes"]])
+
+
+def ask(folder: Folder) -> Ledger | None:
+    """None unless a quorum answers. Also brings the folder's CA files up to date."""
+    status = json.loads(attempt(*folder.command("status", "--json")).stdout or "{}")
+    if status.get("health") not in ("good", "degraded"):
+        return None
+    listed = json.loads(folder.concordat("node", "list", "--json"))["nodes"]
+    # While a node is replaced, its successor may have the same name, and comes later.
+    nodes = {node["name"]: Node(
+        node["name"], node["institution"], node["client_address"], node["peer_address"],
+        ["ed25519:" + base64.b64encode(bytes.fromhex(node[key])).decode()
+         for key in ("head_key", "next_head_key") if node[key]]) for node in listed}
+    ledger = Ledger(status.get("level", 1), list(nodes.values()), is_live=True)
+    institutions = json.loads(folder.concordat("authority", "list", "--json"))["institutions"]
+    authorities = {one["name"]: "".join(ssl.DER_cert_to_PEM_cert(bytes.fromhex(ca["certificate"]))
+                                        for ca in one["authorities"] if not ca["ended_height"])
+                   for one in institutions}
+    folder.remember(ledger=asdict(ledger), authorities=authorities)
+    return ledger
+
+
+def has_joined(folder: Folder, node: Node) -> bool:
+    """Whether the node itself answers, and no change of members is pending."""
+    done = attempt(*folder.command("node", "list", "--node", node.name, "--deadline", 3, "--json"))
+    return done.returncode == 0 and not json.loads(done.stdout).get("pending")
+
+
+def authorities(folder: Folder) -> dict[str, bytes]:
+    """The CA certificates by file name. Until the ledger answers, they are the profile's."""
+    if known := folder.record.get("authorities"):
+        return {f"{name}.crt": pem.encode() for name, pem in known.items() if pem}
+    return {f"{name}.crt": folder.read(path) for path in folder.json("profile.json")["ca"]
+            for name in [path.rpartition("/")[2].removesuffix(".crt")]}
+
+
+def profile(folder: Folder, ledger: Ledger, urls: dict[str, str], prefix: str) -> dict[str, Any]:
+    """The public part. The own node is asked first, and `prefix` leads to the CA files."""
+    own = ledger.own(folder)
+    nodes = sorted(ledger.nodes, key=lambda node: (node != own, node.institution != own.institution))
+    unused = dict(urls)  # a gateway serves one node
+    known = folder.json("profile.json")
+    return {"origin": known["origin"], "ledger_id": known["ledger_id"],
+            "nodes": [{"name": node.name, "address": node.client, "institution": node.institution}
+                      | ({"gateway": unused.pop(node.institution)}
+                         if node.institution in unused else {}) for node in nodes],
+            "ca": [prefix + name for name in authorities(folder)]}
+
+
+def own_profiles(folder: Folder, ledger: Ledger, urls: dict[str, str],
+                 protections: bool) -> dict[str, bytes]:
+    """The operator's profiles keep their keys and other fields."""
+    files = {f"authorities/{name}": pem for name, pem in authorities(folder).items()}
+    defaults = {"invitation_days": INVITATION_DAYS} if (
+        protections and ledger.level >= KEY_PURPOSES_LEVEL) else {}
+    for name in filter(folder.has, PROFILES):
+        old = folder.json(name)
+        new = defaults | old | profile(folder, ledger, urls, "authorities/")
+        if new != old:
+            files[name] = as_json(new)
+    return files

@@ -1,0 +1,290 @@
+"""The command line, and the order of a run."""
+import argparse
+import base64
+import fcntl
+import json
+import os
+import shutil
+import sys
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from . import adopt, changes, checks, credentials, ledger as ledgers, node_keys, remote, server
+from . import settings as settings_file
+from .errors import EXIT_FAILED, EXIT_USAGE, EXIT_WAITING, Failure
+from .folder import PRIVATE, Folder
+from .layout import SERVICES, Layout
+from .ledger import Ledger
+from .render import Renderer
+from .settings import Settings
+
+DESCRIPTION = """Configure an institution's server from FOLDER/settings.yaml
+
+The first run writes that file. Each later run reads it and the ledger, creates and
+renews credentials, installs node, gateway, proxy, mail and backups over SSH, and
+runs `concordat doctor` there. CA and governance keys stay on this machine. If a
+setting is refused, the running configuration stays."""
+EPILOG = """exit codes: 0 done, 1 failed or the doctor found a problem, 2 wrong usage or setting,
+3 the ledger or a vote is still awaited (run it again)
+
+examples:
+  concordat-configure --dry-run
+  concordat-configure founding
+  concordat-configure --adopt root@ledger.ville.example
+  concordat-configure --replace-node"""
+GUARDED = ("node/node.yaml", "gateway/gateway.yaml", "mail/mail.yaml", "proxy/apache.conf")
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="concordat-configure", description=DESCRIPTION, epilog=EPILOG, allow_abbrev=False,
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("folder", metavar="FOLDER", nargs="?", default="founding", type=Path,
+        help="made by `concordat found`; default: founding")
+    add("--dry-run", action="store_true", help="only show what would change")
+    add("--renew", action="store_true",
+        help="renew all certificates now; default: 180 days before the first expires")
+    add("--replace-node", action="store_true",
+        help="the server's disk is lost: propose a new node, and restore the backups")
+    add("--force", action="store_true", help="overwrite files that were changed by hand")
+    add("--wait", metavar="SECONDS", type=int, default=600,
+        help="for the other institutions' nodes or votes; default: 600")
+    add("--adopt", metavar="SERVER", help="first run: take the settings from a running server")
+    add("--instance", metavar="NAME", default="", help="first run: for a host's further ledger")
+    add("--offline", action="store_true",
+        help="only write the folder's files, without the ledger, a server or checks")
+    add("--program", metavar="FILE", default="concordat", help="the `concordat` to run")
+    add("--json", action="store_true", help="print the result as JSON")
+    add("--on-server", action="store_true", help=argparse.SUPPRESS)
+    return parser.parse_args()
+
+
+class Output:
+    def __init__(self, as_json: bool) -> None:
+        self.as_json = as_json
+        self.events: list[dict[str, str]] = []
+        self.findings: list[dict[str, str]] = []
+
+    def say(self, text: str) -> None:
+        print(text, file=sys.stderr if self.as_json else sys.stdout, flush=True)
+
+    def report(self, event: dict[str, str]) -> None:
+        self.events.append(event)
+        line = event.get("text") or f"{event['action']} {event['file']}\n{event['diff']}".strip()
+        if not self.as_json:
+            self.say(line.replace("\n", "\n    "))
+
+    def report_server(self, reply: dict[str, Any]) -> None:
+        created = [one for one in reply.get("changes", []) if one["action"] == "create"]
+        if len(created) > 10 and not self.as_json:  # a new machine
+            reply = reply | {"changes": [one for one in reply["changes"] if one not in created],
+                             "steps": [f"create {len(created)} files", *reply["steps"]]}
+        for change in reply.get("changes", []):
+            self.report(change)
+        for text in reply["steps"]:
+            self.report({"action": "step", "text": text})
+
+    def report_findings(self, findings: list[dict[str, str]]) -> None:
+        self.findings = findings
+        for one in findings if not self.as_json else []:
+            if one["level"] != "ok":
+                self.say(f"{one['level']:8} {one['part']}: {one['text']}\n"
+                         f"{'':8} remedy: {one['remedy']}")
+
+
+class Run:
+    def __init__(self, args: argparse.Namespace, folder: Folder, output: Output) -> None:
+        self.args, self.folder, self.output = args, folder, output
+        self.settings: Settings = settings_file.read(folder.path / "settings.yaml")
+        self.has_server = self.settings.server != "none" and not args.offline
+
+    def wait(self, what: str, condition: Callable[[Ledger], object]) -> Ledger:
+        deadline, announced = time.monotonic() + self.args.wait, False
+        while not ((ledger := ledgers.ask(self.folder)) and condition(ledger)):
+            if time.monotonic() >= deadline:
+                raise Failure(f"still waiting for {what}; then run this again", EXIT_WAITING)
+            if not announced:
+                self.output.say(f"waiting for {what}")
+            announced = True
+            time.sleep(1)
+        return ledger
+
+    def known_ledger(self) -> Ledger:
+        live = None if self.args.offline else ledgers.ask(self.folder)
+        genesis = self.settings.node.text("genesis", ".+", "a file name", "genesis.bin")
+        return live or ledgers.last_known(self.folder, genesis)
+
+    def replace_node(self, ledger: Ledger) -> Ledger:
+        folder = self.folder
+        if not ledger.is_live:
+            raise Failure("a replacement needs a quorum, and the ledger has none; see "
+                          "docs/how-to/operate/disaster-recovery.md")
+        has_run = folder.record.get("node_started") == folder.read("node/head.key.pub").decode()
+        if ledger.holder(folder, "next") or (folder.has("node/nodes.txt") and not has_run):
+            return ledger  # an earlier run got that far
+        if self.has_server and self.call("probe", data=self.data())["has_data"]:
+            raise Failure("the server still has the node's data; to replace the node all the "
+                          "same, stop it and move that folder away", EXIT_USAGE)
+        if not (number := node_keys.propose_replacement(folder, ledger)):
+            return ledger
+        return self.wait(f"the other institutions to run `concordat vote {number} yes`",
+                         lambda one: one.holder(folder, "next"))
+
+    def call(self, step: str, **request: Any) -> dict[str, Any]:
+        return remote.call(self.settings.server, step, instance=self.settings.instance, **request)
+
+    def data(self) -> str:
+        layout = Layout(self.settings.instance)
+        return os.path.join(layout.folder("node"),
+                            self.settings.node.text("data", ".+", "a folder", layout.data))
+
+    def install(self, renderer: Renderer, files: dict[str, bytes]) -> bool:
+        """Returns whether the server has changed."""
+        folder, record = self.folder, self.folder.record
+        head_key = folder.read("node/head.key.pub").decode()
+        reply = self.call(
+            "install", files={name: base64.b64encode(data).decode() for name, data in files.items()},
+            installed=record.get("installed", {}), force=self.args.force, dry_run=folder.dry_run,
+            data=self.data(), ledger_backups=self.settings.backups.ledger,
+            expect_data=record.get("node_started") == head_key and not self.args.replace_node,
+            directory=renderer.directory(),
+            expect_directory=record.get("has_directory_backup") and not self.args.force)
+        self.output.report_server(reply)
+        folder.remember(installed={name: changes.digest(data) for name, data in files.items()},
+                        has_directory_backup=bool(renderer.directory()),
+                        is_new_node=record.get("is_new_node") or not reply["had_data"])
+        return bool(reply["changes"] or reply["steps"])
+
+    def wanted_on_server(self, planned: list[changes.Change]) -> dict[str, bytes]:
+        files = self.folder.service_files() | {change.name: change.new for change in planned}
+        unused = [service for service, is_used in (
+            ("gateway", self.settings.url), ("mail", self.settings.mail)) if not is_used]
+        return {name: data for name, data in files.items() if data is not None
+                and (service := name.partition("/")[0]) in SERVICES and service not in unused
+                and (service != "proxy" or self.settings.proxy or name == "proxy/staff.map")}
+
+    def write(self, renderer: Renderer) -> bool:
+        """Writes folder and server, or neither. Returns whether the server has changed."""
+        folder, settings = self.folder, self.settings
+        files = renderer.files()
+        written = folder.record.get("written", {})
+        removed = {str(path.relative_to(folder.path)): ""
+                   for name in credentials.obsolete(settings, folder)
+                   for path in (folder.path / name).iterdir()}
+        profiles = ledgers.own_profiles(folder, renderer.ledger, renderer.urls,
+                                        settings.protections)
+        planned = changes.plan(files | profiles, written | removed, lambda name: folder.path / name)
+        if not self.args.force:
+            changes.refuse_edits([one for one in planned if one.name in GUARDED], written)
+        has_changed = False
+        try:
+            with changes.applied([] if folder.dry_run else planned, lambda _: PRIVATE):
+                if self.has_server:
+                    has_changed = self.install(renderer, self.wanted_on_server(planned))
+                elif not self.args.offline and not folder.dry_run:
+                    checks.check_in_place(folder.path)
+        except Failure as failure:
+            raise settings.explain(failure, files) from None
+        for change in planned if not self.has_server else []:
+            self.output.report(change.describe())
+        folder.remember(written={name: changes.digest(data) for name, data in files.items()})
+        return has_changed
+
+    def verify(self, renderer: Renderer, has_changed: bool) -> bool:
+        folder = self.folder
+        ledger = self.wait("the other institutions' nodes", lambda _: True)
+        before = len(self.output.events)
+        credentials.register_all(self.settings, folder, ledger)
+        has_registered = len(self.output.events) > before
+        folder.remember(node_started=folder.read("node/head.key.pub").decode())
+        is_new_node = folder.record["is_new_node"]
+        if is_new_node:
+            self.wait("this node to join the ledger",
+                      lambda _: ledgers.has_joined(folder, renderer.own))
+        reply = self.call("verify", ledger_backups=self.settings.backups.ledger,
+                          directory=renderer.directory(), has_registered=has_registered,
+                          has_changed=has_changed, is_new_node=is_new_node)
+        folder.remember(is_new_node=False)
+        self.output.report_server(reply)
+        self.output.report_findings(reply["findings"])
+        return bool(reply["good"])
+
+    def run(self) -> int:
+        folder, settings = self.folder, self.settings
+        if not self.args.offline:
+            credentials.renew(folder, self.args.renew)
+        ledger = self.known_ledger()
+        if self.args.replace_node:
+            ledger = self.replace_node(ledger)
+        node_keys.take_over(folder, ledger)
+        renderer = Renderer(settings, folder, ledger)
+        renderer.files()  # refuses what it can, before credentials are created
+        credentials.create(settings, folder, ledger)
+        if ledger.is_live:
+            credentials.retire_registrar(settings, folder, ledger)
+        has_changed = self.write(renderer)
+        good = True
+        if self.has_server and not folder.dry_run:
+            good = self.verify(renderer, has_changed)
+        elif ledger.is_live:
+            credentials.register_all(settings, folder, ledger)
+        if folder.has_new_keys:
+            self.output.say(f"{folder.path} has new keys: update its off-site copy.")
+        if folder.dry_run:
+            self.output.say("This was a dry run: nothing was changed.")
+        elif self.has_server:
+            self.output.say(f"{settings.url or settings.server} is configured, and the doctor "
+                            + ("finds no problem." if good else "finds the problems above."))
+        return 0 if good else EXIT_FAILED
+
+
+def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
+    if args.dry_run:
+        raise Failure(f"{folder.path} has no settings.yaml yet; the first run only writes it, so "
+                      "leave out --dry-run", EXIT_USAGE)
+    if args.adopt:
+        found = remote.call(args.adopt, "collect", instance=args.instance)
+        adopt.adopt(folder, args.adopt, args.instance, found)
+    else:
+        adopt.start(folder, args.instance)
+    output.report({"action": "create", "file": str(folder.path / "settings.yaml"), "diff": ""})
+    output.say("Review and edit it, then run concordat-configure again. Nothing was installed.")
+    return 0
+
+
+def configure(args: argparse.Namespace, output: Output) -> int:
+    if not shutil.which(args.program):
+        raise Failure(f"{args.program} is not installed; install it, or give --program", EXIT_USAGE)
+    folder = Folder(args.folder, args.program, args.dry_run, output.report)
+    try:
+        fcntl.flock(os.open(args.folder, os.O_DIRECTORY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise Failure(f"another run is using {args.folder}; wait for it") from None
+    if not folder.has("settings.yaml"):
+        return first_run(args, folder, output)
+    if args.adopt or args.instance:
+        raise Failure(f"--adopt and --instance are for the first run; move "
+                      f"{args.folder / 'settings.yaml'} away to start over", EXIT_USAGE)
+    return Run(args, folder, output).run()
+
+
+def main() -> int:
+    args = parse_arguments()
+    if args.on_server:
+        return server.serve()
+    output, error = Output(args.json), None
+    try:
+        code = configure(args, output)
+    except (Failure, OSError) as failure:
+        code, error = getattr(failure, "code", EXIT_FAILED), str(failure)
+        print(f"concordat-configure: {error}", file=sys.stderr)
+    except KeyboardInterrupt:
+        code, error = EXIT_WAITING, "interrupted"
+        print("concordat-configure: interrupted; run it again to continue", file=sys.stderr)
+    if args.json:
+        print(json.dumps({"good": code == 0, "error": error, "dry_run": args.dry_run,
+                          "changes": output.events, "findings": output.findings}))
+    return code

@@ -1,0 +1,247 @@
+"""The server's part, as root. Each step takes a request of remote.py, and returns its reply."""
+import base64
+import contextlib
+import fcntl
+import fnmatch
+import grp
+import json
+import os
+import shlex
+import shutil
+import sys
+import time
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from . import backups, changes, checks
+from .changes import Access, Change
+from .errors import Failure, attempt, run
+from .layout import Layout, is_installed
+from .remote import PROTOCOL
+
+Request = dict[str, Any]
+
+SETTLE_S = 2.5  # within which a service that cannot listen has ended
+DOCTOR_S = 20  # for alarms to clear
+CONFIGS = {"node": "node/node.yaml", "gateway": "gateway/gateway.yaml", "mail": "mail/mail.yaml",
+           "proxy": "proxy/apache.conf"}
+PROGRAMS = {"node": "/usr/bin/concordatd", "gateway": "/usr/bin/concordat-gateway",
+            "mail": "/etc/concordat-mail", "proxy": "/usr/sbin/apache2ctl"}
+APACHE_MODULES = ("ssl", "headers", "rewrite", "proxy_http")
+OIDC_MODULE = "/etc/apache2/mods-available/auth_openidc.load"
+# Files that their readers open at each use, and those that a reload applies. Others restart.
+NO_ACTION = ("node/client.*", "node/profile.json", "node/ca-*", "node/backup.key", "node/lists/*",
+             "node/nodes.txt", "gateway/backup.*", "gateway/registrar/client.*", "proxy/staff.map",
+             "systemd/concordat-*backup*")
+RELOADED = ("node/node.crt", "gateway/staff/*", "gateway/tokens/*")
+
+
+def unit_of(layout: Layout, service: str) -> str:
+    return "apache2" if service == "proxy" else layout.named(f"concordat-{service}")
+
+
+def state_of(unit: str) -> str:
+    return run("systemctl", "show", "--value", "--property=SubState", unit).strip()
+
+
+def matches(name: str, patterns: tuple[str, ...]) -> bool:
+    return any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
+
+
+def access_of(layout: Layout, name: str) -> Access:
+    service = name.partition("/")[0]
+    if service == "systemd":
+        return Access(0o644, 0, 0)
+    group = "www-data" if name == "proxy/staff.map" else layout.group(service)
+    return Access(0o440, 0, grp.getgrnam(group).gr_gid)
+
+
+def require_packages(files: dict[str, bytes]) -> None:
+    missing = ["apache2" if service == "proxy" else f"concordat-{service}"
+               for service, config in CONFIGS.items()
+               if config in files and not os.path.exists(PROGRAMS[service])]
+    if b"Define STAFF_URL" in files.get("proxy/apache.conf", b"") and not Path(OIDC_MODULE).exists():
+        missing.append("libapache2-mod-auth-openidc")
+    if "gateway/backup.env" in files and not shutil.which("restic"):
+        missing.append("restic")
+    if missing:
+        raise Failure(f"the server lacks {', '.join(missing)}; install "
+                      f"{'them' if len(missing) > 1 else 'it'} there with apt")
+
+
+def action_for(layout: Layout, service: str, planned: list[Change], wanted: bool) -> str:
+    """What the service needs: stop, start, restart, reload or ""."""
+    unit = unit_of(layout, service)
+    names = [change.name for change in planned if not matches(change.name, NO_ACTION)
+             and change.name.startswith((f"{service}/", f"systemd/{unit}.service.d/"))]
+    runs = state_of(unit) not in ("dead", "failed", "auto-restart")
+    if not wanted:
+        return "" if not runs or CONFIGS[service] not in names else (
+            "restart" if service == "proxy" else "stop")
+    if not runs:
+        return "start"
+    if any(not matches(name, RELOADED) for name in names):
+        return "restart"
+    return "reload" if names else ""
+
+
+def carry_out(action: str, unit: str, service: str) -> None:
+    """A node that waits for the others has started, as far as its configuration goes."""
+    if action == "stop":
+        run("systemctl", "disable", "--now", unit)
+        return
+    since = int(time.time())
+    if action == "reload" and state_of(unit) == "running":
+        failed = attempt("systemctl", "reload", unit).returncode != 0
+    else:
+        run("systemctl", "stop", unit)
+        attempt("systemctl", "reset-failed", unit)
+        run("systemctl", "enable", "--now", "--no-block", unit)
+        deadline = time.monotonic() + SETTLE_S
+        while not (failed := state_of(unit) in ("auto-restart", "failed")) and (
+                time.monotonic() < deadline):
+            time.sleep(0.2)
+    if failed:
+        log = attempt("journalctl", "--quiet", "--output=cat", f"--since=@{since}",
+                      f"_SYSTEMD_UNIT={unit}.service").stdout.strip().splitlines()
+        errors = [line.partition(" ERROR ")[2] for line in log if " ERROR " in line] or log[-3:]
+        raise Failure(f"{unit} does not {action}: {' '.join(errors)}", section=service)
+
+
+def check_all(layout: Layout, files: dict[str, bytes]) -> None:
+    checks.check("node", Path(layout.path(CONFIGS["node"])))
+    for service in ("gateway", "mail"):
+        if CONFIGS[service] in files:
+            options = backups.as_user(layout.group("gateway")) | {"group": layout.group(service)}
+            checks.check(service, Path(layout.path(CONFIGS[service])), **options)
+    if site := files.get(CONFIGS["proxy"]):
+        run("a2enmod", *APACHE_MODULES, *(["auth_openidc"] if b"Define STAFF_URL" in site else []))
+        checks.check_proxy(site.decode())
+
+
+def prepare_storage(layout: Layout, request: Request) -> list[str]:
+    for folder in filter(None, (request["data"], request["ledger_backups"])):
+        backups.own_folder(folder, layout.group("node"))
+    if not request["directory"]:
+        return []
+    return backups.prepare_directory(layout, request["directory"], request["expect_directory"])
+
+
+def set_timers(layout: Layout, request: Request) -> None:
+    for name, wanted in (("concordat-backup", request["ledger_backups"]),
+                         ("concordat-directory-backup", request["directory"])):
+        (run if wanted else attempt)("systemctl", "enable" if wanted else "disable", "--now",
+                                     f"{layout.named(name)}.timer")
+
+
+def restore_services(touched: list[tuple[str, bool]]) -> None:
+    attempt("systemctl", "daemon-reload")
+    for unit, ran in touched:
+        attempt("systemctl", "reset-failed", unit)
+        attempt("systemctl", "--no-block", "restart" if ran else "stop", unit)
+
+
+def probe(_: Layout, request: Request) -> Request:
+    return {"has_data": os.path.exists(os.path.join(request["data"], "identity"))}
+
+
+def install(layout: Layout, request: Request) -> Request:
+    files = {name: base64.b64decode(data) for name, data in request["files"].items()}
+    require_packages(files)
+    has_data = probe(layout, request)["has_data"]
+    if request["expect_data"] and not has_data:
+        raise Failure(f"{request['data']} is empty, but this node has run before. If its disk is "
+                      "not mounted, mount it. If it is lost, use --replace-node.")
+    planned = changes.plan(files, request["installed"], lambda name: Path(layout.path(name)))
+    if not request["force"]:
+        changes.refuse_edits(planned, request["installed"])
+    actions = {service: action for service, config in CONFIGS.items()
+               if (action := action_for(layout, service, planned, config in files))}
+    steps = [f"{action} {unit_of(layout, service)}" for service, action in actions.items()]
+    reply = {"changes": [change.describe() for change in planned], "steps": steps,
+             "had_data": has_data}
+    if request["dry_run"]:
+        return reply
+    for service in ("node", "gateway") if layout.instance else ():
+        run("systemd-sysusers", "--inline", f"u {layout.group(service)} -")
+    touched: list[tuple[str, bool]] = []
+    with contextlib.ExitStack() as undo:
+        undo.callback(restore_services, touched)
+        with changes.applied(planned, lambda name: access_of(layout, name)):
+            check_all(layout, files)
+            steps[:0] = prepare_storage(layout, request)
+            run("systemctl", "daemon-reload")
+            for service, action in reversed(actions.items()):  # the node only if all else works
+                touched.append((unit_of(layout, service), action != "start"))
+                carry_out(action, unit_of(layout, service), service)
+        undo.pop_all()
+    set_timers(layout, request)
+    return reply
+
+
+def diagnose(layout: Layout) -> Request:
+    options = [f"--{service}-config={layout.path(CONFIGS[service])}"
+               for service in ("node", "gateway", "mail")
+               if os.path.exists(layout.path(CONFIGS[service]))]
+    environment = os.environ | {"STATE_DIRECTORY": layout.gateway_state}
+    done = attempt("concordat", "doctor", "--json", *options, env=environment)
+    if not done.stdout:
+        raise Failure(f"`concordat doctor` failed: {done.stderr.strip()}")
+    return dict(json.loads(done.stdout))
+
+
+def verify(layout: Layout, request: Request) -> Request:
+    """Once the ledger answers."""
+    steps = []
+    if request["has_registered"]:
+        attempt("systemctl", "reload", unit_of(layout, "gateway"))  # it tries its credentials
+    if request["ledger_backups"]:
+        steps += backups.first_backup(layout, request["ledger_backups"], request["is_new_node"])
+    if request["directory"]:
+        attempt("systemctl", "start", layout.named("concordat-directory-backup"))
+    deadline = time.monotonic() + (DOCTOR_S if request["has_changed"] or steps else 0)
+    while not (report := diagnose(layout))["good"] and time.monotonic() < deadline:
+        time.sleep(2)
+    return report | {"steps": steps}
+
+
+def collect(layout: Layout, _: Request) -> Request:
+    """Reads an installation that was configured by hand."""
+    paths = {str(name): path for service in ("node", "gateway", "mail")
+             for path in Path(layout.folder(service)).rglob("*") if path.is_file()
+             for name in [PurePosixPath(service, path.relative_to(layout.folder(service)))]
+             if is_installed(name)}
+    systemd = Path(layout.folder("systemd"))
+    for unit in ("node", "gateway", "mail", "backup", "directory-backup"):
+        for path in systemd.glob(f"{layout.named('concordat-' + unit)}.*.d/*.conf"):
+            paths[f"systemd/{path.relative_to(systemd)}"] = path
+    paths["proxy/staff.map"] = Path(layout.path("proxy/staff.map"))
+    backup = layout.named("concordat-backup")
+    shown = run("systemctl", "show", "--value", "--property=Environment", backup)
+    variables = dict(word.partition("=")[::2] for word in shlex.split(shown))
+    key = variables.get("BACKUP_KEY", "").removeprefix("--key=")
+    paths.pop("node/backup.key", None)
+    paths |= {"node/backup.key": Path(key)} if key else {}
+    is_scheduled = attempt("systemctl", "is-enabled", f"{backup}.timer").returncode == 0
+    return {"files": {name: base64.b64encode(path.read_bytes()).decode()
+                      for name, path in paths.items() if path.is_file()},
+            "ledger_backups": variables.get("BACKUP_DIR", "") if is_scheduled else ""}
+
+
+def serve() -> int:
+    request = json.load(sys.stdin)
+    os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
+    os.environ.pop("CONCORDAT_PROFILE", None)
+    try:
+        if request.get("protocol") != PROTOCOL:
+            raise Failure("the server has another release of concordat-configure; upgrade both")
+        with open("/run/concordat-configure.lock", "wb") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            steps = {"probe": probe, "install": install, "verify": verify, "collect": collect}
+            reply = steps[request["step"]](Layout(request["instance"]), request)
+    except Failure as failure:
+        reply = {"error": str(failure), "section": failure.section}
+    except OSError as error:
+        reply = {"error": f"on the server: {error}", "section": ""}
+    print(json.dumps(reply))
+    return 0

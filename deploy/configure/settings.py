@@ -1,0 +1,153 @@
+"""settings.yaml (docs/reference/settings.md). The services check their own sections later."""
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from . import document
+from .document import Section
+from .errors import EXIT_USAGE, Failure
+
+KEYS = ("server instance protections url other_gateways registrar node gateway proxy staff tokens "
+        "mail backups").split()
+NAME = "[a-z0-9][a-z0-9._-]*"
+PARTY = "[a-z0-9][a-z0-9._:-]*"
+HOST = r"(?:[a-z0-9][a-z0-9.-]*|\[[0-9a-f:]+\])(?::[1-9]\d{0,4})?"
+WORD = r"[^\s\"'\\$%]+"  # means the same to Apache, systemd and a shell
+URL, A_URL = rf"https?://{HOST}(?:/{WORD})?/?", "a URL such as https://ledger.ville.example"
+A_FILE = "a file name without spaces or quotes"
+LEDGER_BACKUPS, DIRECTORY_BACKUPS = "/var/lib/concordat-backup", "/var/backups/concordat-directory"
+
+
+@dataclass(frozen=True)
+class Reader:
+    """Somebody with a client certificate of her own."""
+
+    parties: list[str] | None  # None: as her certificate has them
+    account: str = ""
+
+
+@dataclass(frozen=True)
+class Backups:
+    ledger: str  # "": none
+    encrypt: bool
+    directory: str  # a restic repository; "": none
+    environment: dict[str, str]
+
+
+@dataclass(frozen=True)
+class Settings:
+    top: Section
+    server: str
+    instance: str
+    protections: bool
+    url: str  # "": there is no gateway
+    other_gateways: dict[str, str]
+    registrar: str  # "": as the feature level needs
+    node: Section
+    gateway: Section
+    proxy: Section | None
+    staff: dict[str, Reader]
+    tokens: dict[str, Reader]
+    mail: Section | None
+    backups: Backups
+
+    def explain(self, failure: Failure, rendered: dict[str, bytes]) -> Failure:
+        """Says where the settings have what a service refused in its own file."""
+        name, text = failure.section, str(failure)
+        if not name:
+            return failure
+        section = Section("", None) if self.top.is_none(name) else self.top.section(name)
+        key = ""
+        if found := re.search(rf"\S*{name}\.yaml:(\d+)(?::\d+)?: (.*)", text, re.S):
+            own = rendered[f"{name}/{name}.yaml"].decode().split("\n")
+            key, text = own[int(found[1]) - 1].partition(":")[0], found[2]
+        text = re.sub(rf"^\S*{name}\.yaml: ", "", text)
+        key = key or next((one for one in section if is_named(section, one, text)), "")
+        place = section.place(key) if key in section else self.top.place(name)
+        return Failure(f"{place}: {text}\nCorrect it and run this again. Nothing was changed.",
+                       EXIT_USAGE)
+
+
+def is_named(section: Section, key: str, message: str) -> bool:
+    value = section.value(key)
+    words = [key, value] if isinstance(value, str) and len(value) > 3 else [key]
+    return any(re.search(rf"(?<![\w-]){re.escape(word)}(?![\w-])", message) for word in words)
+
+
+def read_parties(section: Section) -> list[str] | None:
+    return section.texts("parties", PARTY, "parties")
+
+
+def read_readers(section: Section, accounts: bool) -> dict[str, Reader]:
+    readers: dict[str, Reader] = {}
+    for name in section:
+        if not re.fullmatch(NAME, name):
+            raise section.error(name, "write a name in lower-case letters, digits and . _ -")
+        entry = section.section(name).allow(["parties", "account"] if accounts else ["parties"])
+        account = entry.text("account", "(?!#)[!-~]+", "her `sub` claim at the identity provider",
+                             None if accounts else "")
+        for other, reader in readers.items():
+            if account and reader.account == account:
+                raise entry.error("account", f"{other} has the same; give each her own")
+        readers[name] = Reader(read_parties(entry), account)
+    return readers
+
+
+def read_backups(top: Section, instance: str) -> Backups:
+    if top.is_none("backups"):
+        return Backups("", False, "", {})
+    section = top.section("backups").allow(["ledger", "encrypt", "directory", "environment"])
+    suffix = f"@{instance}" if instance else ""
+    ledger = section.text("ledger", f"none|(/{WORD}){{2}}", "a folder such as /mnt/backup",
+                          LEDGER_BACKUPS + suffix).rstrip("/")
+    directory = section.text("directory", rf"none|(/{WORD}){{2}}|[a-z0-9]+:[^\s\"\\]+",
+                             "a folder such as /mnt/directory, or a restic repository",
+                             DIRECTORY_BACKUPS + suffix).rstrip("/")
+    if ledger != "none" and (Path(directory).is_relative_to(ledger)
+                             or Path(ledger).is_relative_to(directory)):
+        raise section.error("directory", "overlaps with `ledger`; give each its own folder")
+    variables = section.section("environment")
+    for name in variables:
+        if not re.fullmatch("[A-Z][A-Z0-9_]*", name):
+            raise variables.error(name, "write a name such as AWS_ACCESS_KEY_ID")
+    return Backups("" if ledger == "none" else ledger, section.flag("encrypt", True),
+                   "" if directory == "none" else directory,
+                   {name: variables.text(name, r"[^\n\"\\]*", "one line without quotes")
+                    for name in variables})
+
+
+def optional(top: Section, key: str) -> Section | None:
+    if top.is_none(key) or not list(top.section(key)):
+        return None
+    return top.section(key)
+
+
+def read(path: Path) -> Settings:
+    return interpret(document.read(path))
+
+
+def interpret(top: Section) -> Settings:
+    top.allow(KEYS)
+    instance = top.text("instance", "[a-z][a-z0-9-]{0,12}", "at most 13 lower-case letters", "")
+    others = top.section("other_gateways")
+    settings = Settings(
+        top=top, instance=instance,
+        server=top.text("server", r"\w[\w.@:/\[\]-]*",
+                        "an SSH destination such as root@ledger.ville.example, local or none"),
+        protections=top.flag("protections", True),
+        url=top.text("url", URL, A_URL, "").rstrip("/"),
+        other_gateways={name: others.text(name, URL, A_URL).rstrip("/") for name in others},
+        registrar=top.text("registrar", NAME, "an officer's name such as desk, or none", ""),
+        node=top.section("node"), gateway=top.section("gateway"),
+        proxy=optional(top, "proxy"), mail=optional(top, "mail"),
+        staff=read_readers(top.section("staff"), accounts=True),
+        tokens=read_readers(top.section("tokens"), accounts=False),
+        backups=read_backups(top, instance))
+    for key in ("gateway", "proxy", "staff", "tokens", "mail"):
+        if not settings.url and optional(top, key):
+            raise top.error(key, "needs a gateway; add its `url`, or remove this section")
+    if instance and settings.mail:
+        raise top.error("mail", "runs only for a host's first ledger; remove it or `instance`")
+    if settings.staff and settings.proxy and "staff" not in settings.proxy:
+        raise top.error("staff", "needs an identity provider; add it as `staff` under `proxy`")
+    return settings
