@@ -218,7 +218,7 @@ static err root_check(struct recovery_source *s, uint64_t size, const uint8_t ro
     if (memcmp(own.bytes, root, sizeof(own.bytes)) != 0) {
         doubt(s,
               "%s %llu records with another root than it has: keep it as evidence, and run "
-              "`concordat audit` on it",
+              "`concordat ledger audit` on it",
               who, (unsigned long long)size);
     }
     return err_ok();

@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include "cli/commands/commands.h"
+#include "cli/common/dispatch.h"
 #include "crypto/secret.h"
 
 int main(int argc, char **argv)

@@ -24,6 +24,7 @@ cli_lib = static_library(
     'commands/cmd_rules.c', 'commands/cmd_rules_check.c', 'commands/cmd_rules_tools.c',
     'commands/cmd_rules_try.c', 'commands/cmd_setting.c', 'commands/cmd_sign.c',
     'commands/cmd_status.c', 'commands/cmd_submit.c', 'commands/cmd_timers.c',
+    'commands/cmd_account_list.c', 'commands/cmd_contract_add.c',
     'commands/cmd_trial_balance.c', 'commands/cmd_upgrade.c', 'commands/cmd_vote.c',
     'commands/cmd_watch.c', 'commands/command_table.c', 'commands/erase_party.c',
     'commands/personal_data.c', 'genesis/certificates.c', 'genesis/connectivity.c',

@@ -41,7 +41,7 @@ err erasure_text_parse(struct bytes text, struct erasure_certificate *ret, struc
     if (!good || c.node_count == 0) {
         return err_fail(
             reterr, ERR_INVALID,
-            "no certificate of an erasure, as `concordat erase status --out` writes it");
+            "no certificate of an erasure, as `concordat erasure status --out` writes it");
     }
     *ret = c;
     return err_ok();

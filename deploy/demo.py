@@ -146,7 +146,7 @@ class Demo:
         say(f"{len(self.points) - producers} members and {producers} producers are admitted")
 
     def load(self, paths):
-        command = [self.cli, "import", "readings", *paths, "--contract", CONTRACT, "--as", GRID,
+        command = [self.cli, "community", "import", "readings", *paths, "--contract", CONTRACT, "--as", GRID,
                    *(["--points", self.listing] if os.path.getsize(self.listing) > 10 else []),
                    "--profile", os.path.join(self.lab, "profile.json")]
         if not import_and_kill_leader(command, pathlib.Path(self.lab), self.slots,
@@ -201,9 +201,9 @@ class Demo:
         with open(path, "w", encoding="utf-8") as f:
             f.write(text)
         write_policy(path, 2)
-        self.concordat("propose", "contract", path, "--note", "A lower fee for members",
+        self.concordat("proposal", "new", "contract", path, "--note", "A lower fee for members",
                        "--key", f"ville={self.lab}/ville/keys/governance.key",
-                       *(["--trial", closed[-1]] if closed else []))
+                       *(["--backtest", closed[-1]] if closed else []))
 
     def invite(self, household):
         with open(os.path.join(self.lab, "lab.json"), encoding="utf-8") as f:
@@ -234,9 +234,9 @@ class Demo:
 
     def show(self, household, closed):
         step(f"The account of household {household}")
-        self.concordat("statement", f"{CONTRACT}/wallet[{household}]", "--limit", "1000")
+        self.concordat("statement", "show", f"{CONTRACT}/wallet[{household}]", "--limit", "1000")
         step("The trial balance")
-        self.concordat("trial-balance")
+        self.concordat("account", "check")
         step("The nodes")
         subprocess.run([self.cli, "status", "--profile", os.path.join(self.lab, "profile.json")])
         if closed:

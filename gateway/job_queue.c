@@ -334,8 +334,12 @@ void job_queue_start(struct call *c, const struct job *job)
     t->desk = d;
     t->call = c;
     t->party = who.party != NULL ? mem_text(who.party) : NULL;
-    t->work.order =
-        (struct job_arguments){job, d->rights.program, t->party, d->rights.officer, -1, NULL};
+    t->work.order = (struct job_arguments){.job = job,
+                                           .program = d->rights.program,
+                                           .party = t->party,
+                                           .officer = d->rights.officer,
+                                           .presentations = g->settings->presentations,
+                                           .folder = -1};
     t->work.directory = g->settings->directory;
     if (job->callers == JOB_REGISTRAR) {
         t->work.registrar = d->rights.registrar;

@@ -46,7 +46,7 @@ gateway_lib = static_library(
     'credentials.c', 'doctor.c', 'managers.c', 'metrics.c', 'monitor.c', 'security_events.c',
     'failover.c', 'tls_files.c', 'tokens.c',
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
-    'presentations.c',
+    'jobs/presentations.c',
     'http/gzip.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
     'ballot_jobs.c', 'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/messages.c',

@@ -13,7 +13,7 @@
 #include "crypto/sha256.h"
 #include "gateway/http/gzip.h"
 #include "gateway/http/limits.h"
-#include "gateway/presentations.h"
+#include "gateway/jobs/presentations.h"
 
 struct site {
     struct map files; /* owns them; by their paths, from the slash on */

@@ -485,6 +485,7 @@ err ledger_reveal_next(struct ledger_revelation *r, struct arena *a, struct ledg
 struct ledger_accounts_query {
     struct bytes token;
     uint32_t limit;
+    struct bytes contract, family; /* empty: all accounts */
 };
 
 struct ledger_account_name {
@@ -492,6 +493,7 @@ struct ledger_account_name {
     bool issuance;             /* the latter: no statement is made of it */
     struct ledger_place exact; /* to ask for it, whatever its keys hold */
     uint64_t postings;
+    struct bytes token; /* of a page that begins with it */
 };
 
 struct ledger_accounts {
@@ -500,7 +502,8 @@ struct ledger_accounts {
     struct bytes token;
 };
 
-/* The accounts that were ever posted to. */
+/* The accounts that were ever posted to. NOT_FOUND: no such family. INVALID: the token is of
+ * another. */
 err ledger_query_accounts(const struct ledger *l, const struct ledger_accounts_query *query,
                           struct arena *a, struct ledger_accounts *ret,
                           struct errtext *reterr) ERR_MUST_USE;

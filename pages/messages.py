@@ -29,7 +29,7 @@ def command_rows(path: Path) -> Iterator[list[str]]:
 
 
 def bill_rows() -> Iterator[list[str]]:
-    """`concordat bill` repeats the notices on its bills, which are already translated."""
+    """`concordat invoice write` repeats the notices on its bills, which are already translated."""
     catalog = (HERE.parent / "apps/energy/bill/words.tsv").read_text(encoding="utf-8")
     for title in ("notices", "what an invoice lacks"):
         section = catalog.split(f"# ---- {title} ----\n")[1].split("\n#")[0]

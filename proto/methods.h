@@ -22,6 +22,7 @@
 #define METHOD_ROWS "/concordat.v1.Query/Rows"
 #define METHOD_ROWS_BATCH "/concordat.v1.Query/RowsBatch"
 #define METHOD_STATEMENT "/concordat.v1.Query/Statement"
+#define METHOD_ACCOUNTS "/concordat.v1.Query/Accounts"
 #define METHOD_TRIAL_BALANCE "/concordat.v1.Query/TrialBalance"
 #define METHOD_TIMERS "/concordat.v1.Query/Timers"
 #define METHOD_LIST_CONTRACTS "/concordat.v1.Contracts/List"

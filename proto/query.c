@@ -48,6 +48,28 @@ static const struct shape_field FIELDS_balances_reply[] = {
 };
 SHAPE_DEFINE(balances_reply, concordat__v1__balances_reply__descriptor);
 
+static const struct shape_field FIELDS_accounts_request[] = {
+    F_VALUE(accounts_request, contract),  F_VALUE(accounts_request, family),
+    F_VALUE(accounts_request, page_size), F_VALUE(accounts_request, page_token),
+    F_VALUE(accounts_request, local),
+};
+SHAPE_DEFINE(accounts_request, concordat__v1__accounts_request__descriptor);
+
+static const struct shape_field FIELDS_listed_account[] = {
+    F_VALUE(listed_account, place),    F_VALUE(listed_account, quanta),
+    F_VALUE(listed_account, amount),   F_VALUE(listed_account, measure),
+    F_VALUE(listed_account, postings),
+};
+static SHAPE_DEFINE(listed_account, concordat__v1__listed_account__descriptor);
+
+static const struct shape_field FIELDS_accounts_reply[] = {
+    F_INNER(accounts_reply, at, &SHAPE_at),
+    F_LIST(accounts_reply, accounts, account_count, &SHAPE_listed_account),
+    F_VALUE(accounts_reply, next_page_token),
+    F_VALUE(accounts_reply, sifted),
+};
+SHAPE_DEFINE(accounts_reply, concordat__v1__accounts_reply__descriptor);
+
 static const struct shape_field FIELDS_condition[] = {
     F_VALUE(condition, field),
     F_VALUE(condition, test),

@@ -59,6 +59,28 @@ struct condition {
     size_t value_count;
 };
 
+struct accounts_request {
+    struct bytes contract, family;
+    uint32_t page_size;
+    struct bytes page_token;
+    bool local;
+};
+
+struct listed_account {
+    struct bytes place;
+    int64_t quanta;
+    struct bytes amount, measure;
+    uint64_t postings;
+};
+
+struct accounts_reply {
+    struct at at;
+    struct listed_account *accounts;
+    size_t account_count;
+    struct bytes next_page_token;
+    bool sifted;
+};
+
 struct rows_request {
     struct bytes contract, place;
     uint32_t page_size;

@@ -165,9 +165,10 @@ SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 /* ---- query.proto: query.c ---- */
 
 extern const struct shape SHAPE_balance_request, SHAPE_balance_reply, SHAPE_balances_request,
-    SHAPE_balances_reply, SHAPE_rows_request, SHAPE_rows_batch_request, SHAPE_rows_reply,
-    SHAPE_statement_request, SHAPE_statement_reply, SHAPE_prove_statement_request,
-    SHAPE_prove_statement_reply, SHAPE_trial_balance_request, SHAPE_trial_balance_reply;
+    SHAPE_accounts_request, SHAPE_accounts_reply, SHAPE_balances_reply, SHAPE_rows_request,
+    SHAPE_rows_batch_request, SHAPE_rows_reply, SHAPE_statement_request, SHAPE_statement_reply,
+    SHAPE_prove_statement_request, SHAPE_prove_statement_reply, SHAPE_trial_balance_request,
+    SHAPE_trial_balance_reply;
 
 /* ---- contracts.proto ---- */
 

@@ -611,6 +611,8 @@ struct health_check_response {
     X(transfer_reply)                                                                              \
     X(balances_request)                                                                            \
     X(balances_reply)                                                                              \
+    X(accounts_request)                                                                            \
+    X(accounts_reply)                                                                              \
     X(health_check_request)                                                                        \
     X(health_check_response)
 

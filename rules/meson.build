@@ -15,6 +15,7 @@ rules_lib = static_library(
     'model/input.c', 'model/json.c', 'model/num.c', 'model/order.c', 'model/place.c',
     'model/program.c', 'model/span.c', 'model/unit.c', 'model/value.c', 'model/zones.c',
     'syntax/compile.c', 'syntax/confusables.c', 'syntax/diagnostics.c', 'syntax/lex.c',
+    'syntax/remedies.c', 'tools/contract_zone.c',
     'syntax/parse_decl.c', 'syntax/parse_expr.c', 'syntax/parse_hint.c', 'syntax/parse_stmt.c',
     'syntax/parse_type.c',
     'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',

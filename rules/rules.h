@@ -76,7 +76,7 @@ err rules_registry_parse(struct bytes text, struct rules_registry **ret,
 /* The same registry with one more line, exactly `measure UNIT to NUMBER`. Programs compiled with
  * either are comparable. On success *ret is the caller's. INVALID: the line; EXISTS: the name is
  * there, or one that differs in capitals alone, or a measure of that dimension; LIMIT. */
-err rules_registry_extend(const struct rules_registry *from, struct bytes line,
+err rules_registry_extend(const struct rules_registry *from, struct bytes line, uint32_t level,
                           struct rules_registry **ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The registry that standalone tools use: EUR, Wh, h, g, pct and CIG. The caller frees it. */
@@ -97,11 +97,14 @@ bool rules_registry_find(const struct rules_registry *registry, struct bytes uni
 /* Appends "-7.85 EUR". */
 void rules_amount_print(struct rules_measure measure, int64_t quanta, struct buf *out);
 
+/* The first level whose ledgers can have all these measures. */
+uint32_t rules_registry_level(const struct rules_registry *registry);
+
 /* ---- compiling ---- */
 
 /* The language grows with the levels of the ledger (section 19). A text is compiled by the level
  * at which it was deployed, for ever: that decides what it may say, and the words of a refusal. */
-enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 3 };
+enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 4 };
 
 struct rules_env {
     const struct rules_registry *registry; /* must outlive every program */

@@ -37,7 +37,7 @@ int64_t credentials_authority_ends(const struct ledger_institution *institution)
  * what it is told of everything else. */
 #define CREDENTIALS_LATE                                                                           \
     "the certificate, or the authority that issued it, has expired: enter the next authority if "  \
-    "that has (`concordat authority add`), then renew it (`concordat keygen client --renew`)"
+    "that has (`concordat ca add`), then renew it (`concordat certificate new --renew`)"
 
 /* Why a client's certificate, which was let in when it connected, counts no more; NULL: it does. */
 const char *credentials_ended(const struct node *n, const struct tls_peer *peer);

@@ -509,7 +509,7 @@ err host_open_log(struct node *n, struct errtext *reterr)
         const struct errtext damage = *reterr;
         return err_fail(reterr, ERR_CORRUPT,
                         "%.300s; no snapshot covers the damage. Keep this directory and replace "
-                        "the node (`concordat node replace`), or use `concordat recover plan` if "
+                        "the node (`concordat node replace`), or use `concordat recovery plan` if "
                         "a majority of nodes is lost",
                         damage.text);
     }

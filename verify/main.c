@@ -124,7 +124,8 @@ int main(int argc, char **argv)
     const char *what = argv[optind];
     ask.file = argv[optind + 1];
     if (ask.policy == NULL) {
-        return usage("--policy is missing: give the ledger's trust policy (`concordat policy`)");
+        return usage(
+            "--policy is missing: give the ledger's trust policy (`concordat ledger get-policy`)");
     }
     if (strcmp(what, "receipt") == 0) {
         return verify_run_receipt(&ask);

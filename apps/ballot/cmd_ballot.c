@@ -32,7 +32,7 @@ static struct election_options read_options(const struct given *g)
                                        .secret = given_value(g, "secret"),
                                        .ballots = given_value(g, "ballots"),
                                        .reason = given_value(g, "reason"),
-                                       .save = given_value(g, "save"),
+                                       .save = given_value(g, "out"),
                                        .signers = given_all(g, "as"),
                                        .strict = given_has(g, "strict"),
                                        .trustees = given_all(g, "trustee"),
@@ -137,7 +137,7 @@ static int run_roll(const struct given *g)
 }
 
 const struct command BALLOT_ROLL = {
-    "ballot roll",
+    "ballot fix-roll",
     "CONTRACT ELECTION VOTERS",
     3,
     3,
@@ -146,12 +146,12 @@ const struct command BALLOT_ROLL = {
     "credentials reach the ledger, and no voter can be added later. Repeat the command\n"
     "to resume or to reprint. Delete the codes and letter files after mailing.",
     ROLL_OPTIONS,
-    "  concordat ballot roll votes.lac budget-2027 voters.xlsx --codes codes.json \\\n"
+    "  concordat ballot fix-roll votes.lac budget-2027 voters.xlsx --codes codes.json \\\n"
     "      --pdf letters.pdf --url https://vote.example.org --from 'Ville de Saint-Lac'\n",
     run_roll};
 
 static const struct option TRUSTEE_OPTIONS[] = {
-    {"secret", "FILE", "your key for this election; `ballot keys` creates it", false},
+    {"secret", "FILE", "your key for this election; `ballot keygen` creates it", false},
     AS_OPTION,
     {"node", "NAME", "your own institution's node", false},
     {"deadline", "SECONDS", "timeout when it does not respond; default: 20", false},
@@ -164,7 +164,7 @@ static int run_keys(const struct given *g)
 }
 
 const struct command BALLOT_KEYS = {
-    "ballot keys",
+    "ballot keygen",
     "CONTRACT ELECTION",
     2,
     2,
@@ -173,7 +173,7 @@ const struct command BALLOT_KEYS = {
     "the options, the keys and the roll. Needs belenios-tool 3; keep the same version\n"
     "until the count. Keep the key file away from nodes and gateways.",
     TRUSTEE_OPTIONS,
-    "  concordat ballot keys votes.lac budget-2027 --secret budget.key --node ville\n",
+    "  concordat ballot keygen votes.lac budget-2027 --secret budget.key --node ville\n",
     run_keys};
 
 static int run_count(const struct given *g)
@@ -198,7 +198,8 @@ static const struct option PAPER_OPTIONS[] = {
     {"reason", "TEXT", "why earlier totals are replaced; it is public", false},
     {"decimal", "SIGN", "point or comma, if numbers are ambiguous", false},
     {"as", "PARTY", "clerk or observer; default: the profile's person, or both", true},
-    {"save", "FILE", "if a signature is missing, write the request for `concordat sign`", false},
+    {"out", "FILE", "if a signature is missing, write the request for `concordat request sign`",
+     false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -209,7 +210,7 @@ static int run_paper(const struct given *g)
 }
 
 const struct command BALLOT_PAPER = {
-    "ballot paper",
+    "ballot enter-paper",
     "CONTRACT ELECTION TOTALS",
     3,
     3,
@@ -219,8 +220,8 @@ const struct command BALLOT_PAPER = {
     "apart, because nobody can recount it from the archive. Possible from the close\n"
     "until certification; after the count, it restarts the objection period.",
     PAPER_OPTIONS,
-    "  concordat ballot paper votes.lac budget-2027 paper.csv --ballots 412 \\\n"
-    "      --as greffe.lac --save paper.request\n",
+    "  concordat ballot enter-paper votes.lac budget-2027 paper.csv --ballots 412 \\\n"
+    "      --as greffe.lac --out paper.request\n",
     run_paper};
 
 static const struct option READ_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};

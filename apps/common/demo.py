@@ -118,9 +118,9 @@ class Story:
         profile = self.profile()
         for party in parties:
             key, home = self.folder / "parties" / f"{party}.key", self.folder / f"as-{party}"
-            self.run("keygen", "party", party, "--out", key)
+            self.run("key", "new", party, "--out", key)
             self.run("party", "add", party, "--key", f"{key}.pub", "--as", f"{institution}.officer")
-            self.run("party", "profile", party, "--dir", home)
+            self.run("party", "write-profile", party, "--dir", home)
             shutil.copy(key, home)
             if (self.folder / "directory").exists():
                 (home / "directory").symlink_to("../directory")

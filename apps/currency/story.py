@@ -10,8 +10,8 @@ CONTRACT, BOARD, AUDITOR = "monnaie.galet", "galet.bureau", "galet.controle"
 def add_measure(story: Story, line: str) -> None:
     ville, energie = (f"--key={name}={story.folder / name}/keys/governance.key"
                       for name in ("ville", "energie"))
-    story.run("propose", "action", "measure_add", "--arg", f"line={line}", ville)
-    story.run("vote", "1", "yes", energie)
+    story.run("proposal", "new", "action", "measure_add", "--arg", f"line={line}", ville)
+    story.run("proposal", "vote", "1", "yes", energie)
 
 
 def trade(story: Story, residents: list[str], shops: list[str]) -> None:

@@ -13,7 +13,7 @@ ISSUER, TYPE = "urbanisme.lac", "Permis de construire"
 
 def certify(story: Story, name: str, text: str, *options: str) -> Path:
     path = story.write(f"permits/{name}.txt", f"{TYPE} : {text}\n")
-    story.run("certify", REGISTER, path, *options, party=ISSUER)
+    story.run("document", "certify", REGISTER, path, *options, party=ISSUER)
     return path
 
 
@@ -30,7 +30,7 @@ def issue_permits(story: Story) -> None:
     certify(story, "revoked", "piscine", "--id=PC-102", *first)
     story.submit(AUTHORITIES[1], REGISTER, "change", id="PC-102", no=1, what="revoke",
                  from_day=story.today(), reason="court")
-    story.write("permits/ledger.policy", story.run("policy", party=ISSUER))
+    story.write("permits/ledger.policy", story.run("ledger", "get-policy", party=ISSUER))
 
 
 def set_up(story: Story) -> None:

@@ -1,14 +1,16 @@
-/* concordat bill: a month of an energy community, for households and for the accountant. */
+/* concordat invoice write: a period of a contract, for households and for the accountant. */
 #include "apps/energy/commands.h"
 
 #include <stdio.h>
 #include <strings.h>
 
+#include "apps/common/letters/doc_tables.h"
 #include "apps/common/people/contacts.h"
 #include "apps/energy/billing/bill_fetch.h"
 #include "apps/energy/billing/bill_files.h"
 #include "apps/energy/billing/bill_invoices.h"
 #include "apps/energy/billing/bill_json.h"
+#include "apps/energy/billing/doc_invoices.h"
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/billing/seller_bills.h"
 #include "apps/energy/cmd_bill.h"
@@ -22,6 +24,7 @@ enum { TEXTS_MAX = 1 << 30 };
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "only this member's bill; default: all that the profile may read", true},
+    {"number", "NUMBER", "instead of PERIOD: only this document of the table doc_head", false},
     {"people", "FILE", "people list (CSV or .xlsx); default: the organiser's stored list", false},
     {"lang", "LANGUAGE", "language if the list gives none: en, fr, nl or de; default: LANG", false},
     {"out", "DIR", "write each bill and the tables to this directory", false},
@@ -39,6 +42,7 @@ static const struct option OPTIONS[] = {
      "write nothing and exit with 1 unless the bills are final and have\n"
      "all legally required details",
      false},
+    PRESENTATION_OPTION,
     ISSUING_OPTIONS,
     LOCAL_OPTION,
     SESSION_OPTIONS,
@@ -81,17 +85,18 @@ struct bill_options cmd_bill_options(const struct given *g)
 static int open_issuing(struct billing *b, struct law *law)
 {
     const struct given *g = b->given;
-    const struct issuing_request request = {.law = law,
-                                            .role = "organiser",
-                                            .selector = "--member",
-                                            .people = b->options.people,
-                                            .directory = given_value(g, "directory"),
-                                            .language = b->options.language,
-                                            .translate = given_has(g, "lang"),
-                                            .writes = bill_options_write_documents(&b->options),
-                                            .reissue = given_has(g, "reissue"),
-                                            .local = b->options.local,
-                                            .unsigned_seals = given_has(g, "unsigned")};
+    const struct issuing_request request = {
+        .law = law,
+        .role = doc_tables_exist(law) ? doc_issuer_role(law, &b->texts) : "organiser",
+        .selector = "--member",
+        .people = b->options.people,
+        .directory = given_value(g, "directory"),
+        .language = b->options.language,
+        .translate = given_has(g, "lang"),
+        .writes = bill_options_write_documents(&b->options),
+        .reissue = given_has(g, "reissue"),
+        .local = b->options.local,
+        .unsigned_seals = given_has(g, "unsigned")};
     const int code = issuing_open(&request, &b->issuing);
     if (b->issuing.list.found) {
         b->options.people = b->issuing.list.path;
@@ -320,6 +325,18 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
     return code;
 }
 
+static int bill_from_tables(struct billing *b, struct law *law, err *ret)
+{
+    const struct doc_invoices_request request = {&b->options,
+                                                 b->period,
+                                                 given_value(b->given, "number"),
+                                                 given_value(b->given, "presentation"),
+                                                 &b->issuing,
+                                                 &b->payments};
+    *ret = request.number == NULL ? read_payments(b, law, b->period) : err_ok();
+    return failed(*ret) ? EXIT_DONE : doc_invoices_show(law, &request);
+}
+
 static int bill_month(struct billing *b, struct law *law, err *ret)
 {
     const struct given *g = b->given;
@@ -363,9 +380,14 @@ static int make_bills(struct billing *b)
         return code;
     }
     err e = law_load(&s, b->given->arguments[0], &law);
+    if (!failed(e) && given_has(b->given, "number") && !doc_tables_exist(&law)) {
+        e = err_fail(&s.why, ERR_INVALID, "%s has no table doc_head; give a PERIOD", law.name);
+    }
     code = failed(e) ? code : open_issuing(b, &law);
     if (!failed(e) && code == EXIT_DONE) {
-        code = seller_supports(&law) ? bill_as_seller(b, &law, &e) : bill_month(b, &law, &e);
+        code = doc_tables_exist(&law)  ? bill_from_tables(b, &law, &e)
+               : seller_supports(&law) ? bill_as_seller(b, &law, &e)
+                                       : bill_month(b, &law, &e);
         e = failed(e) ? e : issuing_finish(&b->issuing);
     }
     issuing_done(&b->issuing);
@@ -376,7 +398,11 @@ static int make_bills(struct billing *b)
 static int run_bill(const struct given *g)
 {
     struct billing b = {.given = g};
-    if (!seller_period_parse(g->arguments[1], &b.period)) {
+    if ((g->argument_count == 2) == given_has(g, "number")) {
+        return complain(EXIT_USAGE,
+                        "usage: concordat invoice write CONTRACT PERIOD, or --number NUMBER");
+    }
+    if (g->argument_count == 2 && !seller_period_parse(g->arguments[1], &b.period)) {
         return complain(EXIT_USAGE,
                         "a month is written 2026-07, not '%s'; a quarter 2026-Q3, a year 2026",
                         g->arguments[1]);
@@ -396,22 +422,25 @@ static int run_bill(const struct given *g)
 }
 
 const struct command BILL = {
-    "bill",
+    "invoice write",
     "CONTRACT PERIOD",
+    1,
     2,
-    2,
-    "Produce an energy community's bills\n\n"
-    "PERIOD is a month (2026-07); for the template `community`, also a quarter\n"
-    "(2026-Q3) or a year. Amounts come from the ledger, names from --people. Without\n"
-    "an output option, prints one line (or JSON object) per member. Reports missing\n"
-    "invoice details and whether the period is not yet billed or was corrected since.\n"
-    "Exits with 1 if a ledger amount does not match the quantities behind it.\n\n"
+    "Write a period's invoices, credit notes and journal\n\n"
+    "CONTRACT is an energy community, or any that has the table doc_head. PERIOD is a\n"
+    "month (2026-07); except for the solar templates, also a quarter (2026-Q3) or a\n"
+    "year. Amounts come from the ledger, names from --people. Without an output option,\n"
+    "prints one line (or JSON object) per member or document. Reports missing invoice\n"
+    "details and whether the period is not yet billed or was corrected since. Exits\n"
+    "with 1 if a ledger amount does not match the quantities behind it.\n\n"
     "A complete invoice is archived when it is first written. Reprints keep its details,\n"
     "whatever the list says by then; --reissue corrects a wrong address.",
     OPTIONS,
-    "  concordat bill solar.roquefort 2026-07\n"
-    "  concordat bill solar.sonnental 2026-Q3 --people members.csv --draft --pdf draft.pdf\n"
-    "  concordat bill solar.roquefort 2026-07 --people people.csv --lang fr --out bills --strict\n"
-    "  concordat bill solar.roq 2026-07 --member solar.roq.m1 --reissue --out corrected\n"
-    "  concordat bill energy.bill 2026-07 --member c01 --html c01.html\n",
+    "  concordat invoice write solar.roquefort 2026-07\n"
+    "  concordat invoice write solar.sonnental 2026-Q3 --people members.csv --draft --pdf "
+    "draft.pdf\n"
+    "  concordat invoice write solar.roquefort 2026-07 --people people.csv --lang fr --out bills "
+    "--strict\n"
+    "  concordat invoice write solar.roq 2026-07 --member solar.roq.m1 --reissue --out corrected\n"
+    "  concordat invoice write heat.nord 2026 --presentation heat.ui.json --out invoices\n",
     run_bill};

@@ -228,7 +228,7 @@ static int run(const struct given *g)
 }
 
 const struct command COMMUNITY_BOOKS = {
-    "community books",
+    "community report",
     "CONTRACT [PERIOD]",
     1,
     2,
@@ -239,7 +239,7 @@ const struct command COMMUNITY_BOOKS = {
     "It needs a profile that reads the whole contract, and exits with 1 if the books\n"
     "do not agree with the ledger's accounts.",
     OPTIONS,
-    "  concordat community books solar.sonnental 2026-Q3\n"
-    "  concordat community books solar.sonnental 2026 --out books --account sales=4000\n"
-    "  concordat community books solar.sonnental --from 2026-07-01 --to 2027-06-30 --json\n",
+    "  concordat community report solar.sonnental 2026-Q3\n"
+    "  concordat community report solar.sonnental 2026 --out books --account sales=4000\n"
+    "  concordat community report solar.sonnental --from 2026-07-01 --to 2027-06-30 --json\n",
     run};

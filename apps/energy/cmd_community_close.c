@@ -21,7 +21,7 @@ static const struct option OPTIONS[] = {
      "or outside a membership",
      false},
     {"as", "PARTY", "signing party; default: the one that the contract names", false},
-    UNSIGNED_OPTION,
+    UNSIGNED_OPTION("out"),
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -148,7 +148,7 @@ static void report(struct closing *c, const struct given *g)
 {
     struct arena *a = &c->seller.month.arena;
     const char *period = seller_period_text(a, c->seller.period);
-    const bool dry = given_has(g, "dry-run") || given_has(g, "unsigned") || c->refused;
+    const bool dry = given_has(g, "dry-run") || given_has(g, "out") || c->refused;
     if (g->json) {
         show_json_line(json_pack(
             "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO*}", "contract", c->law.name, "period",
@@ -216,7 +216,7 @@ const struct command COMMUNITY_CLOSE = {
     "Issue an energy community's invoices and credit notes\n\n"
     "PERIOD is a month (2026-07), a quarter (2026-Q3) or a year (2026). Each member\n"
     "gets one invoice and each producer one credit note, unless the amount is zero.\n"
-    "Documents cannot be deleted: check them first with `bill --draft`. Members with\n"
+    "Documents cannot be deleted: check them first with `invoice write --draft`. Members with\n"
     "missing or estimated readings, or readings outside their membership, are named\n"
     "before anything is issued, also with --dry-run.\n\n"
     "Run it again after an interruption, or after a correction of readings, prices or\n"

@@ -317,23 +317,24 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  concordat party add %s --key %s.key.pub --as OFFICER\n", s->manager, s->manager);
     }
-    printf("  concordat propose contract %s.rules\n\nFill in %s. After the vote:\n", s->name, list);
+    printf("  concordat proposal new contract %s.rules\n\nFill in %s. After the vote:\n", s->name,
+           list);
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
-    printf("  concordat import members %s --contract %s --register\n", list, contract);
+    printf("  concordat community import members %s --contract %s --register\n", list, contract);
     printf("Add --checker PARTY if a second person may confirm changed bank accounts; you cannot\n"
            "appoint one yourself later.\n\nEach month:\n");
-    printf("  concordat import readings FILE... --contract %s --points %s --as %s\n", contract,
-           list, template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
+    printf("  concordat community import readings %s FILE... --points %s --as %s\n", contract, list,
+           template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
     if (s->sells) {
-        printf("  concordat bill %s YYYY-MM --people %s --draft\n", contract, list);
+        printf("  concordat invoice write %s YYYY-MM --people %s --draft\n", contract, list);
         printf("  concordat community close %s YYYY-MM\n", contract);
     } else {
         printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract,
                s->manager);
     }
-    printf("  concordat bill %s YYYY-MM --people %s --out bills\n", contract, list);
+    printf("  concordat invoice write %s YYYY-MM --people %s --out bills\n", contract, list);
     printf("  concordat bank export %s --people %s --due DATE --out bank\n", contract, list);
 }
 
@@ -435,7 +436,7 @@ const struct command COMMUNITY_NEW = {
     "Writes the contract solar.NAME with its settings, the manager's key and profile,\n"
     "and a blank member list, then prints the next steps. On a terminal it asks for\n"
     "missing values. It submits nothing, and takes only addresses and CA certificates\n"
-    "from --profile; your institution can write one with `party profile`.\n\n"
+    "from --profile; your institution can write one with `party write-profile`.\n\n"
     "Run it again to change a value before the proposal. It keeps the key, the\n"
     "profile, the list and the other settings.",
     OPTIONS,

@@ -1,4 +1,4 @@
-/* concordat import readings: meter files into a contract. */
+/* concordat community import readings: meter files into a contract. */
 #include "apps/energy/commands.h"
 
 #include <stdio.h>
@@ -18,8 +18,8 @@
 static const struct option OPTIONS[] = {
     {"contract", "NAME", "contract that receives the readings", false},
     {"as", "PARTY", "signing party: the grid operator", false},
-    {"check", NULL, "show the summary and all errors without submitting", false},
-    UNSIGNED_OPTION,
+    {"dry-run", NULL, "show the summary and all errors without submitting", false},
+    UNSIGNED_OPTION("out"),
     {"print", NULL, "print the parsed readings as CSV; needs no contract, node or profile", false},
     {"without", "MEMBER", "confirm that the files have no readings for this member", true},
     {"leave-out", "METER", "ignore this meter or column", true},
@@ -31,7 +31,7 @@ static const struct option OPTIONS[] = {
      true},
     {"mapping", "FILE", "use saved columns and answers", false},
     {"save-mapping", "FILE",
-     "save columns and answers; with --print or --check, accept the\n"
+     "save columns and answers; with --print or --dry-run, accept the\n"
      "proposed columns",
      false},
     {"shares", "ledger|operator",
@@ -57,7 +57,7 @@ static const struct option OPTIONS[] = {
 
 static bool only_checks(const struct given *g)
 {
-    return given_has(g, "check") || given_has(g, "unsigned");
+    return given_has(g, "dry-run") || given_has(g, "out");
 }
 
 /* ---- --print ---- */
@@ -251,7 +251,7 @@ static void check_signer(struct import *im)
     civil_day_print(e->legal, day);
     plan_fault(p,
                "--as %s: the readings of %s on %s are signed by %s; a successor takes over earlier "
-               "days with `concordat propose upgrades --repair`",
+               "days with `concordat proposal new upgrades --repair`",
                as, p->law->name, day, signer);
 }
 
@@ -360,16 +360,16 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
     }
     count_settled(im);
     im->counts.requests = im->counts.planned;
-    if (good && im->by_operator && (given_has(g, "unsigned") || !given_has(g, "check"))) {
+    if (good && im->by_operator && (given_has(g, "out") || !given_has(g, "dry-run"))) {
         *ret = operator_shares_send(im);
-    } else if (good && given_has(g, "unsigned")) {
+    } else if (good && given_has(g, "out")) {
         im->counts.requests = 0;
         im->unsigned_as = party_of(im);
         *ret = im->unsigned_as[0] == '\0'
                    ? err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY")
                    : import_send(im);
         *ret = failed(*ret) ? *ret : unsigned_write(&im->unsent, s);
-    } else if (good && !given_has(g, "check")) {
+    } else if (good && !given_has(g, "dry-run")) {
         im->counts.requests = im->counts.fresh = im->counts.corrected = 0;
         *ret = import_send(im);
     }
@@ -385,7 +385,7 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
     if (!good) {
         return im->plan->rejected && !im->plan->untyped ? EXIT_REFUSED : EXIT_USAGE;
     }
-    const bool disagrees = given_has(g, "check") && im->allocation.differing > 0;
+    const bool disagrees = given_has(g, "dry-run") && im->allocation.differing > 0;
     return taken && !disagrees ? EXIT_DONE : EXIT_REFUSED;
 }
 
@@ -399,8 +399,9 @@ static int run_import(struct mapping_file *mapping)
     struct import im = {.session = &s, .law = &law, .plan = &plan};
     err e;
     if (!given_has(g, "contract") || (!given_has(g, "as") && !only_checks(g))) {
-        return complain(EXIT_USAGE, "import readings needs --contract NAME and --as PARTY; to see "
-                                    "only what the files say: --print");
+        return complain(EXIT_USAGE,
+                        "community import readings needs --contract NAME and --as PARTY; to see "
+                        "only what the files say: --print");
     }
     if (!given_number(g, "rate", 1, UINT32_MAX, &im.rate)) {
         return EXIT_USAGE;
@@ -437,8 +438,8 @@ static int run(const struct given *g)
 }
 
 const struct command IMPORT_READINGS = {
-    "import readings",
-    "FILE...",
+    "community import readings",
+    "[CONTRACT] FILE...",
     1,
     ARGUMENTS_MAX,
     "Import meter readings from files\n\n"
@@ -449,11 +450,12 @@ const struct command IMPORT_READINGS = {
     "Settled readings are skipped; changed values are shown and submitted as\n"
     "corrections. To resume after an interruption, run the same command again.",
     OPTIONS,
-    "  concordat import readings november.xlsx --print\n"
-    "  concordat import readings portal.csv --print --unit kWh --save-mapping portal.yaml\n"
-    "  concordat import readings november.xlsx --contract solar.roquefort --check\n"
-    "  concordat import readings november/*.csv --contract solar.roquefort --as enedis \\\n"
+    "  concordat community import readings november.xlsx --print\n"
+    "  concordat community import readings portal.csv --print --unit kWh --save-mapping "
+    "portal.yaml\n"
+    "  concordat community import readings solar.roquefort november.xlsx --dry-run\n"
+    "  concordat community import readings solar.roquefort november/*.csv --as enedis \\\n"
     "      --points meters.csv\n"
-    "  concordat import readings november.csv --contract solar.roquefort --as enedis --without "
+    "  concordat community import readings solar.roquefort november.csv --as enedis --without "
     "c07\n",
     run};

@@ -39,12 +39,12 @@ static const struct option OPTIONS[] = {
     {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
     {"split", NULL, "send several events if the rows exceed a list argument's size", false},
     {"batch", "LABEL", "record rows again that were imported under another label", false},
-    {"check", NULL, "show what would be done without submitting", false},
+    {"dry-run", NULL, "show what would be done without submitting", false},
     {"same-person", "NAME",
      "confirm that a name in use elsewhere in the ledger is the same\n"
      "person; '*' confirms every name of the list",
      true},
-    UNSIGNED_OPTION,
+    UNSIGNED_OPTION("out"),
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -149,7 +149,7 @@ static err finish_storing(struct session *session, struct storing *s)
     if (s->unsent.count == 0) {
         return err_ok();
     }
-    const char *path = given_value(session->given, "unsigned");
+    const char *path = given_value(session->given, "out");
     FILE *file = fopen(path, "ae");
     const bool written =
         file != NULL && fwrite(s->unsent.lines.data, s->unsent.lines.size, 1, file) == 1;
@@ -191,11 +191,11 @@ static err import(struct list_import *m, json_t *names, struct storing *storing,
     if (json_array_size(m->taken) > 0) {
         return err_ok();
     }
-    if (given_has(g, "unsigned") && !m->by_state && !g->json) {
+    if (given_has(g, "out") && !m->by_state && !g->json) {
         find_notice(&m->findings, NULL, bytes_of(NULL, 0),
                     "only the values were checked; the contract can still reject a signed row");
     }
-    if (!given_has(g, "check") || given_has(g, "unsigned")) {
+    if (!given_has(g, "dry-run") || given_has(g, "out")) {
         TRY(list_import_submit(m));
     } else if (!m->by_state) {
         TRY(list_import_simulate(m));
@@ -292,7 +292,7 @@ static int run(const struct given *g)
     struct list_import m = {0};
     struct storing storing = {0};
     const bool members = g->command == &IMPORT_MEMBERS;
-    const bool check = given_has(g, "unsigned") || given_has(g, "check");
+    const bool check = given_has(g, "out") || given_has(g, "dry-run");
     if (!given_has(g, "contract")) {
         return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
     }
@@ -330,8 +330,8 @@ static int run(const struct given *g)
 }
 
 const struct command IMPORT_LIST = {
-    "import list",
-    "FILE",
+    "request import",
+    "[CONTRACT] FILE",
     1,
     1,
     "Submit one event for each row of a list\n\n"
@@ -347,15 +347,15 @@ const struct command IMPORT_LIST = {
     "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"
     "one, the argument's unit is assumed and printed.",
     OPTIONS + MEMBERS_ONLY_OPTIONS,
-    "  concordat import list roll.csv --contract city.tax --event assess --check \\\n"
+    "  concordat request import city.tax roll.csv --event assess --dry-run \\\n"
     "      --column 'base=Taxable value' --arg kind=land\n"
-    "  concordat import list voters.xlsx --contract city.vote --event enrol \\\n"
+    "  concordat request import city.vote voters.xlsx --event enrol \\\n"
     "      --arg id=budget --split\n",
     run};
 
 const struct command IMPORT_MEMBERS = {
-    "import members",
-    "FILE",
+    "community import members",
+    "[CONTRACT] FILE",
     1,
     1,
     "Import community members and producers from a list\n\n"
@@ -374,9 +374,9 @@ const struct command IMPORT_MEMBERS = {
     "With --register, and in every later import, FILE also replaces the stored people\n"
     "list, as with `directory store`. It must then list all members.",
     OPTIONS,
-    "  concordat import members members.csv --contract solar.roquefort --register\n"
-    "  concordat import members members.csv --contract solar.roquefort --same-person lea.martin\n"
-    "  concordat import members members.csv --contract solar.sonnental --arg "
+    "  concordat community import members solar.roquefort members.csv --register\n"
+    "  concordat community import members solar.roquefort members.csv --same-person lea.martin\n"
+    "  concordat community import members solar.sonnental members.csv --arg "
     "opening_day=2026-12-31\n"
-    "  concordat import members members.xlsx --contract solar.keys --check\n",
+    "  concordat community import members solar.keys members.xlsx --dry-run\n",
     run};

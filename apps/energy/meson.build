@@ -10,7 +10,7 @@ energy_app_dep = declare_dependency(
       'billing/bill_invoices.c', 'billing/bill_options.c', 'billing/payments.c',
       'billing/bill_lines.c', 'billing/bill_source.c', 'billing/bill_wallets.c',
       'billing/invoice_archive.c', 'billing/seller_payment.c',
-      'billing/own_days.c', 'billing/reading_issues.c',
+      'billing/doc_invoices.c', 'billing/own_days.c', 'billing/reading_issues.c',
       'billing/invoice_checks.c', 'billing/invoice_files.c', 'billing/seller.c',
       'billing/seller_bills.c',
       'books/books.c', 'books/books_fetch.c', 'books/books_json.c', 'books/books_tables.c',

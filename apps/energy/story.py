@@ -34,7 +34,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
                         help="your grid operator's files instead of generated readings")
     for name in FILE_OPTIONS:
         parser.add_argument(f"--{name}", action="append", default=[], dest=name, metavar="VALUE",
-                            help="for --data, as in `concordat import readings`")
+                            help="for --data, as in `concordat community import readings`")
 
 
 class Community:
@@ -62,13 +62,13 @@ class Community:
         shutil.rmtree(self.out, ignore_errors=True)
         self.out.mkdir()
         people.write(self.people, rows)
-        self.story.run("import", "members", self.people, "--contract", CONTRACT, "--register",
+        self.story.run("community", "import", "members", self.people, "--contract", CONTRACT, "--register",
                        party=MANAGER)
 
     def import_readings(self, source: list[str | Path]) -> None:
         story, log = self.story, self.out / "import.log"
         command: list[str | Path] = [
-            story.cli, "import", "readings", *source, "--contract", CONTRACT, "--as", MANAGER,
+            story.cli, "community", "import", "readings", *source, "--contract", CONTRACT, "--as", MANAGER,
             "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
         with log.open("w", encoding="utf-8") as file:
             if not readings.import_and_kill_leader(command, story.folder, len(self.survey.starts),
@@ -83,7 +83,7 @@ class Community:
         """Closes the month, and returns the bills of the members who get an invoice."""
         period = f"{month:%Y-%m}"
         self.story.run("community", "close", CONTRACT, period, party=MANAGER)
-        output = self.story.run("bill", CONTRACT, period, "--strict",
+        output = self.story.run("invoice", "write", CONTRACT, period, "--strict",
                                 "--out", self.out / period, "--json", party=MANAGER)
         bills = [json.loads(line) for line in output.splitlines()]
         buyers = [bill for bill in bills if bill["bought"]]

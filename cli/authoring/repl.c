@@ -38,7 +38,7 @@ static const char HELP[] =
     "reload                    reads the contract again and plays all steps under it\n"
     "test TITLE                shows the session as a test\n"
     "save test TITLE           adds that test to the end of the contract's file\n"
-    "save FILE                 writes the session as events for 'rules run'\n"
+    "save FILE                 writes the session as events for 'contract run'\n"
     "load FILE                 plays such events, or lines like these\n"
     "quit                      ends; so does Ctrl-D. Ctrl-C drops the line that is being typed\n";
 

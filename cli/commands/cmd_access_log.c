@@ -96,13 +96,13 @@ static void print_node(const json_t *node)
     if (json_object_get(node, "error") != NULL) {
         printf("not known: %s\n", text_at(node, "error"));
     } else if (days == 0) {
-        printf("does not note who looks\n");
+        printf("keeps no access log\n");
     } else {
-        printf("%zu noted%s%.10s; notes are kept for %lld days\n", json_array_size(looks),
+        printf("%zu entries%s%.10s; entries are kept for %lld days\n", json_array_size(looks),
                since[0] == '\0' ? "" : " since ", since, days);
     }
     if (json_is_true(json_object_get(node, "open_books"))) {
-        printf("  the books are open: what institutions read is not noted\n");
+        printf("  read access control is off, so institutions' reads are not logged\n");
     }
     for (size_t i = 0; i < json_array_size(looks); i++) {
         print_look(json_array_get(looks, i));
@@ -155,7 +155,7 @@ int access_log_open(const struct given *g, struct session *ret)
     if (ret->profile.party == NULL || ret->profile.auditor) {
         return session_close(
             ret, complain(EXIT_USAGE, "only the person concerned may read the access log: use a "
-                                      "person's profile (`concordat party profile`)"));
+                                      "person's profile (`concordat party write-profile`)"));
     }
     const err e = learn_nodes(ret);
     if (failed(e)) {
@@ -177,7 +177,7 @@ static int run(const struct given *g)
 }
 
 const struct command LOOKS = {
-    "looks",
+    "access-log show",
     "",
     0,
     0,
@@ -186,6 +186,6 @@ const struct command LOOKS = {
     "node does not return its log. Requires a person's profile (`concordat party\n"
     "profile`). An institution's direct reads of its own disk are not logged.",
     OPTIONS,
-    "  concordat looks --profile lea/profile.json\n"
-    "  concordat looks --node ville --json\n",
+    "  concordat access-log show --profile lea/profile.json\n"
+    "  concordat access-log show --node ville --json\n",
     run};

@@ -196,7 +196,7 @@ static int run_audit(const struct given *g)
 }
 
 const struct command AUDIT = {
-    "audit",
+    "ledger audit",
     "[SOURCE]",
     0,
     1,
@@ -206,11 +206,11 @@ const struct command AUDIT = {
     "evaluates every contract, and compares every record, Merkle root and cosigned\n"
     "tree head. Exits with 1 on a mismatch.",
     AUDIT_OPTIONS,
-    "  concordat audit ./export-2026 --policy policy.txt\n"
-    "  concordat audit /var/lib/concordat --from /var/tmp/audit\n"
-    "  concordat audit /var/backups/concordat\n"
-    "  concordat audit /var/backups/concordat --from-snapshot --policy policy.txt\n"
-    "  concordat audit ville --json\n",
+    "  concordat ledger audit ./export-2026 --policy policy.txt\n"
+    "  concordat ledger audit /var/lib/concordat --from /var/tmp/audit\n"
+    "  concordat ledger audit /var/backups/concordat\n"
+    "  concordat ledger audit /var/backups/concordat --from-snapshot --policy policy.txt\n"
+    "  concordat ledger audit ville --json\n",
     run_audit};
 
 /* ---- export ---- */
@@ -277,23 +277,23 @@ static int run_export(const struct given *g)
     } else if (code == EXIT_DONE) {
         printf("%s: %" PRIu64 " records in %" PRIu64 " files, %" PRIu64
                " bytes; open %s/index.html, "
-               "or check it: concordat audit %s\n",
+               "or check it: concordat ledger audit %s\n",
                dir, replay_result(r.replay).head.position, sink.files, sink.bytes, dir, dir);
     }
     return replaying_close(&r, code);
 }
 
 const struct command EXPORT = {
-    "export",
+    "ledger export",
     "DIR [SOURCE]",
     1,
     2,
     "Export the ledger to a directory that needs no server\n\n"
     "Replays the ledger and writes Merkle tiles, records, blocks, contracts, the\n"
     "policy, cosigned tree heads and index.html. Opened from disk, that page looks up\n"
-    "and verifies requests and accounts. SOURCE is as for `concordat audit`.\n\n"
+    "and verifies requests and accounts. SOURCE is as for `concordat ledger audit`.\n\n"
     "Warning: the export contains the whole ledger, including personal data.",
     AUDIT_OPTIONS,
-    "  concordat export ./export-2026\n"
-    "  concordat export ./export-2026 /var/lib/concordat\n",
+    "  concordat ledger export ./export-2026\n"
+    "  concordat ledger export ./export-2026 /var/lib/concordat\n",
     run_export};

@@ -48,7 +48,7 @@ static int run_action(const struct given *g, const char *action)
     buf_done(&der);
     if (s.late) {
         complain(code, "warning: a node was trusted although its certificate, or the authority "
-                       "that issued it, has expired; renew it (`concordat keygen node --renew`)");
+                       "that issued it, has expired; renew it (`concordat node keygen --renew`)");
     }
     if (failed(e)) {
         return session_fail(&s, e);
@@ -148,7 +148,7 @@ static int run_list(const struct given *g)
 }
 
 const struct command AUTHORITY_ADD = {
-    "authority add",
+    "ca add",
     "CERTIFICATE",
     1,
     1,
@@ -158,12 +158,12 @@ const struct command AUTHORITY_ADD = {
     "they expire; after that, only this command can connect. Profiles pick up the new\n"
     "CA on their next use. Requires feature level 2.",
     OPTIONS,
-    "  concordat keygen authority --institution-dir keys/ville --dir keys/ville-2036\n"
-    "  concordat authority add keys/ville-2036/ca.crt --as ville\n",
+    "  concordat ca keygen --institution-dir keys/ville --dir keys/ville-2036\n"
+    "  concordat ca add keys/ville-2036/ca.crt --as ville\n",
     run_add};
 
 const struct command AUTHORITY_END = {
-    "authority end",
+    "ca revoke",
     "CERTIFICATE",
     1,
     1,
@@ -173,16 +173,16 @@ const struct command AUTHORITY_END = {
     "those of nodes: clients do not trust a node certified only by this CA. Peer\n"
     "links are unaffected. An institution's last CA cannot be revoked.",
     OPTIONS,
-    "  concordat authority end keys/ville/ca.crt --as ville\n",
+    "  concordat ca revoke keys/ville/ca.crt --as ville\n",
     run_end};
 
 static const struct option LIST_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
-const struct command AUTHORITY_LIST = {"authority list",
+const struct command AUTHORITY_LIST = {"ca list",
                                        "",
                                        0,
                                        0,
                                        "List the CAs of all institutions and their expiry dates",
                                        LIST_OPTIONS,
-                                       "  concordat authority list\n",
+                                       "  concordat ca list\n",
                                        run_list};

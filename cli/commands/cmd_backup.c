@@ -360,7 +360,7 @@ static int run_backup(const struct given *g)
 }
 
 const struct command BACKUP = {
-    "backup",
+    "backup new",
     "DIR",
     1,
     1,
@@ -375,10 +375,10 @@ const struct command BACKUP = {
     "Warning: a backup contains the whole ledger, including personal data. It\n"
     "contains no private keys.",
     BACKUP_OPTIONS,
-    "  concordat backup /var/backups/concordat\n"
-    "  concordat backup /mnt/backup --config /etc/concordat/node.yaml --keep 14\n"
-    "  concordat backup /mnt/backup --key /etc/concordat/backup.key\n"
-    "  concordat backup ./backup --data /var/lib/concordat --rate 16\n",
+    "  concordat backup new /var/backups/concordat\n"
+    "  concordat backup new /mnt/backup --config /etc/concordat/node.yaml --keep 14\n"
+    "  concordat backup new /mnt/backup --key /etc/concordat/backup.key\n"
+    "  concordat backup new ./backup --data /var/lib/concordat --rate 16\n",
     run_backup};
 
 /* ---- restore-access-log ---- */

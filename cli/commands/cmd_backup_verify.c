@@ -168,7 +168,7 @@ static int verdict(struct replaying *r, const struct backup *b)
         proved_tell(r, b, &check);
     }
     if (failed(backup_check_write(b, &check, &why))) {
-        fprintf(stderr, "concordat: this is not noted beside the backup: %s\n", why.text);
+        fprintf(stderr, "concordat: the result is not recorded beside the backup: %s\n", why.text);
     }
     return code;
 }
@@ -235,7 +235,7 @@ const struct command BACKUP_VERIFY = {
     "Verify a backup by restoring and replaying it\n\n"
     "DIR is one backup, or a directory of backups, of which the newest is used. Every\n"
     "file is checked against the manifest, and the ledger is replayed from genesis,\n"
-    "as by `concordat audit`, and compared with a cosigned tree head. The backup is\n"
+    "as by `concordat ledger audit`, and compared with a cosigned tree head. The backup is\n"
     "not modified; the result is stored next to it. Exits with 1 if the backup is\n"
     "damaged, belongs to another ledger or cannot be verified.",
     VERIFY_OPTIONS,
@@ -277,7 +277,7 @@ const struct command BACKUP_DECRYPT = {
     "DIR OUT",
     2,
     2,
-    "Decrypt a backup for `recover`, `audit` or `export`\n\n"
+    "Decrypt a backup for a recovery, an audit or an export\n\n"
     "DIR is one backup, or a directory of backups, of which the newest is used. It is\n"
     "not modified.",
     DECRYPT_OPTIONS,

@@ -106,7 +106,7 @@ static int run(const struct given *g)
 }
 
 const struct command BALANCES = {
-    "balances",
+    "account compare",
     "ACCOUNT...",
     1,
     ARGUMENTS_MAX,
@@ -114,5 +114,5 @@ const struct command BALANCES = {
     "Accepts up to 256 accounts of any contracts. If an account is refused, it is\n"
     "listed with the reason and the command exits with 1.",
     OPTIONS,
-    "  concordat balances 'solar.roquefort/wallet[c01]' solar.roquefort/vat_due\n",
+    "  concordat account compare 'solar.roquefort/wallet[c01]' solar.roquefort/vat_due\n",
     run};

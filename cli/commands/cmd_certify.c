@@ -286,7 +286,7 @@ static int run(const struct given *g)
 }
 
 const struct command CERTIFY = {
-    "certify",
+    "document certify",
     "CONTRACT FILE",
     2,
     2,
@@ -295,6 +295,6 @@ const struct command CERTIFY = {
     "check the document in the web UI, or offline with `concordat-verify document`.\n"
     "After exit code 3, repeat the command: the file is registered only once.",
     OPTIONS,
-    "  concordat certify actes.lac permit.pdf --type permit --id PC-2027-014\n"
-    "  concordat certify actes.lac amended.pdf --replaces permit.pdf.certificate\n",
+    "  concordat document certify actes.lac permit.pdf --type permit --id PC-2027-014\n"
+    "  concordat document certify actes.lac amended.pdf --replaces permit.pdf.certificate\n",
     run};

@@ -1,299 +1,223 @@
-/* concordat completion bash, fish, zsh: shells complete commands and options from the same tables
- * that are their --help. */
+/* concordat completion bash, fish, zsh. Each script asks the command what may come next. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "base/arena.h"
-#include "cli/common/alias.h"
+#include "cli/common/dispatch.h"
+#include "cli/common/profile_options.h"
+#include "cli/common/session.h"
+#include "proto/service.h"
 
-static const struct option OPTIONS[] = {{NULL, NULL, NULL, false}};
+static const struct option OPTIONS[] = {
+    {"next", NULL, "instead, print what may follow the words after --", false},
+    {NULL, NULL, NULL, false}};
 
-/* Calls back for each first word of a command, once. */
-static void each_first(const struct command *const *all,
-                       void (*print)(const struct command *c, int size))
+static const struct {
+    const char *name, *script;
+} SHELLS[] = {
+    {"bash",
+     "_concordat() {\n"
+     "  local IFS=$'\\n' before=(\"${COMP_WORDS[@]:1:COMP_CWORD}\")\n"
+     "  mapfile -t COMPREPLY < <(concordat completion --next -- \"${before[@]}\" 2>/dev/null |\n"
+     "    cut -f1)\n"
+     "}\n"
+     "complete -o default -F _concordat concordat\n"},
+    {"fish", "function __concordat_next\n"
+             "    set -l words (commandline -opc)\n"
+             "    set -l current (commandline -ct)\n"
+             "    concordat completion --next -- $words[2..] \"$current\" 2>/dev/null\n"
+             "end\n"
+             "complete -c concordat -n 'count (__concordat_next) >/dev/null' -f -a "
+             "'(__concordat_next)'\n"},
+    {"zsh", "#compdef concordat\n"
+            "_concordat() {\n"
+            "  local -a next\n"
+            "  next=(${(f)\"$(concordat completion --next -- \"${(@)words[2,CURRENT]}\" "
+            "2>/dev/null)\"})\n"
+            "  next=(${${next//:/\\\\:}//$'\\t'/:})\n"
+            "  if (( $#next )); then _describe concordat next; else _files; fi\n"
+            "}\n"
+            "compdef _concordat concordat\n"},
+};
+
+struct completing {
+    const char *const *words;
+    size_t count;        /* before the cursor's */
+    const char *current; /* what she has typed of that one */
+};
+
+/* Only plain names, because a shell puts them on the command line. */
+static void offer(const struct completing *c, const char *prefix, struct bytes name,
+                  const char *description)
 {
-    for (size_t i = 0; all[i] != NULL; i++) {
-        const char *name = all[i]->name;
-        size_t size = strcspn(name, " ");
-        size_t first = 0;
-        while (strncmp(name, all[first]->name, size) != 0 ||
-               strcspn(all[first]->name, " ") != size) {
-            first++;
+    static const char PLAIN[] = "abcdefghijklmnopqrstuvwxyz0123456789.-_:";
+    char word[256];
+    snprintf(word, sizeof word, "%s%.*s", prefix, (int)name.size, (const char *)name.data);
+    if (strspn(word, PLAIN) == strlen(word) && strncmp(word, c->current, strlen(c->current)) == 0) {
+        printf("%s\t%.*s\n", word, (int)strcspn(description, "\n"), description);
+    }
+}
+
+static void offer_names(const struct completing *c)
+{
+    char before[256] = "";
+    for (size_t i = 0; i < c->count; i++) {
+        if (c->words[i][0] != '-' && (i == 0 || strcmp(c->words[i - 1], "--profile") != 0) &&
+            strcmp(c->words[i], "help") != 0) {
+            snprintf(before + strlen(before), sizeof before - strlen(before), "%s ", c->words[i]);
         }
-        if (first == i) {
-            print(all[i], (int)size);
+    }
+    for (const struct noun *n = COMMAND_TABLE.nouns; n->name != NULL && before[0] == '\0'; n++) {
+        offer(c, "", bytes_text(n->name), n->summary);
+    }
+    struct bytes last = {0};
+    for (size_t i = 0; COMMANDS[i] != NULL && before[0] != '\0'; i++) {
+        if (strncmp(COMMANDS[i]->name, before, strlen(before)) == 0) {
+            const char *rest = COMMANDS[i]->name + strlen(before);
+            const struct bytes word = bytes_of(rest, strcspn(rest, " "));
+            if (!bytes_equal(word, last)) {
+                offer(c, "", word, rest[word.size] == '\0' ? COMMANDS[i]->summary : "");
+            }
+            last = word;
         }
     }
 }
 
-/* Whether files can complete the value, as that of "INSTITUTION=FILE". */
-static bool takes_file(const struct option *o)
+static void offer_options(const struct completing *c, const struct option *o)
 {
-    return strstr(o->placeholder, "FILE") != NULL || strstr(o->placeholder, "DIR") != NULL;
-}
-
-/* The first line of a text within single quotes, with a backslash before each of the marks; a quote
- * becomes `quote`. */
-static void print_quoted(const char *text, const char *marks, const char *quote)
-{
-    putchar('\'');
-    for (; *text != '\0' && *text != '\n'; text++) {
-        if (*text == '\'') {
-            fputs(quote, stdout);
-        } else {
-            printf("%s%c", strchr(marks, *text) == NULL ? "" : "\\", *text);
-        }
-    }
-    putchar('\'');
-}
-
-/* ---- bash ---- */
-
-static void print_word(const struct command *c, int size)
-{
-    printf("%.*s ", size, c->name);
-}
-
-static void print_bash_options(const struct command *const *all)
-{
-    for (size_t i = 0; all[i] != NULL; i++) {
-        const struct command *c = all[i];
-        printf("    '%s') options='", c->name);
-        for (const struct option *o = c->options; o->name != NULL; o++) {
-            printf("--%s ", o->name);
-        }
-        for (const struct option *o = COMMON_OPTIONS; o->name != NULL; o++) {
-            printf("--%s ", o->name);
-        }
-        printf("' ;;\n");
+    for (; o->name != NULL; o++) {
+        offer(c, "--", bytes_text(o->name), o->help);
     }
 }
 
-static void print_bash(const struct command *const *all)
+/* With the line's --profile, and at most a second of waiting. */
+static void give_profile(const struct completing *c, struct given *g)
 {
-    puts("_concordat() {\n"
-         "  local word=${COMP_WORDS[COMP_CWORD]} first=${COMP_WORDS[1]} second='' options=''");
-    printf("  if [ \"$COMP_CWORD\" = 1 ]; then\n    COMPREPLY=($(compgen -W '");
-    each_first(all, print_word);
-    puts("help version' -- \"$word\"))\n    return\n  fi");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        const char *name = all[i]->name;
-        const char *space = strchr(name, ' ');
-        if (space != NULL) {
-            printf("  [ \"$first\" = %.*s ] && second+=' %s'\n", (int)(space - name), name,
-                   space + 1);
+    static const struct option DEADLINE = {"deadline", "SECONDS", "", false};
+    g->values[g->value_count].option = &DEADLINE;
+    g->values[g->value_count++].value = "1";
+    for (size_t i = 1; i < c->count; i++) {
+        if (strcmp(c->words[i - 1], "--profile") == 0) {
+            g->values[g->value_count].option = &COMMON_OPTIONS[0];
+            g->values[g->value_count++].value = c->words[i];
+            return;
         }
     }
-    puts("  if [ \"$COMP_CWORD\" = 2 ] && [ -n \"$second\" ]; then\n"
-         "    COMPREPLY=($(compgen -W \"$second\" -- \"$word\"))\n    return\n  fi\n"
-         "  local name=$first\n"
-         "  [[ \"$second \" == *\" ${COMP_WORDS[2]} \"* ]] && name=\"$first ${COMP_WORDS[2]}\"\n"
-         "  case $name in");
-    print_bash_options(all);
-    puts("  esac\n"
-         "  if [[ $word == -* ]]; then\n    COMPREPLY=($(compgen -W \"$options\" -- \"$word\"))\n"
-         "  else\n    COMPREPLY=($(compgen -f -- \"$word\"))\n  fi\n}\n"
-         "complete -F _concordat concordat");
 }
 
-/* ---- zsh ---- */
-
-static void print_zsh_first(const struct command *c, int size)
+static void offer_contracts(const struct completing *c, const struct given *g,
+                            const struct profile *p)
 {
-    if (c->name[size] == ' ') {
-        printf("    %.*s\n", size, c->name);
+    struct session s;
+    struct bytes answer;
+    struct list_contracts_reply *r = NULL;
+    /* A person's key may ask for its passphrase. */
+    if (p->cert == NULL || session_open(g, &s) != EXIT_DONE) {
+        return;
+    }
+    list_contracts_request_encode(&(struct list_contracts_request){.local = true}, &s.request);
+    if (!failed(session_ask(&s, METHOD_LIST_CONTRACTS, &answer)) &&
+        !failed(list_contracts_reply_decode(answer, &s.arena, &r, &s.why))) {
+        for (size_t i = 0; i < r->contract_count; i++) {
+            if (i == 0 || !bytes_equal(r->contracts[i].name, r->contracts[i - 1].name)) {
+                offer(c, "", r->contracts[i].name, "");
+            }
+        }
+    }
+    (void)session_close(&s, EXIT_DONE);
+}
+
+/* `kind` is an option's name, or "contract" for such an argument. */
+static void offer_from_profile(const struct completing *c, const char *kind)
+{
+    struct given g = {.command = &COMPLETION};
+    struct profile p;
+    struct errtext why;
+    give_profile(c, &g);
+    if (failed(profile_load(&g, &p, &why))) {
+        return;
+    }
+    for (size_t i = 0; i < p.key_count && strcmp(kind, "as") == 0; i++) {
+        const char *party = p.keys[i].name;
+        const bool is_own = strncmp(party, "ledger.", strlen("ledger.")) == 0;
+        offer(c, "", bytes_text(is_own ? party + strlen("ledger.") : party), "");
+    }
+    for (size_t i = 0; i < p.node_count && strcmp(kind, "node") == 0; i++) {
+        offer(c, "", bytes_text(p.nodes[i].name), "");
+    }
+    if (strcmp(kind, "contract") == 0) {
+        offer_contracts(c, &g, &p);
+    }
+    profile_done(&p);
+}
+
+static void offer_values(const struct completing *c, const struct option *o)
+{
+    const char *choices = strcmp(o->name, "lang") == 0 ? "en|fr|nl|de" : o->placeholder;
+    for (const char *at = choices; strchr(choices, '|') != NULL && *at != '\0';) {
+        const size_t size = strcspn(at, "|");
+        offer(c, "", bytes_of(at, size), "");
+        at += size + (at[size] == '|');
+    }
+    if (strcmp(o->placeholder, "FILE") != 0) {
+        offer_from_profile(c, o->name);
+    }
+}
+
+static bool wants_contract(const struct completing *c, const struct command *command)
+{
+    const char *space = strrchr(command->name, ' ');
+    const char *first = command->arguments + (command->arguments[0] == '[');
+    return strcmp(c->words[c->count - 1], space != NULL ? space + 1 : command->name) == 0 &&
+           strncmp(first, "CONTRACT", strlen("CONTRACT")) == 0;
+}
+
+/* No output leaves it to the shell, which offers files. */
+static void print_next(const struct completing *c)
+{
+    const struct command *command = command_find(&COMMAND_TABLE, c->words, c->count);
+    const char *last = c->count > 0 ? c->words[c->count - 1] : "";
+    const struct option *pending = strncmp(last, "--", 2) == 0
+                                       ? command_option(command ? command : &COMPLETION, last + 2)
+                                       : NULL;
+    if (pending != NULL && pending->placeholder != NULL) {
+        offer_values(c, pending);
+    } else if (c->current[0] == '-') {
+        offer_options(c, command != NULL ? command->options : &OPTIONS[1]);
+        offer_options(c, COMMON_OPTIONS);
+    } else if (command != NULL && wants_contract(c, command)) {
+        offer_from_profile(c, "contract");
     } else {
-        printf("    %s:", c->name);
-        print_quoted(c->summary, "", "'\\''");
-        putchar('\n');
+        offer_names(c);
     }
-}
-
-/* _arguments: '*' may repeat, '=' takes "--key FILE" and "--key=FILE". */
-static void print_zsh_option(const struct option *o)
-{
-    printf("        '%s--%s%s['", o->repeats ? "*" : "", o->name,
-           o->placeholder == NULL ? "" : "=");
-    print_quoted(o->help, "[]:\\", "'\\''");
-    printf("']%s%s%s'\n", o->placeholder == NULL ? "" : ":",
-           o->placeholder == NULL ? "" : o->placeholder,
-           o->placeholder == NULL ? ""
-           : takes_file(o)        ? ":_files"
-                                  : ": ");
-}
-
-static void print_zsh_options(const struct option *o)
-{
-    for (; o->name != NULL; o++) {
-        print_zsh_option(o);
-    }
-}
-
-static void print_zsh(const struct command *const *all)
-{
-    puts("#compdef concordat\n"
-         "_concordat() {\n"
-         "  local name=$words[2]\n"
-         "  local -a first second options\n"
-         "  first=(");
-    each_first(all, print_zsh_first);
-    puts("    help:'Show all commands'\n    version\n  )\n  case $name in");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        const char *name = all[i]->name;
-        const char *space = strchr(name, ' ');
-        if (space != NULL) {
-            printf("  %.*s) second+=(%s:", (int)(space - name), name, space + 1);
-            print_quoted(all[i]->summary, "", "'\\''");
-            puts(") ;|");
-        }
-    }
-    puts("  esac\n"
-         "  if (( CURRENT == 2 )); then\n    _describe command first\n    return\n  fi\n"
-         "  if (( CURRENT == 3 && $#second )); then\n    _describe command second\n    return\n  "
-         "fi\n"
-         "  if (( ${second[(I)$words[3]:*]} )); then\n"
-         "    name+=\" $words[3]\"\n    shift words\n    (( CURRENT-- ))\n  fi\n"
-         "  shift words\n  (( CURRENT-- ))\n"
-         "  case $name in");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        printf("  '%s')\n    options=(\n", all[i]->name);
-        print_zsh_options(all[i]->options);
-        puts("    ) ;;");
-    }
-    puts("  esac\n  options+=(");
-    print_zsh_options(COMMON_OPTIONS);
-    puts("  )\n  _arguments $options '*: :_files'\n"
-         "}\n"
-         "compdef _concordat concordat");
-}
-
-/* ---- fish ---- */
-
-static void print_fish_first(const struct command *c, int size)
-{
-    printf("complete -c concordat -n '__concordat_after' -f -a %.*s", size, c->name);
-    if (c->name[size] != ' ') {
-        fputs(" -d ", stdout);
-        print_quoted(c->summary, "\\", "\\'");
-    }
-    putchar('\n');
-}
-
-/* Of one command, or of all if it is NULL. */
-static void print_fish_options(const struct option *o, const char *command)
-{
-    for (; o->name != NULL; o++) {
-        const char *value = o->placeholder == NULL ? "" : takes_file(o) ? " -r -F" : " -x";
-        printf("complete -c concordat%s%s%s -l %s%s -d ",
-               command == NULL ? "" : " -n '__concordat_is ", command == NULL ? "" : command,
-               command == NULL ? "" : "'", o->name, value);
-        print_quoted(o->help, "\\", "\\'");
-        putchar('\n');
-    }
-}
-
-static void print_fish_command(const struct command *c)
-{
-    const char *space = strchr(c->name, ' ');
-    if (space != NULL) {
-        printf("complete -c concordat -n '__concordat_after %.*s' -f -a %s -d ",
-               (int)(space - c->name), c->name, space + 1);
-        print_quoted(c->summary, "\\", "\\'");
-        putchar('\n');
-    }
-    print_fish_options(c->options, c->name);
-}
-
-static void print_fish(const struct command *const *all)
-{
-    puts("function __concordat_after\n"
-         "    set -l words (commandline -opc)\n"
-         "    test \"$words[2..-1]\" = \"$argv\"\n"
-         "end\n"
-         "function __concordat_is\n"
-         "    set -l words (commandline -opc)\n"
-         "    string match -q -- \"$argv *\" \"$words[2..-1] \"\n"
-         "end");
-    each_first(all, print_fish_first);
-    puts("complete -c concordat -n '__concordat_after' -f -a 'help version'");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        print_fish_command(all[i]);
-    }
-    print_fish_options(COMMON_OPTIONS, NULL);
-}
-
-/* ---- aliases complete like commands and options of their own ---- */
-
-/* A copy of the command under `name`, with an extra option for each option alias. */
-static const struct command *copy_as(const struct command *c, const char *name, struct arena *a)
-{
-    size_t count = 0;
-    while (c->options[count].name != NULL) {
-        count++;
-    }
-    struct command *copy = arena_new(a, 1, sizeof *copy);
-    struct option *next = arena_new(a, 2 * count + 1, sizeof *next);
-    *copy = *c;
-    copy->name = name;
-    copy->options = next;
-    for (const struct option *o = c->options; o->name != NULL; o++) {
-        const char *alias = alias_of(c->name, o->name);
-        *next++ = *o;
-        if (alias != NULL) {
-            *next++ = (struct option){alias, o->placeholder, o->help, o->repeats};
-        }
-    }
-    next->name = NULL;
-    return copy;
-}
-
-static const struct command *const *with_aliases(const struct command *const *commands,
-                                                 struct arena *a)
-{
-    size_t count = 0;
-    while (commands[count] != NULL) {
-        count++;
-    }
-    const struct command **all = arena_new(a, 2 * count + 1, sizeof(const struct command *));
-    const struct command **next = all;
-    for (size_t i = 0; i < count; i++) {
-        const char *alias = alias_of(commands[i]->name, "");
-        *next++ = copy_as(commands[i], commands[i]->name, a);
-        if (alias != NULL) {
-            *next++ = copy_as(commands[i], alias, a);
-        }
-    }
-    *next = NULL;
-    return all;
 }
 
 static int run(const struct given *g)
 {
-    static const struct {
-        const char *name;
-        void (*print)(const struct command *const *all);
-    } shells[] = {{"bash", print_bash}, {"fish", print_fish}, {"zsh", print_zsh}};
-    for (size_t i = 0; i < sizeof shells / sizeof *shells; i++) {
-        if (strcmp(g->arguments[0], shells[i].name) == 0) {
-            struct arena a;
-            arena_init(&a, 1 << 20);
-            shells[i].print(with_aliases(COMMANDS, &a));
-            arena_done(&a);
+    if (given_has(g, "next")) {
+        const size_t count = g->argument_count - 1;
+        print_next(&(struct completing){g->arguments, count, g->arguments[count]});
+        return EXIT_DONE;
+    }
+    for (size_t i = 0; i < sizeof SHELLS / sizeof *SHELLS && g->argument_count == 1; i++) {
+        if (strcmp(g->arguments[0], SHELLS[i].name) == 0) {
+            fputs(SHELLS[i].script, stdout);
             return EXIT_DONE;
         }
     }
     return complain(EXIT_USAGE, "there is completion for bash, fish and zsh, not for '%s'",
-                    g->arguments[0]);
+                    g->arguments[g->argument_count - 1]);
 }
 
 const struct command COMPLETION = {
     "completion",
     "SHELL",
     1,
-    1,
-    "Print a completion script for bash, fish or zsh",
+    ARGUMENTS_MAX,
+    "Print a completion script for bash, fish or zsh\n\n"
+    "It completes commands, options, their choices, and your profile's parties, nodes\n"
+    "and contracts.",
     OPTIONS,
     "  source <(concordat completion bash)\n"
     "  concordat completion fish | source\n"

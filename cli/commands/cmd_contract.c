@@ -94,7 +94,7 @@ static int run_policy(const struct given *g)
 }
 
 const struct command CONTRACT_POLICY = {
-    "contract policy",
+    "contract set-policy",
     "NAME FILE",
     2,
     2,
@@ -102,8 +102,8 @@ const struct command CONTRACT_POLICY = {
     "Tests FILE against the version that it names and replaces its policy.\n"
     "Requires feature level 3 and the same signatures as `contract deploy`.",
     POLICY_OPTIONS,
-    "  concordat contract policy care.pgb care.access --dry-run\n"
-    "  concordat contract policy care.pgb care.access\n",
+    "  concordat contract set-policy care.pgb care.access --dry-run\n"
+    "  concordat contract set-policy care.pgb care.access\n",
     run_policy};
 
 /* ---- list ---- */

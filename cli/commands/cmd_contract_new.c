@@ -23,6 +23,10 @@ static const struct option OPTIONS[] = {
     {"effective", "DATE", "first day of the new version; default: from the settings", false},
     DROP_PENDING_OPTION,
     REPAIR_OPTION,
+    {"add", "bank", "append the events for bank files to your own contract", false},
+    {"signer", "ROLE", "with --add: the party of the header who signs them", false},
+    {"account", "FAMILY", "with --add: the accounts that are collected and paid out", false},
+    {"ledger", NULL, "with --add: use the measures and level of the profile's ledger", false},
     {"offline", NULL, "do not fetch measures, level and versions from the profile's ledger", false},
     {"registry", "FILE", "measure registry; default: the ledger's, or the built-in one", false},
     SESSION_OPTIONS,
@@ -78,7 +82,7 @@ static json_t *output_json(const struct output *o)
 
 static void print_output(const struct output *o, const char *when)
 {
-    printf("Wrote %s version %lld to %s%s%s\n%s: concordat propose contract %s\n",
+    printf("Wrote %s version %lld to %s%s%s\n%s: concordat proposal new contract %s\n",
            o->built.output.source.name,
            (long long)rules_program_facts(o->built.compiled.program)->version, o->path,
            o->policy_path == NULL ? "" : " and ", o->policy_path == NULL ? "" : o->policy_path,
@@ -262,6 +266,9 @@ static int run(const struct given *g)
     const char *out = given_value(g, "out");
     const bool print = given_has(g, "print-settings");
     const bool input = given_has(g, "settings") || given_has(g, "replaces");
+    if (given_has(g, "add")) {
+        return contract_add_fragment(g);
+    }
     if (print ? input || out != NULL : !input || out == NULL) {
         return complain(EXIT_USAGE, "give either --print-settings, or --settings and --out");
     }
@@ -294,5 +301,6 @@ const struct command CONTRACT_NEW = {
     "  concordat contract new solar --print-settings > hill.yaml\n"
     "  concordat contract new solar --settings hill.yaml --out hill.rules --strict\n"
     "  concordat contract new solar --settings hill.yaml --replaces hill.rules \\\n"
-    "      --effective $(date -d '+2 months' +%Y-%m-01) --out hill-2.rules\n",
+    "      --effective $(date -d '+2 months' +%Y-%m-01) --out hill-2.rules\n"
+    "  concordat contract new heat.rules --add bank --signer manager --account wallet\n",
     run};

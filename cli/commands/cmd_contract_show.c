@@ -72,15 +72,15 @@ static void print_names(const struct rules_program *p, const bool *tables, const
 
 static void print_rights(const struct rules_program *p, const struct rules_rights *s)
 {
-    printf("With closed books (`concordat status` tells whether they are):\n\n");
-    printf("%-28s  %s\n", "WHO", "SEES ALL ROWS AND ACCOUNTS OF");
+    printf("With read access control on (see `concordat status`):\n\n");
+    printf("%-28s  %s\n", "WHO", "READS ALL ROWS AND ACCOUNTS OF");
     for (size_t i = 0; i < s->viewer_count; i++) {
         printf("%-28.*s  ", TEXT(s->viewers[i].party));
         print_names(p, s->viewers[i].tables, s->viewers[i].families, true);
     }
-    printf("\neverybody sees those that bear a party of theirs, in\n  ");
+    printf("\neach party reads the rows and accounts that name it, in\n  ");
     print_names(p, s->table_bears, s->family_bears, true);
-    printf("closed to all others, because they bear none\n  ");
+    printf("nobody else reads these, because they name no party\n  ");
     print_names(p, s->table_bears, s->family_bears, false);
 }
 

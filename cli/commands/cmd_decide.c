@@ -19,18 +19,7 @@
 
 static const char SIFTED[] = "the trace and the effects that concern others are left out";
 
-/* ---- simulate ---- */
-
-static const struct option SIMULATE_OPTIONS[] = {
-    {"as", "PARTY", "assumed signer (no key needed); the first one owns the request", true},
-    EVENTS_OPTIONS,
-    {"time", "TIME", "assumed block time, such as 2026-07-01T10:00:00Z; default: now", false},
-    LANGUAGE_OPTION,
-    REGISTRY_OPTION,
-    LOCAL_OPTION,
-    SESSION_OPTIONS,
-    {NULL, NULL, NULL, false},
-};
+/* ---- submit --dry-run ---- */
 
 struct simulating {
     struct session *s;
@@ -133,16 +122,12 @@ static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
     return err_ok();
 }
 
-static int run_simulate(const struct given *g)
+int submit_dry_run(const struct given *g)
 {
     struct session s;
     struct simulating u = {.s = &s};
     bool accepted = false;
     bool file = g->argument_count == 1 && !given_has(g, "events");
-    if (g->argument_count == 0 && !given_has(g, "events")) {
-        return complain(EXIT_USAGE, "usage: concordat simulate %s; see --help",
-                        g->command->arguments);
-    }
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
@@ -154,22 +139,6 @@ static int run_simulate(const struct given *g)
     events_done(&u.events);
     return failed(e) ? session_fail(&s, e) : session_close(&s, accepted ? EXIT_DONE : EXIT_REFUSED);
 }
-
-const struct command SIMULATE = {
-    "simulate",
-    "FILE | CONTRACT ACTION | [CONTRACT [ACTION]] --events FILE",
-    0,
-    2,
-    "Dry-run a request against the current state\n\n"
-    "FILE is a signed or unsigned request file, as for `sign` and `submit`. Nothing\n"
-    "is recorded, no request ID is consumed and no key is needed. A deployment is\n"
-    "validated before its signatures are counted. Exits with 1 unless every event\n"
-    "would be accepted.",
-    SIMULATE_OPTIONS,
-    "  concordat simulate claim.request --lang nl\n"
-    "  concordat simulate solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
-    "  concordat simulate care.budget --events claims.jsonl --as svb --time 2026-09-01T08:00:00Z\n",
-    run_simulate};
 
 /* ---- explain ---- */
 
@@ -289,7 +258,7 @@ static int run_explain(const struct given *g)
 }
 
 const struct command EXPLAIN = {
-    "explain",
+    "request explain",
     "POSITION | PARTY REQUEST_ID",
     1,
     2,
@@ -299,6 +268,6 @@ const struct command EXPLAIN = {
     "checks the result against the record. Available to clients of the node's\n"
     "institution and of institutions whose parties signed.",
     EXPLAIN_OPTIONS,
-    "  concordat explain 4711 --lang nl\n"
-    "  concordat explain svb 00112233445566778899aabbccddeeff --event 2 --json\n",
+    "  concordat request explain 4711 --lang nl\n"
+    "  concordat request explain svb 00112233445566778899aabbccddeeff --event 2 --json\n",
     run_explain};

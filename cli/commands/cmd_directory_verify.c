@@ -239,7 +239,7 @@ static int run(const struct given *g)
 {
     if (!given_has(g, "file") && (given_has(g, "people") || given_has(g, "own"))) {
         return complain(EXIT_USAGE, "--people and --own need --file; to compare a list, use "
-                                    "`concordat directory store --check`");
+                                    "`concordat directory store --dry-run`");
     }
     return directory_command_run(g, g->arguments[0], verify);
 }

@@ -27,10 +27,11 @@ err erase_positions(const struct given *g, struct erase_list *ret, struct errtex
     for (size_t i = 0; i < g->argument_count; i++) {
         int64_t position = 0;
         if (num_int_parse(bytes_text(g->arguments[i]), &position) != NUM_OK || position < 0) {
-            return err_fail(reterr, ERR_INVALID,
-                            "'%s': the position of a record is expected; `concordat outcome` shows "
-                            "that of a request",
-                            g->arguments[i]);
+            return err_fail(
+                reterr, ERR_INVALID,
+                "'%s': the position of a record is expected; `concordat request show` shows "
+                "that of a request",
+                g->arguments[i]);
         }
         uint64_t *at = ret->positions;
         const uint64_t *end = at + ret->count;
@@ -265,7 +266,7 @@ static const struct option STATUS_OPTIONS[] = {
     {NULL, NULL, NULL, false}};
 
 const struct command ERASE_STATUS = {
-    "erase status",
+    "erasure status",
     "POSITION...",
     1,
     ARGUMENTS_MAX,
@@ -273,8 +274,8 @@ const struct command ERASE_STATUS = {
     "A node signs once the content is gone from its state, log and snapshots. Exits\n"
     "with 1 if not all nodes have signed or no erasure of the record was approved.",
     STATUS_OPTIONS,
-    "  concordat erase status 1742\n"
-    "  concordat erase status 1742 --wait 600 --out erased-1742.txt\n",
+    "  concordat erasure status 1742\n"
+    "  concordat erasure status 1742 --wait 600 --out erased-1742.txt\n",
     run_status};
 
 /* ---- verify ---- */
@@ -301,7 +302,8 @@ static int run_verify(const struct given *g)
     struct errtext why;
     struct arena a;
     if (!given_has(g, "policy")) {
-        return complain(EXIT_USAGE, "--policy FILE is needed: `concordat policy --out FILE`");
+        return complain(EXIT_USAGE,
+                        "--policy FILE is needed: `concordat ledger get-policy --out FILE`");
     }
     arena_init(&a, POLICY_ARENA_BYTES);
     err e = verify(g, &a, &c, &why);
@@ -315,7 +317,7 @@ static const struct option VERIFY_OPTIONS[] = {
     {NULL, NULL, NULL, false}};
 
 const struct command ERASE_VERIFY = {
-    "erase verify",
+    "erasure verify",
     "FILE",
     1,
     1,
@@ -323,5 +325,5 @@ const struct command ERASE_VERIFY = {
     "Shows which nodes confirmed and when. Exits with 1 if a signature is invalid or\n"
     "not all nodes have confirmed.",
     VERIFY_OPTIONS,
-    "  concordat erase verify erased-1742.txt --policy policy.txt\n",
+    "  concordat erasure verify erased-1742.txt --policy policy.txt\n",
     run_verify};

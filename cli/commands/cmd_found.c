@@ -17,7 +17,8 @@
 #include "cli/genesis/genesis_show.h"
 #include "crypto/keyfile.h"
 
-#define DIR_OPTION {"dir", "DIR", "directory created by `found keys`; default: founding", false}
+#define DIR_OPTION                                                                                 \
+    {"dir", "DIR", "directory created by `founding keygen`; default: founding", false}
 
 static const char *folder(const struct given *g)
 {
@@ -109,7 +110,7 @@ static int run_keys(const struct given *g)
     };
     keys.keygen.pkcs11 = keygen_given_list(g, "pkcs11", lists[3]);
     if (!given_has(g, "origin") || keys.hosts.count == 0) {
-        return complain(EXIT_USAGE, "found keys needs --origin NAME and --host NAME");
+        return complain(EXIT_USAGE, "founding keygen needs --origin NAME and --host NAME");
     }
     int size = snprintf(origin, sizeof origin, "%s%s", given_value(g, "origin"),
                         given_has(g, "trial") ? "/trial" : "");
@@ -132,14 +133,14 @@ static int run_keys(const struct given *g)
 }
 
 const struct command FOUND_KEYS = {
-    "found keys",
+    "founding keygen",
     "INSTITUTION",
     1,
     1,
     "Generate an institution's keys (step 1)\n\n"
-    "Also writes one public file to send to the institution that runs `found join`.",
+    "Also writes one public file to send to the institution that runs `founding join`.",
     KEYS_OPTIONS,
-    "  concordat found keys ville --origin concordat.example/roquefort \\\n"
+    "  concordat founding keygen ville --origin concordat.example/roquefort \\\n"
     "      --host ledger.ville.example --officer anna --party pmo.roquefort\n",
     run_keys};
 
@@ -193,7 +194,7 @@ static void tell_joined(const struct given *g, const struct genesis_file *f, con
         genesis_part_text(f->genesis, name, part);
         printf("  %-12.*s fingerprint %s\n", (int)name.size, (const char *)name.data, part);
     }
-    printf("\nSend %s to all. Each reads and signs it: concordat found sign %s\n", out, out);
+    printf("\nSend %s to all. Each reads and signs it: concordat founding sign %s\n", out, out);
 }
 
 static int run_join(const struct given *g)
@@ -202,7 +203,7 @@ static int run_join(const struct given *g)
     struct genesis_file f = {.genesis = NULL};
     const char *out = given_value(g, "out") == NULL ? "genesis.bin" : given_value(g, "out");
     if (!given_has(g, "zone")) {
-        return complain(EXIT_USAGE, "found join needs --zone ZONE, such as Europe/Paris");
+        return complain(EXIT_USAGE, "founding join needs --zone ZONE, such as Europe/Paris");
     }
     err e = join(g, &f, &why);
     if (!failed(e)) {
@@ -216,14 +217,14 @@ static int run_join(const struct given *g)
 }
 
 const struct command FOUND_JOIN = {
-    "found join",
+    "founding join",
     "FILE...",
     INSTITUTIONS_MIN,
     INSTITUTIONS_MAX,
     "Build the genesis from all institutions' files (step 2)\n\n"
     "Only one institution runs this step.",
     JOIN_OPTIONS,
-    "  concordat found join ville-founder.json energie-founder.json social-founder.json \\\n"
+    "  concordat founding join ville-founder.json energie-founder.json social-founder.json \\\n"
     "      --zone Europe/Paris --contract solar.rules\n",
     run_join};
 
@@ -272,21 +273,21 @@ static int run_show(const struct given *g)
 }
 
 const struct command FOUND_SHOW = {
-    "found show",
+    "founding show",
     "GENESIS",
     1,
     1,
     "Show everything that signing a genesis commits to",
     SHOW_OPTIONS,
-    "  concordat found show genesis.bin\n"
-    "  concordat found show genesis.bin --contract solar.roquefort\n",
+    "  concordat founding show genesis.bin\n"
+    "  concordat founding show genesis.bin --contract solar.roquefort\n",
     run_show};
 
 /* ---- sign ---- */
 
 static const struct option SIGN_OPTIONS[] = {
     DIR_OPTION,
-    {"yes", NULL, "do not prompt; review the genesis with `found show` first", false},
+    {"yes", NULL, "do not prompt; review the genesis with `founding show` first", false},
     {"never-ran", NULL,
      "confirm that no node ever ran the genesis previously signed with\n"
      "these keys",
@@ -315,7 +316,7 @@ static err sign_and_keep(const struct given *g, const struct founder *own,
         show_json_line(json_pack("{s:s}", "signature", path));
     } else {
         printf("\nSigned. Send this file to all the others:\n  %s\n"
-               "When theirs have come: concordat found finish *.sig\n",
+               "When theirs have come: concordat founding finish *.sig\n",
                path);
     }
     return err_ok();
@@ -337,7 +338,7 @@ static int run_sign(const struct given *g)
     }
     if (!failed(e) && !is_agreed(g)) {
         e = err_fail(&why, ERR_DENIED,
-                     "not signed. Without a terminal: read it with `concordat found show`, then "
+                     "not signed. Without a terminal: read it with `concordat founding show`, then "
                      "give --yes");
     }
     e = failed(e) ? e : sign_and_keep(g, &own, &f, &a, &why);
@@ -346,14 +347,14 @@ static int run_sign(const struct given *g)
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
-const struct command FOUND_SIGN = {"found sign",
+const struct command FOUND_SIGN = {"founding sign",
                                    "GENESIS",
                                    1,
                                    1,
                                    "Review and sign the genesis (step 3)\n\n"
                                    "Writes a signature file to send to the other institutions.",
                                    SIGN_OPTIONS,
-                                   "  concordat found sign genesis.bin\n",
+                                   "  concordat founding sign genesis.bin\n",
                                    run_sign};
 
 /* ---- finish ---- */
@@ -416,15 +417,15 @@ static int run_finish(const struct given *g)
 }
 
 const struct command FOUND_FINISH = {
-    "found finish",
+    "founding finish",
     "SIGNATURE...",
     1,
     INSTITUTIONS_MAX,
     "Write node.yaml and the client profiles (step 4)\n\n"
     "Also combines the signatures of all institutions. The profiles are profile.json\n"
-    "for daily work, officer.json for `audit`, `export` and `node transfer`, and\n"
+    "for daily work, officer.json for audits, exports and `node transfer`, and\n"
     "node/profile.json for the backup timer.",
     FINISH_OPTIONS,
-    "  concordat found finish ville.sig energie.sig social.sig --data /var/lib/concordat\n"
-    "  concordat found finish *.sig --gateway https://ledger.ville.example\n",
+    "  concordat founding finish ville.sig energie.sig social.sig --data /var/lib/concordat\n"
+    "  concordat founding finish *.sig --gateway https://ledger.ville.example\n",
     run_finish};

@@ -21,12 +21,12 @@ static const struct option CHECK_OPTIONS[] = {
 };
 
 const struct command FOUND_CHECK = {
-    "found check",
+    "founding check",
     "[NODE.YAML]",
     0,
     1,
     "Check connectivity between all nodes (step 5)\n\n"
     "All institutions run this at the same time, before they start their nodes.",
     CHECK_OPTIONS,
-    "  concordat found check /etc/concordat/node.yaml\n",
+    "  concordat founding check /etc/concordat/node.yaml\n",
     run_check};

@@ -51,7 +51,7 @@ static int run_create(const struct given *g)
     const char *from = given_value(g, "from");
     const char *out = given_value(g, "out") == NULL ? "genesis.bin" : given_value(g, "out");
     if (from == NULL) {
-        return complain(EXIT_USAGE, "genesis create needs --from FILE");
+        return complain(EXIT_USAGE, "genesis new needs --from FILE");
     }
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     struct genesis genesis = {.created_ns = clock_system().wall_ns(NULL)};
@@ -72,7 +72,7 @@ static int run_create(const struct given *g)
     if (!failed(e) && !has_level && !given_has(g, "level")) {
         (void)complain(EXIT_DONE,
                        "%s sets no level, so the ledger starts at level %u with read access "
-                       "control on: `audit` and `export` need an officer or a grant. With level: 1 "
+                       "control on: audits and exports need an officer or a grant. With level: 1 "
                        "in the description, or --level 1, every client reads everything, as in "
                        "release 0.1",
                        from, genesis.level);
@@ -88,13 +88,13 @@ static int run_create(const struct given *g)
 }
 
 const struct command GENESIS_CREATE = {
-    "genesis create",
+    "genesis new",
     "",
     0,
     0,
     "Create a genesis file from a description",
     CREATE_OPTIONS,
-    "  concordat genesis create --from genesis.json --out genesis.bin\n",
+    "  concordat genesis new --from genesis.json --out genesis.bin\n",
     run_create};
 
 /* ---- sign ---- */

@@ -18,7 +18,7 @@
     }
 
 static const struct option ADD_OPTIONS[] = {
-    {"authority", "FILE", "the institution's first CA certificate (ca.crt)", false},
+    {"ca", "FILE", "the institution's first CA certificate (ca.crt)", false},
     {"governance-key", "FILE", "the institution's first governance key (governance.key.pub)",
      false},
     SIGN_OPTIONS,
@@ -45,7 +45,7 @@ static err put_authority(struct buf *args, const char *path, struct errtext *ret
 static err put_newcomer(const struct given *g, struct buf *args, struct errtext *reterr)
 {
     uint8_t key[SIGN_PUBLIC_SIZE];
-    TRY(put_authority(args, given_value(g, "authority"), reterr));
+    TRY(put_authority(args, given_value(g, "ca"), reterr));
     TRY(govern_new_key(given_value(g, "governance-key"), key, reterr));
     rules_args_put_octets(args, "key", bytes_of(key, sizeof key));
     return err_ok();
@@ -67,9 +67,8 @@ static int run_add(const struct given *g)
 {
     struct buf args;
     struct errtext why;
-    if (given_value(g, "authority") == NULL || given_value(g, "governance-key") == NULL) {
-        return complain(EXIT_USAGE,
-                        "institution add needs --authority FILE and --governance-key FILE");
+    if (given_value(g, "ca") == NULL || given_value(g, "governance-key") == NULL) {
+        return complain(EXIT_USAGE, "institution add needs --ca FILE and --governance-key FILE");
     }
     buf_init(&args, ARGS_BYTES_MAX);
     rules_args_put_text(&args, "institution", bytes_text(g->arguments[0]));
@@ -132,10 +131,10 @@ const struct command INSTITUTION_ADD = {
     "Add an institution to the ledger\n\n"
     "From the next block it votes and counts toward every majority, so add its node\n"
     "immediately (`concordat node add`). The institution runs `concordat keygen\n"
-    "institution` and provides the two public files. `concordat setting list` shows\n"
+    "institution` and provides the two public files. `concordat ledger list-settings` shows\n"
     "how many institutions must approve. Requires feature level 2.",
     ADD_OPTIONS,
-    "  concordat institution add sigra --authority sigra/ca.crt \\\n"
+    "  concordat institution add sigra --ca sigra/ca.crt \\\n"
     "      --governance-key sigra/governance.key.pub\n",
     run_add};
 

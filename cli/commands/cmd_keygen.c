@@ -70,7 +70,7 @@ static int run_institution(const struct given *g)
         .officers = keygen_given_list(g, "officer", officers),
     };
     if (in.dir == NULL || in.origin == NULL) {
-        return complain(EXIT_USAGE, "keygen institution needs --origin NAME and --dir DIR");
+        return complain(EXIT_USAGE, "institution keygen needs --origin NAME and --dir DIR");
     }
     if (k.force && k.pkcs11.count > 0) {
         return complain(EXIT_USAGE, "--pkcs11 overwrites no key: leave out --force");
@@ -82,14 +82,14 @@ static int run_institution(const struct given *g)
 }
 
 const struct command KEYGEN_INSTITUTION = {
-    "keygen institution",
+    "institution keygen",
     "INSTITUTION",
     1,
     1,
     "Generate an institution's CA and signing keys\n\n"
     "The signing keys are the governance key and the officers' keys.",
     INSTITUTION_OPTIONS,
-    "  concordat keygen institution ville --origin concordat.example/roquefort --dir keys/ville "
+    "  concordat institution keygen ville --origin concordat.example/roquefort --dir keys/ville "
     "\\\n"
     "      --officer anna\n",
     run_institution};
@@ -131,12 +131,12 @@ static const struct option PARTY_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command KEYGEN_PARTY = {"keygen party",
+const struct command KEYGEN_PARTY = {"key new",
                                      "NAME",
                                      1,
                                      1,
                                      "Generate a party's Ed25519 signing key",
                                      PARTY_OPTIONS,
-                                     "  concordat keygen party enedis --out enedis.key\n"
-                                     "  concordat keygen party enedis --pkcs11 pkcs11:token=hsm\n",
+                                     "  concordat key new enedis --out enedis.key\n"
+                                     "  concordat key new enedis --pkcs11 pkcs11:token=hsm\n",
                                      run_party};

@@ -18,7 +18,7 @@ static int run_authority(const struct given *g)
     struct issuer issuer;
     struct errtext why;
     if (of == NULL || dir == NULL) {
-        return complain(EXIT_USAGE, "keygen authority needs --institution-dir DIR and --dir DIR");
+        return complain(EXIT_USAGE, "ca keygen needs --institution-dir DIR and --dir DIR");
     }
     const struct keygen k = keygen_given(g);
     struct keygen_institution in = {
@@ -32,7 +32,7 @@ static int run_authority(const struct given *g)
 }
 
 static const struct option AUTHORITY_OPTIONS[] = {
-    {"institution-dir", "DIR", "directory created by `keygen institution`", false},
+    {"institution-dir", "DIR", "directory created by `institution keygen`", false},
     {"dir", "DIR", "output directory for these keys only; created if missing", false},
     {"days", "N", "validity in days; default: 3650", false},
     {"force", NULL, "overwrite an existing key", false},
@@ -40,15 +40,15 @@ static const struct option AUTHORITY_OPTIONS[] = {
 };
 
 const struct command KEYGEN_AUTHORITY = {
-    "keygen authority",
+    "ca keygen",
     "",
     0,
     0,
     "Generate an institution's next CA\n\n"
-    "Register it with `concordat authority add`, then pass its directory as\n"
-    "--institution-dir to `keygen node` and `keygen client`.",
+    "Register it with `concordat ca add`, then pass its directory as\n"
+    "--institution-dir to `node keygen` and `certificate new`.",
     AUTHORITY_OPTIONS,
-    "  concordat keygen authority --institution-dir keys/ville --dir keys/ville-2036\n",
+    "  concordat ca keygen --institution-dir keys/ville --dir keys/ville-2036\n",
     run_authority};
 
 /* ---- keygen node, client ---- */
@@ -111,7 +111,7 @@ static int run_node(const struct given *g)
 static int run_client(const struct given *g)
 {
     if (given_has(g, "party") && given_has(g, "request")) {
-        return complain(EXIT_USAGE, "--party is the CA's choice: give it to `keygen sign-request`");
+        return complain(EXIT_USAGE, "--party is the CA's choice: give it to `certificate sign`");
     }
     return run_issue(g, given_has(g, "officer") ? IDENTITY_OFFICER : IDENTITY_CLIENT);
 }
@@ -119,7 +119,7 @@ static int run_client(const struct given *g)
 #define REQUEST_OPTIONS                                                                            \
     {"request", NULL,                                                                              \
      "write a certificate signing request (CSR, PKCS #10) for a CA whose\n"                        \
-     "key is elsewhere; see `keygen sign-request`",                                                \
+     "key is elsewhere; see `certificate sign`",                                                   \
      false},                                                                                       \
         {"institution", "NAME", "with --request: institution name, instead of --institution-dir",  \
          false},                                                                                   \
@@ -128,7 +128,7 @@ static int run_client(const struct given *g)
     }
 
 static const struct option NODE_OPTIONS[] = {
-    {"institution-dir", "DIR", "directory created by `keygen institution`", false},
+    {"institution-dir", "DIR", "directory created by `institution keygen`", false},
     {"dir", "DIR", "output directory; created if missing", false},
     {"host", "NAME", "DNS name or address of the node", true},
     {"days", "N", "certificate validity in days; default: 825", false},
@@ -142,21 +142,21 @@ static const struct option NODE_OPTIONS[] = {
 };
 
 const struct command KEYGEN_NODE = {
-    "keygen node",
+    "node keygen",
     "NODE",
     1,
     1,
     "Generate a node's certificate, TLS key and head key",
     NODE_OPTIONS,
-    "  concordat keygen node ville --institution-dir keys/ville --dir node --host 127.0.0.1 \\\n"
+    "  concordat node keygen ville --institution-dir keys/ville --dir node --host 127.0.0.1 \\\n"
     "      --host ledger.ville.example\n"
-    "  concordat keygen node ville --institution-dir keys/ville --dir node --renew\n"
-    "  concordat keygen node ville --request --institution ville --dir node \\\n"
+    "  concordat node keygen ville --institution-dir keys/ville --dir node --renew\n"
+    "  concordat node keygen ville --request --institution ville --dir node \\\n"
     "      --origin concordat.example/roquefort --host ledger.ville.example\n",
     run_node};
 
 static const struct option CLIENT_OPTIONS[] = {
-    {"institution-dir", "DIR", "directory created by `keygen institution`", false},
+    {"institution-dir", "DIR", "directory created by `institution keygen`", false},
     {"dir", "DIR", "output directory; created if missing", false},
     {"officer", NULL, "issue an officer certificate", false},
     {"party", "NAME",
@@ -174,14 +174,14 @@ static const struct option CLIENT_OPTIONS[] = {
 };
 
 const struct command KEYGEN_CLIENT = {
-    "keygen client",
+    "certificate new",
     "NAME",
     1,
     1,
     "Generate a client's TLS key and certificate",
     CLIENT_OPTIONS,
-    "  concordat keygen client metering --institution-dir keys/energie --dir client\n"
-    "  concordat keygen client billing --institution-dir keys/ville --dir billing \\\n"
+    "  concordat certificate new metering --institution-dir keys/energie --dir client\n"
+    "  concordat certificate new billing --institution-dir keys/ville --dir billing \\\n"
     "      --party pmo.roquefort\n",
     run_client};
 
@@ -235,7 +235,7 @@ static int run_sign_request(const struct given *g)
     };
     out_path(g, path);
     if (!given_has(g, "institution-dir")) {
-        return complain(EXIT_USAGE, "keygen sign-request needs --institution-dir DIR");
+        return complain(EXIT_USAGE, "certificate sign needs --institution-dir DIR");
     }
     if (!given_number(g, "days", 1, CERTIFICATE_DAYS_MAX, &approval.days)) {
         return EXIT_USAGE;
@@ -256,7 +256,7 @@ static int run_sign_request(const struct given *g)
 }
 
 static const struct option SIGN_REQUEST_OPTIONS[] = {
-    {"institution-dir", "DIR", "directory with the CA key, created by `keygen institution`", false},
+    {"institution-dir", "DIR", "directory with the CA key, created by `institution keygen`", false},
     {"out", "FILE", "output file; default: the request's name with the suffix .crt", false},
     {"node", "NAME", "node name, if the request has none", false},
     {"client", "NAME", "client name, if the request has none", false},
@@ -268,7 +268,7 @@ static const struct option SIGN_REQUEST_OPTIONS[] = {
 };
 
 const struct command KEYGEN_SIGN_REQUEST = {
-    "keygen sign-request",
+    "certificate sign",
     "REQUEST",
     1,
     1,
@@ -276,8 +276,8 @@ const struct command KEYGEN_SIGN_REQUEST = {
     "REQUEST is a PKCS #10 file in PEM format from `keygen --request` or another\n"
     "tool.",
     SIGN_REQUEST_OPTIONS,
-    "  concordat keygen sign-request node.csr --institution-dir keys/ville\n"
+    "  concordat certificate sign node.csr --institution-dir keys/ville\n"
     "  openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ville \\\n"
     "      -addext subjectAltName=DNS:ledger.ville.example -keyout node.key -out node.csr\n"
-    "  concordat keygen sign-request node.csr --institution-dir keys/ville --node ville\n",
+    "  concordat certificate sign node.csr --institution-dir keys/ville --node ville\n",
     run_sign_request};

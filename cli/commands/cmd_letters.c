@@ -1,9 +1,11 @@
-/* concordat letters: form letters as PDF, HTML or e-mail. */
+/* concordat letter write: form letters as PDF, HTML or e-mail. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
 
 #include "apps/care/remittance.h"
+#include "apps/common/letters/doc_letters.h"
+#include "apps/common/letters/doc_tables.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
@@ -32,6 +34,7 @@ static const struct option OPTIONS[] = {
     {"mail", "DIR", "write one e-mail (.eml) per letter to this directory", false},
     LETTER_OPTIONS,
     {"original", NULL, "write the first issued version of each letter to --out", false},
+    PRESENTATION_OPTION,
     ISSUING_OPTIONS,
     LOCAL_OPTION,
     SESSION_OPTIONS,
@@ -145,6 +148,19 @@ static err write_kind(const struct letter_kind *kind, struct letters *l)
     return issuing_finish(&l->issuing);
 }
 
+static int refuse_kind(struct letters *l)
+{
+    const char *known = "";
+    for (const struct letter_kind *const *kind = KINDS; *kind != NULL; kind++) {
+        known = arena_printf(&l->arena, "%s%s, ", known, (*kind)->name);
+    }
+    return complain(
+        EXIT_USAGE,
+        "unknown kind of letter '%s'; choose from: %sor a kind in the contract's doc_head", l->kind,
+        known);
+}
+
+/* A contract's own kinds come first. `kind` is NULL if none is delivered under this name. */
 static int write_from_ledger(const struct given *g, const struct letter_kind *kind,
                              struct letters *l)
 {
@@ -157,7 +173,10 @@ static int write_from_ledger(const struct given *g, const struct letter_kind *ki
     }
     err e = law_load(&l->session, l->contract, &l->law);
     if (!failed(e)) {
-        code = open_issuing(g, kind, l);
+        const struct letter_kind own = {l->kind, doc_issuer_role(&l->law, &l->arena),
+                                        doc_letters_write, false};
+        kind = doc_tables_have_kind(&l->law, l->kind) ? &own : kind;
+        code = kind == NULL ? refuse_kind(l) : open_issuing(g, kind, l);
         e = code == EXIT_DONE ? write_kind(kind, l) : e;
         law_done(&l->law);
     }
@@ -167,13 +186,12 @@ static int write_from_ledger(const struct given *g, const struct letter_kind *ki
 static int write_letters(const struct given *g, struct letters *l)
 {
     const struct letter_kind *const *kind = KINDS;
-    const char *known = "";
-    for (; *kind != NULL && strcmp((*kind)->name, g->arguments[0]) != 0; kind++) {
-        known = arena_printf(&l->arena, "%s%s%s", known, kind == KINDS ? "" : ", ", (*kind)->name);
+    while (*kind != NULL && strcmp((*kind)->name, l->kind) != 0) {
+        kind++;
     }
-    if (*kind == NULL) {
-        return complain(EXIT_USAGE, "unknown kind of letter '%s'; choose from: %s", g->arguments[0],
-                        known);
+    if (strcmp(l->kind, "invoice") == 0 || strcmp(l->kind, "credit_note") == 0) {
+        return complain(EXIT_USAGE,
+                        "invoices and credit notes come from `concordat invoice write`");
     }
     if (l->overdue && *kind != &LETTER_STATEMENT) {
         return complain(EXIT_USAGE, "--overdue is only for the kind `statement`");
@@ -190,7 +208,8 @@ static int write_letters(const struct given *g, struct letters *l)
 
 static int run(const struct given *g)
 {
-    struct letters l = {.selection = g->argument_count > 2 ? g->arguments[2] : NULL,
+    struct letters l = {.kind = g->arguments[0],
+                        .selection = g->argument_count > 2 ? g->arguments[2] : NULL,
                         .to = given_all(g, given_has(g, "member") ? "member" : "to"),
                         .overdue = given_has(g, "overdue"),
                         .date_given = given_has(g, "date"),
@@ -219,7 +238,7 @@ static int run(const struct given *g)
 }
 
 const struct command LETTERS = {
-    "letters",
+    "letter write",
     "KIND SOURCE [SELECTION]",
     2,
     3,
@@ -231,9 +250,10 @@ const struct command LETTERS = {
     "  tax-reminder CONTRACT [WHICH]  the same, for reminders that are still unpaid\n"
     "  remittance CONTRACT [BATCH]  the care claims in each transfer; default: open ones\n"
     "  statement CONTRACT [PERIOD]  each account of an energy community; default: this year\n"
-    "  invitation CODES [CONTRACT]  from the file that `import invitations` wrote",
+    "  invitation CODES [CONTRACT]  from the file that `party invite-all` wrote\n"
+    "  KIND CONTRACT [WHICH]        from the table doc_head: a YEAR, a number, or since a DATE",
     OPTIONS,
-    "  concordat letters tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"
-    "  concordat letters statement solar.sonnental --overdue --mail reminders\n"
-    "  concordat letters invitation codes.csv --people people.csv --pdf letters.pdf\n",
+    "  concordat letter write tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"
+    "  concordat letter write statement solar.sonnental --overdue --mail reminders\n"
+    "  concordat letter write invitation codes.csv --people people.csv --pdf letters.pdf\n",
     run};

@@ -203,7 +203,7 @@ const struct command NODE_TRANSFER = {
     1,
     "Transfer leadership to another voter\n\n"
     "Without NODE, the first voter to catch up becomes leader. Requires an officer\n"
-    "certificate in the profile (`concordat keygen client NAME --officer`).",
+    "certificate in the profile (`concordat certificate new NAME --officer`).",
     TRANSFER_OPTIONS,
     "  concordat node transfer\n"
     "  concordat node transfer energie --profile officer.json\n",

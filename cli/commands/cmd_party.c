@@ -164,7 +164,7 @@ static int run_client_revoke(const struct given *g)
     uint8_t hash[32];
     struct errtext why;
     if (given_value(g, "as") == NULL) {
-        return complain(EXIT_USAGE, "client revoke needs --as OFFICER");
+        return complain(EXIT_USAGE, "certificate revoke needs --as OFFICER");
     }
     err e = certificate_hash(g->arguments[0], hash, &why);
     if (failed(e)) {
@@ -191,7 +191,7 @@ static const struct option REVOKE_OPTIONS[] = {
 };
 
 const struct command CLIENT_REVOKE = {
-    "client revoke",
+    "certificate revoke",
     "CERTIFICATE",
     1,
     1,
@@ -200,7 +200,7 @@ const struct command CLIENT_REVOKE = {
     "all nodes refuse the certificate and close its connections. Requires feature\n"
     "level 2. To revoke a signing key, use `concordat key revoke`.",
     REVOKE_OPTIONS,
-    "  concordat client revoke laptop.crt --as energie.officer\n",
+    "  concordat certificate revoke laptop.crt --as energie.officer\n",
     run_client_revoke};
 
 const struct command PARTY_ADD = {
@@ -237,7 +237,7 @@ const struct command KEY_REVOKE = {
     "Revoke a party's key, effective from the next block\n\n"
     "Sign the revocation of a governance key with its successor, which proves that\n"
     "the successor works. From feature level 3, keys of an institution that has left\n"
-    "are revoked with `concordat propose action key_revoke`.",
+    "are revoked with `concordat proposal new action key_revoke`.",
     OPTIONS,
     "  concordat key revoke enedis --key old.key.pub --as energie.officer\n",
     run_key_revoke};

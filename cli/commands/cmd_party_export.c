@@ -21,7 +21,7 @@ static const struct {
                    "arguments of records marked request_sifted. Ask the institution."},
     {"unlinked", "Other parties' requests without an effect that refers to you, such as rejected "
                  "ones, even if you co-signed them."},
-    {"explanations", "The reasoning of each decision: see `concordat explain POSITION`."},
+    {"explanations", "The reasoning of each decision: see `concordat request explain POSITION`."},
     {"off_ledger", "What institutions keep outside the ledger and this directory, such as names "
                    "and addresses at other gateways."},
 };
@@ -267,7 +267,7 @@ static void put_access_log(struct exporting *x)
     const struct given *g = x->s->given;
     uint64_t deadline_s = CLIENT_DEADLINE_NS / NS_PER_S;
     if (given_has(g, "no-access-log")) {
-        put_omission(x, "access_log", "The access log: see `concordat looks`.");
+        put_omission(x, "access_log", "The access log: see `concordat access-log show`.");
         return;
     }
     json_t *nodes = json_array();
@@ -338,7 +338,8 @@ static err write_export(struct exporting *x, const char *path)
     put_line(x, "end", json_object());
     if (x->text.overflow) {
         return err_fail(&s->why, ERR_LIMIT,
-                        "the export exceeds %d MiB; use `watch`, `rows` and `statement` instead",
+                        "the export exceeds %d MiB; use `ledger watch`, `row list` and "
+                        "`statement show` instead",
                         PERSONAL_EXPORT_BYTES_MAX >> 20);
     }
     return keyfile_write_secret(path, buf_bytes(&x->text), &s->why);
@@ -411,7 +412,7 @@ const struct command PARTY_EXPORT = {
     "Export your personal data and access log\n\n"
     "Writes your records with their requests, rows, accounts, postings, keys and\n"
     "grants as JSON lines, and lists what it could not include. Requires a person's\n"
-    "profile (`concordat party profile`). If a node does not return its access log,\n"
+    "profile (`concordat party write-profile`). If a node does not return its access log,\n"
     "the file is still written and the exit code is 3. With a directory, it adds your\n"
     "rows of people lists and the documents issued to you.",
     OPTIONS,

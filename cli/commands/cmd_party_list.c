@@ -159,7 +159,7 @@ static err list_parties(struct session *s, struct buf *token)
     } while (token->size > 0);
     if (r->partial) {
         complain(EXIT_DONE, "warning: these are only the parties that this certificate reads as; "
-                            "for all, use an officer's (`concordat keygen client --officer`)");
+                            "for all, use an officer's (`concordat certificate new --officer`)");
     }
     return err_ok();
 }

@@ -22,7 +22,7 @@ static int run(const struct given *g)
     struct profile p;
     struct errtext why;
     if (dir == NULL) {
-        return complain(EXIT_USAGE, "party profile needs --dir DIR");
+        return complain(EXIT_USAGE, "party write-profile needs --dir DIR");
     }
     if (!name_party_valid(bytes_text(party)) || name_party_reserved(bytes_text(party))) {
         return complain(EXIT_USAGE, "'%s' is no name of a person or an office, as lea.martin is",
@@ -46,7 +46,7 @@ static int run(const struct given *g)
 }
 
 const struct command PARTY_PROFILE = {
-    "party profile",
+    "party write-profile",
     "PARTY",
     1,
     1,
@@ -55,6 +55,6 @@ const struct command PARTY_PROFILE = {
     "and no secrets. The person adds their key as PARTY.key. Reading with this\n"
     "profile requires feature level 2.",
     OPTIONS,
-    "  concordat party profile lea.martin --dir lea\n"
-    "  concordat party profile rekenkamer --dir rekenkamer --auditor\n",
+    "  concordat party write-profile lea.martin --dir lea\n"
+    "  concordat party write-profile rekenkamer --dir rekenkamer --auditor\n",
     run};

@@ -62,11 +62,12 @@ typedef err (*asking)(struct session *s, const char **ret_action, struct buf *ar
 static err put_proposal(struct session *s, const char *action, struct bytes inner, struct buf *args)
 {
     static const char *const TEXTS[] = {"note", "trial"};
+    static const char *const FROM_OPTIONS[] = {"note", "backtest"};
     rules_args_put_text(args, "action", bytes_text(action));
     rules_args_put_octets(args, "args", inner);
     TRY(put_dates(s, args));
     for (size_t i = 0; i < 2; i++) {
-        const char *text = given_value(s->given, TEXTS[i]);
+        const char *text = given_value(s->given, FROM_OPTIONS[i]);
         if (text != NULL) {
             rules_args_put_text(args, TEXTS[i], bytes_text(text));
         }
@@ -110,7 +111,7 @@ static int run(const struct given *g, asking ask)
 
 static const struct option CONTRACT_OPTIONS[] = {
     PROPOSE_OPTIONS,
-    {"trial", "MONTH", "show voters a backtest on this month, such as 2026-07", false},
+    {"backtest", "MONTH", "show voters a backtest on this month, such as 2026-07", false},
     {"from", "DATE", "deploy on this day, not before voting closes; default: on approval", false},
     DEPLOYMENT_POLICY_OPTIONS,
     REGISTRY_OPTION,
@@ -124,7 +125,7 @@ static int run_contract(const struct given *g)
 }
 
 const struct command PROPOSE_CONTRACT = {
-    "propose contract",
+    "proposal new contract",
     "FILE",
     1,
     1,
@@ -133,8 +134,8 @@ const struct command PROPOSE_CONTRACT = {
     "is deployed as if they had signed `contract deploy`. All proposal commands\n"
     "require feature level 2.",
     CONTRACT_OPTIONS,
-    "  concordat propose contract tariff.rules --trial 2026-07\n"
-    "  concordat propose contract tariff.rules --closes $(date -d '+7 days' +%F) \\\n"
+    "  concordat proposal new contract tariff.rules --backtest 2026-07\n"
+    "  concordat proposal new contract tariff.rules --closes $(date -d '+7 days' +%F) \\\n"
     "      --from $(date -d '+2 months' +%Y-%m-01) --note 'New prices, as discussed'\n",
     run_contract};
 
@@ -223,7 +224,7 @@ static int run_upgrades(const struct given *g)
 }
 
 const struct command PROPOSE_UPGRADES = {
-    "propose upgrades",
+    "proposal new upgrades",
     "TEMPLATE",
     1,
     1,
@@ -233,8 +234,8 @@ const struct command PROPOSE_UPGRADES = {
     "proposals. So repeat the command after each vote until all are current.",
     UPGRADES_OPTIONS,
     "  first=$(date -d '+2 months' +%Y-%m-01)\n"
-    "  concordat propose upgrades solar --effective $first --dry-run\n"
-    "  concordat propose upgrades solar --effective $first --settings vat.yaml\n",
+    "  concordat proposal new upgrades solar --effective $first --dry-run\n"
+    "  concordat proposal new upgrades solar --effective $first --settings vat.yaml\n",
     run_upgrades};
 
 /* ---- a read policy ---- */
@@ -253,7 +254,7 @@ static int run_policy(const struct given *g)
 }
 
 const struct command PROPOSE_POLICY = {
-    "propose policy",
+    "proposal new policy",
     "NAME FILE",
     2,
     2,
@@ -261,7 +262,7 @@ const struct command PROPOSE_POLICY = {
     "Tests FILE against the version that it names. Once approved, it replaces\n"
     "that version's policy. Requires feature level 3.",
     POLICY_OPTIONS,
-    "  concordat propose policy care.pgb care.access --note 'Parents read budgets'\n",
+    "  concordat proposal new policy care.pgb care.access --note 'Parents read budgets'\n",
     run_policy};
 
 /* ---- nodes ---- */
@@ -281,7 +282,7 @@ static err ask_node(struct session *s, const char **ret_action, struct buf *args
                         g->arguments[0]);
     }
     if (g->argument_count != 1U + c->has_old + c->is_new) {
-        return err_fail(&s->why, ERR_INVALID, "usage: concordat propose node %s%s%s", c->verb,
+        return err_fail(&s->why, ERR_INVALID, "usage: concordat proposal new node %s%s%s", c->verb,
                         c->has_old ? " NODE" : "", c->is_new ? " NAME" : "");
     }
     *ret_action = c->action;
@@ -294,7 +295,7 @@ static int run_node(const struct given *g)
 }
 
 const struct command PROPOSE_NODE = {
-    "propose node",
+    "proposal new node",
     "CHANGE [NODE] [NAME]",
     2,
     3,
@@ -303,8 +304,8 @@ const struct command PROPOSE_NODE = {
     "and options of `concordat node`. The deciding vote is refused while the change\n"
     "would put the quorum at risk.",
     NODE_OPTIONS,
-    "  concordat propose node promote ville2 --closes $(date -d '+7 days' +%F)\n"
-    "  concordat propose node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
+    "  concordat proposal new node promote ville2 --closes $(date -d '+7 days' +%F)\n"
+    "  concordat proposal new node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
     "      --client 10.0.0.9:7101 --certificate node.crt --head-key head.key.pub\n",
     run_node};
 
@@ -354,24 +355,24 @@ static int run_erase(const struct given *g)
 }
 
 const struct command ERASE = {
-    "erase",
+    "erasure new request",
     "POSITION...",
     1,
     ARGUMENTS_MAX,
     "Propose to permanently erase a request's content\n\n"
     "POSITION is the position of any record of the request, as shown by `submit`,\n"
-    "`outcome` and `statement`. Once a majority of institutions approves (`concordat\n"
-    "vote`), every node deletes the arguments and evaluation details of all its\n"
+    "`request show` and `statement show`. Once a majority of institutions approves\n"
+    "(`proposal vote`), every node deletes the arguments and evaluation details of all its\n"
     "events. Balances, rows and outcomes remain, and receipts stay valid.\n\n"
     "From feature level 3, one proposal takes up to 1,000 positions. The requests are\n"
-    "erased in the blocks after the decision; check them with `erase status`.\n\n"
+    "erased in the blocks after the decision; check them with `erasure status`.\n\n"
     "Warning: the note is permanent and visible to everyone. Do not put personal data\n"
     "in it.",
     ERASE_OPTIONS,
-    "  concordat explain 1742                  # check first: it cannot be undone\n"
-    "  concordat erase 1742 --note 'File 2026-118 of the data-protection officer'\n"
-    "  concordat erase 17 204 1742\n"
-    "  concordat erase status 1742 --out erased-1742.txt\n",
+    "  concordat request explain 1742                  # check first: it cannot be undone\n"
+    "  concordat erasure new request 1742 --note 'File 2026-118 of the data-protection officer'\n"
+    "  concordat erasure new request 17 204 1742\n"
+    "  concordat erasure status 1742 --out erased-1742.txt\n",
     run_erase};
 
 static const struct option ERASE_PARTY_OPTIONS[] = {
@@ -398,7 +399,7 @@ static int run_erase_party(const struct given *g)
 }
 
 const struct command ERASE_PARTY = {
-    "erase party",
+    "erasure new party",
     "NAME EXPORT",
     2,
     2,
@@ -411,8 +412,8 @@ const struct command ERASE_PARTY = {
     "command after the vote: it proposes what is left. With --json, the first line\n"
     "is the report and the second the proposal.",
     ERASE_PARTY_OPTIONS,
-    "  concordat erase party lea.martin lea.martin.jsonl --dry-run\n"
-    "  concordat erase party lea.martin lea.martin.jsonl --note 'File 2026-118'\n",
+    "  concordat erasure new party lea.martin lea.martin.jsonl --dry-run\n"
+    "  concordat erasure new party lea.martin lea.martin.jsonl --note 'File 2026-118'\n",
     run_erase_party};
 
 /* ---- any other action ---- */
@@ -527,7 +528,7 @@ static int run_action(const struct given *g)
 }
 
 const struct command PROPOSE_ACTION = {
-    "propose action",
+    "proposal new action",
     "ACTION",
     1,
     1,
@@ -535,7 +536,7 @@ const struct command PROPOSE_ACTION = {
     "Actions and their arguments are those of the reserved contract `ledger`\n"
     "(docs/reference/formats/state.md).",
     ACTION_OPTIONS,
-    "  concordat propose action institution_add --arg institution=sigra \\\n"
+    "  concordat proposal new action institution_add --arg institution=sigra \\\n"
     "      --arg certificate=@sigra/ca.crt --arg key=@sigra/governance.key.pub\n"
-    "  concordat propose action institution_remove --arg institution=sigra\n",
+    "  concordat proposal new action institution_remove --arg institution=sigra\n",
     run_action};

@@ -71,7 +71,7 @@ static int run_balance(const struct given *g)
 }
 
 const struct command BALANCE = {
-    "balance",
+    "account show",
     "ACCOUNT",
     1,
     1,
@@ -80,8 +80,8 @@ const struct command BALANCE = {
     "commas and spaces. For arbitrary text, use --key or JSON:\n"
     "CONTRACT/[\"FAMILY\",\"KEY\",\"KEY\"].",
     BALANCE_OPTIONS,
-    "  concordat balance 'solar.roquefort/wallet[c01]'\n"
-    "  concordat balance solar.roquefort/wallet --key c01\n",
+    "  concordat account show 'solar.roquefort/wallet[c01]'\n"
+    "  concordat account show solar.roquefort/wallet --key c01\n",
     run_balance};
 
 /* ---- rows ---- */
@@ -189,11 +189,10 @@ static int run_rows(const struct given *g)
     struct session s;
     struct bytes keys[RULES_KEYS_MAX];
     uint64_t limit = UINT64_MAX;
-    struct rows_request q = {.contract = bytes_text(g->arguments[0]),
-                             .local = given_has(g, "local"),
-                             .keys = keys,
-                             .descending = given_has(g, "descending")};
-    if (!given_number(g, "limit", 1, UINT64_MAX / 2, &limit)) {
+    struct rows_request q = {
+        .local = given_has(g, "local"), .keys = keys, .descending = given_has(g, "descending")};
+    if (!given_place(g, &q.contract, &q.place) ||
+        !given_number(g, "limit", 1, UINT64_MAX / 2, &limit)) {
         return EXIT_USAGE;
     }
     int code = session_open(g, &s);
@@ -201,9 +200,9 @@ static int run_rows(const struct given *g)
         return code;
     }
     const char *prefix = given_value(g, "prefix");
-    q.place = bytes_text(prefix == NULL
-                             ? g->arguments[1]
-                             : arena_printf(&s.profile.arena, "%s[%s]", g->arguments[1], prefix));
+    if (prefix != NULL) {
+        q.place = bytes_text(arena_printf(&s.profile.arena, "%.*s[%s]", TEXT(q.place), prefix));
+    }
     if (!reading_keys(g, q.place, keys, &q.key_count)) {
         return session_close(&s, EXIT_USAGE);
     }
@@ -212,9 +211,9 @@ static int run_rows(const struct given *g)
 }
 
 const struct command ROWS = {
-    "rows",
-    "CONTRACT TABLE",
-    2,
+    "row list",
+    "CONTRACT/TABLE",
+    1,
     2,
     "Print the rows of a contract table as JSON lines\n\n"
     "The keys of --from, --through and --before continue the key prefix, if one is\n"
@@ -223,11 +222,11 @@ const struct command ROWS = {
     "The node applies --where. All conditions must hold, but several FIELD=VALUE for one\n"
     "field mean any of the values.",
     ROWS_OPTIONS,
-    "  concordat rows solar.roquefort supply --prefix 2026-07-01\n"
-    "  concordat rows solar.roquefort 'supply[2026-07-01,p02]' --limit 10\n"
-    "  concordat rows solar.roquefort supply --from 2026-07-01 --through 2026-07-31\n"
-    "  concordat rows solar.roquefort supply --descending --limit 10\n"
-    "  concordat rows taxes.annecy bill --where status=due --where 'amount>=500 EUR'\n",
+    "  concordat row list solar.roquefort/supply --prefix 2026-07-01\n"
+    "  concordat row list 'solar.roquefort/supply[2026-07-01,p02]' --limit 10\n"
+    "  concordat row list solar.roquefort/supply --from 2026-07-01 --through 2026-07-31\n"
+    "  concordat row list solar.roquefort/supply --descending --limit 10\n"
+    "  concordat row list taxes.annecy/bill --where status=due --where 'amount>=500 EUR'\n",
     run_rows};
 
 /* ---- statement ---- */
@@ -433,7 +432,7 @@ static int run_statement(const struct given *g)
 }
 
 const struct command STATEMENT = {
-    "statement",
+    "statement show",
     "ACCOUNT",
     1,
     1,
@@ -445,10 +444,11 @@ const struct command STATEMENT = {
     "and writes a file that others can verify with only the policy (`concordat\n"
     "statement verify` or `concordat-verify`).",
     STATEMENT_OPTIONS,
-    "  concordat statement 'solar.roquefort/wallet[c01]' --all\n"
-    "  concordat statement 'solar.roquefort/wallet[c01]' --newest-first --limit 10\n"
-    "  concordat statement 'solar.roquefort/wallet[c01]' --since 2026-07-01 --until 2026-07-31\n"
-    "  concordat statement 'solar.roquefort/wallet[c01]' --prove c01.statement\n",
+    "  concordat statement show 'solar.roquefort/wallet[c01]' --all\n"
+    "  concordat statement show 'solar.roquefort/wallet[c01]' --newest-first --limit 10\n"
+    "  concordat statement show 'solar.roquefort/wallet[c01]' --since 2026-07-01 --until "
+    "2026-07-31\n"
+    "  concordat statement show 'solar.roquefort/wallet[c01]' --prove c01.statement\n",
     run_statement};
 
 /* ---- outcome ---- */
@@ -479,11 +479,12 @@ static int run_outcome(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command OUTCOME = {"outcome",
-                                "PARTY REQUEST_ID",
-                                2,
-                                2,
-                                "Show the outcome of a request",
-                                READ_OPTIONS,
-                                "  concordat outcome enedis 00112233445566778899aabbccddeeff\n",
-                                run_outcome};
+const struct command OUTCOME = {
+    "request show",
+    "PARTY REQUEST_ID",
+    2,
+    2,
+    "Show the outcome of a request",
+    READ_OPTIONS,
+    "  concordat request show enedis 00112233445566778899aabbccddeeff\n",
+    run_outcome};

@@ -177,7 +177,7 @@ const struct command RECEIPT_GET = {
 /* ---- receipt verify, show ---- */
 
 #define POLICY_OPTIONS                                                                             \
-    {"policy", "FILE", "trust policy of the ledger (`concordat policy`)", false},                  \
+    {"policy", "FILE", "trust policy of the ledger (`concordat ledger get-policy`)", false},       \
     {                                                                                              \
         "unsealed", NULL, "accept a policy without its seal (the last line)", false                \
     }
@@ -203,8 +203,9 @@ static bool ask_of(const struct given *g, struct verify_ask *ask)
         .json = g->json,
     };
     if (ask->policy == NULL) {
-        complain(EXIT_USAGE,
-                 "--policy is missing: give the ledger's trust policy (`concordat policy`)");
+        complain(
+            EXIT_USAGE,
+            "--policy is missing: give the ledger's trust policy (`concordat ledger get-policy`)");
     }
     return ask->policy != NULL;
 }
@@ -356,7 +357,7 @@ static int run_policy(const struct given *g)
 }
 
 const struct command POLICY = {
-    "policy",
+    "ledger get-policy",
     "",
     0,
     0,
@@ -366,9 +367,9 @@ const struct command POLICY = {
     "--verified instead follows all key changes and recoveries from the genesis. That\n"
     "policy verifies newly fetched receipts, also those of old records.",
     FETCH_POLICY_OPTIONS,
-    "  concordat policy --out roquefort.policy\n"
-    "  concordat policy --verified --out current.policy\n"
-    "  concordat policy --at 73894\n",
+    "  concordat ledger get-policy --out roquefort.policy\n"
+    "  concordat ledger get-policy --verified --out current.policy\n"
+    "  concordat ledger get-policy --at 73894\n",
     run_policy};
 
 /* ---- consistency ---- */
@@ -408,14 +409,14 @@ static int run_consistency_get(const struct given *g)
 }
 
 const struct command CONSISTENCY_GET = {
-    "consistency get",
+    "ledger prove",
     "OLD_SIZE",
     1,
     1,
     "Fetch a proof that the ledger was only appended to\n\n"
     "OLD_SIZE is the tree size of a receipt or signed tree head that you hold.",
     CONSISTENCY_GET_OPTIONS,
-    "  concordat consistency get 73895 --out grown\n",
+    "  concordat ledger prove 73895 --out grown\n",
     run_consistency_get};
 
 static const struct option CONSISTENCY_VERIFY_OPTIONS[] = {
@@ -436,11 +437,11 @@ static int run_consistency_verify(const struct given *g)
 }
 
 const struct command CONSISTENCY_VERIFY = {
-    "consistency verify",
+    "ledger verify",
     "FILE",
     1,
     1,
     "Verify offline that no earlier record was rewritten",
     CONSISTENCY_VERIFY_OPTIONS,
-    "  concordat consistency verify grown --old bill.receipt --policy roquefort.policy\n",
+    "  concordat ledger verify grown --old bill.receipt --policy roquefort.policy\n",
     run_consistency_verify};

@@ -216,19 +216,20 @@ static void tell_next(const struct plan *p)
     printf("\nWhat now:\n"
            "  1. Stop the nodes of this ledger that are left, for good (systemctl disable --now\n"
            "     concordat-node), and keep all disks as they are, also broken ones.\n"
-           "  2. Check what is left: concordat audit %s\n",
+           "  2. Check what is left: concordat ledger audit %s\n",
            name);
     if (p->best->base != NULL) {
         printf("     Pass both %s and %s to the next commands.\n", p->best->name, name);
     } else if (p->best->kind == RECOVERY_SOURCE_EXPORT) {
         printf("     and read it: open %s/index.html in a browser\n", name);
     } else if (p->best->kept_head > 0) {
-        printf("     and read its first %" PRIu64 " records: concordat export DIR %s\n",
+        printf("     and read its first %" PRIu64 " records: concordat ledger export DIR %s\n",
                p->best->kept_head, name);
     } else {
-        printf("     `concordat export` cannot write it: its state keeps no cosigned head.\n");
+        printf(
+            "     `concordat ledger export` cannot write it: its state keeps no cosigned head.\n");
     }
-    printf("  3. Go on with new nodes: concordat recover propose --help\n");
+    printf("  3. Go on with new nodes: concordat recovery propose --help\n");
 }
 
 /* ---- proposing ---- */
@@ -251,7 +252,7 @@ static err propose(const struct plan *p, struct arena *a, struct recovery_file *
     if (p->best->head.height == 0) { /* and Raft offers nobody a snapshot of its first entry */
         return err_fail(reterr, ERR_INVALID,
                         "%s has no block yet, so nothing is lost: bootstrap the ledger again with "
-                        "new keys (`concordat genesis create`)",
+                        "new keys (`concordat genesis new`)",
                         p->best->name);
     }
     if (!ledger_party_find(ledger, bytes_text(on_behalf), &party)) {
@@ -279,9 +280,9 @@ static void tell_proposal(const struct plan *p, const struct recovery_file *f)
     printf("\n");
     recovery_file_tell(f);
     printf("\nWhat now:\n"
-           "  1. Each institution reads and signs it: concordat recover sign %s --key KEY\n"
+           "  1. Each institution reads and signs it: concordat recovery sign %s --key KEY\n"
            "  2. With a majority's signatures each makes the data of its new node from the same\n"
-           "     source, or a copy of it: concordat recover start %s %s%s%s --data DIR\n",
+           "     source, or a copy of it: concordat recovery start %s %s%s%s --data DIR\n",
            f->path, f->path, p->best->name, p->best->base != NULL ? " " : "",
            p->best->base != NULL ? p->best->base : "");
 }
@@ -426,7 +427,7 @@ static const struct option PLAN_OPTIONS[] = {
 };
 
 const struct command RECOVER_PLAN = {
-    "recover plan",
+    "recovery plan",
     "SOURCE...",
     1,
     ARGUMENTS_MAX,
@@ -440,8 +441,8 @@ const struct command RECOVER_PLAN = {
     "Exits with 1 if a source is unreadable or suspect, or a receipt's record is\n"
     "lost.",
     PLAN_OPTIONS,
-    "  concordat recover plan /mnt/ville/concordat /mnt/social/concordat ./export-2026\n"
-    "  concordat recover plan /mnt/ville /mnt/social --than /mnt/social --receipt bill.receipt\n",
+    "  concordat recovery plan /mnt/ville/concordat /mnt/social/concordat ./export-2026\n"
+    "  concordat recovery plan /mnt/ville /mnt/social --than /mnt/social --receipt bill.receipt\n",
     run_plan};
 
 static int run_propose(const struct given *g)
@@ -449,7 +450,7 @@ static int run_propose(const struct given *g)
     static const char *const NEEDED[] = {"nodes", "institution", "out"};
     for (size_t i = 0; i < sizeof(NEEDED) / sizeof(*NEEDED); i++) {
         if (!given_has(g, NEEDED[i])) {
-            return complain(EXIT_USAGE, "recover propose needs --%s", NEEDED[i]);
+            return complain(EXIT_USAGE, "recovery propose needs --%s", NEEDED[i]);
         }
     }
     if (access(given_value(g, "out"), F_OK) == 0) {
@@ -473,17 +474,17 @@ static const struct option PROPOSE_OPTIONS[] = {
 };
 
 const struct command RECOVER_PROPOSE = {
-    "recover propose",
+    "recovery propose",
     "SOURCE...",
     1,
     ARGUMENTS_MAX,
     "Write a recovery document that names new nodes\n\n"
-    "Recovery starts from the most recent source, as reported by `recover plan`. The\n"
+    "Recovery starts from the most recent source, as reported by `recovery plan`. The\n"
     "document is valid once a majority of institutions has signed it with their\n"
     "governance keys. All previous nodes are then permanently excluded. --nodes takes\n"
-    "a file as for `genesis create` and uses only its `nodes`. Each node needs a new\n"
-    "certificate, head key and directory (`keygen node`).",
+    "a file as for `genesis new` and uses only its `nodes`. Each node needs a new\n"
+    "certificate, head key and directory (`node keygen`).",
     PROPOSE_OPTIONS,
-    "  concordat recover propose /mnt/ville/concordat --nodes nodes.json --institution ville \\\n"
+    "  concordat recovery propose /mnt/ville/concordat --nodes nodes.json --institution ville \\\n"
     "      --key governance.key --out recovery.request\n",
     run_propose};

@@ -45,7 +45,7 @@ static const struct option SIGN_OPTIONS[] = {
 };
 
 const struct command RECOVER_SIGN = {
-    "recover sign",
+    "recovery sign",
     "DOCUMENT",
     1,
     1,
@@ -53,8 +53,8 @@ const struct command RECOVER_SIGN = {
     "Without a key, only shows the document. A key signs one document per epoch.\n\n"
     "Warning: stop your old nodes permanently before you sign.",
     SIGN_OPTIONS,
-    "  concordat recover sign recovery.request\n"
-    "  concordat recover sign recovery.request --key governance.key\n",
+    "  concordat recovery sign recovery.request\n"
+    "  concordat recovery sign recovery.request --key governance.key\n",
     run_sign};
 
 /* ---- start ---- */
@@ -208,7 +208,7 @@ static int run_start(const struct given *g)
     const char *data = given_value(g, "data");
     struct start s = {.given = g, .count = g->argument_count - 1};
     if (data == NULL || data[0] == '\0') {
-        return complain(EXIT_USAGE, "recover start needs --data DIR");
+        return complain(EXIT_USAGE, "recovery start needs --data DIR");
     }
     if (given_has(g, "from-snapshot") && given_has(g, "trust")) {
         return complain(EXIT_USAGE, "--trust verifies nothing; omit it to use --from-snapshot");
@@ -254,7 +254,7 @@ static const struct option START_OPTIONS[] = {
 };
 
 const struct command RECOVER_START = {
-    "recover start",
+    "recovery start",
     "DOCUMENT SOURCE...",
     2,
     ARGUMENTS_MAX,
@@ -264,6 +264,6 @@ const struct command RECOVER_START = {
     "command. It is not modified. If its state is damaged, add a backup that its log\n"
     "continues. The result is the same for every node: compare the digests.",
     START_OPTIONS,
-    "  concordat recover start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n"
-    "  concordat recover start recovery.request /mnt/damaged /mnt/backup --data ./epoch2\n",
+    "  concordat recovery start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n"
+    "  concordat recovery start recovery.request /mnt/damaged /mnt/backup --data ./epoch2\n",
     run_start};

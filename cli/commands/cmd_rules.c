@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
@@ -37,7 +38,14 @@ static int run_test(const struct given *g)
                      (int)r.name.size, (const char *)r.name.data, r.message);
             return law_file_close(&t, EXIT_REFUSED);
         }
-        show_json_line(json_pack("{s:o,s:i}", "test", show_text(r.name), "checks", (int)r.checks));
+        if (g->json || !isatty(STDOUT_FILENO)) { /* scripts have always got JSON */
+            show_json_line(
+                json_pack("{s:o,s:i}", "test", show_text(r.name), "checks", (int)r.checks));
+        } else {
+            show_plain_output();
+            printf("ok  %.*s (%d check%s)\n", (int)r.name.size, (const char *)r.name.data,
+                   (int)r.checks, r.checks == 1 ? "" : "s");
+        }
     }
     return law_file_close(&t, EXIT_DONE);
 }
@@ -105,18 +113,8 @@ static int run_run(const struct given *g)
     return code != EXIT_DONE ? code : law_file_close(&t, run_events(t.program, g->arguments[1]));
 }
 
-const struct command RULES_TEST = {"rules test",
-                                   "FILE",
-                                   1,
-                                   1,
-                                   "Run the tests of a contract or read policy",
-                                   OPTIONS,
-                                   "  concordat rules test contracts/solar.rules\n"
-                                   "  concordat rules test contracts/solar.access\n",
-                                   run_test};
-
 const struct command RULES_RUN = {
-    "rules run",
+    "contract run",
     "FILE EVENTS",
     2,
     2,
@@ -124,7 +122,7 @@ const struct command RULES_RUN = {
     "EVENTS is a file of JSON lines, or - for standard input. Prints each event's\n"
     "outcome, effects, trace and digest: the bytes that nodes agree on.",
     OPTIONS,
-    "  concordat rules run contracts/solar.rules events.jsonl\n",
+    "  concordat contract run contracts/solar.rules events.jsonl\n",
     run_run};
 
 const struct command CONTRACT_TEST = {"contract test",

@@ -121,18 +121,6 @@ static int run_check(const struct given *g)
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
     "required feature level, if above 1."
 
-const struct command RULES_CHECK = {
-    "rules check",
-    "FILE",
-    1,
-    1,
-    SUMMARY,
-    OPTIONS,
-    "  concordat rules check contracts/solar.rules\n"
-    "  concordat rules check contracts/solar.access\n"
-    "  concordat rules check tariff-2.rules --against tariff-1.rules\n",
-    run_check};
-
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",
                                        1,

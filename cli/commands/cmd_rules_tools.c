@@ -59,7 +59,7 @@ static int fmt_finish(const struct given *g, struct bytes before, struct bytes a
         return same ? EXIT_DONE
                     : complain(EXIT_REFUSED,
                                "%s: not in the common layout; write it with "
-                               "'concordat rules fmt --write'",
+                               "'concordat contract fmt --write'",
                                path);
     }
     if (!given_has(g, "write")) {
@@ -140,7 +140,7 @@ static int run_fmt(const struct given *g)
 }
 
 const struct command RULES_FMT = {
-    "rules fmt",
+    "contract fmt",
     "FILE",
     1,
     1,
@@ -150,9 +150,9 @@ const struct command RULES_FMT = {
     "line endings, tabs, non-breaking spaces, typographic quotes and dashes, the euro\n"
     "sign, ; and #.",
     FMT_OPTIONS,
-    "  concordat rules fmt contracts/solar.rules\n"
-    "  concordat rules fmt --write contracts/solar.rules\n"
-    "  concordat rules fmt --check contracts/solar.rules || echo 'not formatted'\n",
+    "  concordat contract fmt contracts/solar.rules\n"
+    "  concordat contract fmt --write contracts/solar.rules\n"
+    "  concordat contract fmt --check contracts/solar.rules || echo 'not formatted'\n",
     run_fmt};
 
 /* ---- mutate ---- */
@@ -228,7 +228,7 @@ static int run_mutate(const struct given *g)
 }
 
 const struct command RULES_MUTATE = {
-    "rules mutate",
+    "contract mutate",
     "FILE",
     1,
     1,
@@ -236,9 +236,10 @@ const struct command RULES_MUTATE = {
     "Changes one rounding mode, comparison, sign or part of a require at a time, runs\n"
     "the tests on each mutant, and prints the places where no test fails.",
     MUTATE_OPTIONS,
-    "  concordat rules mutate contracts/care.rules\n"
-    "  concordat rules mutate --least 90 contracts/care.rules\n"
-    "  concordat rules mutate --json contracts/care.rules | jq 'select(.fate == \"survived\")'\n",
+    "  concordat contract mutate contracts/care.rules\n"
+    "  concordat contract mutate --least 90 contracts/care.rules\n"
+    "  concordat contract mutate --json contracts/care.rules | jq 'select(.fate == "
+    "\"survived\")'\n",
     run_mutate};
 
 /* ---- explain ---- */
@@ -378,17 +379,17 @@ static int run_explain(const struct given *g)
 }
 
 const struct command RULES_EXPLAIN = {
-    "rules explain",
+    "contract explain",
     "FILE EVENTS N",
     3,
     3,
     "Run events and explain one result in plain language\n\n"
-    "Runs EVENTS like `rules run` and explains result N, counted from 1: the outcome\n"
+    "Runs EVENTS like `contract run` and explains result N, counted from 1: the outcome\n"
     "and its reason, unmet conditions, changes and the data examined, with clause\n"
     "titles and values.",
     EXPLAIN_OPTIONS,
-    "  concordat rules explain contracts/care.rules events.jsonl 7\n"
-    "  concordat rules explain --lang fr contracts/solar.rules events.jsonl 12\n"
-    "  concordat rules explain --lang nl --json contracts/care.rules events.jsonl 7 | jq -r "
+    "  concordat contract explain contracts/care.rules events.jsonl 7\n"
+    "  concordat contract explain --lang fr contracts/solar.rules events.jsonl 12\n"
+    "  concordat contract explain --lang nl --json contracts/care.rules events.jsonl 7 | jq -r "
     ".text\n",
     run_explain};

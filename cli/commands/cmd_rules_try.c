@@ -12,7 +12,7 @@ static const struct option OPTIONS[] = {
 };
 
 const struct command RULES_TRY = {
-    "rules try",
+    "contract try",
     "FILE [STEPS]",
     1,
     2,
@@ -23,7 +23,7 @@ const struct command RULES_TRY = {
     "exits with 1 if a `then` or `rejected by clause` fails, and with 2 at the first\n"
     "invalid line.",
     OPTIONS,
-    "  concordat rules try contracts/solar.rules\n"
-    "  concordat rules try --lang fr purse.rules steps.txt\n"
-    "  printf 'admit who=ann\\nrows\\n' | concordat rules try purse.rules\n",
+    "  concordat contract try contracts/solar.rules\n"
+    "  concordat contract try --lang fr purse.rules steps.txt\n"
+    "  printf 'admit who=ann\\nrows\\n' | concordat contract try purse.rules\n",
     repl_run};

@@ -70,20 +70,20 @@ static int run(const struct given *g)
 }
 
 const struct command SETTING_LIST = {
-    "setting list",
+    "ledger list-settings",
     "",
     0,
     0,
     "List the ledger's settings and measures\n\n"
     "Shows request limits, approval thresholds, the tree head interval, the time zone\n"
     "and the measures. SINCE is the block of the last change; 0 is the genesis. At\n"
-    "feature level 2, institutions vote on changes with `concordat propose action\n"
+    "feature level 2, institutions vote on changes with `concordat proposal new action\n"
     "setting_change` and `measure_add`. A measure cannot be changed or removed.",
     OPTIONS,
-    "  concordat setting list\n"
-    "  concordat propose action setting_change --arg name=events_max --arg value=2048\n"
-    "  concordat propose action setting_change --arg name=agree_contract_deploy \\\n"
+    "  concordat ledger list-settings\n"
+    "  concordat proposal new action setting_change --arg name=events_max --arg value=2048\n"
+    "  concordat proposal new action setting_change --arg name=agree_contract_deploy \\\n"
     "      --arg value=two_thirds\n"
-    "  concordat propose action setting_change --arg name=zone --arg value=Europe/Berlin\n"
-    "  concordat propose action measure_add --arg line='measure CHF to 0.01'\n",
+    "  concordat proposal new action setting_change --arg name=zone --arg value=Europe/Berlin\n"
+    "  concordat proposal new action measure_add --arg line='measure CHF to 0.01'\n",
     run};

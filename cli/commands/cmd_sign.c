@@ -197,15 +197,15 @@ static int run(const struct given *g)
     return failed(r) ? complain_err(r, &why) : EXIT_DONE;
 }
 
-const struct command SIGN = {"sign",
+const struct command SIGN = {"request sign",
                              "FILE",
                              1,
                              1,
                              "Review a request file and add signatures\n\n"
                              "Without a key, only shows the request. FILE can also be a list of\n"
-                             "requests that --unsigned wrote; that needs a profile and a node.",
+                             "requests that an import wrote; that needs a profile and a node.",
                              OPTIONS,
-                             "  concordat sign deploy.request --key governance.key\n"
-                             "  concordat sign deploy.request\n"
-                             "  concordat sign reliefs.jsonl --as annecy.controle\n",
+                             "  concordat request sign deploy.request --key governance.key\n"
+                             "  concordat request sign deploy.request\n"
+                             "  concordat request sign reliefs.jsonl --as annecy.controle\n",
                              run};

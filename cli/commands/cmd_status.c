@@ -210,9 +210,9 @@ static void print_status(const struct status_reply *r)
         printf("level      %u%s\n", r->level,
                r->draft ? ", as a draft: later releases may refuse this ledger" : "");
     }
-    printf("books      %s\n", r->closed_books
-                                  ? "closed: a client sees what concerns its institution's parties"
-                                  : "open: every client of the ledger sees everything");
+    printf("access     %s\n",
+           r->closed_books ? "controlled: a client reads what concerns its institution's parties"
+                           : "open: every client of the ledger reads everything");
     if (r->level >= 3) {
         printf("reads      %s\n",
                r->strict_reads ? "strict: a credential reads only as the parties that it was given"
@@ -233,10 +233,9 @@ static void print_status(const struct status_reply *r)
                (unsigned long long)(r->scrub_bytes >> 20), (unsigned long long)r->scrub_findings,
                r->scrub_findings == 1 ? "" : "s");
     }
-    printf(
-        "pace       of the node asked, last minute: heartbeats at most %llu ms late, loop held up "
-        "%llu ms\n",
-        (unsigned long long)r->heartbeat_late_us / 1000, (unsigned long long)r->stall_us / 1000);
+    printf("latency    of the node asked, last minute: heartbeats at most %llu ms late, event loop "
+           "stalled %llu ms\n",
+           (unsigned long long)r->heartbeat_late_us / 1000, (unsigned long long)r->stall_us / 1000);
     printf("quorum     %u of %u voters answer, %u needed; survives %u more failure%s\n\n",
            r->voters_reachable, r->voters, r->quorum, r->failures_survived,
            r->failures_survived == 1 ? "" : "s");
@@ -254,7 +253,7 @@ static void print_status(const struct status_reply *r)
     }
     for (size_t i = 0; i < r->alarm_count; i++) {
         const struct alarm_status *a = &r->alarms[i];
-        printf("%s! %.*s: %.*s\n    mend it: %.*s\n", i == 0 ? "\n" : "", (int)a->code.size,
+        printf("%s! %.*s: %.*s\n    remedy: %.*s\n", i == 0 ? "\n" : "", (int)a->code.size,
                (const char *)a->code.data, (int)a->text.size, (const char *)a->text.data,
                (int)a->remedy.size, (const char *)a->remedy.data);
     }
@@ -333,7 +332,7 @@ static int run(const struct given *g)
     bool known = only == NULL;
     err e = profile_load(g, &p, &why);
     if (failed(e)) {
-        return complain_err(e, &why);
+        return complain(EXIT_UNKNOWN, "%s", why.text); /* 2 would mean that there is no quorum */
     }
     warn_of_expiry(&p);
     addresses_find(&p, only);
@@ -367,7 +366,7 @@ const struct command STATUS = {
     0,
     "Show the leader, quorum, replication lag and alarms\n\n"
     "Works with any reachable node, even without a quorum. Exit codes: 0 healthy, 1\n"
-    "degraded, 2 no quorum (or usage error), 3 no node reachable.",
+    "degraded, 2 no quorum (or usage error), 3 no node reachable, or no profile.",
     OPTIONS,
     "  concordat status\n"
     "  concordat status --node ville --json\n",

@@ -18,14 +18,19 @@
 #include "crypto/random.h"
 
 static const struct option OPTIONS[] = {
-    {"as", "PARTY", "signing party; the first one owns the request", true},
+    {"as", "PARTY",
+     "signing party; the first one owns the request; default: the\nprofile's only party", true},
     EVENTS_OPTIONS,
     {"request-id", "HEX",
      "idempotency key (16 bytes): repeating the command returns the first\n"
      "result, even with another key",
      false},
-    {"save", "FILE", "save the submitted request, for verifying its receipt", false},
+    {"out", "FILE", "save the request, for further signers or to verify its receipt", false},
     {"receipt", "FILE", "wait for a cosigned tree head and write the receipt to this file", false},
+    {"dry-run", NULL, "only show what would happen; needs no key", false},
+    {"time", "TIME", "for a dry run: the block time, such as 2026-07-01T10:00:00Z", false},
+    {"lang", "LANG", "for a dry run: en, fr, nl or de; default: en", false},
+    {"local", NULL, "for a dry run: use the node's local, possibly stale state", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -68,10 +73,10 @@ static err keep_receipt(struct session *s, struct bytes envelope, struct submit_
     return proofs_remove_stale(path, &s->why);
 }
 
-/* Writes the file of --save, and returns what it held before. */
+/* Writes the file of --out, and returns what it held before. */
 static err save_request(struct session *s, struct bytes envelope, struct bytes *ret_previous)
 {
-    const char *path = given_value(s->given, "save");
+    const char *path = given_value(s->given, "out");
     struct stat file;
     struct buf previous;
     buf_init_in(&previous, &s->arena, ENVELOPE_BYTES_MAX);
@@ -93,7 +98,7 @@ static bool is_recorded_as(struct bytes envelope, const struct submit_reply *r)
 /* A receipt verifies only against the recorded bytes, so a retry must not replace them. */
 static err restore_recorded(struct session *s, struct bytes previous, const struct submit_reply *r)
 {
-    const char *path = given_value(s->given, "save");
+    const char *path = given_value(s->given, "out");
     if (previous.size > 0 && is_recorded_as(previous, r)) {
         return proofs_write(path, previous, &s->why);
     }
@@ -109,7 +114,7 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
 {
     struct submit_request q = {.envelope = envelope, .match_events = true};
     struct bytes previous = {0};
-    const char *save = given_value(s->given, "save");
+    const char *save = given_value(s->given, "out");
     struct submit_reply *r;
     struct bytes answer;
     char id[2 * REQUEST_ID_SIZE + 1];
@@ -121,11 +126,11 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     err e = session_ask(s, METHOD_SUBMIT, &answer);
     if (err_is(e, ERR_TIMEOUT)) {
         struct errtext last = s->why;
-        return err_fail(&s->why, ERR_TIMEOUT,
-                        "it is not known what became of the request; ask `concordat outcome %.*s "
-                        "%s` (%.200s)",
-                        (int)body->on_behalf.size, (const char *)body->on_behalf.data, id,
-                        last.text);
+        return err_fail(
+            &s->why, ERR_TIMEOUT,
+            "it is not known what became of the request; ask `concordat request show %.*s "
+            "%s` (%.200s)",
+            (int)body->on_behalf.size, (const char *)body->on_behalf.data, id, last.text);
     }
     TRY(e);
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
@@ -153,10 +158,10 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
 static err pass_on(struct submitting *u, struct bytes envelope, struct bytes missing)
 {
     const struct given *g = u->s->given;
-    const char *path = given_value(g, "save");
+    const char *path = given_value(g, "out");
     if (path == NULL) {
         return err_fail(&u->s->why, ERR_INVALID,
-                        "'%.*s' has to sign as well: add --as, or --save FILE to pass it on",
+                        "'%.*s' has to sign as well: add --as, or --out FILE to pass it on",
                         (int)missing.size, (const char *)missing.data);
     }
     TRY(proofs_write(path, envelope, &u->s->why));
@@ -210,8 +215,8 @@ static err send_all(struct submitting *u)
                request_fill_add(&fill, &u->events.list[end], &u->events.bounds[end])) {
             end++;
         }
-        bool one = id_text != NULL || events_atomic(u->s->given) ||
-                   given_has(u->s->given, "save") || given_has(u->s->given, "receipt");
+        bool one = id_text != NULL || events_atomic(u->s->given) || given_has(u->s->given, "out") ||
+                   given_has(u->s->given, "receipt");
         if (end < u->events.count && one) {
             return err_fail(&u->s->why, ERR_LIMIT,
                             "%zu events are more than one request holds (%zu fit)", u->events.count,
@@ -228,6 +233,9 @@ static err submit_events(struct submitting *u)
     const struct given *g = u->s->given;
     const char *party;
     for (size_t i = 0; (party = given_each(g, "as", i)) != NULL; i++) {
+        TRY(signers_add_party(&u->signers, &u->s->profile, party, &u->s->why));
+    }
+    if (u->signers.count == 0 && (party = profile_only_party(&u->s->profile)) != NULL) {
         TRY(signers_add_party(&u->signers, &u->s->profile, party, &u->s->why));
     }
     if (u->signers.count == 0) {
@@ -247,8 +255,8 @@ static err submit_lines(struct submitting *u, const json_t *lines, bool send)
         err r = request_list_envelope(u->s, json_array_get(lines, i), &u->events.arena, &wire, &e);
         if (!failed(r) && e->signature_count < e->body.signer_count) {
             r = err_fail(&u->s->why, ERR_INVALID,
-                         "it has %u of %u signatures; use `concordat sign`", e->signature_count,
-                         e->body.signer_count);
+                         "it has %u of %u signatures; use `concordat request sign`",
+                         e->signature_count, e->body.signer_count);
         }
         if (!failed(r) && send) {
             r = send_envelope(u->s, wire, &e->body, &u->code);
@@ -263,8 +271,8 @@ static err submit_lines(struct submitting *u, const json_t *lines, bool send)
 static err submit_list(struct submitting *u, const char *path)
 {
     json_t *lines = NULL;
-    if (given_has(u->s->given, "save") || given_has(u->s->given, "receipt")) {
-        return err_fail(&u->s->why, ERR_INVALID, "%s is a list: omit --save and --receipt", path);
+    if (given_has(u->s->given, "out") || given_has(u->s->given, "receipt")) {
+        return err_fail(&u->s->why, ERR_INVALID, "%s is a list: omit --out and --receipt", path);
     }
     err e = request_list_read(u->s, path, &lines);
     e = failed(e) ? e : submit_lines(u, lines, false);
@@ -287,7 +295,7 @@ static err submit_file(struct submitting *u)
         r = envelope_decode(buf_bytes(&wire), &u->events.arena, &e, &u->s->why);
         r = err_is(r, ERR_DENIED) || err_is(r, ERR_INVALID)
                 ? err_fail(&u->s->why, ERR_INVALID,
-                           "%s: no signed request; `concordat sign` adds a signature", path)
+                           "%s: no signed request; `concordat request sign` adds a signature", path)
                 : r;
     }
     if (!failed(r)) {
@@ -305,6 +313,17 @@ static int run(const struct given *g)
     if (g->argument_count == 0 && !given_has(g, "events")) {
         return complain(EXIT_USAGE, "usage: concordat submit %s; see --help",
                         g->command->arguments);
+    }
+    static const char *const OTHER_MODE[2][3] = {{"time", "lang", "local"}, {"out", "receipt"}};
+    const bool dry = given_has(g, "dry-run");
+    for (size_t i = 0; i < 3 && OTHER_MODE[dry][i] != NULL; i++) {
+        if (given_has(g, OTHER_MODE[dry][i])) {
+            return complain(EXIT_USAGE, "--%s %s --dry-run", OTHER_MODE[dry][i],
+                            dry ? "does not go with" : "needs");
+        }
+    }
+    if (dry) {
+        return submit_dry_run(g);
     }
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
@@ -326,7 +345,9 @@ const struct command SUBMIT = {
     "Argument types come from the deployed contract. Exits with 1 if an event is\n"
     "rejected, and with 3 if the outcome is unknown. If only the cosignatures for\n"
     "--receipt are missing at the deadline, it prints the outcome and a warning, and\n"
-    "removes an earlier file of that name.",
+    "removes an earlier file of that name.\n\n"
+    "A dry run records nothing and consumes no request ID. It also takes unsigned\n"
+    "request files, and validates a deployment before its signatures are counted.",
     OPTIONS,
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=p01 \\\n"
@@ -334,8 +355,9 @@ const struct command SUBMIT = {
     "  concordat submit solar.roquefort close --as pmo.roquefort --arg period=2026-07-01\n"
     "  concordat submit solar.roquefort --events members.jsonl --as pmo.roquefort\n"
     "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01 \\\n"
-    "      --save admit.request --receipt admit.receipt\n"
+    "      --out admit.request --receipt admit.receipt\n"
     "  concordat submit bonus.village pay --as office.village --arg no=1 --arg who=ann \\\n"
     "      --arg 'amount=2.50 EUR' --and money.village.take_bonus --arg no=1\n"
+    "  concordat submit claim.request --dry-run --lang nl\n"
     "  concordat submit deploy.request\n",
     run};

@@ -127,7 +127,7 @@ static int run_list(const struct given *g)
         printf("An officer sees all of them at the node of its own institution (--node).\n");
     }
     if (!g->json && refused > 0) {
-        printf("%zu refused: fix the cause, then `concordat timers retry CONTRACT POSITION --as "
+        printf("%zu refused: fix the cause, then `concordat timer retry CONTRACT POSITION --as "
                "OFFICER`\n",
                refused);
     } else if (!g->json && count == 0) {
@@ -137,7 +137,7 @@ static int run_list(const struct given *g)
 }
 
 const struct command TIMERS = {
-    "timers",
+    "timer list",
     "[CONTRACT]",
     0,
     1,
@@ -146,8 +146,8 @@ const struct command TIMERS = {
     "POSITION of its record. With read access control on, its event, arguments and\n"
     "reason are shown only to callers that may read the whole decision.",
     LIST_OPTIONS,
-    "  concordat timers\n"
-    "  concordat timers mobility.bonus --refused --json\n",
+    "  concordat timer list\n"
+    "  concordat timer list mobility.bonus --refused --json\n",
     run_list};
 
 /* ---- firing again, and giving up ---- */
@@ -195,16 +195,17 @@ static err choose_given(struct session *s, const char *action, struct chosen *to
     const struct given *g = s->given;
     if (given_has(g, "all") == (g->argument_count > 1) || strlen(g->arguments[0]) == 0 ||
         strlen(g->arguments[0]) > NAME_BYTES_MAX) {
-        return err_fail(&s->why, ERR_INVALID,
-                        "a contract is expected, and either positions as `concordat timers` lists "
-                        "them or --all");
+        return err_fail(
+            &s->why, ERR_INVALID,
+            "a contract is expected, and either positions as `concordat timer list` lists "
+            "them or --all");
     }
     for (size_t i = 1; i < g->argument_count; i++) {
         const char *word = g->arguments[i];
         const size_t digits = strspn(word, "0123456789");
         if (digits == 0 || digits > 18 || word[digits] != '\0') {
             return err_fail(&s->why, ERR_INVALID,
-                            "'%s' is no position; `concordat timers` lists them", word);
+                            "'%s' is no position; `concordat timer list` lists them", word);
         }
         choose(s, action, strtoull(word, NULL, 10), to);
     }
@@ -265,7 +266,7 @@ static const struct option RETRY_OPTIONS[] = {
 };
 
 const struct command TIMERS_RETRY = {
-    "timers retry",
+    "timer retry",
     "CONTRACT [POSITION...]",
     1,
     1 + AT_ONCE_MAX,
@@ -273,10 +274,10 @@ const struct command TIMERS_RETRY = {
     "Each timer fires before the next block, on the current state, with its original\n"
     "time and legal date. If it fails again, it is listed under a new position; if it\n"
     "is accepted, it leaves the list. Exit code 0 means that the retries are\n"
-    "scheduled: check the results with `concordat timers`.",
+    "scheduled: check the results with `concordat timer list`.",
     RETRY_OPTIONS,
-    "  concordat timers retry mobility.bonus 17 --as ville.anna --dry-run\n"
-    "  concordat timers retry mobility.bonus --all --as ville.anna\n",
+    "  concordat timer retry mobility.bonus 17 --as ville.anna --dry-run\n"
+    "  concordat timer retry mobility.bonus --all --as ville.anna\n",
     run_retry};
 
 static const struct option ABANDON_OPTIONS[] = {
@@ -289,15 +290,15 @@ static const struct option ABANDON_OPTIONS[] = {
 };
 
 const struct command TIMERS_ABANDON = {
-    "timers abandon",
+    "timer abandon",
     "CONTRACT [POSITION...]",
     1,
     1 + AT_ONCE_MAX,
     "Permanently abandon failed timers\n\n"
     "Requires the signatures of a majority of institutions. To decide by vote, use\n"
-    "`concordat propose action timer_abandon --arg contract=NAME --arg position=N`.",
+    "`concordat proposal new action timer_abandon --arg contract=NAME --arg position=N`.",
     ABANDON_OPTIONS,
-    "  concordat timers abandon mobility.bonus 17\n"
-    "  concordat timers abandon mobility.bonus --all --key ville=governance.key --out "
+    "  concordat timer abandon mobility.bonus 17\n"
+    "  concordat timer abandon mobility.bonus --all --key ville=governance.key --out "
     "end.request\n",
     run_abandon};

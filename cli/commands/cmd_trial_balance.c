@@ -194,7 +194,7 @@ static int run_trial(const struct given *g)
 }
 
 const struct command TRIAL_BALANCE = {
-    "trial-balance",
+    "account check",
     "",
     0,
     0,
@@ -205,5 +205,5 @@ const struct command TRIAL_BALANCE = {
     "true in JSON), and their contracts are not checked. Officers can read all\n"
     "families on their own institution's node.",
     OPTIONS,
-    "  concordat trial-balance\n",
+    "  concordat account check\n",
     run_trial};

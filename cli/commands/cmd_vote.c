@@ -23,7 +23,7 @@ static bool read_number(const char *text, uint64_t *ret)
     *ret = strtoull(text, &end, 10);
     if (text[0] < '1' || text[0] > '9' || *end != '\0' || strlen(text) > 18) {
         complain(EXIT_USAGE,
-                 "'%s': the number of a proposal is expected; see `concordat proposals`", text);
+                 "'%s': the number of a proposal is expected; see `concordat proposal list`", text);
         return false;
     }
     return true;
@@ -76,21 +76,22 @@ static int run_list(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command PROPOSALS = {"proposals",
+const struct command PROPOSALS = {"proposal list",
                                   "",
                                   0,
                                   0,
                                   "List open proposals",
                                   LIST_OPTIONS,
-                                  "  concordat proposals\n"
-                                  "  concordat proposals --all --json\n",
+                                  "  concordat proposal list\n"
+                                  "  concordat proposal list --all --json\n",
                                   run_list};
 
 /* ---- proposal show ---- */
 
 static const struct option SHOW_OPTIONS[] = {
-    {"trial", "MONTH", "backtest the contract on this month; default: the proposal's month", false},
-    {"no-trial", NULL, "skip the backtest that the proposal names", false},
+    {"backtest", "MONTH", "backtest the contract on this month; default: the proposal's month",
+     false},
+    {"no-backtest", NULL, "skip the backtest that the proposal names", false},
     {"loss", "SUM", "count accounts that lose more than this in the backtest: '5.00 EUR'", false},
     {"text", NULL, "print only the proposed contract source, byte for byte", false},
     {"policy", NULL, "print only the proposed read policy, byte for byte", false},
@@ -110,12 +111,12 @@ static void print_how(const struct session *s, const struct proposal_shown *p,
     char id[65];
     hex_encode(bytes_of(s->profile.ledger_id, 32), id);
     if (p->state == PROPOSAL_STATE_OPEN) {
-        const char *vote =
-            arena_printf(r->arena, "concordat vote %llu yes", (unsigned long long)p->number);
+        const char *vote = arena_printf(r->arena, "concordat proposal vote %llu yes",
+                                        (unsigned long long)p->number);
         const char *offline =
             arena_printf(r->arena,
                          "%s --ledger %s \\\n"
-                         "    --key INSTITUTION=governance.key --save vote.request",
+                         "    --key INSTITUTION=governance.key --out vote.request",
                          vote, id);
         printf("\n%s\n%s\n", vote, TOLD(r, WORD_OFFLINE, offline));
     }
@@ -143,8 +144,8 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     const struct bytes loss = session_text(given_value(s->given, "loss"));
     struct trial_reply *trial = NULL;
     const bool named = p->trial.size > 0 && p->ended_height == 0;
-    if (given_has(s->given, "trial") || (named && !given_has(s->given, "no-trial"))) {
-        TRY(backtest_ask(s, number, session_text(given_value(s->given, "trial")), loss, &trial));
+    if (given_has(s->given, "backtest") || (named && !given_has(s->given, "no-backtest"))) {
+        TRY(backtest_ask(s, number, session_text(given_value(s->given, "backtest")), loss, &trial));
     }
     TRY(proposal_diff_make(s, p, &difference));
     if (s->given->json) {
@@ -175,8 +176,8 @@ static int run_show(const struct given *g)
     if (!reader_language(given_value(g, "lang"), &reader.language)) {
         return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
     }
-    if (given_has(g, "trial") && given_has(g, "no-trial")) {
-        return complain(EXIT_USAGE, "give --trial or --no-trial, not both");
+    if (given_has(g, "backtest") && given_has(g, "no-backtest")) {
+        return complain(EXIT_USAGE, "give --backtest or --no-backtest, not both");
     }
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
@@ -200,7 +201,7 @@ const struct command PROPOSAL_SHOW = {
     SHOW_OPTIONS,
     "  concordat proposal show 7\n"
     "  concordat proposal show 7 --lang fr\n"
-    "  concordat proposal show 7 --trial 2026-07 --loss '5.00 EUR'\n"
+    "  concordat proposal show 7 --backtest 2026-07 --loss '5.00 EUR'\n"
     "  concordat proposal show 7 --text > tariff.rules\n",
     run_show};
 
@@ -208,11 +209,11 @@ const struct command PROPOSAL_SHOW = {
 
 static const struct option VOTE_OPTIONS[] = {
     KEY_OPTION,
-    {"save", "FILE",
+    {"out", "FILE",
      "write the signed vote to a file, which anyone can submit with\n"
      "`concordat submit FILE`",
      false},
-    {"ledger", "ID", "ledger ID, for --save and --key without a profile", false},
+    {"ledger", "ID", "ledger ID, for --out and --key without a profile", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -231,7 +232,7 @@ static err save_vote(const struct given *g, const struct profile *p, const struc
     err e = govern_signers(g, p, &a, &signers, reterr);
     if (!failed(e)) {
         govern_body(p, &event, signers.list[0].party, &body);
-        e = govern_save(given_value(g, "save"), &body, &signers, reterr);
+        e = govern_save(given_value(g, "out"), &body, &signers, reterr);
     }
     if (!failed(e)) {
         hex_encode(bytes_of(p->ledger_id, 32), id);
@@ -239,7 +240,7 @@ static err save_vote(const struct given *g, const struct profile *p, const struc
                    ? "{\"request\":\"%s\",\"proposal\":%s,\"vote\":\"%s\",\"ledger_id\":\"%s\"}\n"
                    : "%s: proposal %s, %s, of the ledger %s; anybody enters it with `concordat "
                      "submit`, while votes count\n",
-               given_value(g, "save"), g->arguments[0], g->arguments[1], id);
+               given_value(g, "out"), g->arguments[0], g->arguments[1], id);
     }
     signers_done(&signers);
     arena_done(&a);
@@ -325,14 +326,14 @@ static int run_vote(const struct given *g)
     if (strcmp(vote, "yes") != 0 && strcmp(vote, "no") != 0 && strcmp(vote, "abstain") != 0) {
         return complain(EXIT_USAGE, "'%s': yes, no or abstain is expected", vote);
     }
-    if (given_has(g, "ledger") && !given_has(g, "save")) {
-        return complain(EXIT_USAGE, "--ledger goes with --save FILE: a vote is sent by a profile");
+    if (given_has(g, "ledger") && !given_has(g, "out")) {
+        return complain(EXIT_USAGE, "--ledger goes with --out FILE: a vote is sent by a profile");
     }
-    if (!given_has(g, "save")) {
+    if (!given_has(g, "out")) {
         return send_votes(g, numbers, count);
     }
     if (count > 1) {
-        return complain(EXIT_USAGE, "--save takes one proposal; save each vote to its own file");
+        return complain(EXIT_USAGE, "--out takes one proposal; save each vote to its own file");
     }
     buf_init(&args, 256);
     put_vote(g, numbers[0], &args);
@@ -342,7 +343,7 @@ static int run_vote(const struct given *g)
 }
 
 const struct command VOTE = {
-    "vote",
+    "proposal vote",
     "NUMBER... yes|no|abstain",
     2,
     ARGUMENTS_MAX,
@@ -352,11 +353,11 @@ const struct command VOTE = {
     "need the key, the proposal number and the ledger ID; `proposal show` prints the\n"
     "command.",
     VOTE_OPTIONS,
-    "  concordat vote 7 yes\n"
-    "  concordat vote 8 9 10 yes\n"
-    "  concordat vote 7 no --key ville=governance.key\n"
-    "  concordat vote 7 yes --ledger a5d60b33...4ebe5f \\\n"
-    "      --key ville=governance.key --save vote.request\n",
+    "  concordat proposal vote 7 yes\n"
+    "  concordat proposal vote 8 9 10 yes\n"
+    "  concordat proposal vote 7 no --key ville=governance.key\n"
+    "  concordat proposal vote 7 yes --ledger a5d60b33...4ebe5f \\\n"
+    "      --key ville=governance.key --out vote.request\n",
     run_vote};
 
 /* ---- withdraw ---- */
@@ -378,11 +379,11 @@ static int run_withdraw(const struct given *g)
     return code;
 }
 
-const struct command WITHDRAW = {"withdraw",
+const struct command WITHDRAW = {"proposal withdraw",
                                  "NUMBER",
                                  1,
                                  1,
                                  "Withdraw your own proposal before it is approved",
                                  WITHDRAW_OPTIONS,
-                                 "  concordat withdraw 7\n",
+                                 "  concordat proposal withdraw 7\n",
                                  run_withdraw};

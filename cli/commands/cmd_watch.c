@@ -302,7 +302,7 @@ static int run(const struct given *g)
 }
 
 const struct command WATCH = {
-    "watch",
+    "ledger watch",
     "",
     0,
     0,
@@ -317,9 +317,9 @@ const struct command WATCH = {
     "the profile may not read everything requested, a notice is printed on standard\n"
     "error.",
     OPTIONS,
-    "  concordat watch --from 100 --follow\n"
-    "  concordat watch --from 100 --digest 9f86d081884c7d65... --follow\n"
-    "  concordat watch --contract solar.roquefort --json\n"
-    "  concordat watch --end rejected --end fault --follow\n"
-    "  concordat watch --account 'solar.roquefort/wallet[c01]'\n",
+    "  concordat ledger watch --from 100 --follow\n"
+    "  concordat ledger watch --from 100 --digest 9f86d081884c7d65... --follow\n"
+    "  concordat ledger watch --contract solar.roquefort --json\n"
+    "  concordat ledger watch --end rejected --end fault --follow\n"
+    "  concordat ledger watch --account 'solar.roquefort/wallet[c01]'\n",
     run};

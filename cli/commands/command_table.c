@@ -1,4 +1,4 @@
-/* All commands, in the order of the overview, and the titles in it. */
+/* All commands, each noun's in the order of its help, and the nouns of the overview. */
 #include "apps/ballot/commands.h"
 #include "apps/common/commands.h"
 #include "apps/energy/commands.h"
@@ -86,7 +86,6 @@ const struct command *const COMMANDS[] = {
     &UPGRADE_STATUS,
     &UPGRADE_RAISE,
     &SIGN,
-    &SIMULATE,
     &SUBMIT,
     &IMPORT_READINGS,
     &IMPORT_MEMBERS,
@@ -106,6 +105,7 @@ const struct command *const COMMANDS[] = {
     &BALLOT_EXPORT,
     &BALLOT_SERVE,
     &BALANCE,
+    &ACCOUNT_LIST,
     &BALANCES,
     &ROWS,
     &STATEMENT_VERIFY,
@@ -137,8 +137,6 @@ const struct command *const COMMANDS[] = {
     &RECOVER_PROPOSE,
     &RECOVER_SIGN,
     &RECOVER_START,
-    &RULES_CHECK,
-    &RULES_TEST,
     &RULES_TRY,
     &RULES_RUN,
     &RULES_FMT,
@@ -148,20 +146,41 @@ const struct command *const COMMANDS[] = {
     NULL,
 };
 
-static const struct group GROUPS[] = {
-    {"guided bootstrap", &FOUND_KEYS},
-    {"keys and manual bootstrap", &KEYGEN_INSTITUTION},
-    {"contracts and parties", &CONTRACT_CHECK},
-    {"governance", &PROPOSE_CONTRACT},
-    {"nodes", &STATUS},
-    {"requests", &SIGN},
-    {"bank files", &BANK_EXPORT},
-    {"secret ballots", &BALLOT_NEW},
-    {"balances and records", &BALANCE},
-    {"receipts, audit, backup and recovery", &RECEIPT_GET},
-    {"contract development", &RULES_CHECK},
-    {"shell", &COMPLETION},
-    {NULL, NULL},
+static const struct noun NOUNS[] = {
+    {"submit", "Sign and submit events", "daily work"},
+    {"request", "Import lists; sign, look up and explain requests", NULL},
+    {"account", "Show and list balances", NULL},
+    {"statement", "List an account's postings, and verify them", NULL},
+    {"row", "List the rows of a contract's table", NULL},
+    {"invoice", "Write invoices, credit notes and their journal", NULL},
+    {"letter", "Write statements, notices and other letters", NULL},
+    {"bank", "Write payment files, and book bank statements", NULL},
+    {"community", "Set up an energy community, import its data, close months", NULL},
+    {"document", "Certify a file", NULL},
+    {"ballot", "Run a secret ballot", NULL},
+    {"party", "Register, invite and list parties; export your data", "people"},
+    {"key", "Create, add, list and revoke parties' keys", NULL},
+    {"directory", "Keep lists of names, addresses and bank accounts", NULL},
+    {"access-log", "Show who has read your data", NULL},
+    {"erasure", "Erase personal data, and prove it", NULL},
+    {"contract", "Write, test, deploy and inspect contracts", "contracts and governance"},
+    {"proposal", "Propose changes, and vote on them", NULL},
+    {"timer", "List, retry and abandon timers", NULL},
+    {"institution", "Add, remove and list institutions", NULL},
+    {"ledger", "Watch, audit and export the ledger; list its settings", NULL},
+    {"receipt", "Fetch receipts, and verify them offline", NULL},
+    {"status", "Show the leader, quorum, replication lag and alarms", "operations"},
+    {"doctor", "Try each part of an installation", NULL},
+    {"founding", "Found a ledger with other institutions", NULL},
+    {"genesis", "Write and sign a genesis by hand", NULL},
+    {"node", "Add, replace, move and remove nodes", NULL},
+    {"certificate", "Issue, renew and revoke TLS certificates", NULL},
+    {"ca", "Rotate an institution's certificate authority", NULL},
+    {"upgrade", "Follow an upgrade, and raise the feature level", NULL},
+    {"backup", "Take, verify and decrypt backups", NULL},
+    {"recovery", "Recover from the loss of a quorum", NULL},
+    {"completion", "Print a completion script for your shell", NULL},
+    {NULL, NULL, NULL},
 };
 
-const struct command_table COMMAND_TABLE = {COMMANDS, GROUPS};
+const struct command_table COMMAND_TABLE = {COMMANDS, NOUNS};

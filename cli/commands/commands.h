@@ -7,7 +7,7 @@
 /* All commands, ended by NULL. */
 extern const struct command *const COMMANDS[];
 
-/* The commands and their groups, for command_main. */
+/* The commands and their nouns, for command_main. */
 extern const struct command_table COMMAND_TABLE;
 
 extern const struct command KEYGEN_INSTITUTION, KEYGEN_NODE, KEYGEN_CLIENT, KEYGEN_PARTY,
@@ -27,7 +27,8 @@ extern const struct command INSTITUTION_ADD, INSTITUTION_REMOVE, INSTITUTION_LIS
 extern const struct command SETTING_LIST;
 extern const struct command NODE_LIST, NODE_ADD, NODE_PROMOTE, NODE_DEMOTE, NODE_REMOVE,
     NODE_REPLACE, NODE_UPDATE, NODE_TRANSFER;
-extern const struct command SIGN, SUBMIT, SIMULATE, EXPLAIN;
+extern const struct command SIGN, SUBMIT, EXPLAIN;
+int submit_dry_run(const struct given *g);
 extern const struct command CERTIFY;
 extern const struct command RECEIPT_GET, RECEIPT_VERIFY, RECEIPT_SHOW, POLICY, STATEMENT_VERIFY;
 extern const struct command CONSISTENCY_GET, CONSISTENCY_VERIFY;
@@ -40,10 +41,15 @@ extern const struct command BACKUP, BACKUP_VERIFY, BACKUP_LIST, BACKUP_DECRYPT;
 extern const struct command BACKUP_RESTORE_ACCESS_LOG;
 extern const struct command ERASE, ERASE_PARTY, ERASE_STATUS, ERASE_VERIFY, PARTY_EXPORT;
 extern const struct command TIMERS, TIMERS_RETRY, TIMERS_ABANDON;
-extern const struct command RULES_CHECK, RULES_TEST, RULES_RUN;
+extern const struct command RULES_RUN;
 extern const struct command RULES_FMT, RULES_MUTATE, RULES_EXPLAIN, RULES_TRY;
 extern const struct command COMPLETION;
 
 extern const struct command DIRECTORY_VERIFY;
+
+extern const struct command ACCOUNT_LIST;
+
+/* `contract new FILE --add bank`. */
+int contract_add_fragment(const struct given *g);
 
 #endif

@@ -1,28 +1,122 @@
 #include "cli/common/alias.h"
 
-#include <stddef.h>
 #include <string.h>
 
-/* Options are listed per command: in `found keys`, --trial means a test ledger, not a backtest. */
-static const struct {
-    const char *command, *option, *alias;
-} ALIASES[] = {
-    {"authority add", "", "ca add"},
-    {"authority end", "", "ca end"},
-    {"authority list", "", "ca list"},
-    {"keygen authority", "", "keygen ca"},
-    {"institution add", "authority", "ca"},
-    {"looks", "", "access-log"},
-    {"propose contract", "trial", "backtest"},
-    {"proposal show", "trial", "backtest"},
-    {"proposal show", "no-trial", "no-backtest"},
+const struct command_alias COMMAND_ALIASES[] = {
+    {"access-log", "access-log show", NULL},
+    {"audit", "ledger audit", NULL},
+    {"authority add", "ca add", NULL},
+    {"authority end", "ca revoke", NULL},
+    {"authority list", "ca list", NULL},
+    {"backup", "backup new", NULL},
+    {"balance", "account show", NULL},
+    {"balances", "account compare", NULL},
+    {"ballot keys", "ballot keygen", NULL},
+    {"ballot paper", "ballot enter-paper", NULL},
+    {"ballot roll", "ballot fix-roll", NULL},
+    {"bill", "invoice write", NULL},
+    {"ca end", "ca revoke", NULL},
+    {"certify", "document certify", NULL},
+    {"client revoke", "certificate revoke", NULL},
+    {"community books", "community report", NULL},
+    {"consistency get", "ledger prove", NULL},
+    {"consistency verify", "ledger verify", NULL},
+    {"contract policy", "contract set-policy", NULL},
+    {"directory names", "directory list-names", NULL},
+    {"directory owner", "directory list-owners", NULL},
+    {"directory waiting", "directory list-waiting", NULL},
+    {"erase", "erasure new request", NULL},
+    {"erase party", "erasure new party", NULL},
+    {"erase status", "erasure status", NULL},
+    {"erase verify", "erasure verify", NULL},
+    {"explain", "request explain", NULL},
+    {"export", "ledger export", NULL},
+    {"found check", "founding check", NULL},
+    {"found finish", "founding finish", NULL},
+    {"found join", "founding join", NULL},
+    {"found keys", "founding keygen", NULL},
+    {"found show", "founding show", NULL},
+    {"found sign", "founding sign", NULL},
+    {"genesis create", "genesis new", NULL},
+    {"import invitations", "party invite-all", NULL},
+    {"import list", "request import", NULL},
+    {"import members", "community import members", NULL},
+    {"import readings", "community import readings", NULL},
+    {"keygen authority", "ca keygen", NULL},
+    {"keygen ca", "ca keygen", NULL},
+    {"keygen client", "certificate new", NULL},
+    {"keygen institution", "institution keygen", NULL},
+    {"keygen node", "node keygen", NULL},
+    {"keygen party", "key new", NULL},
+    {"keygen sign-request", "certificate sign", NULL},
+    {"letters", "letter write", NULL},
+    {"looks", "access-log show", NULL},
+    {"outcome", "request show", NULL},
+    {"party profile", "party write-profile", NULL},
+    {"policy", "ledger get-policy", NULL},
+    {"proposals", "proposal list", NULL},
+    {"propose action", "proposal new action", NULL},
+    {"propose contract", "proposal new contract", NULL},
+    {"propose node", "proposal new node", NULL},
+    {"propose policy", "proposal new policy", NULL},
+    {"propose upgrades", "proposal new upgrades", NULL},
+    {"recover plan", "recovery plan", NULL},
+    {"recover propose", "recovery propose", NULL},
+    {"recover sign", "recovery sign", NULL},
+    {"recover start", "recovery start", NULL},
+    {"rows", "row list", NULL},
+    {"rules check", "contract check", NULL},
+    {"rules explain", "contract explain", NULL},
+    {"rules fmt", "contract fmt", NULL},
+    {"rules mutate", "contract mutate", NULL},
+    {"rules run", "contract run", NULL},
+    {"rules test", "contract test", NULL},
+    {"rules try", "contract try", NULL},
+    {"setting list", "ledger list-settings", NULL},
+    {"sign", "request sign", NULL},
+    {"simulate", "submit", "dry-run"},
+    {"statement", "statement show", NULL},
+    {"timers", "timer list", NULL},
+    {"timers abandon", "timer abandon", NULL},
+    {"timers retry", "timer retry", NULL},
+    {"trial-balance", "account check", NULL},
+    {"vote", "proposal vote", NULL},
+    {"watch", "ledger watch", NULL},
+    {"withdraw", "proposal withdraw", NULL},
+    {NULL, NULL, NULL},
 };
 
-const char *alias_of(const char *command, const char *option)
+/* Listed per command: in `founding keygen`, --trial means a test ledger, not a backtest. */
+static const struct {
+    const char *command, *alias, *option;
+} OPTION_ALIASES[] = {
+    {"ballot enter-paper", "save", "out"},
+    {"bank import", "unsigned", "out"},
+    {"community close", "unsigned", "out"},
+    {"community import members", "check", "dry-run"},
+    {"community import members", "unsigned", "out"},
+    {"community import readings", "check", "dry-run"},
+    {"community import readings", "unsigned", "out"},
+    {"directory forget", "unsigned", "out"},
+    {"directory store", "check", "dry-run"},
+    {"directory store", "unsigned", "out"},
+    {"institution add", "authority", "ca"},
+    {"party invite-all", "check", "dry-run"},
+    {"proposal new contract", "trial", "backtest"},
+    {"proposal show", "no-trial", "no-backtest"},
+    {"proposal show", "trial", "backtest"},
+    {"proposal vote", "save", "out"},
+    {"request import", "check", "dry-run"},
+    {"request import", "unsigned", "out"},
+    {"submit", "save", "out"},
+};
+
+const char *alias_option(const char *command, const char *name)
 {
-    for (size_t i = 0; i < sizeof ALIASES / sizeof *ALIASES; i++) {
-        if (strcmp(ALIASES[i].command, command) == 0 && strcmp(ALIASES[i].option, option) == 0) {
-            return ALIASES[i].alias;
+    for (size_t i = 0; i < sizeof OPTION_ALIASES / sizeof *OPTION_ALIASES; i++) {
+        if (strcmp(OPTION_ALIASES[i].command, command) == 0 &&
+            strcmp(OPTION_ALIASES[i].alias, name) == 0) {
+            return OPTION_ALIASES[i].option;
         }
     }
     return NULL;

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 
 /* Exit codes. `status` has its own: 0 well, 1 degraded, 2 no quorum. */
@@ -38,10 +39,11 @@ struct given {
     } values[OPTION_VALUES_MAX];
     size_t value_count;
     bool json;
+    bool by_alias; /* the command was called by an earlier name */
 };
 
 struct command {
-    const char *name;      /* "keygen party": one or two words */
+    const char *name;      /* "key new": a noun, a verb, and perhaps its object */
     const char *arguments; /* "CONTRACT ACTION" for the usage line; "" if none */
     size_t arguments_min, arguments_max;
     const char *summary;
@@ -53,15 +55,15 @@ struct command {
 /* --profile, --json and --help, which every command has; ended by a NULL name. */
 extern const struct option COMMON_OPTIONS[];
 
-/* The overview has a title above some commands. */
-struct group {
-    const char *title;
-    const struct command *first;
+/* The first word of some commands. */
+struct noun {
+    const char *name, *summary;
+    const char *heading; /* of the overview's part that begins here; or NULL */
 };
 
 struct command_table {
     const struct command *const *commands; /* ended by NULL */
-    const struct group *groups;            /* ended by a NULL title */
+    const struct noun *nouns;              /* ended by a NULL name */
 };
 
 /* The value of an option, or NULL; the last one counts. */
@@ -78,13 +80,13 @@ const char *given_each(const struct given *g, const char *name, size_t i);
 bool given_number(const struct given *g, const char *name, uint64_t least, uint64_t most,
                   uint64_t *number);
 
-/* Parses and runs; returns the exit code. */
-int command_main(const struct command_table *table, int argc, char **argv);
-
 /* "concordat: ..." on standard error; returns the code. */
 int complain(int code, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /* The same for a failure: usage or bad input 2, no answer 3, everything else 1. */
 int complain_err(err e, const struct errtext *why);
+
+/* The arguments CONTRACT/NAME, or CONTRACT NAME. False: it was said why. */
+bool given_place(const struct given *g, struct bytes *ret_contract, struct bytes *ret_name);
 
 #endif

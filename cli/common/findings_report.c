@@ -11,6 +11,10 @@
 
 enum { LINE_BYTES_MAX = 1 << 20, CHARACTER_BYTES_MAX = 4, RECORD_SEPARATOR = 0x1e };
 
+/* The messages so far, while a failure is to be printed as JSON. */
+static json_t *kept;
+static const char *kept_reason;
+
 static bool wants_records(void)
 {
     const char *form = getenv("CONCORDAT_MESSAGES");
@@ -121,6 +125,42 @@ static void write_record(json_t *record)
     json_decref(record);
 }
 
+void findings_keep(void)
+{
+    kept = wants_records() ? NULL : json_array();
+}
+
+void findings_keep_reason(const char *reason)
+{
+    kept_reason = reason;
+}
+
+void findings_keep_diagnostic(const char *file, uint32_t line, uint32_t column, const char *text)
+{
+    if (kept != NULL) {
+        json_t *record = json_object();
+        set_text(record, "text", text);
+        set_text(record, "file", file);
+        set_number(record, "line", line);
+        set_number(record, "column", column);
+        json_array_append_new(kept, record);
+    }
+}
+
+void findings_print_error(int exit_code)
+{
+    if (kept == NULL) {
+        return;
+    }
+    json_t *last = json_array_get(kept, json_array_size(kept) - 1);
+    json_t *error =
+        json_pack("{s{si ss* sO* sO}}", "error", "exit", exit_code, "reason", kept_reason,
+                  "message", json_object_get(last, "text"), "findings", kept);
+    (void)json_dumpf(error, stdout, JSON_COMPACT);
+    putchar('\n');
+    json_decref(error);
+}
+
 void findings_write_message(const struct message *m)
 {
     char *line = plain_copy(m->text); /* it may quote nodes and files */
@@ -130,6 +170,9 @@ void findings_write_message(const struct message *m)
     } else {
         fprintf(stderr, "concordat: %s\n", line);
     }
+    if (kept != NULL) {
+        json_array_append_new(kept, message_record(m, bytes_text(line)));
+    }
     free(line);
 }
 
@@ -138,6 +181,9 @@ static void write_finding(void *context, const struct finding *f)
     struct buf *line = context;
     buf_clear(line);
     finding_print(f, line);
+    if (kept != NULL) {
+        json_array_append_new(kept, finding_record(f, buf_bytes(line)));
+    }
     if (wants_records()) {
         write_record(finding_record(f, buf_bytes(line)));
     } else {

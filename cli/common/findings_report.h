@@ -6,6 +6,18 @@
 
 #include "formats/table/findings.h"
 
+/* From now on, messages are also kept for findings_print_error. Not so for the gateway's jobs. */
+void findings_keep(void);
+
+/* A node's reason for the failure, such as "DENIED"; static. */
+void findings_keep_reason(const char *reason);
+
+/* A compiler's message, which its caller prints in another form. */
+void findings_keep_diagnostic(const char *file, uint32_t line, uint32_t column, const char *text);
+
+/* Prints what was kept as {"error": ...} on standard output; nothing without findings_keep. */
+void findings_print_error(int exit_code);
+
 /* Writes one message, with control characters replaced. */
 void findings_write_message(const struct message *m);
 

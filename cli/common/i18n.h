@@ -33,7 +33,7 @@ const char *reader_amount(const struct reader *r, struct bytes amount);
 const char *reader_time(const struct reader *r, uint64_t unix_ns);
 const char *reader_month(const struct reader *r, struct bytes month);
 
-/* A reason of the ledger's own rules in the language, as far as `concordat explain` knows it. */
+/* A reason of the ledger's own rules in the language, as far as `request explain` knows it. */
 const char *reader_reason(const struct reader *r, struct bytes why);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/utf8.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/measures.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -46,6 +47,7 @@ void law_print_diag(struct rules_diag *diag, const char *path)
         size--;
     }
     diag->source[size] = '\0';
+    findings_keep_diagnostic(path, diag->line, diag->column, diag->message);
     buf_init(&out, 65536);
     rules_diag_print(diag, path, &out);
     (void)fflush(stdout);

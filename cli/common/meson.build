@@ -13,7 +13,7 @@ cli_system_deps = []
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
 ]
-# Editing and history in `rules try`; without it the terminal's own line editing is all.
+# Editing and history in `contract try`; without it the terminal's own line editing is all.
 edit_dep = dependency('libedit', required: false)
 if edit_dep.found()
   cli_system_deps += edit_dep
@@ -27,7 +27,8 @@ cli_common_dep = declare_dependency(
   link_with: static_library(
     'cli_common',
     files(
-      'alias.c', 'command.c', 'contract_zone.c', 'events.c', 'fallback.c', 'findings_report.c',
+      'alias.c', 'command.c', 'dispatch.c', 'help.c', 'suggestion.c',
+      'events.c', 'fallback.c', 'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
       'person_profile.c', 'pipeline.c', 'pkcs11_key.c', 'pkcs11_token.c', 'policy_file.c',
       'policy_level.c', 'policy_show.c', 'profile_options.c', 'prompt.c', 'proofs.c', 'query_options.c',

@@ -99,7 +99,7 @@ static err read_public(struct pkcs11_key *k, struct errtext *reterr)
     const size_t header = edwards ? point_header_size(bytes_of(bytes, point.ulValueLen)) : 0;
     if (!edwards || point.ulValueLen != header + SIGN_PUBLIC_SIZE) {
         return err_fail(reterr, ERR_INVALID,
-                        "%s: the key is %s, not Ed25519; generate one with `concordat keygen party "
+                        "%s: the key is %s, not Ed25519; generate one with `concordat key new "
                         "NAME --pkcs11 pkcs11:token=LABEL`",
                         t->name,
                         type == CKK_RSA  ? "RSA"

@@ -23,7 +23,8 @@ struct rules_policy *policy_file_tested(const struct rules_program *program, str
 void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control,
                                 const char *remedy);
 
-/* `rules check` and `rules test` for the policy in the first argument; returns the exit code. */
+/* `contract check` and `contract test` for the policy in the first argument; returns the exit
+ * code. */
 enum policy_file_action { POLICY_FILE_CHECK, POLICY_FILE_TEST };
 int policy_file_run(const struct given *g, enum policy_file_action action);
 

@@ -56,6 +56,19 @@ err profile_load(const struct given *g, struct profile *ret, struct errtext *ret
     return e;
 }
 
+const char *profile_only_party(const struct profile *p)
+{
+    const char *only = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < p->key_count; i++) {
+        if (strncmp(p->keys[i].name, "ledger.", strlen("ledger.")) != 0) {
+            only = p->keys[i].name;
+            count++;
+        }
+    }
+    return p->party != NULL ? p->party : count == 1 ? only : NULL;
+}
+
 err signers_add(struct signers *s, const char *party, const char *path, struct errtext *reterr)
 {
     if (s->count == SIGNATURES_MAX) {

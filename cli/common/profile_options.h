@@ -14,6 +14,9 @@ err profile_load(const struct given *g, struct profile *ret, struct errtext *ret
 /* Whether a profile is named, or the default one exists. */
 bool profile_available(const struct given *g);
 
+/* The profile's person, or its only party besides institutions and officers; else NULL. */
+const char *profile_only_party(const struct profile *p);
+
 /* Adds a party by its key file. LIMIT, and what reading the key may say. */
 err signers_add(struct signers *s, const char *party, const char *path,
                 struct errtext *reterr) ERR_MUST_USE;

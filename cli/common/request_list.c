@@ -35,8 +35,7 @@ static err parse_lines(struct session *s, const char *path, struct bytes text, j
         if (!json_is_string(json_object_get(line, "id")) ||
             !json_is_string(json_object_get(line, "as")) ||
             json_array_size(json_object_get(line, "events")) == 0) {
-            return err_fail(&s->why, ERR_INVALID, "%s:%zu: not a request as --unsigned writes it",
-                            path, number);
+            return err_fail(&s->why, ERR_INVALID, "%s:%zu: not an unsigned request", path, number);
         }
         at += size + 1;
     }
@@ -67,7 +66,7 @@ err request_list_envelope(struct session *s, const json_t *line, struct arena *a
     const struct bytes text = text_of(line, "envelope");
     size_t size = 0;
     if (text.size == 0) {
-        return err_fail(&s->why, ERR_INVALID, "nobody has signed it; use `concordat sign`");
+        return err_fail(&s->why, ERR_INVALID, "nobody has signed it; use `concordat request sign`");
     }
     if (text.size > base64_length(ENVELOPE_BYTES_MAX)) {
         return err_fail(&s->why, ERR_INVALID, "its envelope is too large");

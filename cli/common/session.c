@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"
@@ -58,6 +59,9 @@ int session_close(struct session *s, int code)
 
 int session_fail(struct session *s, err e)
 {
+    if (s->refusal.reason != REASON_NONE) {
+        findings_keep_reason(reason_name(s->refusal.reason));
+    }
     return session_close(s, complain_err(e, &s->why));
 }
 
@@ -68,7 +72,7 @@ int request_code(const struct submit_reply *r)
 
 void session_note_sifted(const char *missing)
 {
-    (void)complain(EXIT_DONE, "partial view (sifted by this profile's read rights): %s", missing);
+    (void)complain(EXIT_DONE, "partial view (limited to what this profile may read): %s", missing);
 }
 
 void session_warn_sifted(struct bytes place)
@@ -78,6 +82,6 @@ void session_warn_sifted(struct bytes place)
                    "be wrong; use one of the party that signs readings, or of its institution. "
                    "If the table comes from another contract, that party needs a grant on the "
                    "contract it imports into (under strict reads, on the other one): "
-                   "`concordat propose action sight_grant`, place '*'",
+                   "`concordat proposal new action sight_grant`, place '*'",
                    (int)place.size, (const char *)place.data);
 }

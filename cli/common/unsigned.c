@@ -67,11 +67,22 @@ err unsigned_add_mixed(struct unsigned_requests *u, const struct law *const *law
     return add(u, laws, true, body);
 }
 
+const char *unsigned_path(const struct given *g)
+{
+    for (const struct option *o = g->command->options; o->name != NULL; o++) {
+        if (strcmp(o->name, "unsigned") == 0) {
+            return given_value(g, "unsigned");
+        }
+    }
+    return given_value(g, "out");
+}
+
 err unsigned_write(const struct unsigned_requests *u, struct session *s)
 {
-    const char *path = given_value(s->given, "unsigned");
+    const char *path = unsigned_path(s->given);
     if (u->lines.overflow) {
-        return err_fail(&s->why, ERR_LIMIT, "--unsigned: more than 1 GiB; take fewer files");
+        return err_fail(&s->why, ERR_LIMIT,
+                        "the unsigned requests are more than 1 GiB; take fewer files");
     }
     return path == NULL
                ? err_ok()

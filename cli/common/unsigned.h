@@ -1,5 +1,5 @@
-/* --unsigned FILE: the requests that a command would send, for whoever holds the key, as a page in
- * a browser does. One JSON object a line, in the order of sending:
+/* --out FILE or --unsigned FILE: the requests that a command would send, for whoever holds the
+ * key, as a page in a browser does. One JSON object a line, in the order of sending:
  *
  *   {"id": HEX, "as": PARTY, "atomic": false, "events": [{"contract", "action", "args"}]} */
 #ifndef CLI_COMMON_UNSIGNED_H
@@ -8,12 +8,15 @@
 #include "cli/common/law.h"
 #include "proto/envelope.h"
 
-/* For option tables. */
-#define UNSIGNED_OPTION                                                                            \
-    {"unsigned", "FILE",                                                                           \
+/* For option tables. It is --out, unless the command has other output files. */
+#define UNSIGNED_OPTION(name)                                                                      \
+    {name, "FILE",                                                                                 \
      "write unsigned requests to this file as JSON; needs no key and\n"                            \
      "records nothing",                                                                            \
      false}
+
+/* The file of that option, or NULL. */
+const char *unsigned_path(const struct given *g);
 
 /* All zero: none yet. */
 struct unsigned_requests {

@@ -54,7 +54,7 @@ err found_files_add_gateway(struct found_files *files, const char *option, struc
     const int i = institution_index(files, name);
     if (i < 0) {
         return err_fail(reterr, ERR_INVALID,
-                        "--gateway: '%.*s' is not a founder; `concordat found show` lists them",
+                        "--gateway: '%.*s' is not a founder; `concordat founding show` lists them",
                         (int)name.size, name.data);
     }
     if (!url_origin(url, origin, sizeof origin) || !utf8_valid(bytes_text(url))) {

@@ -110,7 +110,7 @@ err found_genesis_complete(const struct founder *own, struct text_list signature
 {
     err e = genesis_file_read(founder_path(own, a, "node/genesis.bin"), ret, reterr);
     if (err_is(e, ERR_NOT_FOUND)) {
-        return err_fail(reterr, ERR_NOT_FOUND, "sign first: concordat found sign genesis.bin");
+        return err_fail(reterr, ERR_NOT_FOUND, "sign first: concordat founding sign genesis.bin");
     }
     TRY(e);
     return genesis_signatures_merge(ret, signatures.items, signatures.count,

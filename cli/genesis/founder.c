@@ -37,14 +37,15 @@ err founder_read(const char *dir, struct founder *ret, struct errtext *reterr)
     if (!failed(e)) {
         buf_put_u8(&facts, 0);
         int got = sscanf((char *)facts.data, "%64[^\n]\n%128[^\n]", ret->institution, ret->origin);
-        e = got == 2 ? e : err_fail(reterr, ERR_INVALID, "%s: not made by `found keys`", path);
+        e = got == 2 ? e : err_fail(reterr, ERR_INVALID, "%s: not made by `founding keygen`", path);
     }
     buf_done(&facts);
     return err_is(e, ERR_NOT_FOUND)
-               ? err_fail(reterr, ERR_NOT_FOUND,
-                          "%s has no keys: `concordat found keys` makes them; name another folder "
-                          "with --dir",
-                          dir)
+               ? err_fail(
+                     reterr, ERR_NOT_FOUND,
+                     "%s has no keys: `concordat founding keygen` makes them; name another folder "
+                     "with --dir",
+                     dir)
                : e;
 }
 
@@ -181,15 +182,16 @@ static err load(const char *path, json_t **ret, struct errtext *reterr)
     json_t *root = json_load_file(path, JSON_REJECT_DUPLICATES, &where);
     const json_t *institutions = json_object_get(root, "institutions");
     if (root == NULL) {
-        return err_fail(reterr, ERR_INVALID,
-                        "%s:%d:%d: %s (NAME-founder.json of `concordat found keys` is expected)",
-                        path, where.line, where.column, where.text);
+        return err_fail(
+            reterr, ERR_INVALID,
+            "%s:%d:%d: %s (NAME-founder.json of `concordat founding keygen` is expected)", path,
+            where.line, where.column, where.text);
     }
     if (json_array_size(institutions) != 1 ||
         json_array_size(json_object_get(root, "nodes")) == 0 || *text_at(root, "origin") == '\0') {
         json_decref(root);
         return err_fail(reterr, ERR_INVALID,
-                        "%s: this is not the file that `concordat found keys` makes "
+                        "%s: this is not the file that `concordat founding keygen` makes "
                         "(NAME-founder.json)",
                         path);
     }
@@ -288,7 +290,7 @@ static err merge(json_t *description, json_t *part, struct errtext *reterr)
     } else if (strcmp(text_at(description, "origin"), origin) != 0) {
         return err_fail(reterr, ERR_CONFLICT,
                         "it is for the ledger '%s', the others are for '%s': all need the same "
-                        "--origin in `concordat found keys`",
+                        "--origin in `concordat founding keygen`",
                         origin, text_at(description, "origin"));
     }
     TRY(check_new(description, part, "institutions", reterr));

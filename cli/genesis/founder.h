@@ -1,6 +1,6 @@
 /* The one public file of an institution that founds a ledger: a description (genesis_spec.h) of
- * itself alone, with certificates and keys in it instead of paths. `found keys` writes it, `found
- * join` puts several together. */
+ * itself alone, with certificates and keys in it instead of paths. `founding keygen` writes it,
+ * `founding join` puts several together. */
 #ifndef CLI_GENESIS_FOUNDER_H
 #define CLI_GENESIS_FOUNDER_H
 

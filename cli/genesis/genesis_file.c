@@ -155,7 +155,7 @@ static err check_levels(const struct genesis_file *f, struct errtext *reterr)
             const struct bytes heading = proposal_heading(g->contracts[i]);
             return err_fail(reterr, ERR_INVALID,
                             "%.*s needs level %u, and the ledger would begin at level %u: found it "
-                            "with --level %u; `concordat rules check FILE --level %u` shows why",
+                            "with --level %u; `concordat contract check FILE --level %u` shows why",
                             (int)heading.size, (const char *)heading.data, needed, env.level,
                             needed, env.level);
         }

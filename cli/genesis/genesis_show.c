@@ -286,7 +286,7 @@ static void print_contracts(const struct genesis_file *f)
         }
     }
     if (f->genesis->contract_count > 0) {
-        printf("  read a text: concordat found show GENESIS --contract NAME\n");
+        printf("  read a text: concordat founding show GENESIS --contract NAME\n");
     }
 }
 

@@ -48,8 +48,8 @@ static err refuse(const struct genesis_signing *s, struct bytes line, struct err
                     "%s signed ledger %.12s... before, with the same origin and the same keys of "
                     "nodes. If a node "
                     "of it ever ran, its signed heads contradict this ledger's: make new keys "
-                    "(`concordat found "
-                    "keys`, or `keygen node --force` for each node), or take another origin. If "
+                    "(`concordat founding "
+                    "keygen`, or `node keygen --force` for each node), or take another origin. If "
                     "none ever did, add "
                     "--never-ran",
                     s->key, (const char *)line.data);

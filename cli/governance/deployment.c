@@ -109,7 +109,7 @@ static err put_policy(struct session *s, const struct rules_program *program, co
     const err e = check_imports(s, policy, path, named);
     if (!failed(e) && !status->strict_reads) {
         policy_file_warn_sensitive(policy, status->closed_books,
-                                   "run `concordat propose action setting_change --arg "
+                                   "run `concordat proposal new action setting_change --arg "
                                    "name=strict_reads --arg value=true`");
     }
     rules_args_put_text(args, "policy", text);
@@ -188,7 +188,7 @@ err deployment_of_contract(struct session *s, const char **ret_action, struct bu
     }
     if (policy_file_named(s->given->arguments[0])) {
         return err_fail(&s->why, ERR_INVALID,
-                        "%s is a read policy; use `contract policy` or `propose policy`",
+                        "%s is a read policy; use `contract set-policy` or `proposal new policy`",
                         s->given->arguments[0]);
     }
     if (!law_text_tested(s, &file)) {

@@ -142,7 +142,7 @@ err govern_write(const struct given *g, const struct body *body, const struct si
     err e = govern_save(out, body, signers, reterr);
     if (!failed(e)) {
         printf(g->json ? "{\"request\":\"%s\",\"signatures\":%zu}\n"
-                       : "%s: signed by %zu; others add theirs with `concordat sign`, then "
+                       : "%s: signed by %zu; others add theirs with `concordat request sign`, then "
                          "`concordat submit` enters it\n",
                out, signers->count);
     }

@@ -140,7 +140,7 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
     if (!given_has(s->given, "replace-policy") && has_own_policy(p, base)) {
         return err_fail(&s->why, ERR_INVALID,
                         "its read policy is not the template's; give --replace-policy, or use "
-                        "`contract new --replaces` and `propose contract --policy`");
+                        "`contract new --replaces` and `proposal new contract --policy`");
     }
     err e = template_build(&p->from, &step->settings, source->text, &p->in->env, &built, &s->why);
     e = failed(e) ? e : template_check_level(p->in, &built, &s->why);

@@ -114,7 +114,7 @@ static err note_keep(const struct recovery_file *f, const char *key, const struc
     } else if (!failed(e) && !same) {
         e = err_fail(reterr, ERR_CONFLICT,
                      "%s has signed another document for epoch %u; one that is to replace it takes "
-                     "a later epoch: `concordat recover propose --epoch %u`",
+                     "a later epoch: `concordat recovery propose --epoch %u`",
                      key, f->recovery.epoch, f->recovery.epoch + 1);
     }
     buf_done(&note);

@@ -9,7 +9,7 @@ enum { NODES_ARENA = 2 * GRPC_MESSAGE_BYTES_MAX };
 #define SILENCE_NS (UINT64_C(5) * NS_PER_S) /* a node without a sign of life is left */
 #define DISCOVERY_NS (2 * SILENCE_NS)       /* the caller has its answer, and waits */
 
-#define REMEDY_OWN "get a certificate from your institution: `concordat keygen client`"
+#define REMEDY_OWN "get a certificate from your institution: `concordat certificate new`"
 #define REMEDY_NODES                                                                               \
     "the profile's \"ca\" must hold the authorities of the nodes, and its \"origin\" and "         \
     "\"nodes\" must be this ledger's. If the authorities were exchanged long ago, take the file "  \

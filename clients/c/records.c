@@ -103,8 +103,8 @@ struct concordat_record *concordat_verify_receipt(const char *receipt, const cha
     }
     arena_init(&a, PROOF_BYTES_MAX);
     if (failed(verify_trust(bytes_text(policy), true, &trust, &why))) {
-        ERROR_SET(error, CONCORDAT_NOT_PROVED, "give the text of `concordat policy`, byte for byte",
-                  "%s", why.text);
+        ERROR_SET(error, CONCORDAT_NOT_PROVED,
+                  "give the text of `concordat ledger get-policy`, byte for byte", "%s", why.text);
     } else if (failed(verify_receipt(&trust, bytes_text(receipt), &a, &proved, &why))) {
         ERROR_SET(error, CONCORDAT_NOT_PROVED,
                   "do not rely on it, unless it was changed on its way or the policy is older than "

@@ -151,11 +151,10 @@ static struct submit_reply *submit(struct concordat_request *r, struct concordat
 static void fail_rejected(struct concordat_done *done, struct concordat_error **error)
 {
     const struct concordat_outcome *const *o = done->outcomes;
-    const struct error_facts facts = {
-        .kind = CONCORDAT_REJECTED,
-        .remedy =
-            "that is recorded, and `concordat explain` shows why; a retry needs a new request id",
-        .done = done};
+    const struct error_facts facts = {.kind = CONCORDAT_REJECTED,
+                                      .remedy = "that is recorded, and `concordat request explain` "
+                                                "shows why; a retry needs a new request id",
+                                      .done = done};
     /* Clause 0.7 only says that another event of an atomic request was not accepted. */
     while (o[1] != NULL &&
            ((*o)->end == CONCORDAT_END_ACCEPTED || strcmp((*o)->clause, "0.7") == 0)) {

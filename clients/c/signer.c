@@ -64,8 +64,8 @@ static struct sign_key *read_key(const char *path, const char *passphrase,
                                         bytes_text(passphrase == NULL ? "" : passphrase), &key,
                                         &why))) {
         ERROR_SET(error, CONCORDAT_PROFILE_ERROR,
-                  "name a file of `concordat keygen party`, with its passphrase if it has one",
-                  "%s: %s", path, why.text);
+                  "name a file of `concordat key new`, with its passphrase if it has one", "%s: %s",
+                  path, why.text);
     }
     keyfile_wipe(&pem);
     return key;

@@ -114,11 +114,10 @@ enum diagnosis_reply diagnosis_credential(struct diagnosis d, const struct profi
     if (err_is(e, ERR_TIMEOUT) && alert.text[0] == '\0') {
         return DIAGNOSIS_NO_ANSWER;
     }
-    const char *remedy =
-        p->cert == NULL
-            ? "register this key with `concordat key add`"
-            : "if it was revoked or its key is wrong, replace both with `concordat keygen client`; "
-              "after a CA rotation, " DIAGNOSIS_RENEW;
+    const char *remedy = p->cert == NULL ? "register this key with `concordat key add`"
+                                         : "if it was revoked or its key is wrong, replace both "
+                                           "with `concordat certificate new`; "
+                                           "after a CA rotation, " DIAGNOSIS_RENEW;
     diagnosis_add(d, DIAGNOSIS_PROBLEM, remedy, "%s is refused: %s",
                   p->cert != NULL ? p->cert : p->party,
                   alert.text[0] != '\0' ? alert.text : why.text);

@@ -26,7 +26,7 @@ static void ask_status(struct guard *g);
 bool home_guards(const struct home *home, const char *path)
 {
     static const char *const LISTS[] = {METHOD_WATCH, METHOD_ROWS, METHOD_TRIAL_BALANCE,
-                                        METHOD_TIMERS};
+                                        METHOD_TIMERS, METHOD_ACCOUNTS};
     for (size_t i = 0; home->institution[0] != '\0' && i < sizeof LISTS / sizeof *LISTS; i++) {
         if (strcmp(path, LISTS[i]) == 0) {
             return true;

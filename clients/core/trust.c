@@ -20,7 +20,7 @@ static bool accept_node(void *ctx, const struct tls_peer *peer, struct errtext *
         t->stranger = true; /* or the ledger has it since */
         (void)err_fail(reterr, ERR_DENIED,
                        "the authority that issued its certificate has ended: the node needs a new "
-                       "one (`concordat keygen node --renew`)");
+                       "one (`concordat node keygen --renew`)");
         return false;
     }
     if (t->anybody || !peer->expiry_forgiven) {
@@ -29,8 +29,8 @@ static bool accept_node(void *ctx, const struct tls_peer *peer, struct errtext *
     if (t->late == NULL) {
         (void)err_fail(reterr, ERR_DENIED,
                        "it, or the authority that issued it, has expired: enter the next authority "
-                       "if that has (`concordat authority add`), then renew it (`concordat keygen "
-                       "node --renew`)");
+                       "if that has (`concordat ca add`), then renew it (`concordat node "
+                       "keygen --renew`)");
         return false;
     }
     *t->late = true;

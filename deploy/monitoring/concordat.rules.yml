@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}no-quorum: too few voters respond: nothing can be committed, but no data is lost; or: no leader can be elected, because voters with `log-incomplete` do not vote; or: enough voters respond, but too few of them can store new entries"
-          remedy: "bring the unreachable nodes back online; or: start the voters whose logs are intact; if they cannot form a majority, keep every data directory and run `concordat recover plan` on them (disaster recovery); or: start any stopped voter, and act on the other alarms"
+          remedy: "bring the unreachable nodes back online; or: start the voters whose logs are intact; if they cannot form a majority, keep every data directory and run `concordat recovery plan` on them (disaster recovery); or: start any stopped voter, and act on the other alarms"
       - alert: ConcordatNodeUnreachable
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='node-unreachable'}) == 1"
         for: 15s
@@ -72,98 +72,98 @@ groups:
         labels: {severity: info, step: '180'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 180 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat keygen node {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 60"
         for: 0s
         labels: {severity: info, step: '60'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 60 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat keygen node {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 30"
         for: 0s
         labels: {severity: warning, step: '30'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 30 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat keygen node {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 14"
         for: 0s
         labels: {severity: warning, step: '14'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 14 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat keygen node {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 7"
         for: 0s
         labels: {severity: critical, step: '7'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 7 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat keygen node {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 0"
         for: 0s
         labels: {severity: critical, step: '0'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has no time left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat keygen node {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 180"
         for: 0s
         labels: {severity: info, step: '180'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has under 180 days left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
-          remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+          remedy: "`concordat ca keygen --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat ca add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 60"
         for: 0s
         labels: {severity: info, step: '60'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has under 60 days left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
-          remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+          remedy: "`concordat ca keygen --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat ca add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 30"
         for: 0s
         labels: {severity: warning, step: '30'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has under 30 days left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
-          remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+          remedy: "`concordat ca keygen --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat ca add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 14"
         for: 0s
         labels: {severity: warning, step: '14'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has under 14 days left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
-          remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+          remedy: "`concordat ca keygen --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat ca add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 7"
         for: 0s
         labels: {severity: critical, step: '7'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has under 7 days left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
-          remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+          remedy: "`concordat ca keygen --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat ca add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 0"
         for: 0s
         labels: {severity: critical, step: '0'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}authority-expiring: an institution's last registered CA has no time left; after it expires, the institution's clients are refused even with unexpired certificates, but peer links keep working"
-          remedy: "`concordat keygen authority --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat authority add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
+          remedy: "`concordat ca keygen --institution-dir keys/{{ $labels.institution }} --dir keys/{{ $labels.institution }}-next`, then `concordat ca add keys/{{ $labels.institution }}-next/ca.crt --as {{ $labels.institution }}`, and renew the certificates of its nodes and clients with the new CA; at feature level 1, raise the level first (`concordat upgrade raise`)"
       - alert: ConcordatAddressUnreachable
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='address-unreachable'}) == 1"
         for: 0s
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}address-unreachable: the named node does not answer at its peer address in the ledger; it is still reached at a fallback, or at its previous address until the other nodes restart"
-          remedy: "finish moving {{ $labels.node }}, or correct the address before any node restarts: `concordat propose node update {{ $labels.node }} --peer HOST:PORT`"
+          remedy: "finish moving {{ $labels.node }}, or correct the address before any node restarts: `concordat proposal new node update {{ $labels.node }} --peer HOST:PORT`"
       - alert: ConcordatBackupOld
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='backup-old'}) == 1"
         for: 0s
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}backup-old: the `backups` directory holds no verified backup with data of the last three days"
-          remedy: "check `systemctl status concordat-backup`, then run `concordat backup` and `concordat backup verify`"
+          remedy: "check `systemctl status concordat-backup`, then run `concordat backup new` and `concordat backup verify`"
       - alert: ConcordatDiskLow
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-low'}) == 1"
         for: 0s
@@ -331,7 +331,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}timer-refused: a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it until it is retried or abandoned"
-          remedy: "`concordat timers --refused` shows the cause; fix it (for example, fund the account), then run `concordat timers retry CONTRACT POSITION --as OFFICER` or `concordat timers abandon`"
+          remedy: "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer list abandon`"
       - alert: ConcordatPersonQuota
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='person-quota'}) == 1"
         for: 0s
@@ -368,7 +368,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The certificate of {{ $labels.instance }} has expired: its clients refuse it"
-          remedy: "issue a new one with `concordat keygen node --renew` and send SIGHUP"
+          remedy: "issue a new one with `concordat node keygen --renew` and send SIGHUP"
       - alert: ConcordatLeaderChanges
         expr: "increase(concordat_raft_leader_changes_total[15m]) > 5"
         for: 0s

@@ -42,7 +42,7 @@ METRIC_ALERTS = [
     ("ConcordatCertificateExpired", "critical", "0s",
      "concordat_certificate_expiry_time_seconds < time()",
      "The certificate of {{ $labels.instance }} has expired: its clients refuse it",
-     "issue a new one with `concordat keygen node --renew` and send SIGHUP"),
+     "issue a new one with `concordat node keygen --renew` and send SIGHUP"),
     ("ConcordatLeaderChanges", "warning", "0s",
      "increase(concordat_raft_leader_changes_total[15m]) > 5",
      "Leadership changed over five times in 15 minutes, as seen by {{ $labels.instance }}",

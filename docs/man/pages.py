@@ -180,13 +180,14 @@ def help_page(name: str, section: int, version: str, said: Help) -> str:
 
 
 def commands_in(overview: Help) -> list[list[str]]:
-    """The commands of the overview, one list for each of its titles."""
-    groups = []
+    """The commands that `concordat help all` lists, one list for each noun."""
+    groups: dict[str, list[str]] = {}
     for title, lines in overview.sections:
         if title.startswith("options"):
             break
-        groups.append([term for term, _ in entries(lines)])
-    return groups
+        for command, _ in entries(lines):
+            groups.setdefault(command.split()[0], []).append(command)
+    return list(groups.values())
 
 
 def manual_name(command: str) -> str:
@@ -217,7 +218,7 @@ def default_of(key: Key) -> str:
 
 def write_pages(version: str, out: str, programs: dict[str, str]) -> None:
     pages = {}
-    overview = parse_help(say(programs["concordat"], "--help"))
+    overview = parse_help(say(programs["concordat"], "help", "all"))
     pages["concordat.1"] = help_page("concordat", 1, version, overview)
     for group in commands_in(overview):
         for command in group:

@@ -151,7 +151,7 @@ def cli(build: Path) -> list[str]:
     def help_of(name: str) -> pages.Help:
         return pages.parse_help(output(build, *name.split(), "--help"))
 
-    overview = help_of("concordat")
+    overview = pages.parse_help(output(build, "concordat", "help", "all"))
     commands = [command for group in pages.commands_in(overview) for command in group]
     common = pages.entries(dict(overview.sections)["options of all commands"])
     blocks = ["# Command-line reference",
@@ -248,7 +248,7 @@ def limits() -> list[str]:
     blocks = ["# Limits", prose("""
         These limits are compiled in; each is a maximum unless noted. `base/limits.h` gives their
         rationale and the internal limits. A ledger can set lower request limits
-        (`concordat setting list`). See also the configurable
+        (`concordat ledger list-settings`). See also the configurable
         [connection, memory and rate limits](configuration.md), the [HTTP API](http-api.md),
         [gateway jobs](job-api.md#limits), [public checks](credentials.md#public-jobs),
         [energy communities](contracts/community.md#limits),

@@ -2,13 +2,14 @@
 
 #include "base/limits.h"
 #include "rules/model/program.h"
+#include "rules/tools/contract_zone.h"
 
 static struct list_argument describe(const struct rules_program *p, struct field f, struct arena *a)
 {
     static const enum list_kind KINDS[] = {
         [TYPE_BOOL] = CELL_BOOL,     [TYPE_INT] = CELL_INT,     [TYPE_STRING] = CELL_STRING,
         [TYPE_DATE] = CELL_DATE,     [TYPE_PARTY] = CELL_PARTY, [TYPE_AMOUNT] = CELL_AMOUNT,
-        [TYPE_RECORD] = CELL_RECORD, [TYPE_LIST] = CELL_LIST};
+        [TYPE_RECORD] = CELL_RECORD, [TYPE_LIST] = CELL_LIST,   [TYPE_TIMESTAMP] = CELL_TIME};
     struct list_argument d = {.name = f.name,
                               .optional = f.optional,
                               .kind = KINDS[f.type->kind],
@@ -16,6 +17,10 @@ static struct list_argument describe(const struct rules_program *p, struct field
                               .word_count = f.type->word_count,
                               .list_max = f.type->list_max,
                               .by = f.type->by};
+    if (d.kind == CELL_TIME) {
+        d.has_zone = contract_zone_name(p).size > 0;
+        d.zone = contract_zone(p);
+    }
     if (d.kind == CELL_AMOUNT) {
         struct buf unit;
         buf_init_in(&unit, a, RULES_TEXT_MAX);

@@ -2,6 +2,7 @@
 #ifndef FORMATS_LIST_SCHEMA_H
 #define FORMATS_LIST_SCHEMA_H
 
+#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 enum list_kind {
@@ -10,6 +11,7 @@ enum list_kind {
     CELL_INT,
     CELL_STRING,
     CELL_DATE,
+    CELL_TIME,
     CELL_PARTY,
     CELL_AMOUNT,
     CELL_RECORD,
@@ -20,7 +22,9 @@ struct list_argument {
     struct bytes name;
     bool optional;
     enum list_kind kind;
-    struct bytes unit;         /* of an amount */
+    struct bytes unit;      /* of an amount */
+    struct civil_zone zone; /* of a timestamp: the contract's */
+    bool has_zone;
     const struct bytes *words; /* all values of a string, if they are fixed */
     uint32_t word_count;
     /* Of a list: the fields of its records, or else one plain item with the list's name. */

@@ -269,18 +269,62 @@ static json_t *number_value(const struct list *l, const struct row *row, const s
                : text_value(cell->text);
 }
 
-static json_t *date_value(const struct list *l, const struct row *row, const struct cell *cell,
-                          enum meter_dates order)
+static bool check_order(const struct list *l, const struct row *row, const struct cell *cell,
+                        enum meter_dates order)
 {
-    char day[CIVIL_DATE_TEXT_MAX];
     if (order == METER_DATES_ASK && moment_doubtful(cell->text)) {
         find_fault(l->findings, LIST_AT(l, row), cell->text,
                    "the order of day and month is unclear; write YYYY-MM-DD, or give --dates dmy "
                    "or mdy");
         findings_suggest(l->findings, "dates", NULL);
+        return false;
+    }
+    return true;
+}
+
+static json_t *date_value(const struct list *l, const struct row *row, const struct cell *cell,
+                          enum meter_dates order)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    if (!check_order(l, row, cell, order)) {
         return NULL;
     }
     return list_date(l, cell, order, day) ? json_string(day) : text_value(cell->text);
+}
+
+/* A time with an offset stays as it is written, fractions included. */
+static json_t *time_value(const struct list *l, const struct row *row, const struct cell *cell,
+                          const struct list_argument *type, enum meter_dates order)
+{
+    struct moment m;
+    int64_t utc_s = 0;
+    char day[CIVIL_DATE_TEXT_MAX];
+    if (!check_order(l, row, cell, order)) {
+        return NULL;
+    }
+    if (!moment_parse(cell, order, l->date1904, &m) || !m.date || (!m.time && !m.whole) || m.span ||
+        m.absolute) {
+        return text_value(cell->text);
+    }
+    const enum zone_times times = zone_instant(type->zone, m.s, &utc_s);
+    if (!type->has_zone) {
+        find_fault(
+            l->findings, LIST_AT(l, row), cell->text,
+            "the contract names no time zone; write the offset, as in 2026-10-25T02:30:00+02:00");
+        return NULL;
+    }
+    if (times != ZONE_ONCE) {
+        find_fault(l->findings, LIST_AT(l, row), cell->text,
+                   "the clocks skip or repeat this time; write the offset, as in "
+                   "2026-10-25T02:30:00+02:00");
+        return NULL;
+    }
+    const int64_t number = (utc_s / SECONDS_PER_DAY) - (utc_s % SECONDS_PER_DAY < 0);
+    const int second = (int)(utc_s - (number * SECONDS_PER_DAY));
+    return civil_day_valid(number) && civil_day_print((int32_t)number, day) > 0
+               ? json_sprintf("%sT%02d:%02d:%02dZ", day, second / 3600, second / 60 % 60,
+                              second % 60)
+               : text_value(cell->text);
 }
 
 /* One of a fixed set of words, in any letter case; directions also in other languages. */
@@ -344,6 +388,9 @@ json_t *list_value(const struct list *l, const struct row *row, const struct cel
     }
     if (kind == CELL_DATE) {
         return date_value(l, row, cell, n->dates);
+    }
+    if (kind == CELL_TIME) {
+        return time_value(l, row, cell, type, n->dates);
     }
     if (kind == CELL_BOOL) {
         return bool_value(text);

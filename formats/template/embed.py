@@ -24,11 +24,13 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
         f' {initializer(folder / (path.stem + ".conditions"))},\n'
         f' {initializer(path.with_suffix(".exact"))}, true}},\n' for path in sources)
     output.write_text(
-        '#include "formats/template/template.h"\n'
+        '#include "formats/template/fragment.h"\n#include "formats/template/template.h"\n'
+        f"const struct bytes BANK_FRAGMENT = {initializer(folder / 'bank.fragment')};\n"
         f"const struct template_source TEMPLATES[] = {{\n{rows}}};\n"
         f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
         encoding="ascii")
-    inputs = [folder, folder / "released", *sources, *sorted(folder.rglob("*.access")),
+    inputs = [folder, folder / "released", folder / "bank.fragment", *sources,
+              *sorted(folder.rglob("*.access")),
               *sorted(folder.glob("*.conditions")), *sorted(folder.rglob("*.exact"))]
     names = " ".join(str(path).replace(" ", "\\ ") for path in inputs)
     depfile.write_text(f"{output}: {names}\n", encoding="utf-8")

@@ -31,10 +31,11 @@ void template_warnings(const struct contract_template *t, const struct template_
     }
     for (const char *line = built->compiled.missing_measures; *line != '\0';) {
         const size_t size = strcspn(line, "\n");
-        buf_printf(out,
-                   "the ledger needs a new measure: concordat propose action measure_add --arg "
-                   "'line=%.*s'\n",
-                   (int)size, line);
+        buf_printf(
+            out,
+            "the ledger needs a new measure: concordat proposal new action measure_add --arg "
+            "'line=%.*s'\n",
+            (int)size, line);
         line += size + 1;
     }
     for (const struct violation *v = built->violations; v != NULL; v = v->next) {

@@ -244,7 +244,8 @@ static err add_missing_measures(struct contract_template *t, const struct source
         }
         const char *line = arena_printf(t->arena, "measure %.*s to %.*s", BYTES_ARG(at[1].text),
                                         BYTES_ARG(at[3].text));
-        TRY(rules_registry_extend(env->registry, bytes_text(line), &extended, reterr));
+        TRY(rules_registry_extend(env->registry, bytes_text(line), RULES_LEVEL_LAST, &extended,
+                                  reterr));
         rules_registry_free(t->registry);
         env->registry = t->registry = extended;
         t->missing_measures = arena_printf(t->arena, "%s%s\n", t->missing_measures, line);

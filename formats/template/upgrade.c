@@ -159,7 +159,7 @@ static err read_origin(const struct planner *p, const struct deployed_version *v
     if (!template_header_read(source.text, t->arena, &header) || header.edited) {
         return err_fail(p->why, ERR_INVALID,
                         "version %lld was written or edited by hand, and rendering would discard "
-                        "that; upgrade it with `propose contract`",
+                        "that; upgrade it with `proposal new contract`",
                         (long long)v->number);
     }
     if (strcmp(header.name, t->source.name) == 0 && header.version > t->program->facts.version) {

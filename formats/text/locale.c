@@ -167,3 +167,14 @@ const char *locale_month(const struct locale *locale, int32_t day)
     require(blank != NULL);
     return blank + 1;
 }
+
+const char *locale_unit(const char *unit)
+{
+    static const char *const SYMBOLS[][2] = {{"m2", "m²"}, {"m3", "m³"}, {"pct", "%"}};
+    for (size_t i = 0; i < sizeof SYMBOLS / sizeof *SYMBOLS; i++) {
+        if (strcmp(unit, SYMBOLS[i][0]) == 0) {
+            return SYMBOLS[i][1];
+        }
+    }
+    return unit;
+}

@@ -45,6 +45,9 @@ const char *locale_number(const struct locale *locale, int128 count, unsigned de
 /* Adds the euro sign to a formatted number. */
 const char *locale_euros(const struct locale *locale, const char *number);
 
+/* "m³" for a contract's "m3". */
+const char *locale_unit(const char *unit);
+
 /* With their units; a dash for FIGURE_UNKNOWN. */
 const char *locale_money(const struct locale *locale, int64_t cents);
 const char *locale_rate(const struct locale *locale, int64_t rate);

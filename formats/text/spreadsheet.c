@@ -4,8 +4,10 @@
 
 const char *sheet_heading(const struct locale *locale, const struct sheet_column *column)
 {
-    static const char *const UNITS[SHEET_TYPES] = {
-        [SHEET_EUR] = "EUR", [SHEET_KWH] = "kWh", [SHEET_PRICE] = "EUR/kWh"};
+    static const char *const UNITS[SHEET_TYPES] = {[SHEET_EUR] = "EUR",
+                                                   [SHEET_KWH] = "kWh",
+                                                   [SHEET_PRICE] = "EUR/kWh",
+                                                   [SHEET_UNIT_PRICE] = "EUR"};
     const char *word = locale_word(locale, column->heading);
     const char *unit = UNITS[column->type];
     return unit == NULL ? word : arena_printf(locale->arena, "%s (%s)", word, unit);
@@ -13,10 +15,10 @@ const char *sheet_heading(const struct locale *locale, const struct sheet_column
 
 unsigned sheet_decimals(enum sheet_type type)
 {
-    static const unsigned DECIMALS[SHEET_TYPES] = {[SHEET_EUR] = EUR_DECIMALS,
-                                                   [SHEET_KWH] = KWH_DECIMALS,
-                                                   [SHEET_PRICE] = PRICE_DECIMALS,
-                                                   [SHEET_RATE] = RATE_DECIMALS + 2};
+    static const unsigned DECIMALS[SHEET_TYPES] = {
+        [SHEET_EUR] = EUR_DECIMALS,          [SHEET_KWH] = KWH_DECIMALS,
+        [SHEET_PRICE] = PRICE_DECIMALS,      [SHEET_QUANTITY] = KWH_DECIMALS,
+        [SHEET_UNIT_PRICE] = PRICE_DECIMALS, [SHEET_RATE] = RATE_DECIMALS + 2};
     return DECIMALS[type];
 }
 

@@ -11,6 +11,8 @@ enum sheet_type {
     SHEET_EUR,
     SHEET_KWH,
     SHEET_PRICE,
+    SHEET_QUANTITY,   /* like SHEET_KWH, in a unit that another column names */
+    SHEET_UNIT_PRICE, /* like SHEET_PRICE */
     SHEET_RATE
 };
 enum { SHEET_TYPES = SHEET_RATE + 1 };

@@ -35,11 +35,11 @@ static const char STYLES[] =
         "<fill><patternFill patternType=\"gray125\"/></fill></fills>"
         "<borders count=\"1\"><border><left/><right/><top/><bottom/><diagonal/></border></borders>"
         "<cellStyleXfs count=\"1\"><xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\"/>"
-        "</cellStyleXfs><cellXfs count=\"8\">";
+        "</cellStyleXfs><cellXfs count=\"10\">";
 static const int FORMATS[SHEET_TYPES + 1] = {
-    [SHEET_COUNT] = 1, [SHEET_DATE] = 14,   [SHEET_EUR] = 4,
-    [SHEET_KWH] = 164, [SHEET_PRICE] = 165, [SHEET_RATE] = 166};
-static_assert(SHEET_TYPES + 1 == 8, "the count of cellXfs");
+    [SHEET_COUNT] = 1,   [SHEET_DATE] = 14,  [SHEET_EUR] = 4,        [SHEET_KWH] = 164,
+    [SHEET_PRICE] = 165, [SHEET_RATE] = 166, [SHEET_QUANTITY] = 164, [SHEET_UNIT_PRICE] = 165};
+static_assert(SHEET_TYPES + 1 == 10, "the count of cellXfs");
 
 static void put_styles(struct buf *out)
 {

@@ -8,6 +8,7 @@
 
 #include "base/hex.h"
 #include "gateway/http/limits.h"
+#include "gateway/jobs/presentations.h"
 #include "gateway/json/json_scan.h"
 
 enum { VALUE_BYTES_MAX = 1000, FILE_NAME_BYTES_MAX = 200, FIXED_WORDS_MAX = 64 };
@@ -109,6 +110,7 @@ static const char *expected(enum job_kind kind, struct bytes text)
                    : "rename the file: at most 200 bytes, no slash, no dot or hyphen at first";
     case JOB_PARTY:
     case JOB_LISTS:
+    case JOB_LABELS:
         break;
     }
     return "the session identifies the caller";
@@ -136,7 +138,8 @@ static err find_input(struct reading *r, struct bytes name, bool file, const str
     char known[400] = "it has none";
     size_t size = 0;
     for (const struct job_input *in = r->order->job->inputs; in->name != NULL; in++) {
-        if (in->kind == JOB_PARTY || in->kind == JOB_LISTS || (in->kind == JOB_FILE) != file) {
+        if (in->kind == JOB_PARTY || in->kind == JOB_LISTS || in->kind == JOB_LABELS ||
+            (in->kind == JOB_FILE) != file) {
             continue;
         }
         if (bytes_equal(name, bytes_text(in->name))) {
@@ -378,6 +381,23 @@ static err attach_lists(struct reading *r)
     return err_ok();
 }
 
+/* An upload's name has no leading dot. A command that lacks a label says so, and most need none:
+ * so a broken file stops no job here. */
+static err attach_labels(struct reading *r, const struct job_input *in)
+{
+    static const char NAME[] = ".presentations.json";
+    struct errtext ignored;
+    struct buf joined;
+    buf_init(&joined, DESK_BODY_BYTES_MAX);
+    err e = err_ok();
+    if (!failed(presentations_join(NULL, r->order->presentations, &joined, &ignored))) {
+        e = job_arguments_write_file(r->order->folder, NAME, buf_bytes(&joined), r->reterr);
+        e = failed(e) ? e : add_value(r, in, NAME);
+    }
+    buf_done(&joined);
+    return e;
+}
+
 static err take_all(struct reading *r)
 {
     const struct job_arguments *o = r->order;
@@ -389,6 +409,8 @@ static err take_all(struct reading *r)
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
         if (in->kind == JOB_PARTY && o->party != NULL) {
             TRY(add_value(r, in, o->party));
+        } else if (in->kind == JOB_LABELS && o->presentations != NULL) {
+            TRY(attach_labels(r, in));
         } else if ((in->flags & JOB_NEEDED) != 0 && !r->seen[in - o->job->inputs]) {
             return err_fail(r->reterr, ERR_INVALID, "%s needs %s '%s'", o->job->name,
                             in->kind == JOB_FILE    ? "a file of the role"

@@ -14,6 +14,7 @@ struct job_arguments {
     const char *program;
     const char *party;               /* of the session; NULL: a token asks */
     const char *officer;             /* who signs a registrar's job */
+    const char *presentations;       /* their directory, or NULL */
     int folder;                      /* open: where the files go, under their own names */
     struct directory_use *directory; /* gets the folders to attach; may be NULL */
 };

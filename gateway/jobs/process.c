@@ -273,7 +273,7 @@ static err read_rights(void *ctx, const char *contract, struct directory_rights 
     json_t *reply = json_load_file(inside(p, "output"), 0, NULL);
     if (reply == NULL) {
         return err_fail(reterr, ERR_IO,
-                        "`directory owner` printed no JSON; see `desk` in the settings");
+                        "`directory list-owners` printed no JSON; see `desk` in the settings");
     }
     const json_t *owners = json_object_get(reply, "owners");
     ret->manages = json_is_true(json_object_get(reply, "manages"));

@@ -1,5 +1,6 @@
 #include "gateway/jobs/table.h"
 
+/* The earlier names of commands print nothing when they fail, which responses rely on. */
 /* clang-format off */
 static const struct job JOBS[] = {
     {"key-add", JOB_REGISTRAR, "key add --json", {
@@ -58,6 +59,15 @@ static const struct job JOBS[] = {
         {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
         {"draft", JOB_FLAG, 0},
+        {"presentation", JOB_LABELS, 0},
+    }},
+    {"invoice", JOB_ANYBODY, "bill --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"number", JOB_TEXT, JOB_NEEDED},
+        {"member", JOB_PARTY, JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
+        {"lang", JOB_WORD, JOB_NEEDED},
+        {"presentation", JOB_LABELS, 0},
     }},
     {"party-export", JOB_ANYBODY, "party export --json --no-access-log --out out/export.jsonl", {
         {"directory", JOB_LISTS, 0},
@@ -120,6 +130,7 @@ static const struct job JOBS[] = {
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},
         {"reissue", JOB_FLAG, 0},
+        {"presentation", JOB_LABELS, 0},
     }},
     {"invoices", JOB_MANAGERS, "bill --json --pdf out/all.pdf --xlsx out/invoices.xlsx "
                                "--csv out/lines.csv --journal out/journal.csv "
@@ -132,6 +143,7 @@ static const struct job JOBS[] = {
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},
         {"reissue", JOB_FLAG, 0},
+        {"presentation", JOB_LABELS, 0},
     }},
     {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out "
                                    "--unsigned out/requests.jsonl", {
@@ -141,6 +153,7 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, 0},
         {"issued-since", JOB_WORD, 0},
         {"member", JOB_WORD, JOB_MANY},
+        {"presentation", JOB_LABELS, 0},
     }},
     {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf "
                               "--unsigned out/requests.jsonl", {
@@ -153,6 +166,16 @@ static const struct job JOBS[] = {
         {"date", JOB_WORD, 0},
         {"reissue", JOB_FLAG, 0},
         {"overdue", JOB_FLAG, 0},
+        {"presentation", JOB_LABELS, 0},
+    }},
+    {"letter", JOB_ANYBODY, "letters --json --out out", {
+        {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
+        {"selection", JOB_TEXT, JOB_ARGUMENT},
+        {"to", JOB_PARTY, JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
+        {"lang", JOB_WORD, JOB_NEEDED},
+        {"presentation", JOB_LABELS, 0},
     }},
     {"statement", JOB_ANYBODY, "letters statement --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},

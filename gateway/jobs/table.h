@@ -23,6 +23,7 @@ enum job_kind {
                   prints no more of the list than the caller's own documents contain */
     JOB_LISTS, /* the contract's folder, or the whole directory if the job takes no contract;
                   no part of the request */
+    JOB_LABELS, /* the gateway's own presentation files, if any; no part of the request */
 };
 
 enum {

@@ -86,7 +86,8 @@ void govern_measure_add(struct deed *d)
 {
     struct rules_registry *registry = NULL;
     struct errtext why = {{0}};
-    err e = measures_try(&d->l->measures, d->args[ARG_LINE], &registry, &why);
+    const uint32_t level = ledger_level(d->l);
+    err e = measures_try(&d->l->measures, d->args[ARG_LINE], level, &registry, &why);
     if (err_is(e, ERR_LIMIT)) {
         deed_reject(d, "26.3",
                     "%.100s, and none ever goes: count in one of them (`concordat setting list`)",
@@ -99,8 +100,8 @@ void govern_measure_add(struct deed *d)
     } else if (failed(e)) {
         deed_reject(d, "26.1",
                     "args.line: %.200s; as 'measure CHF to 0.01': three to eight capital letters, "
-                    "and how finely it is counted",
-                    why.text);
+                    "%sand how finely it is counted",
+                    why.text, level >= LEVEL_4 ? "or m2, m3, km, GJ or kW, " : "");
     } else if (d->trial) {
         rules_registry_free(registry);
     } else {

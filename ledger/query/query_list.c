@@ -361,7 +361,7 @@ static err account_keep(const struct ledger *l, struct bytes key, struct arena *
     err e = err_ok();
     if (c == NULL || failed(rules_account_print(c->program, key, &place, &number))) {
         e = err_fail(reterr, ERR_CORRUPT, "an account belongs to no family of a contract");
-    } else if (!keep(a, contract, &ret->place.contract) ||
+    } else if (!keep(a, contract, &ret->place.contract) || !keep(a, key, &ret->token) ||
                !keep(a, buf_bytes(&place), &ret->place.place)) {
         e = no_room(reterr);
     }
@@ -377,6 +377,38 @@ static err account_keep(const struct ledger *l, struct bytes key, struct arena *
     return e;
 }
 
+static err narrow_to_family(const struct ledger *l, const struct ledger_accounts_query *query,
+                            struct arena *a, struct kv_range *range, struct errtext *reterr)
+{
+    const struct ledger_contract *c =
+        contracts_find(&l->contracts, query->contract, 0, next_height(l));
+    size_t i = 0;
+    if (c == NULL) {
+        return err_fail(reterr, ERR_NOT_FOUND, "contract: there is none of this name");
+    }
+    const size_t count = rules_program_facts(c->program)->family_count;
+    while (i < count && !bytes_equal(rules_program_family(c->program, i)->name, query->family)) {
+        i++;
+    }
+    if (i == count) {
+        return err_fail(reterr, ERR_NOT_FOUND, "family: the contract has no accounts of this name");
+    }
+    /* Keys begin with: contract 00 family 00. */
+    const size_t size = query->contract.size + query->family.size + 2;
+    uint8_t *bounds = arena_new(a, 2, size);
+    for (uint8_t *at = bounds; at <= bounds + size; at += size) {
+        memcpy(at, query->contract.data, query->contract.size);
+        memcpy(at + query->contract.size + 1, query->family.data, query->family.size);
+    }
+    bounds[(2 * size) - 1] = 1;
+    if (query->token.size > 0 && !bytes_has_prefix(query->token, bytes_of(bounds, size))) {
+        return err_fail(reterr, ERR_INVALID, "page_token: it is of another list");
+    }
+    range->lower = query->token.size > 0 ? query->token : bytes_of(bounds, size);
+    range->upper = bytes_of(bounds + size, size);
+    return err_ok();
+}
+
 err ledger_query_accounts(const struct ledger *l, const struct ledger_accounts_query *query,
                           struct arena *a, struct ledger_accounts *ret, struct errtext *reterr)
 {
@@ -388,6 +420,7 @@ err ledger_query_accounts(const struct ledger *l, const struct ledger_accounts_q
         return no_room(reterr);
     }
     struct kv_range range = {.family = FAMILY_ACCOUNTS, .lower = query->token};
+    TRY(query->contract.size == 0 ? err_ok() : narrow_to_family(l, query, a, &range, reterr));
     struct kv_iter *it = kv_iter_open(l->kv, &range);
     struct bytes key;
     struct bytes value;

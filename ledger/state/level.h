@@ -28,7 +28,7 @@
       "requests by one decision; all IANA time zones")                                             \
     X(4, "0.4.0", true,                                                                            \
       "read policies that remove inferred rights; keys with a purpose and an expiry, which their " \
-      "party changes")
+      "party changes; units of area, volume, distance, heat and power; tests of emitted events")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

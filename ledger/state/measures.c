@@ -26,6 +26,11 @@ err measures_found(struct measures *m, const struct genesis *genesis, struct err
     *m = (struct measures){.genesis = genesis};
     err e = rules_registry_parse(buf_bytes(&lines), &m->founding, reterr);
     buf_done(&lines);
+    if (!failed(e) && rules_registry_level(m->founding) > RULES_LEVEL_FIRST &&
+        rules_registry_level(m->founding) > genesis->level) {
+        e = err_fail(reterr, ERR_INVALID, "these units need feature level %u",
+                     rules_registry_level(m->founding));
+    }
     return failed(e) ? err_wrapf(reterr, e, "genesis: measures") : e;
 }
 
@@ -58,8 +63,8 @@ const struct rules_registry *measures_registry(const struct measures *m, uint64_
     return count == 0 ? m->founding : m->added[count - 1].registry;
 }
 
-err measures_try(const struct measures *m, struct bytes line, struct rules_registry **ret,
-                 struct errtext *reterr)
+err measures_try(const struct measures *m, struct bytes line, uint32_t level,
+                 struct rules_registry **ret, struct errtext *reterr)
 {
     require(m != NULL);
     if (m->genesis->measure_count + m->count >= MEASURES_MAX) {
@@ -69,7 +74,7 @@ err measures_try(const struct measures *m, struct bytes line, struct rules_regis
         return err_fail(reterr, ERR_INVALID, "a line of at most %d bytes is expected",
                         MEASURE_BYTES_MAX);
     }
-    return rules_registry_extend(measures_registry(m, UINT64_MAX), line, ret, reterr);
+    return rules_registry_extend(measures_registry(m, UINT64_MAX), line, level, ret, reterr);
 }
 
 /* ---- as stored ---- */
@@ -100,7 +105,7 @@ static err entry_read(struct measures *m, struct bytes key, struct bytes value,
         number != m->count + 1) {
         return err_fail(reterr, ERR_CORRUPT, "a stored measure does not decode");
     }
-    if (failed(measures_try(m, line, &registry, reterr))) {
+    if (failed(measures_try(m, line, RULES_LEVEL_LAST, &registry, reterr))) {
         return err_wrapf(reterr, (err){ERR_CORRUPT}, "stored measure %u", number);
     }
     add(m, line, height, registry);

@@ -61,8 +61,8 @@ const struct rules_registry *measures_registry(const struct measures *m, uint64_
 
 /* The registry with one more line; the caller's. INVALID: the line; EXISTS: it, or one that is too
  * much like it, is there; LIMIT. */
-err measures_try(const struct measures *m, struct bytes line, struct rules_registry **ret,
-                 struct errtext *reterr) ERR_MUST_USE;
+err measures_try(const struct measures *m, struct bytes line, uint32_t level,
+                 struct rules_registry **ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Adds a line that was tried, and takes the registry over. Into the batch. */
 void measure_put(struct ledger *l, struct bytes line, struct rules_registry *registry);

@@ -458,7 +458,8 @@ static struct rules_policy *compile_policy(struct compile *c, const struct rules
     }
     text = arena_copy(c->arena, text);
     copy_tables(c);
-    program->env.level = RULES_LEVEL_LAST; /* also for a contract deployed at an earlier level */
+    /* Whatever the contract's level is: ledgers at level 3 record a policy's messages. */
+    program->env.level = 3;
 
     struct rules_policy *policy = compile_new(c, 1, sizeof *policy);
     policy->program = program;

@@ -295,7 +295,8 @@ struct step {
     uint32_t token, line;
     struct place place; /* GIVEN */
     struct node *value; /* GIVEN, THEN, WAIT; WHEN: at, or NULL */
-    struct bytes name;  /* WHEN: the event */
+    struct bytes
+        name; /* WHEN: the event; THEN: an emitted one, which `value` has if any may come */
     uint32_t name_token;
     const struct event *event; /* checked */
     struct node **args;

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 
-enum { CURRENCY_MIN = 3, CURRENCY_MAX = 8, POWER_MAX = 1000 };
+enum { CURRENCY_MIN = 3, CURRENCY_MAX = 8, POWER_MAX = 1000, PHYSICAL_UNITS_LEVEL = 4 };
 
 bool dim_equal(const struct dim *a, const struct dim *b)
 {
@@ -288,6 +288,29 @@ static bool is_currency(struct bytes word)
     return true;
 }
 
+/* From level 4, a ledger can also count in these. Each is a base of its own: a joule is no whole
+ * number of watt-hours, and a dimension has only one measure. */
+static bool is_physical(struct bytes word)
+{
+    static const char *const WORDS[] = {"m2", "m3", "km", "GJ", "kW"};
+    for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
+        if (bytes_equal(word, bytes_text(WORDS[i]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t rules_registry_level(const struct rules_registry *r)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        if (is_physical(r->lines[i].name)) {
+            return PHYSICAL_UNITS_LEVEL;
+        }
+    }
+    return RULES_LEVEL_FIRST;
+}
+
 static int compare_names(const void *a, const void *b)
 {
     return strcmp(*(char *const *)a, *(char *const *)b);
@@ -399,7 +422,7 @@ static err walk_lines(struct rules_registry *r, struct bytes text, bool units,
             if (failed(e)) {
                 return err_wrapf(reterr, e, "line %zu", number);
             }
-        } else if (is_currency(l.unit)) {
+        } else if (is_currency(l.unit) || is_physical(l.unit)) {
             add_base(r, l.unit);
         }
     }
@@ -496,7 +519,7 @@ static struct rules_registry *copy_of(const struct rules_registry *from)
     return r;
 }
 
-err rules_registry_extend(const struct rules_registry *from, struct bytes line,
+err rules_registry_extend(const struct rules_registry *from, struct bytes line, uint32_t level,
                           struct rules_registry **ret, struct errtext *reterr)
 {
     require(from != NULL);
@@ -521,7 +544,7 @@ err rules_registry_extend(const struct rules_registry *from, struct bytes line,
                         RULES_REGISTRY_LINES_MAX);
     }
     struct rules_registry *r = copy_of(from);
-    if (is_currency(l.unit)) {
+    if (is_currency(l.unit) || (level >= PHYSICAL_UNITS_LEVEL && is_physical(l.unit))) {
         add_base(r, l.unit);
     }
     err e = add_line(r, &l, reterr);

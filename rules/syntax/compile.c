@@ -9,6 +9,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "rules/syntax/diagnostics.h"
+#include "rules/syntax/remedies.h"
 
 /* The line around an octet, and its number and column. */
 static void locate(struct compile *c, size_t offset, struct rules_diag *d)
@@ -44,6 +45,9 @@ static void locate(struct compile *c, size_t offset, struct rules_diag *d)
 
 static _Noreturn void stop(struct compile *c, size_t offset, enum err_code code)
 {
+    if (compile_knows(c, 4)) {
+        remedy_respell(c);
+    }
     locate(c, offset, c->diag);
     c->code = code;
     longjmp(c->fail, 1);
@@ -58,6 +62,9 @@ void compile_fail(struct compile *c, uint32_t token, const char *fmt, ...)
     va_end(args);
     if (!c->bare && compile_knows(c, 2)) {
         token = reword_message(c, token);
+    }
+    if (!c->bare && compile_knows(c, 4)) {
+        remedy_at_token(c, token);
     }
     stop(c, c->tokens[token].offset, ERR_INVALID);
 }

@@ -388,6 +388,28 @@ struct step *parse_step(struct parser *x)
     return s;
 }
 
+/* `then emitted NAME { … }` or `then not emitted NAME`; NULL if another step follows. */
+static struct step *parse_emitted(struct parser *x)
+{
+    const struct token *t = parse_peek(x);
+    if (!compile_knows(x->c, 4) || !token_is(t, "then")) {
+        return NULL;
+    }
+    const bool negated = token_is(t + 1, "not");
+    const struct token *word = t + 1 + negated;
+    if (!token_is(word, "emitted") || word[1].kind != TOKEN_NAME || word[1].line != word->line ||
+        token_is(word + 1, "in")) {
+        return NULL;
+    }
+    struct step *s = compile_new(x->c, 1, sizeof *s);
+    *s = (struct step){.kind = STEP_THEN, .token = x->at, .line = t->line};
+    x->at += (uint32_t)(word + 1 - t);
+    s->name_token = x->at;
+    s->name = parse_any_name(x, "the name of an emitted event");
+    s->value = negated ? NULL : parse_record_literal(x);
+    return s;
+}
+
 /* Behind 'test'. */
 struct test *parse_test(struct parser *x)
 {
@@ -406,7 +428,8 @@ struct test *parse_test(struct parser *x)
         if (parse_peek(x)->kind == TOKEN_END) {
             compile_fail(x->c, x->at, "the text ends inside a test; '}' is missing");
         }
-        compile_push(x->c, &steps, parse_step(x));
+        struct step *emitted = parse_emitted(x);
+        compile_push(x->c, &steps, emitted != NULL ? emitted : parse_step(x));
     }
     x->test = NULL;
     t->steps = (struct step **)steps.at;

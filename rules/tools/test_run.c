@@ -13,6 +13,7 @@
 #include "rules/tools/memory.h"
 
 enum { STEPS_OF_A_STEP = 1000 }; /* a machine of its own: some 10 us */
+enum { EMITTED_BYTES_MAX = 16 << 20, EMITTED_BYTES_A_STEP = 16 };
 
 struct testing {
     const struct rules_program *p;
@@ -23,6 +24,7 @@ struct testing {
     struct memory state;
     struct rules_time now;
     uint64_t results;
+    struct buf emitted; /* by the last `when` or `wait`: a line "NAME RECORD" each */
     int64_t *steps; /* left */
     struct rules_test_result *result;
 };
@@ -126,6 +128,38 @@ static bool holds(struct testing *t, struct machine *m, const struct step *s)
     return false;
 }
 
+static void note_emits(struct testing *t, const struct rules_out *out)
+{
+    for (const struct rules_emit *e = out->emits; e < out->emits + out->emit_count; e++) {
+        buf_printf(&t->emitted, "\n%.*s ", BYTES_ARG(e->name));
+        buf_put_bytes(&t->emitted, e->json);
+    }
+}
+
+/* A record is a JSON object on one line, so no record begins with another. */
+static bool was_emitted(struct testing *t, struct machine *m, const struct step *s)
+{
+    struct buf *wanted = &m->effects;
+    buf_clear(wanted);
+    buf_printf(wanted, "\n%.*s ", BYTES_ARG(s->name));
+    if (s->value != NULL) {
+        canon_put_value(wanted, t->p->env.registry, s->value->type, eval(m, s->value));
+    }
+    *t->steps -= (int64_t)t->emitted.size / EMITTED_BYTES_A_STEP;
+    if (t->emitted.overflow) {
+        return fail(t, s, "too many events were emitted to compare them", bytes_text(""));
+    }
+    const bool found = t->emitted.size > 0 &&
+                       memmem(t->emitted.data, t->emitted.size, wanted->data, wanted->size) != NULL;
+    if (found == (s->value != NULL)) {
+        t->result->checks++;
+        return true;
+    }
+    return t->emitted.size == 0
+               ? fail(t, s, "nothing was emitted", bytes_text(""))
+               : fail(t, s, "does not hold; emitted were:", buf_bytes(&t->emitted));
+}
+
 static bool asserted(struct testing *t, struct machine *m, const struct step *s)
 {
     require(t->assertions != NULL);
@@ -173,6 +207,7 @@ static bool judge(struct testing *t, const struct step *s, const struct rules_ou
 {
     if (out->end == RULES_ACCEPTED) {
         memory_apply(&t->state, out, t->results);
+        note_emits(t, out);
     }
     if (s->rejected.size == 0) {
         return out->end == RULES_ACCEPTED || fail_end(t, s, "this was", out);
@@ -232,6 +267,7 @@ static bool fire(struct testing *t, const struct step *s, const struct memory_ti
     bool ok = out.end == RULES_ACCEPTED;
     if (ok) {
         memory_apply(&t->state, &out, t->results);
+        note_emits(t, &out);
     } else {
         (void)fail_end(t, s, "a timer was", &out);
     }
@@ -253,11 +289,17 @@ static bool run_step(struct testing *t, const struct step *s)
     if (!may_go_on(t, s)) {
         return false;
     }
+    if (s->kind == STEP_WHEN || s->kind == STEP_WAIT) {
+        buf_clear(&t->emitted);
+    }
     switch (s->kind) {
     case STEP_GIVEN:
         return with_machine(t, s, give);
     case STEP_THEN:
-        return with_machine(t, s, s->value != NULL ? holds : asserted);
+        return with_machine(t, s,
+                            s->name.size > 0   ? was_emitted
+                            : s->value != NULL ? holds
+                                               : asserted);
     case STEP_WHEN:
         return with_machine(t, s, happen);
     case STEP_WAIT:
@@ -297,9 +339,11 @@ void test_run_with(const struct rules_program *program, size_t index,
         .p = program, .test = test, .assertions = assertions, .steps = steps, .result = ret};
     t.now.seconds = (int64_t)test->first * 86400 + 43200; /* noon UTC */
     memory_init(&t.state);
+    buf_init(&t.emitted, EMITTED_BYTES_MAX);
     for (size_t i = 0; i < test->count && ret->passed; i++) {
         ret->passed = run_step(&t, test->steps[i]);
     }
+    buf_done(&t.emitted);
     memory_done(&t.state);
 }
 
@@ -317,6 +361,7 @@ void test_replay(const struct rules_program *program, size_t index, test_observe
                         .result = &result};
     t.now.seconds = (int64_t)t.test->first * 86400 + 43200; /* noon UTC */
     memory_init(&t.state);
+    buf_init(&t.emitted, EMITTED_BYTES_MAX);
     for (size_t i = 0; i < t.test->count && result.passed; i++) {
         const struct step *s = t.test->steps[i];
         if (s->rejected.size > 0) {
@@ -325,5 +370,6 @@ void test_replay(const struct rules_program *program, size_t index, test_observe
             result.passed = run_step(&t, s);
         }
     }
+    buf_done(&t.emitted);
     memory_done(&t.state);
 }

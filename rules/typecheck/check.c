@@ -293,6 +293,44 @@ static struct node *check_instant(struct checker *k, struct node *n)
     return n;
 }
 
+static bool has_fields(const struct type *record, const struct node *literal)
+{
+    uint32_t shared = 0;
+    for (uint32_t i = 0; i < record->field_count * literal->count; i++) {
+        shared += bytes_equal(record->fields[i / literal->count].name,
+                              literal->names[i % literal->count]);
+    }
+    return shared == literal->count && shared == record->field_count;
+}
+
+/* The record of an `emit` with the step's name, preferably one with the step's fields. */
+static void find_emit(const struct block *b, const struct step *s, const struct type **found)
+{
+    for (size_t i = 0; b != NULL && i < b->count; i++) {
+        const struct stmt *one = b->at[i];
+        if (one->kind == STMT_EMIT && bytes_equal(one->name, s->name) &&
+            (*found == NULL || (s->value != NULL && has_fields(one->value->type, s->value)))) {
+            *found = one->value->type;
+        }
+        find_emit(one->body, s, found);
+        find_emit(one->other, s, found);
+    }
+}
+
+static void check_emitted(struct checker *k, struct step *s)
+{
+    const struct type *record = NULL;
+    for (size_t i = 0; i < k->p->event_count; i++) {
+        find_emit(k->p->events[i]->body, s, &record);
+    }
+    if (record == NULL) {
+        compile_fail(k->c, s->name_token, "no event emits '%.*s'", BYTES_ARG(s->name));
+    }
+    if (s->value != NULL) {
+        s->value = check_record(k, s->value, s->value->name.size > 0 ? NULL : record);
+    }
+}
+
 void check_step(struct checker *k, struct step *s)
 {
     switch (s->kind) {
@@ -300,7 +338,11 @@ void check_step(struct checker *k, struct step *s)
         check_given(k, s);
         return;
     case STEP_THEN:
-        s->value = check_condition(k, s->value);
+        if (s->name.size > 0) {
+            check_emitted(k, s);
+        } else {
+            s->value = check_condition(k, s->value);
+        }
         return;
     case STEP_WAIT:
         s->value = check_instant(k, s->value);

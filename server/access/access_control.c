@@ -124,10 +124,11 @@ static struct refusal of_others(const struct sight *s, const char *what)
                           s->pass.kind == PASS_PERSON ? "concerns that party" : "was granted");
     }
     if (sight_listed(s)) {
-        return refusal_of(REASON_OTHERS_DATA,
-                          "%s no party of this certificate; under strict reads it must name a "
-                          "party of %s (`concordat keygen client --party`)",
-                          what, s->institution);
+        return refusal_of(
+            REASON_OTHERS_DATA,
+            "%s no party of this certificate; under strict reads it must name a "
+            "party of %s (`parties` in settings.yaml, or `concordat certificate new --party`)",
+            what, s->institution);
     }
     return refusal_of(REASON_OTHERS_DATA, "%s no party of %s; read access control is on", what,
                       s->institution);

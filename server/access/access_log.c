@@ -229,7 +229,7 @@ void looks_call(struct grpc_call *call, struct bytes message)
     const struct sight who = sight_of(call);
     struct refusal no =
         refusal_of(REASON_DENIED, "only the person concerned may read the access log: use a "
-                                  "person's profile (`concordat party profile`)");
+                                  "person's profile (`concordat party write-profile`)");
     if (who.pass.kind != PASS_PERSON || sight_ended(&who, &no)) {
         refusal_send(call, &no);
         return;

@@ -116,7 +116,7 @@ static bool is_key(struct bytes spki, const uint8_t hash[SHA256_SIZE])
 
 /* Before the first start, the tables at hand are those that it will use. Later the ledger may have
  * other keys for this node, and only its state knows them. The same holds for a directory from
- * `recover start`, which has a snapshot before its first start. */
+ * `recovery start`, which has a snapshot before its first start. */
 static err check_row(const struct checking *k, const struct cert_facts *facts,
                      struct errtext *reterr)
 {
@@ -165,7 +165,7 @@ static void tell_dates(const struct config *c, const struct cert_facts *facts)
     if (now_s > facts->not_after_s) {
         log_warn(
             "%s ended %lld days ago: the node starts, but its clients refuse it; renew it with "
-            "`concordat keygen node --renew`",
+            "`concordat node keygen --renew`",
             c->certificate, (long long)((now_s - facts->not_after_s) / 86400));
     } else if (now_s < facts->not_before_s) {
         log_warn("%s is not valid yet: the node starts, but its clients refuse it; compare this "

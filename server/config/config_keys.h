@@ -45,7 +45,7 @@
       "addresses to try when a node does not answer at its peer address in the ledger: "           \
       "NODE=HOST:PORT, separated by commas; if left out, none")                                    \
     X(backups, PATH, OPTIONAL, 0, 0, "/var/lib/concordat-backup",                                  \
-      "directory of this node's backups (`concordat backup`). Status, metrics and an alarm "       \
+      "directory of this node's backups (`concordat backup new`). Status, metrics and an alarm "   \
       "report the age of the last verified backup; if left out, backups are not monitored")        \
     X(election_timeout_ms, U32, OPTIONAL, 100, 60000, "",                                          \
       "Raft election timeout; must be the same on all nodes. Failover takes a few heartbeats if "  \

@@ -362,7 +362,7 @@ void attest_second(struct node *n)
     if (t->all.full && !t->warned_full) {
         t->warned_full = true;
         log_warn("%s/" ATTESTATIONS_FILE " is full, so new erasure confirmations are lost with "
-                 "their node; save them with `concordat erase status --out`",
+                 "their node; save them with `concordat erasure status --out`",
                  n->config.data);
     }
 }

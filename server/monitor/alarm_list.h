@@ -30,7 +30,7 @@
     X(NO_ELECTION, "no-quorum", FIGURES,                                                           \
       "no leader can be elected, because voters with `log-incomplete` do not vote",                \
       "start the voters whose logs are intact; if they cannot form a majority, keep every data "   \
-      "directory and run `concordat recover plan` on them (disaster recovery)")                    \
+      "directory and run `concordat recovery plan` on them (disaster recovery)")                   \
     X(NO_ACKNOWLEDGEMENT, "no-quorum", FIGURES,                                                    \
       "enough voters respond, but too few of them can store new entries",                          \
       "start any stopped voter, and act on the other alarms")                                      \
@@ -68,23 +68,23 @@
     X(CERTIFICATE, "certificate-expiring", QUIET,                                                  \
       "the named node's certificate has STEPS left; after it expires, clients refuse the node, "   \
       "but peer links keep working",                                                               \
-      "`concordat keygen node NODE --institution-dir keys/INSTITUTION --dir node --renew`, then "  \
+      "`concordat node keygen NODE --institution-dir keys/INSTITUTION --dir node --renew`, then "  \
       "`systemctl reload concordat-node` (or SIGHUP)")                                             \
     X(AUTHORITY, "authority-expiring", QUIET,                                                      \
       "an institution's last registered CA has STEPS left; after it expires, the institution's "   \
       "clients are refused even with unexpired certificates, but peer links keep working",         \
-      "`concordat keygen authority --institution-dir keys/INSTITUTION --dir "                      \
-      "keys/INSTITUTION-next`, then `concordat authority add keys/INSTITUTION-next/ca.crt --as "   \
+      "`concordat ca keygen --institution-dir keys/INSTITUTION --dir "                             \
+      "keys/INSTITUTION-next`, then `concordat ca add keys/INSTITUTION-next/ca.crt --as "          \
       "INSTITUTION`, and renew the certificates of its nodes and clients with the new CA; at "     \
       "feature level 1, raise the level first (`concordat upgrade raise`)")                        \
     X(ADDRESS, "address-unreachable", MEMBER,                                                      \
       "the named node does not answer at its peer address in the ledger; it is still reached at "  \
       "a fallback, or at its previous address until the other nodes restart",                      \
-      "finish moving NODE, or correct the address before any node restarts: `concordat propose "   \
-      "node update NODE --peer HOST:PORT`")                                                        \
+      "finish moving NODE, or correct the address before any node restarts: `concordat proposal "  \
+      "new node update NODE --peer HOST:PORT`")                                                    \
     X(BACKUP, "backup-old", CAUSE,                                                                 \
       "the `backups` directory holds no verified backup with data of the last three days",         \
-      "check `systemctl status concordat-backup`, then run `concordat backup` and `concordat "     \
+      "check `systemctl status concordat-backup`, then run `concordat backup new` and `concordat " \
       "backup verify`")                                                                            \
     X(DISK_LOW, "disk-low", FIGURES, "a node has less free disk space than its `disk_low_mib`",    \
       "free or add disk space for its data directory")                                             \
@@ -184,8 +184,8 @@
     X(TIMER_REFUSED, "timer-refused", FIGURES,                                                     \
       "a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it " \
       "until it is retried or abandoned",                                                          \
-      "`concordat timers --refused` shows the cause; fix it (for example, fund the account), "     \
-      "then run `concordat timers retry CONTRACT POSITION --as OFFICER` or `concordat timers "     \
+      "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), " \
+      "then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer list "  \
       "abandon`")                                                                                  \
     X(PERSON_QUOTA, "person-quota", QUIET,                                                         \
       "the named node, as leader, refuses a party that has reached its daily quota",               \

@@ -74,7 +74,7 @@ static void log_alarm(struct node *n, const struct raised *r)
 {
     struct arena a;
     arena_init(&a, 1 << 16);
-    log_error("alarm: %s; mend it: %s", r->text,
+    log_error("alarm: %s; remedy: %s", r->text,
               alarm_remedy(r->code, members_find(n, r->node), &a));
     arena_done(&a);
 }

@@ -385,6 +385,7 @@ static const struct query_kind *find_kind(const char *path)
     kind = kind == NULL ? kind_in(&ROWS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&ROWS_BATCH_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&BALANCES_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&ACCOUNTS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&TRIAL_BALANCE_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(ARCHIVE_KINDS, ARCHIVE_KIND_COUNT, path) : kind;

@@ -96,8 +96,8 @@ extern const struct query_kind BALANCES_KIND, ROWS_KIND, ROWS_BATCH_KIND, STATEM
 /* Those of proposals.c and backtest.c. */
 extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
 
-/* That of trial_balance.c. */
-extern const struct query_kind TRIAL_BALANCE_KIND;
+/* Those of accounts.c and trial_balance.c. */
+extern const struct query_kind ACCOUNTS_KIND, TRIAL_BALANCE_KIND;
 
 /* That of charter.c. */
 extern const struct query_kind CHARTER_KIND;

@@ -142,6 +142,8 @@ def table(paid, noted):
         ("Query/Balance", wallet, b"48.13", "xx---"),
         ("Query/Balances", {"accounts": [wallet["account"], by_keys]}, b"48.13", "xx---"),
         ("Query/Balances", {"accounts": [by_keys], "partial": True}, b"EUR", "xx---"),
+        ("Query/Accounts", {"contract": wallet["account"]["contract"], "family": "wallet"},
+         b"48.13", "xx---"),
         ("Query/Statement", wallet, b"48.13", "xx---"),
         ("Query/Statement", {"account": in_json, "newest_first": True, "from_time_ns": 1},
          b"48.13", "xx---"),

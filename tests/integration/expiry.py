@@ -80,9 +80,9 @@ def live(bench, clock):
 
 def mend(bench, alarms):
     """As the alarms say, with the folders of the lab. Clients of ville enter it for energie."""
-    check("`concordat authority add keys/energie-next/ca.crt --as energie`" in
+    check("`concordat ca add keys/energie-next/ca.crt --as energie`" in
           alarms[AUTHORITY]["remedy"], f"what mends it: {alarms[AUTHORITY]['remedy']}")
-    check("`concordat keygen node social --institution-dir keys/social --dir node --renew`" in
+    check("`concordat node keygen social --institution-dir keys/social --dir node --renew`" in
           alarms[CERTIFICATE]["remedy"], f"and: {alarms[CERTIFICATE]['remedy']}")
     made = bench.lab.path("energie", "next")
     bench.run("keygen", "authority", "--institution-dir", bench.lab.path("energie", "short"),

@@ -156,7 +156,7 @@ def blocked_port(desks):
     os.chmod(path, 0o600)
     with open(path, "w", encoding="utf-8") as f:
         f.write(right.replace(f":{port}", f":{energie.ports[2]}"))
-    command = "concordat found check /etc/concordat/node.yaml"
+    command = "concordat founding check /etc/concordat/node.yaml"
     talks = [d.start(d.here(command)) for d in desks.values()]
     talk(talks, until={"ville": f"port {port} is blocked: energie has to open it",
                        "energie": f"port {port} is blocked here"})
@@ -182,14 +182,14 @@ def follow(bench, desks):
             equal({wait_well(desks[name])["level"] for name in who}, {bench.level},
                   "each institution's profile shows the ledger, at the level that tests use")
         else:
-            if "found check" in command:
+            if "founding check" in command:
                 blocked_port(desks)
             must([desks[name].start(desks[name].here(command)) for name in who])
-        if "found keys social" in command:
+        if "founding keygen social" in command:
             mail(desks, r".*-founder\.json", ["ville"])
-        elif "found join" in command:
+        elif "founding join" in command:
             mail(desks, r"genesis\.bin", ["energie", "social"])
-        elif "found sign" in command:
+        elif "founding sign" in command:
             mail(desks, r".*\.sig", list(desks))
 
 

@@ -36,7 +36,7 @@ def check_closed(bench, remedy):
                     ["submit", lab_client.CONTRACT, "pay", "--as", lab_client.PARTY],
                     ["party", "add", "eva", "--key", key, "--as", "ville.officer"]):
         done = bench.run(*command, "--deadline", "5", code=REFUSED)
-        check("`concordat authority add`" in done.stderr and remedy in done.stderr,
+        check("`concordat ca add`" in done.stderr and remedy in done.stderr,
               f"{' '.join(command[:2])}: {done.stderr.strip()}")
 
 
@@ -51,7 +51,7 @@ def one_client(bench, clock):
     size = bench.facts()["size"]
     renew_client(bench, "keys", days=1)
     clock.go(4)
-    check_closed(bench, "`concordat keygen client --renew`")
+    check_closed(bench, "`concordat certificate new --renew`")
     return size
 
 
@@ -62,7 +62,7 @@ def main(bench, args):
     bench.up(3)
     size = one_client(bench, clock)
     clock.go(YEARS * 365)
-    check_closed(bench, "`concordat keygen node --renew`")
+    check_closed(bench, "`concordat node keygen --renew`")
     for name in bench.nodes:
         done = add_authority(bench, name)
         check("warning: a node was trusted" in done.stderr, f"{name}: {done.stderr.strip()}")

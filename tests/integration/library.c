@@ -239,7 +239,7 @@ static void wrong_steps_name_their_remedy(struct concordat_ledger *l)
 
 static void profiles_are_checked(void)
 {
-    static const char *const CERTIFICATES[][2] = {{"foreign.json", "concordat keygen client"},
+    static const char *const CERTIFICATES[][2] = {{"foreign.json", "concordat certificate new"},
                                                   {"expired.json", "expired"},
                                                   {"unfit.json", "\"key\""},
                                                   {"other_ca.json", "\"ca\""},

@@ -43,7 +43,7 @@ def alarms(bench, name):
 def expect_no_quorum(bench, names, victim):
     for name in names:
         shown = wait_for(lambda: alarms(bench, name), f"{name} names the way out", seconds=60,
-                         holds=lambda a: "recover plan" in a.get("no-quorum", {}).get("remedy", "")
+                         holds=lambda a: "recovery plan" in a.get("no-quorum", {}).get("remedy", "")
                          and "log-incomplete" in a)
         equal(shown["log-incomplete"]["node"], victim, f"{name} names the damaged node")
         equal(bench.status(name)[0], 2, "status exits with 2")

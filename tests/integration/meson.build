@@ -52,6 +52,7 @@ foreach name, call : {
   'booted_instances': [files('booted_instances.py'), []],
   'configure': [files('configure.py'), []],
   'busy': [files('busy.py'), []],
+  'own_contract': [files('own_contract.py'), []],
   'pkcs11': [files('pkcs11.py'), []],
   'care': [files('care.py'), []],
   'guide_care': [files('tutorials.py'), ['--section', 'how-to/use', '--page', 'care']],

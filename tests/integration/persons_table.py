@@ -35,6 +35,8 @@ def reads(paid, given, diet):
     yield "Query/Balances", {"accounts": credits[:1]}, "EUR", "-xxx---"
     yield "Query/Balances", {"accounts": credits}, "EUR", "---h---"
     yield "Query/Balances", {"accounts": credits[1:], "partial": True}, "quanta", "-00H0--"
+    for name, letters in (("lea", "-xxx0--"), ("tom", "-00H0--")):
+        yield "Query/Accounts", {"contract": MEALS, "family": "credit"}, f"[{name}]", letters
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no nuts", "-xxx---"
     yield "Query/Rows", {"contract": MEALS, "place": "diet"}, "no milk", "-00H---"
     yield "Query/Rows", {"contract": MEALS, "place": "meeting"}, "keyless", "---h---"

@@ -258,6 +258,7 @@ def cases(tools, request, position, erased):
         "Query/Balance": {"account": account}, "Query/Statement": {"account": account},
         "Query/ProveStatement": {"account": account, "toPosition": position},
         "Query/Balances": {"accounts": [account, {"contract": "none"}], "partial": True},
+        "Query/Accounts": {"contract": CONTRACT, "family": account["place"].partition("[")[0]},
         "Query/Rows": {"contract": CONTRACT, "place": "note"},
         "Query/RowsBatch": {"requests": [{"contract": CONTRACT, "place": "note"}, {}]},
         "Contracts/Schemas": {},

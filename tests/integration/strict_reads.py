@@ -110,6 +110,7 @@ def attempts(d, claimed, request_id):
         ("Query/RowsBatch", {"requests": [{"contract": CARE, "place": "status"}] * 2}),
         ("Query/Rows", {"contract": REGISTERS, "place": f"status[{KID}]", "descending": True}),
         ("Query/Balances", {"accounts": [AVAIL], "partial": True}),
+        ("Query/Accounts", {"contract": CARE, "family": "avail"}),
         ("Ledger/Watch", {"until_now": True, "requests": True, "named_effects": True}),
         ("Contracts/Simulate", {"body": own.SerializeToString(), "language": "en",
                                 "now_ns": time.time_ns() + 90 * 86400 * 10**9}),

@@ -16,6 +16,7 @@ foreach name : [
   'currency',
   'energy',
   'entry',
+  'heating',
   'home',
   'key_sequences',
   'signin',

@@ -395,7 +395,7 @@ def edited(old: str, new: str) -> Callable[[], bytes]:
     return lambda: CLEAN.replace(old, new).encode()
 
 
-MENDS = "fmt --write FILE mends it"
+MENDS = "fmt --write FILE fixes it"
 QUOTES = 'a text stands in straight quotes: "…"'
 MENDED: list[tuple[str, Callable[[], bytes], Wanted]] = [
     ("French quotes", edited('"too much"', "«\u00a0too much\u00a0»"), QUOTES),
@@ -573,13 +573,43 @@ on pay() signed by clock {{ transfer 2.50 EUR from budget to bank }}
     desk.expect(desk.read("x.rules") == CLUB.encode(), "the contract has changed")
 
 
+def level_4(desk: Desk) -> None:
+    for title, old, new, remedy, earlier in (
+            ("two signers", "by office dated", "by office or limit dated", "anyone", "'dated' is"),
+            ("a reason with a value", '"too much"', '"too much " + who', "fixed text", "a statement"),
+            ("a default", "amount - 10 EUR", "amount ?? 0 EUR", "has(x) ? x", "a value is"),
+            ("a unit", "party office", "measure m3 to 1\nparty office", "measure_add", "a unit of")):
+        desk.case(f"13 {title}")
+        desk.write("x.rules", edited(old, new)())
+        desk.run("check x.rules", remedy, 1)
+        desk.run("check x.rules --level 3", earlier, 1)
+    paid = HEAD + f"""on pay(who: party) {SIGNED} {{ emit paid {{ to: who, amount: limit }} }}
+on idle() {SIGNED} {{}}
+test "t" {{
+  when pay(who: "ann") by "office.village"
+"""
+    for steps, wanted, code in (
+            ('then emitted paid { amount: 50 EUR, to: "ann" }', '"checks":1', 0),
+            ('then emitted paid { to: "bob", amount: 50 EUR }', 'emitted were:', 1),
+            ("then not emitted paid", "emitted were:", 1),
+            ("then not emitted payed", "no event emits 'payed'", 1),
+            ('then emitted paid { to: "ann" }', "amount", 1),
+            ('when idle() by "office.village" then not emitted paid', '"checks":1', 0),
+            ('when idle() by "office.village"\n  then emitted paid { to: "ann", amount: 50 EUR }',
+             "nothing was emitted", 1)):
+        desk.case(f"13 {' '.join(steps.split())}")
+        desk.write("x.rules", f"{paid}  {steps}\n}}\n")
+        desk.run("test x.rules", wanted, code)
+    desk.run("check x.rules --level 3", "needs level 4", 1)
+
+
 def main() -> int:
     if len(sys.argv) < 2:
         raise SystemExit(__doc__)
     with tempfile.TemporaryDirectory() as folder:
         desk = Desk(os.path.abspath(sys.argv[1]), folder)
         for part in (missing_rows, timers, upgrades, language, typed_input, characters, page,
-                     trying):
+                     trying, level_4):
             part(desk)
     have = "".join(desk.told)
     if "--write" in sys.argv:

@@ -5,11 +5,11 @@
 #include "apps/ballot/format/code.h"
 #include "apps/ballot/format/options.h"
 #include "base/name.h"
-#include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "formats/text/locale.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
+#include "rules/tools/contract_zone.h"
 
 #define ID_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-_"
 

@@ -159,8 +159,8 @@ err election_require_version_2(struct election *e, const char *feature)
         return err_ok();
     }
     return err_fail(e->why, ERR_DENIED,
-                    "%s need version 2 of the template ballot; upgrade %s with `concordat propose "
-                    "upgrades ballot`",
+                    "%s need version 2 of the template ballot; upgrade %s with `concordat proposal "
+                    "new upgrades ballot`",
                     feature, e->contract);
 }
 
@@ -306,7 +306,7 @@ static err save_unfinished(struct election *e, struct bytes envelope, struct byt
     const char *party = arena_text(&e->arena, missing);
     if (path == NULL) {
         return err_fail(e->why, ERR_INVALID,
-                        "%s has to sign as well: add --as, or --save FILE to pass it on", party);
+                        "%s has to sign as well: add --as, or --out FILE to pass it on", party);
     }
     TRY(proofs_write(path, envelope, e->why));
     e->awaits_signature = true;

@@ -105,7 +105,7 @@ err election_submit_once(struct election *e, const char *action, json_t *args,
                          const char **ret_receipt) ERR_MUST_USE;
 
 /* Submits an event of clerk and observer, signed by each --as, else by the profile's person, else
- * by both. If a signature is missing, it goes to the file of --save. */
+ * by both. If a signature is missing, it goes to the file of --out. */
 err election_submit_jointly(struct election *e, const char *action, json_t *args) ERR_MUST_USE;
 
 /* Submits a long list as the argument `name` of several events. */

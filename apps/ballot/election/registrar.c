@@ -8,10 +8,10 @@
 #include "apps/ballot/format/code.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/people/contacts.h"
-#include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "crypto/keyfile.h"
+#include "rules/tools/contract_zone.h"
 
 enum { LARGE_ELECTION = 500000 }; /* voters times options: over 300 MB on each node */
 enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };

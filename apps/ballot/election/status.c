@@ -109,7 +109,7 @@ static void add_setup_tasks(struct election *e, json_t *tasks)
         add_task(
             tasks, election_party(e, "registrar"),
             arena_printf(&e->arena,
-                         "concordat ballot roll %s %s VOTERS --codes FILE --pdf FILE --url URL",
+                         "concordat ballot fix-roll %s %s VOTERS --codes FILE --pdf FILE --url URL",
                          e->contract, e->id));
     }
     for (size_t i = 0; i < json_array_size(e->trustees); i++) {

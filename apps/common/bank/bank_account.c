@@ -11,7 +11,7 @@
 #include "clients/core/rows.h"
 #include "proto/service.h"
 
-#define UPGRADE_HINT "`concordat propose upgrades TEMPLATE --contract %s --effective DATE`"
+#define UPGRADE_HINT "`concordat proposal new upgrades TEMPLATE --contract %s --effective DATE`"
 
 /* ---- reading ---- */
 

@@ -59,6 +59,10 @@ static err read_invoices(struct bank_tables *b, struct bank_documents *all)
         const struct bank_invoice *one = &invoices.list[i];
         add(all,
             (struct match_document){.number = one->number, .who = one->payer, .cents = one->cents});
+        if (one->reference != NULL && one->reference[0] != '\0') {
+            add(all, (struct match_document){
+                         .number = one->reference, .who = one->payer, .cents = one->cents});
+        }
     }
     bank_invoices_done(&invoices);
     return e;

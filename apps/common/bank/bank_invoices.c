@@ -35,6 +35,39 @@ static const char *number_of(struct bank_tables *b, const json_t *row, const cha
     return arena_printf(&b->arena, "%s/%s/%lld", b->law.name, seller, serial);
 }
 
+static void append(struct bank_invoices *all, struct bank_invoice one)
+{
+    if (all->count % GROWTH == 0) {
+        all->list = mem_resize(all->list, all->count + GROWTH, sizeof one);
+    }
+    all->list[all->count++] = one;
+}
+
+static int64_t cents_if(const json_t *row, const char *name)
+{
+    int64_t cents = 0;
+    return bank_tables_cents(json_object_get(row, name), &cents) ? cents : 0;
+}
+
+/* A row of doc_head. */
+static err take_document(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    const struct bytes kind = field_text(row, "kind");
+    const bool is_invoice =
+        bytes_equal(kind, bytes_text("invoice")) || bytes_equal(kind, bytes_text("credit_note"));
+    const int64_t cents = cents_if(row, "net") + cents_if(row, "tax") - cents_if(row, "paid");
+    struct bank_invoice one = {
+        .number = arena_text(&b->arena, session_text(json_string_value(json_array_get(key, 0)))),
+        .reference = arena_text(&b->arena, field_text(row, "reference")),
+        .payer = arena_text(&b->arena, field_text(row, "who")),
+        .cents = cents};
+    if (is_invoice && rules_day_parse(field_text(row, "issued"), &one.issued)) {
+        one.due = rules_day_parse(field_text(row, "due"), &one.due) ? one.due : one.issued;
+        append(((const struct reader *)ctx)->invoices, one);
+    }
+    return err_ok();
+}
+
 static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct reader *r = ctx;
@@ -55,10 +88,7 @@ static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, con
         one.payer = party;
         one.payee = seller == NULL ? NULL : arena_text(&b->arena, bytes_text(seller));
     }
-    if (all->count % GROWTH == 0) {
-        all->list = mem_resize(all->list, all->count + GROWTH, sizeof one);
-    }
-    all->list[all->count++] = one;
+    append(all, one);
     return err_ok();
 }
 
@@ -86,13 +116,15 @@ err bank_invoices_read(struct bank_tables *b, struct bank_invoices *ret)
     for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
         struct reader r = {.invoices = ret};
+        const bool is_interface = bytes_equal(t->name, bytes_text("doc_head"));
         if (!bytes_equal(t->owner, bytes_text(b->law.name)) ||
-            !bank_schema_payer_key(&b->schema, t->name, &r.payer_key)) {
+            (!is_interface && !bank_schema_payer_key(&b->schema, t->name, &r.payer_key))) {
             continue;
         }
         r.seller_key = bank_schema_key(&b->schema, t->name, "seller");
         r.side_key = bank_schema_key(&b->schema, t->name, "side");
-        const err e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_invoice, &r);
+        const err e = bank_tables_each_row(b, arena_text(&b->arena, t->name),
+                                           is_interface ? take_document : take_invoice, &r);
         if (failed(e) && !session_is_hidden(&b->session, e)) {
             return e;
         }

@@ -6,6 +6,7 @@
 
 struct bank_invoice {
     const char *number;        /* as printed; "" if the table has none */
+    const char *reference;     /* what a transfer quotes instead; NULL or "": none */
     const char *payer, *payee; /* NULL: the contract's organiser */
     int64_t cents;             /* negative for a correction in the payer's favour */
     int32_t issued, due;

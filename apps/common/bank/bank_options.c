@@ -1,6 +1,7 @@
 #include "apps/common/bank/bank_options.h"
 
 #include "cli/common/profile_options.h"
+#include "cli/common/unsigned.h"
 
 static bool has_option(const struct command *command, const char *name)
 {
@@ -19,7 +20,7 @@ struct bank_settings bank_options_settings(const struct given *g)
                                   .own = given_value(g, "own"),
                                   .signer = given_value(g, "as"),
                                   .needs_people = has_option(g->command, "people"),
-                                  .writes_unsigned = given_has(g, "unsigned"),
+                                  .writes_unsigned = unsigned_path(g) != NULL,
                                   .json = g->json};
 }
 

@@ -27,7 +27,7 @@ static const struct option EXPORT_OPTIONS[] = {
      "2009: pain.008.001.02 and pain.001.001.03",
      false},
     {"dry-run", NULL, "show the orders without recording or writing anything", false},
-    UNSIGNED_OPTION,
+    UNSIGNED_OPTION("unsigned"),
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,

@@ -29,7 +29,7 @@ static const struct option OPTIONS[] = {
     {"mapping", "FILE", "read the columns and the date order from this file", false},
     {"save-mapping", "FILE", "confirm the columns and save them for --mapping", false},
     {"dry-run", NULL, "show what would be booked without recording it", false},
-    UNSIGNED_OPTION,
+    UNSIGNED_OPTION("out"),
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -292,7 +292,7 @@ static int run(const struct given *g)
     struct bank_tables *tables = mem_new(MATCH_CONTRACTS_MAX, sizeof *tables);
     struct importing u = {.account = {.tables = tables},
                           .books = tables,
-                          .dry = given_has(g, "dry-run") || given_has(g, "unsigned")};
+                          .dry = given_has(g, "dry-run") || given_has(g, "out")};
     int code = open_contracts(g, &u.account);
     const err e = code == EXIT_DONE ? import(g, &u, &code) : err_ok();
     match_done(&u.match);

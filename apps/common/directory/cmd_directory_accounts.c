@@ -108,14 +108,14 @@ static const struct option WAITING_OPTIONS[] = {
 };
 
 const struct command DIRECTORY_WAITING = {
-    "directory waiting",
+    "directory list-waiting",
     "CONTRACT",
     1,
     1,
     "List unconfirmed and disputed accounts\n\n"
     "A list's owner and checker see all of them; a payee sees her own.",
     WAITING_OPTIONS,
-    "  concordat directory waiting city.care\n",
+    "  concordat directory list-waiting city.care\n",
     run_waiting};
 
 /* ---- confirm and dispute ---- */
@@ -179,7 +179,7 @@ static err check_iban(struct directory_command *c, const json_t *account)
         return err_fail(
             &c->session.why, ERR_CONFLICT,
             "the account cannot be checked here; ask the list's owner for the output of "
-            "`concordat directory waiting %s --reader %s --json`, and give that file as "
+            "`concordat directory list-waiting %s --reader %s --json`, and give that file as "
             "--proof",
             c->law.name, text_of(account, "party"));
     }
@@ -258,7 +258,8 @@ static int run_response(const struct given *g)
 
 static const struct option CONFIRM_OPTIONS[] = {
     {"iban", "IBAN", "the account that you know to be hers", false},
-    {"proof", "FILE", "output of the owner's `directory waiting --reader PAYEE --json`", false},
+    {"proof", "FILE", "output of the owner's `directory list-waiting --reader PAYEE --json`",
+     false},
     SIGNER_OPTION,
     LIST_OPTION,
     DIRECTORY_OPTION,

@@ -58,12 +58,12 @@ static int run_check(const struct given *g)
 
 const struct command DIRECTORY_CHECK = {
     "directory check",
-    "FILE",
+    "[CONTRACT] FILE",
     1,
     1,
     "Check a people list for a gateway's directory\n\n"
     "`directory store` runs this check too. Only --owner needs a ledger.",
     CHECK_OPTIONS,
     "  concordat directory check people.csv\n"
-    "  concordat directory check members.xlsx --contract solar.roquefort --json\n",
+    "  concordat directory check solar.roquefort members.xlsx --json\n",
     run_check};

@@ -13,7 +13,7 @@ static const struct option OPTIONS[] = {
     {"contract", "NAME", "contract of the list", false},
     OWNER_OPTION,
     {"force", NULL, "erase her despite a balance or an open bank order", false},
-    UNSIGNED_OPTION,
+    UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -51,8 +51,8 @@ static err record_erasure(struct directory_command *c, struct erasure *x)
                      : entry != NULL && commitment_erases(&entry->commitment, salt)) {
         return err_ok();
     }
-    TRY(registry_writer_open(&c->session, x->owner,
-                             given_has(c->given, "unsigned") ? &x->unsent : NULL, &x->writer));
+    TRY(registry_writer_open(&c->session, x->owner, given_has(c->given, "out") ? &x->unsent : NULL,
+                             &x->writer));
     TRY(registry_writer_add(&x->writer, "store",
                             json_pack("{ss s[o]}", "list_of", c->law.name, "entries",
                                       registry_item(x->who, registry_next_number(entry), &mark))));

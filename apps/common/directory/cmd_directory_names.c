@@ -333,7 +333,7 @@ static err list_names(struct directory_command *c)
     }
     if (access(c->folder.path, X_OK) != 0) {
         return err_fail(&c->session.why, ERR_INVALID,
-                        "directory names needs --lists DIR, a folder that you can read");
+                        "directory list-names needs --lists DIR, a folder that you can read");
     }
     struct lookup l = {.law = &c->law,
                        .reader = reader == NULL ? "" : reader,
@@ -363,7 +363,7 @@ static int run(const struct given *g)
 }
 
 const struct command DIRECTORY_NAMES = {
-    "directory names",
+    "directory list-names",
     "CONTRACT",
     1,
     1,
@@ -372,6 +372,7 @@ const struct command DIRECTORY_NAMES = {
     "that the profile may read names its party, or if the list discloses it.\n"
     "A search finds at most 100 names, among those alone.",
     OPTIONS,
-    "  concordat directory names solar.roquefort --lists directory/solar.roquefort --reader c01\n"
-    "  concordat directory names taxes.annecy --search 'zwahlen yv'\n",
+    "  concordat directory list-names solar.roquefort --lists directory/solar.roquefort --reader "
+    "c01\n"
+    "  concordat directory list-names taxes.annecy --search 'zwahlen yv'\n",
     run};

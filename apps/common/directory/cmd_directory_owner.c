@@ -56,7 +56,7 @@ static int run(const struct given *g)
 }
 
 const struct command DIRECTORY_OWNER = {
-    "directory owner",
+    "directory list-owners",
     "CONTRACT",
     1,
     1,
@@ -64,5 +64,5 @@ const struct command DIRECTORY_OWNER = {
     "These are the profile's person, if the version in force names her, and her predecessors.\n"
     "The first who has stored a list counts. The gateway runs this before a manager's job.",
     OPTIONS,
-    "  concordat directory owner solar.roquefort\n",
+    "  concordat directory list-owners solar.roquefort\n",
     run};

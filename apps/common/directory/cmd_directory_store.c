@@ -1,6 +1,7 @@
 /* concordat directory store */
 #include "apps/common/commands.h"
 
+#include "apps/common/directory/backup_age.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
 #include "cli/common/findings_report.h"
@@ -11,11 +12,11 @@ static const struct option OPTIONS[] = {
     OWNER_OPTION,
     REGISTER_OPTION,
     CHECKER_OPTION,
-    {"check", NULL, "show the changes without storing them", false},
+    {"dry-run", NULL, "show the changes without storing them", false},
     {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
     {"readmit", NULL, "accept people who were erased from this registered list", false},
-    UNSIGNED_OPTION,
+    UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -43,6 +44,13 @@ static err store_and_report(struct directory_command *c, const struct list_store
     } else {
         list_store_print(store);
     }
+    if (!request->check && !c->folder.in_job && c->session.profile.nodes[0].gateway != NULL &&
+        !backup_age_read(&c->folder).configured) {
+        complain(EXIT_DONE,
+                 "note: the list is in %s, which has no backup. A gateway with another directory "
+                 "does not see it: store it there, under Names and addresses",
+                 c->folder.path);
+    }
     return err_ok();
 }
 
@@ -58,16 +66,16 @@ static err store_list(struct directory_command *c)
         .path = g->arguments[0],
         .owner = owner,
         .checker = given_value(g, "checker"),
-        .unsent = given_has(g, "unsigned") ? &unsent : NULL,
+        .unsent = given_has(g, "out") ? &unsent : NULL,
         .names_max = g->json ? LIST_NAMES_SHOWN_MAX : 0,
         .registers = given_has(g, "register"),
-        .check = given_has(g, "check"),
+        .check = given_has(g, "dry-run"),
         .remove_missing = given_has(g, "remove-missing"),
         .lost = given_has(g, "lost"),
         /* The web UI shows the notice before anything is stored. */
         .readmit = given_has(g, "readmit") || c->folder.in_job,
         /* The job of release 0.3.0 accepts such lists; the web UI checks first. */
-        .lenient = c->folder.in_job && !given_has(g, "check"),
+        .lenient = c->folder.in_job && !given_has(g, "dry-run"),
     };
     struct list_store store;
     const err e = store_and_report(c, &request, &store);
@@ -83,7 +91,7 @@ static int run(const struct given *g)
 
 const struct command DIRECTORY_STORE = {
     "directory store",
-    "FILE",
+    "[CONTRACT] FILE",
     1,
     1,
     "Store a people list and show what it changes\n\n"
@@ -92,6 +100,6 @@ const struct command DIRECTORY_STORE = {
     "its confirmation or seven undisputed days. The first load does not wait.\n\n"
     "A damaged or partial file changes nothing. After an interruption, run it again.",
     OPTIONS,
-    "  concordat directory store people.csv --contract city.care --register --checker city.audit\n"
-    "  concordat directory store people.xlsx --contract city.care --check\n",
+    "  concordat directory store city.care people.csv --register --checker city.audit\n"
+    "  concordat directory store city.care people.xlsx --dry-run\n",
     run};

@@ -55,7 +55,7 @@ err directory_command_check_party(struct directory_command *c, const char *text)
     return name_party_valid(bytes_text(text))
                ? err_ok()
                : err_fail(&c->session.why, ERR_INVALID,
-                          "'%s' is not a party; `concordat directory names` lists them", text);
+                          "'%s' is not a party; `concordat directory list-names` lists them", text);
 }
 
 err directory_command_owner(struct directory_command *c, char ret[PARTY_SIZE])

@@ -486,8 +486,9 @@ void list_store_print(const struct list_store *store)
     }
     if (store->list.registration.registered && !store->list.registration.loading &&
         json_is_true(json_object_get(json_array_get(c->items, 0), "account"))) {
-        printf("New bank details wait for confirmation: see `concordat directory waiting %s`.\n",
-               store->request.law->name);
+        printf(
+            "New bank details wait for confirmation: see `concordat directory list-waiting %s`.\n",
+            store->request.law->name);
     }
 }
 

@@ -5,10 +5,10 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
-#include "cli/common/contract_zone.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
 #include "proto/service.h"
+#include "rules/tools/contract_zone.h"
 
 enum { LIST_KEYS = 2, IRREGULAR_WAIT_S = 7 * 86400 };
 

@@ -381,7 +381,7 @@ static const struct option LIST_OPTIONS[] = {
     {"as", "OFFICER", "signer: an officer or institution in the profile", false},
     {"contract", "NAME", "contract of a list with member numbers", false},
     {"out", "FILE", "append the codes to this CSV file, created with mode 0600", false},
-    {"check", NULL, "count the invitations without creating them", false},
+    {"dry-run", NULL, "count the invitations without creating them", false},
     EXPIRES_OPTION,
     {"url", "URL", "URL of the web UI; default: the gateway of the officer's institution", false},
     LETTER_OPTIONS,
@@ -395,7 +395,7 @@ struct mailing {
     struct invitation_letters letters;
     struct key_expiry expiry;
     bool has_expiry_column;
-    int fd; /* -1 with --check */
+    int fd; /* -1 with --dry-run */
     size_t invited, skipped, rejected;
 };
 
@@ -485,7 +485,7 @@ static err invite_person(struct mailing *m, const struct person *p)
 static int invite_all(const struct given *g, const struct people *people)
 {
     struct mailing m = {.letters = {.people = people}, .fd = -1};
-    const bool check = given_has(g, "check");
+    const bool check = given_has(g, "dry-run");
     const int code = open_as_officer(g, &m.session, &m.expiry);
     if (code != EXIT_DONE) {
         return code;
@@ -500,7 +500,8 @@ static int invite_all(const struct given *g, const struct people *people)
     e = failed(e) ? e : finish_letters(&m.letters);
     output_free(m.letters.output);
     if (failed(e) && m.invited > 0 && wants_letters(g) && !check) {
-        complain(EXIT_DONE, "the letters are incomplete; `letters invitation %s` writes them again",
+        complain(EXIT_DONE,
+                 "the letters are incomplete; `letter write invitation %s` writes them again",
                  given_value(g, "out"));
     }
     if (m.fd >= 0) {
@@ -523,9 +524,9 @@ static int run_list(const struct given *g)
 {
     struct findings findings = {0};
     struct people people;
-    if (!given_has(g, "out") && !given_has(g, "check")) {
+    if (!given_has(g, "out") && !given_has(g, "dry-run")) {
         return complain(EXIT_USAGE,
-                        "import invitations needs --out FILE for the codes, or --check");
+                        "party invite-all needs --out FILE for the codes, or --dry-run");
     }
     people_read(g->arguments[0], given_value(g, "contract"), &people, &findings);
     for (size_t i = 0; i < people.count; i++) {
@@ -544,7 +545,7 @@ static int run_list(const struct given *g)
 }
 
 const struct command IMPORT_INVITATIONS = {
-    "import invitations",
+    "party invite-all",
     "FILE",
     1,
     1,
@@ -554,6 +555,6 @@ const struct command IMPORT_INVITATIONS = {
     "repeated. --pdf writes a letter with a QR code for each new code. Unused codes\n"
     "are passwords: delete the files after delivering them.",
     LIST_OPTIONS,
-    "  concordat import invitations members.csv --contract solar.sonnental \\\n"
+    "  concordat party invite-all members.csv --contract solar.sonnental \\\n"
     "      --as ville.anna --expires 30d --out codes.csv --pdf letters.pdf\n",
     run_list};

@@ -5,11 +5,11 @@
 #include "apps/common/letters/details.h"
 #include "apps/common/people/contacts.h"
 #include "base/require.h"
-#include "cli/common/contract_zone.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/unsigned.h"
 #include "formats/document/pdf.h"
 #include "rules/host/lookup.h"
+#include "rules/tools/contract_zone.h"
 
 enum { BYTES_MAX = 1 << 30 };
 
@@ -114,7 +114,7 @@ static void print_notices(struct issuing *run)
         [ISSUING_REISSUED] = "issued in a new version; the earlier one stays in the archive",
         [ISSUING_INCOMPLETE] = "incomplete, and therefore not archived",
         [ISSUING_UNCONFIRMED] = "not issued, because the issuer's changed account is waiting or "
-                                "disputed; see `concordat directory waiting`",
+                                "disputed; see `concordat directory list-waiting`",
         [ISSUING_FOREIGN] = "not taken from the archive, which only the issuer and the recipient "
                             "may use",
     };

@@ -1,4 +1,4 @@
-/* Form letters from a contract's data. `concordat letters` handles options, people and files; a
+/* Form letters from a contract's data. `letter write` handles options, people and files; a
  * letter kind reads the ledger and composes each letter between letters_begin and letters_end. */
 #ifndef APPS_COMMON_LETTERS_LETTERS_H
 #define APPS_COMMON_LETTERS_LETTERS_H
@@ -14,7 +14,7 @@ struct table_scan;
 
 struct letters {
     struct session session; /* errors go to session.why */
-    const char *contract;
+    const char *contract, *kind;
     struct law law;
     const char *selection;   /* the command's third argument, such as a year, or NULL */
     int32_t date;            /* --date, or today in the contract's time zone */

@@ -13,7 +13,7 @@ struct list_import_options list_import_options_of(const struct given *g)
         .constants = given_all(g, "arg"),
         .same_people = given_all(g, "same-person"),
         .split = given_has(g, "split"),
-        .check = given_has(g, "check"),
-        .write_unsigned = given_has(g, "unsigned"),
+        .check = given_has(g, "dry-run"),
+        .write_unsigned = given_has(g, "out"),
     };
 }

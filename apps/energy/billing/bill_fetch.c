@@ -3,8 +3,8 @@
 #include "apps/energy/billing/bill_tables.h"
 #include "base/limits.h"
 #include "base/progress.h"
-#include "cli/common/contract_zone.h"
 #include "proto/service.h"
+#include "rules/tools/contract_zone.h"
 
 static const struct bill_tables *const BOOKS[] = {&BOOKS_WALLETS, &BOOKS_LINES};
 

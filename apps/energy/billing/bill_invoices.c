@@ -43,7 +43,7 @@ static struct invoice_line convert_line(const struct bill_invoices *c, const str
         line.producer = bill_name(bill_member_find(c->month, from->source));
     }
     if (from->energy != FIGURE_UNKNOWN && from->price != FIGURE_UNKNOWN) {
-        line.energy = from->energy;
+        line.quantity = from->energy;
         line.price = from->price;
     }
     return line;
@@ -60,7 +60,7 @@ static void set_lines(const struct bill_invoices *c, const struct bill_document 
     for (size_t i = 0; i < d->undone_count; i++) {
         struct invoice_line line = convert_line(c, &d->undone[i]);
         line.billed_before = true;
-        line.energy = -line.energy;
+        line.quantity = -line.quantity;
         line.net = -line.net;
         line.tax = -line.tax;
         lines[in->line_count++] = line;

@@ -5,9 +5,9 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "cli/common/contract_zone.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
+#include "rules/tools/contract_zone.h"
 
 enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400, YEAR_MIN = 2000, YEAR_MAX = 2200 };
 
@@ -230,7 +230,7 @@ static void on_line(void *ctx, struct table_row *row)
                                 .meter = copy_field(s, row, "meter"),
                                 .first = field_day(row, "first"),
                                 .last = field_day(row, "last"),
-                                .energy = field_quantity(row, "energy"),
+                                .quantity = field_quantity(row, "energy"),
                                 .price = field_price(row, "price"),
                                 .net = field_money(row, "net"),
                                 .rate = field_rate(row, "rate"),

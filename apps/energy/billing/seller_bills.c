@@ -103,7 +103,7 @@ static struct invoice_line *set_lines(const struct output *o, const struct selle
         struct invoice_line *l = &lines[in->line_count++];
         *l = d->previous->lines[i];
         l->billed_before = true;
-        l->energy = -l->energy;
+        l->quantity = -l->quantity;
         l->net = -l->net;
     }
     for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
@@ -148,7 +148,7 @@ static bool set_usage(const struct output *o, const struct seller_member *one, s
         }
     }
     for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
-        difference -= l->item == ITEM_ENERGY && !l->billed_before ? l->energy : 0;
+        difference -= l->item == ITEM_ENERGY && !l->billed_before ? l->quantity : 0;
     }
     in->usage = usage;
     in->usage_count = difference == 0 ? in->usage_count : 0;
@@ -225,7 +225,7 @@ static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone
                 json_pack("{ss so so so so sI ss sI ss sb}", "kind", SELLER_ITEMS[l->item], "meter",
                           text_json(l->meter), "text", text_json(l->text), "first",
                           day_json(l->first == 0 ? in->first : l->first), "last",
-                          day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->energy,
+                          day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->quantity,
                           "eur_per_kwh", locale_digits(a, l->price, PRICE_DECIMALS, 0), "net_cents",
                           sign * l->net, "vat_pct", locale_digits(a, l->rate, RATE_DECIMALS, 0),
                           "reverse_charge", l->reverse));

@@ -7,9 +7,9 @@
 #include "apps/energy/billing/seller.h"
 #include "base/limits.h"
 #include "base/require.h"
-#include "cli/common/contract_zone.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
+#include "rules/tools/contract_zone.h"
 
 enum {
     KEY_BYTES_MAX = 1 << 12,
@@ -456,10 +456,11 @@ err books_fetch(struct law *law, const struct books_query *query, struct bill_mo
 {
     require(query->whole == NULL || query->options->members.count == 0);
     if (!seller_supports(law)) {
-        return err_fail(&law->session->why, ERR_INVALID,
-                        "%s is not made from the community template; `concordat bill` writes its "
-                        "bills and journal",
-                        law->name);
+        return err_fail(
+            &law->session->why, ERR_INVALID,
+            "%s is not made from the community template; `concordat invoice write` writes its "
+            "bills and journal",
+            law->name);
     }
     for (int attempt = 1;; attempt++) {
         struct fetch f = {.law = law,

@@ -188,8 +188,8 @@ static err save(struct mapping_file *f, const struct meter *m, const char *path,
         }
     }
     buf_init(&out, OUTPUT_MAX);
-    buf_put_text(
-        &out, "# For `concordat import readings --mapping`. The command line takes precedence.\n");
+    buf_put_text(&out, "# For `concordat community import readings --mapping`. The command line "
+                       "takes precedence.\n");
     for (size_t i = 0; i < MAPPING_FIELDS; i++) {
         if (f->columns[i] != NULL) {
             put_key(&out, column_key(f, i), show_text(bytes_text(f->columns[i])));
@@ -274,7 +274,7 @@ static void offer_proposal(struct mapping_file *f, const struct mapping_proposal
 static bool accepts_proposal(const struct given *g)
 {
     return given_has(g, "save-mapping") && !given_has(g, "column") && !given_has(g, "mapping") &&
-           (given_has(g, "print") || given_has(g, "check"));
+           (given_has(g, "print") || given_has(g, "dry-run"));
 }
 
 static err open_files(struct mapping_file *f, struct meter_options *o, struct meter **ret,

@@ -5,10 +5,10 @@
 
 #include "apps/energy/import/intake.h"
 #include "apps/energy/meter/take.h"
-#include "cli/common/contract_zone.h"
 #include "clients/core/state_cache.h"
 #include "formats/list/schema.h"
 #include "rules/model/civil.h"
+#include "rules/tools/contract_zone.h"
 
 /* Whether a field would only get the time of now instead of that of the first admission. */
 static bool is_clock(const json_t *arguments, const json_t *value, const json_t *old)

@@ -103,13 +103,29 @@ static void put_category(const struct writer *w, int64_t rate, bool reverse)
     }
 }
 
+/* UN/ECE Recommendation 20. NULL: it has no such unit, as for a ledger's own. */
+static const char *unit_code(const struct invoice_line *l)
+{
+    static const char *const CODES[][2] = {
+        {"", "C62"},    {"kWh", "KWH"}, {"MWh", "MWH"}, {"Wh", "WHR"}, {"GJ", "GV"},
+        {"kW", "KWT"},  {"m2", "MTK"},  {"m3", "MTQ"},  {"km", "KMT"}, {"h", "HUR"},
+        {"min", "MIN"}, {"g", "GRM"},   {"kg", "KGM"},  {"pct", "P1"}};
+    for (size_t i = 0; i < sizeof CODES / sizeof *CODES; i++) {
+        if (strcmp(l->unit == NULL ? "kWh" : l->unit, CODES[i][0]) == 0) {
+            return CODES[i][1];
+        }
+    }
+    return NULL;
+}
+
 /* A price is never negative (BR-27), so the quantity carries the sign. */
 static void put_line(const struct writer *w, size_t index)
 {
     const struct invoice_line *l = &w->in->lines[index];
     const struct locale *locale = &w->xml.locale;
     const int64_t net = w->sign * l->net;
-    const int64_t energy = w->sign * (l->price < 0 ? -l->energy : l->energy);
+    const bool lump_sum = l->quantity == 0 || l->unpriced || unit_code(l) == NULL;
+    const int64_t quantity = w->sign * (l->price < 0 ? -l->quantity : l->quantity);
     const char *one = net < 0 ? "-1" : "1";
     put_raw(w, "<ram:IncludedSupplyChainTradeLineItem>\n");
     put_in(w, "AssociatedDocumentLineDocument", "LineID", arena_printf(w->arena, "%zu", index + 1));
@@ -118,15 +134,15 @@ static void put_line(const struct writer *w, size_t index)
     put(w, "Description", l->meter);
     put_raw(w, "</ram:SpecifiedTradeProduct>\n<ram:SpecifiedLineTradeAgreement>");
     put_in(w, "NetPriceProductTradePrice", "ChargeAmount",
-           energy != 0 ? locale_digits(w->arena, llabs(l->price), PRICE_DECIMALS, 2)
-                       : amount(w, llabs(net)));
+           lump_sum ? amount(w, llabs(net))
+                    : locale_digits(w->arena, llabs(l->price), PRICE_DECIMALS, 2));
     PUT(&w->xml,
         "</ram:SpecifiedLineTradeAgreement>\n<ram:SpecifiedLineTradeDelivery>"
         "<ram:BilledQuantity unitCode=\"@\">@</ram:BilledQuantity>"
         "</ram:SpecifiedLineTradeDelivery>\n<ram:SpecifiedLineTradeSettlement>\n"
         "<ram:ApplicableTradeTax><ram:TypeCode>VAT</ram:TypeCode>\n",
-        energy != 0 ? "KWH" : "C62",
-        energy != 0 ? locale_digits(w->arena, energy, KWH_DECIMALS, 3) : one);
+        lump_sum ? "C62" : unit_code(l),
+        lump_sum ? one : locale_digits(w->arena, quantity, KWH_DECIMALS, 3));
     put_category(w, l->rate, l->reverse);
     put_raw(w, "</ram:ApplicableTradeTax>\n");
     const struct invoice_days days = invoice_line_days(w->in, l);

@@ -38,7 +38,7 @@ bool invoice_is_third_party(const struct invoice *in)
     return in->agent != NULL && strcmp(in->agent->party, in->seller.party) != 0;
 }
 
-static int64_t tax_on(int64_t net, int64_t rate)
+int64_t invoice_tax_on(int64_t net, int64_t rate)
 {
     const int128 exact = (int128)net * rate;
     return (int64_t)((exact + (exact < 0 ? -RATE_ONE : RATE_ONE) / 2) / RATE_ONE);
@@ -63,7 +63,8 @@ struct invoice_rates invoice_rates(struct arena *a, const struct invoice *in)
         if (in->tax_by_line) {
             r.list[k].tax += l->tax;
         } else {
-            r.list[k].tax = tax_on(r.list[k].net - before[k], rate) + tax_on(before[k], rate);
+            r.list[k].tax =
+                invoice_tax_on(r.list[k].net - before[k], rate) + invoice_tax_on(before[k], rate);
         }
     }
     return r;

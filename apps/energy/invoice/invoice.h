@@ -1,4 +1,4 @@
-/* An invoice, credit note or debit note of any energy contract.
+/* An invoice, credit note or debit note of any contract.
  *
  * The community issues it and handles the money; a member receives it. The community is the seller,
  * the buyer (self-billing), or an agent that bills in the name of each seller.
@@ -33,7 +33,9 @@ struct invoice_line {
     const char *meter;       /* optional */
     int32_t first, last;     /* optional: days of supply, if not the whole period */
     struct invoice_days own; /* optional: of those, the days of membership */
-    int64_t energy, price;   /* both 0 for a lump sum; energy has the sign of net */
+    const char *unit; /* of quantity and price, as contracts spell it; NULL: kWh; "": pieces */
+    int64_t quantity, price; /* both 0 for a lump sum; quantity is in millionths */
+    bool unpriced;           /* a share of a cost: the quantity is only shown */
     int64_t net;
     int64_t tax;        /* only if the invoice has tax_by_line */
     int64_t rate;       /* of VAT; at 0 the seller's note gives the reason */
@@ -53,6 +55,7 @@ struct invoice {
     struct contact seller, buyer;
     const struct contact *agent; /* optional; may be the seller or the buyer too */
     bool self_billed;            /* the member sells, and the community issues the document */
+    bool general;                /* of a contract's own tables, so it says nothing about energy */
     bool draft;         /* no number, payment instructions, e-invoice, e-mail or journal entry */
     const char *number; /* "SON-2026-00017" */
     const char *short_number; /* optional: for file names */
@@ -104,6 +107,9 @@ struct invoice_rates {
 };
 
 struct invoice_rates invoice_rates(struct arena *a, const struct invoice *in);
+
+/* Rounded half away from zero. */
+int64_t invoice_tax_on(int64_t net, int64_t rate);
 
 /* Whether net and tax are the sums of invoice_rates, and no line is miscalculated. */
 bool invoice_adds_up(struct arena *a, const struct invoice *in);

@@ -340,12 +340,16 @@ struct sheet journal_sheet(struct journal_entries entries, const struct journal_
         const struct journal_entry *entry = &entries.list[i];
         for (const struct journal_posting *p = journal_postings(entry, locale); p != NULL;
              p = p->next) {
-            SHEET_ROW(
-                locale, &sheet, sheet_number((int64_t)i + 1), sheet_number(entry->day),
-                sheet_text(entry->reference), sheet_text(journal_account_number(chart, p->account)),
-                sheet_text(journal_account_name(locale, p->account)), sheet_text(p->party),
-                sheet_text(p->name), sheet_text(p->text), sheet_number(p->cents > 0 ? p->cents : 0),
-                sheet_number(p->cents < 0 ? -p->cents : 0), sheet_number(p->rate));
+            const bool is_general =
+                entry->invoice != NULL && entry->invoice->general && p->account == JOURNAL_SALES;
+            SHEET_ROW(locale, &sheet, sheet_number((int64_t)i + 1), sheet_number(entry->day),
+                      sheet_text(entry->reference),
+                      sheet_text(journal_account_number(chart, p->account)),
+                      sheet_text(is_general ? locale_word(locale, SAY_GENERAL_SALES)
+                                            : journal_account_name(locale, p->account)),
+                      sheet_text(p->party), sheet_text(p->name), sheet_text(p->text),
+                      sheet_number(p->cents > 0 ? p->cents : 0),
+                      sheet_number(p->cents < 0 ? -p->cents : 0), sheet_number(p->rate));
         }
     }
     return sheet;

@@ -29,6 +29,17 @@ static const char *period(const struct locale *locale, int32_t first, int32_t la
                               locale_month(locale, last));
 }
 
+static enum phrase lead_of(const struct invoice *in)
+{
+    if (in->general) {
+        return in->corrects != NULL ? PHRASE_GENERAL_CORRECTION : PHRASE_GENERAL_LEAD;
+    }
+    if (in->corrects != NULL) {
+        return PHRASE_CORRECTION_LEAD;
+    }
+    return in->self_billed ? PHRASE_SELF_BILLED_LEAD : PHRASE_INVOICE_LEAD;
+}
+
 static void put_head(struct document *d, const struct invoice *in)
 {
     const struct locale *locale = &d->locale;
@@ -47,10 +58,9 @@ static void put_head(struct document *d, const struct invoice *in)
     document_text(d, STYLE_NOTICE, invoice_reissue_mark(locale, in));
     document_text(d, STYLE_NOTICE, invoice_adds_up(locale->arena, in) ? "" : word(d, SAY_WRONG));
     document_text(d, STYLE_NOTICE, bill_text_missing(locale, invoice_missing(locale->arena, in)));
-    const enum phrase lead = in->self_billed ? PHRASE_SELF_BILLED_LEAD : PHRASE_INVOICE_LEAD;
-    document_text(d, STYLE_NORMAL,
-                  PHRASE_WITH(d, in->corrects != NULL ? PHRASE_CORRECTION_LEAD : lead,
-                              period(locale, supply.first, supply.last), in->corrects));
+    document_text(
+        d, STYLE_NORMAL,
+        PHRASE_WITH(d, lead_of(in), period(locale, supply.first, supply.last), in->corrects));
 }
 
 static void put_identifier(struct document *d, const struct translation *label, const char *id)
@@ -115,18 +125,38 @@ static const char *details(const struct locale *locale, const char *meter, const
     return contact_join_lines(locale->arena, lines, " · ");
 }
 
+static const char *quantity_text(const struct locale *locale, const struct invoice_line *l)
+{
+    if (l->unit == NULL) {
+        return bill_text_kwh(locale, l->quantity);
+    }
+    return arena_printf(locale->arena, "%s%s%s",
+                        locale_number(locale, l->quantity, KWH_DECIMALS, 0),
+                        l->unit[0] == '\0' ? "" : "\u00a0", locale_unit(l->unit));
+}
+
+static const char *price_text(const struct locale *locale, const struct invoice_line *l)
+{
+    if (l->unit == NULL) {
+        return bill_text_price(locale, l->price);
+    }
+    return arena_printf(locale->arena, "%s%s%s",
+                        locale_euros(locale, locale_number(locale, l->price, PRICE_DECIMALS, 2)),
+                        l->unit[0] == '\0' ? "" : "/", locale_unit(l->unit));
+}
+
 static void put_line(struct document *d, const struct invoice *in, const struct invoice_line *l)
 {
     const struct locale *locale = &d->locale;
     const struct invoice_days own = invoice_line_days(in, l);
     const bool partial = own.first != 0 && (own.first != in->first || own.last != in->last);
-    const bool metered = l->energy != 0;
+    const bool metered = l->quantity != 0;
     const char *more =
         details(locale, l->meter, partial ? period(locale, own.first, own.last) : "");
     const char *name = arena_printf(locale->arena, "%s%s%s", invoice_line_name(locale, l),
                                     more[0] == '\0' ? "" : "\n", more);
-    DOCUMENT_ROW(d, STYLE_NORMAL, name, metered ? bill_text_kwh(locale, l->energy) : "",
-                 metered ? bill_text_price(locale, l->price) : "",
+    DOCUMENT_ROW(d, STYLE_NORMAL, name, metered ? quantity_text(locale, l) : "",
+                 metered && !l->unpriced ? price_text(locale, l) : "",
                  locale_rate(locale, l->reverse || l->rate == 0 ? FIGURE_UNKNOWN : l->rate),
                  locale_money(locale, l->net));
 }
@@ -138,7 +168,7 @@ static void put_carried(struct document *d, const struct invoice *in)
     const struct translation *const result = payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
     const enum phrase balance = in->carried > 0 ? PHRASE_CARRIED_CREDIT : PHRASE_CARRIED_DEBT;
     DOCUMENT_ROW(d, STYLE_NORMAL,
-                 in->agent != NULL || (in->replaced_on != 0 && in->carried > 0)
+                 in->agent != NULL || ((in->replaced_on != 0 || in->general) && in->carried > 0)
                      ? word(d, SAY_COVERED)
                      : document_phrase(d, balance),
                  locale_money(locale, in->self_billed ? in->carried : -in->carried));
@@ -152,8 +182,9 @@ static void put_amounts(struct document *d, const struct invoice *in)
     const struct invoice_rates rates = invoice_rates(locale->arena, in);
     bool taxed = false;
     document_table(d, "lrrrr");
-    DOCUMENT_ROW(d, STYLE_HEADING, word(d, SAY_DESCRIPTION), word(d, SAY_ENERGY),
-                 word(d, SAY_PRICE), word(d, SAY_VAT), word(d, SAY_NET));
+    DOCUMENT_ROW(d, STYLE_HEADING, word(d, SAY_DESCRIPTION),
+                 word(d, in->general ? SAY_QUANTITY : SAY_ENERGY), word(d, SAY_PRICE),
+                 word(d, SAY_VAT), word(d, SAY_NET));
     for (size_t i = 0; i < in->line_count; i++) {
         put_line(d, in, &in->lines[i]);
         taxed |= in->lines[i].rate > 0 && !in->lines[i].reverse;

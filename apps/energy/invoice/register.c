@@ -15,6 +15,15 @@ static const struct sheet_column LINES[] = {
     {SAY_REMARKS, SHEET_TEXT},
 };
 
+/* The same columns for lines of any unit, which takes the meter's place. */
+static const struct sheet_column GENERAL_LINES[sizeof LINES / sizeof *LINES] = {
+    {SAY_NUMBER, SHEET_TEXT},      {SAY_DOCUMENT, SHEET_TEXT},    {SAY_PARTY, SHEET_TEXT},
+    {SAY_NAME, SHEET_TEXT},        {SAY_DESCRIPTION, SHEET_TEXT}, {SAY_UNIT, SHEET_TEXT},
+    {SAY_FIRST_DAY, SHEET_DATE},   {SAY_LAST_DAY, SHEET_DATE},    {SAY_QUANTITY, SHEET_QUANTITY},
+    {SAY_PRICE, SHEET_UNIT_PRICE}, {SAY_NET, SHEET_EUR},          {SAY_RATE, SHEET_RATE},
+    {SAY_REMARKS, SHEET_TEXT},
+};
+
 static struct sheet_cell number_of(const struct locale *locale, const struct invoice *in)
 {
     return sheet_text(in->draft ? locale_word(locale, SAY_DRAFT) : in->number);
@@ -49,17 +58,20 @@ static void add_line(struct sheet *s, const struct locale *locale, const struct 
     const int64_t sign = in->self_billed ? -1 : 1;
     SHEET_ROW(locale, s, number_of(locale, in), sheet_text(invoice_kind(locale, in)),
               sheet_text(invoice_recipient(in)->party), sheet_text(invoice_recipient(in)->name),
-              sheet_text(invoice_line_name(locale, l)), sheet_text(l->meter),
+              sheet_text(invoice_line_name(locale, l)),
+              sheet_text(in->general ? l->unit : l->meter),
               sheet_number(l->first != 0 ? l->first : in->first),
               sheet_number(l->first != 0 ? l->last : in->last),
-              number_if(l->energy != 0, sign * l->energy), number_if(l->energy != 0, l->price),
-              sheet_number(sign * l->net), number_if(!l->reverse, l->rate),
+              number_if(l->quantity != 0, sign * l->quantity),
+              number_if(l->quantity != 0 && !l->unpriced, l->price), sheet_number(sign * l->net),
+              number_if(!l->reverse, l->rate),
               sheet_text(l->reverse ? locale_word(locale, SAY_REVERSE) : ""));
 }
 
 struct sheet register_lines(const struct invoice *all, size_t count, const struct locale *locale)
 {
-    struct sheet s = {SAY_LINES, LINES, .column_count = sizeof LINES / sizeof *LINES};
+    struct sheet s = {SAY_LINES, count > 0 && all[0].general ? GENERAL_LINES : LINES,
+                      .column_count = sizeof LINES / sizeof *LINES};
     for (size_t i = 0; i < count; i++) {
         for (size_t k = 0; k < all[i].line_count; k++) {
             add_line(&s, locale, &all[i], &all[i].lines[k]);

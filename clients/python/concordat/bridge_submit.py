@@ -138,7 +138,7 @@ class Submitter:
             outcome = done.outcomes[0]
             set_aside(dead_letters, pending.message, "rejected",
                       f"clause {outcome.clause}: {outcome.text or outcome.kind}; "
-                      f"see `concordat explain {done.position}`", pending.fingerprint)
+                      f"see `concordat request explain {done.position}`", pending.fingerprint)
 
     def _delay(self, message: Queued) -> float:
         """How long it still waits for messages that it overtook. The clock may have been reset."""

@@ -118,7 +118,7 @@ REFUSALS: dict[str, tuple[type[Refused], str]] = {
     "REQUEST_ID_REUSED": (ReusedId, "check the first request with ledger.outcome(id): a retry "
                                     "under another id would be recorded twice"),
     "OTHERS_DATA": (OthersData, "use the profile of an institution or person whom it concerns, or "
-                                "have the institutions grant sight of it"),
+                                "have the institutions grant read access"),
     "NOT_FOUND": (NotFound, "check the name, id or position"),
     "KEY_REVOKED": (Refused, "sign with a key that counts; `concordat key add` registers one"),
     "NOT_A_SIGNER": (Refused, "everybody whom the request names signs it, with a key of that "

@@ -126,4 +126,4 @@ def verify_receipt(receipt: str | bytes, policy: str | bytes) -> Record:
         return prove(texts[0], read_policy(texts[1]))[0]
     except ValueError as why:
         raise NotProved(str(why), "ask for the receipt again (ledger.receipt), and compare the "
-                        "policy's last line with that of `concordat policy`") from None
+                        "policy's last line with that of `concordat ledger get-policy`") from None

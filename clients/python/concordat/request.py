@@ -109,7 +109,7 @@ class Request:
         self._nodes, self._schemas = nodes, schemas
         self._lock = threading.Lock()
         self._in_doubt = in_doubt  # it may have been sent
-        remedy = "give what request.bytes was, or the file of `concordat submit --save`"
+        remedy = "give what request.bytes was, or the file of `concordat submit --out`"
         if not isinstance(envelope, (bytes, bytearray, memoryview)):
             raise BadArgument("request", f"bytes expected, not {shown(envelope)}", remedy)
         self._bytes, body, signed = bytes(envelope), Body(), b""

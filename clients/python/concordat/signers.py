@@ -33,7 +33,7 @@ def passphrases(given: str | bytes | None) -> list[bytes]:
 
 
 def read_private_key(path: str, passphrase: str | bytes | None) -> Any:
-    remedy = "name the file that `concordat keygen party` wrote"
+    remedy = "name the file that `concordat key new` wrote"
     pem = read_file(path, remedy, secret=True)
     locked = b"ENCRYPTED PRIVATE KEY" in pem
     tried: list[bytes | None] = [*passphrases(passphrase)] if locked else [None]
@@ -53,7 +53,7 @@ def read_private_key(path: str, passphrase: str | bytes | None) -> Any:
 
 @typechecked
 class KeyFile:
-    """The key that `concordat keygen party` wrote."""
+    """The key that `concordat key new` wrote."""
 
     def __init__(self, party: str, path: str | os.PathLike[str],
                  passphrase: str | bytes | None = None) -> None:

@@ -25,7 +25,7 @@ from .sessions import open_session
 from .signers import Signer
 from .wire import DecodeError
 
-RENEW = "have your institution issue one with `concordat keygen client`"
+RENEW = "have your institution issue one with `concordat certificate new`"
 CHECK_CA = 'check "ca" in the profile: it names the authorities of the institutions'
 STRANGER = (f"{CHECK_CA}. If those were exchanged long ago, take the file PROFILE.authorities of "
             "somebody you trust")
@@ -178,7 +178,7 @@ class Trust:
             if error.verify_code == EXPIRED:
                 raise CertificateError(
                     f"the certificate of node {node.name}, or its authority, has expired",
-                    "its operator renews it with `concordat keygen node --renew`") from None
+                    "its operator renews it with `concordat node keygen --renew`") from None
             raise CertificateError(f"the certificate of node {node.name} is not trusted "
                                    f"({error.verify_message})", STRANGER) from None
         except ssl.SSLError as error:

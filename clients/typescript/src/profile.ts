@@ -29,7 +29,7 @@ export interface Profile {
   invitation_days?: number;
 }
 
-const REMEDY = "fix the profile, or have `concordat party profile` write one";
+const REMEDY = "fix the profile, or have `concordat party write-profile` write one";
 
 const isText = (value: unknown) => typeof value === "string" && value !== "";
 const isKeys = (value: unknown) => isObject(value) && Object.values(value).every(isText);

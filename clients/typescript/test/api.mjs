@@ -84,7 +84,7 @@ test("profiles and certificates", async () => {
   );
   await operator("command", "keygen", "client", "lab", ...other, "--dir", path("other"));
   const foreign = { cert: "other/client.crt", key: "other/client.key" };
-  await fails(status("cert", foreign), c.CertificateError, /keygen client/);
+  await fails(status("cert", foreign), c.CertificateError, /certificate new/);
   await fails(status("ca", { ca: ["other/ca.crt"] }), c.CertificateError, /"ca".*\.authorities/);
   const nodes = [{ ...profile.nodes[0], address: profile.nodes[1].address }];
   await status("name", { nodes }); // any certified node may answer at a known address

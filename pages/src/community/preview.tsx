@@ -1,4 +1,4 @@
-/** What `concordat import readings --check` shows, and whether the requests are what it shows. */
+/** What `concordat community import readings --dry-run` shows, and whether the requests are what it shows. */
 import { Amount } from "concordat";
 import { insist } from "../outbox/requests";
 import * as format from "../shell/format";

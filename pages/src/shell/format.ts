@@ -29,7 +29,7 @@ export function amount(value: Amount, shown: { decimals?: number; signed?: boole
   };
   return value.unit === "EUR"
     ? number(digits, { ...options, style: "currency", currency: "EUR" })
-    : `${number(digits, options)}\u00a0${value.unit.replace(/^EUR\//, "€/").replace("pct", "%")}`;
+    : `${number(digits, options)}\u00a0${unitSymbol(value.unit)}`;
 }
 
 /** Wh as kWh. */
@@ -82,4 +82,12 @@ export function typedNumber(typed: string, decimals: number): string {
   }
   if (fraction.length > decimals) throw new UserError(t("number.too_fine", { count: decimals }));
   return `${sign}${BigInt(whole)}${decimals > 0 ? `.${fraction.padEnd(decimals, "0")}` : ""}`;
+}
+
+function unitSymbol(unit: string): string {
+  return unit
+    .replace(/^EUR\//, "€/")
+    .replace("pct", "%")
+    .replace("m2", "m²")
+    .replace("m3", "m³");
 }

@@ -11,17 +11,17 @@ import tempfile
 
 # Words before the cursor -> some that are offered, some that are not.
 CASES = [
-    (["keyg"], {"keygen"}, {"status"}),
-    (["keygen", ""], {"node", "party"}, {"keygen", "--json"}),
-    (["keygen", "node", "--ho"], {"--host"}, {"--dir"}),
-    (["balance", "--json", "--lo"], {"--local"}, {"--host"}),
+    (["cer"], {"certificate"}, {"certify"}),
+    (["node", ""], {"keygen", "list"}, {"node", "--json"}),
+    (["node", "keygen", "--ho"], {"--host"}, {"--dir"}),
+    (["account", "show", "--json", "--lo"], {"--local"}, {"--host"}),
     (["statement", "verify", "--pol"], {"--policy"}, {"--prove"}),
     (["status", "--pro"], {"--profile"}, set()),
-    (["a"], {"access-log", "authority"}, set()),
-    (["ca", ""], {"add", "end", "list"}, set()),
+    (["a"], {"access-log", "account"}, {"authority", "audit"}),
+    (["ca", ""], {"add", "revoke", "list"}, {"end"}),
     (["ca", "add", "--a"], {"--as"}, set()),
-    (["keygen", "c"], {"ca", "client"}, set()),
-    (["proposal", "show", "--"], {"--backtest", "--no-backtest", "--trial"}, set()),
+    (["proposal", "new", "c"], {"contract"}, set()),
+    (["proposal", "show", "--"], {"--backtest", "--no-backtest"}, {"--trial"}),
     (["found", "keys", "--"], {"--trial"}, {"--backtest"}),
 ]
 BASH = """source <(concordat completion bash)

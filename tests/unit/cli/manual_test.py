@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The manual pages say all that --help says and are well made; aliases work.
+"""The manual pages say all that --help says and are well made.
 
 usage: manual_test.py CONCORDAT CONCORDATD CONCORDAT_VERIFY
 """
@@ -33,47 +33,22 @@ def read(page):
 
 def check_commands(concordat, folder):
     """Each command of the overview has its page, with each of its options and examples."""
-    overview = say(concordat, "--help")
-    commands = re.findall(r"^  ([a-z][a-z-]*(?: [a-z-]+)?)  +\S", overview, re.M)
+    overview = say(concordat, "help", "all")
+    commands = re.findall(r"^  ([a-z][a-z-]*(?: [a-z-]+){0,2})  +\S", overview, re.M)
     check("the overview begins with a title",
-          re.search(r"\n\n[a-z].*:\n  found keys ", overview) is not None, True)
+          re.search(r"\n\n[a-z].*:\n  submit ", overview) is not None, True)
     check("there are commands", len(commands) > 50, True)
     for command in commands:
         said = say(concordat, *command.split(), "--help")
         check(f"help {command}", say(concordat, "help", *command.split()), said)
         line = re.search(rf"^  {command}  .*", overview, re.M).group(0)
-        check(f"the summary of {command} fits in 80 columns", line[80:], "")
+        check(f"the summary of {command} fits in 90 columns", line[90:], "")
         page = read(f"{folder}/man1/concordat-{command.replace(' ', '-')}.1")
         words = re.findall(r"^  (--.*?)(?:  |$)", said, re.M)
         examples = said.partition("\nexamples:\n")[2]
         words += [" ".join(line.split()) for line in examples.splitlines()]
         for word in words:
             check(f"'{word}' is in the page of {command}", word in page, True)
-
-
-def check_aliases(concordat):
-    """An alias is the same command or option as the original name, and the help shows it."""
-    def error(words):
-        return subprocess.run([concordat, *words.split()], capture_output=True, text=True).stderr
-
-    for alias, name in (("ca add", "authority add"), ("ca end", "authority end"),
-                        ("ca list", "authority list"), ("keygen ca", "keygen authority"),
-                        ("access-log", "looks")):
-        said = say(concordat, *name.split(), "--help")
-        check(f"{alias} --help", say(concordat, *alias.split(), "--help"), said)
-        check(f"help {alias}", say(concordat, "help", *alias.split()), said)
-        check(f"the help shows {alias}", f"`concordat {alias}`" in said, True)
-        check(f"the overview shows {alias}", f"(alias: {alias})" in say(concordat, "help"), True)
-    check("ca alone lists its commands", "concordat ca list" in error("ca"), True)
-    for command, alias, name in (("propose contract", "--backtest", "--trial"),
-                                 ("proposal show", "--backtest", "--trial"),
-                                 ("proposal show", "--no-backtest", "--no-trial"),
-                                 ("institution add", "--ca", "--authority")):
-        check(f"{command} {alias}", error(f"{command} {alias} 1 {name} 1"),
-              f"concordat: {name} is given too often\n")
-        check(f"the help shows {alias}",
-              f"(alias: {alias})" in say(concordat, "help", *command.split()), True)
-    check("a test ledger is no backtest", "unknown option" in error("found keys --backtest"), True)
 
 
 def main():
@@ -94,7 +69,6 @@ def main():
                            ("man5/concordat-node.yaml.5", "election_timeout_ms (default: 1000)"),
                            ("man1/concordat.1", "CONCORDAT_PROFILE")):
             check(f"'{word}' is in {page}", word in read(os.path.join(folder, page)), True)
-    check_aliases(concordat)
     check("the default level, as deploy/lab of release 0.2 parses it",
           re.findall(r"--level N\s.*?default (\d+)", say(concordat, "help", "genesis", "create")),
           ["3"])

@@ -56,6 +56,13 @@ test(
   timeout: 300, # over a hundred commands, some of which derive keys from passphrases
 )
 test(
+  'cli_conventions',
+  find_program('python3'),
+  args: [files('conventions_test.py'), concordat],
+  suite: 'unit',
+  timeout: 300,
+)
+test(
   'cli_completion',
   find_program('python3'),
   args: [files('completion_test.py'), concordat],

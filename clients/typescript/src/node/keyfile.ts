@@ -23,7 +23,7 @@ function readKey(path: string, given: string | undefined): KeyObject {
   }
   const remedy = locked
     ? "give its passphrase as an option, or in the file that $CONCORDAT_PASSPHRASE_FILE names"
-    : "name a key that `concordat keygen party` has made";
+    : "name a key that `concordat key new` has made";
   throw new ProfileError(
     `${path}: ${locked ? "the key is locked" : "no Ed25519 key in PEM"}`,
     remedy,

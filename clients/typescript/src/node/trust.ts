@@ -24,7 +24,7 @@ export interface Told {
   authorities: Authority[];
 }
 
-export const RENEW = "have your institution issue one with `concordat keygen client`";
+export const RENEW = "have your institution issue one with `concordat certificate new`";
 const CHECK_CA =
   'check "ca" in the profile: it names the authorities of this ledger\'s institutions';
 
@@ -195,7 +195,7 @@ export function checkIssuer(socket: TLSSocket, name: string, { authorities }: Cr
     chain.push(new X509Certificate(link.raw));
   }
   if (`${socket.authorizationError}` === "CERT_HAS_EXPIRED") {
-    const remedy = "its operator renews it with `concordat keygen node --renew`";
+    const remedy = "its operator renews it with `concordat node keygen --renew`";
     throw new CertificateError(
       `the certificate of node ${name}, or its authority, has expired`,
       remedy,

@@ -7,6 +7,7 @@
 #include "apps/energy/cmd_bill.h"
 #include "apps/energy/commands.h"
 #include "base/require.h"
+#include "cli/common/dispatch.h"
 #include "cli/common/findings_report.h"
 
 #define TEXT(key) json_string_value(json_object_get(j, key))
@@ -22,7 +23,7 @@ static void read_lines(const json_t *list, struct arena *a, struct invoice *in)
         lines[in->line_count++] = (struct invoice_line){.item = (enum invoice_item)NUMBER("item"),
                                                         .text = TEXT("text"),
                                                         .meter = TEXT("meter"),
-                                                        .energy = NUMBER("energy"),
+                                                        .quantity = NUMBER("energy"),
                                                         .price = NUMBER("price"),
                                                         .net = NUMBER("net"),
                                                         .rate = NUMBER("rate"),
@@ -99,6 +100,6 @@ int main(int argc, char **argv)
     struct command bill = BILL;
     bill.run = run;
     const struct command *const commands[] = {&bill, NULL};
-    const struct group groups[] = {{NULL, NULL}};
-    return command_main(&(struct command_table){commands, groups}, argc, argv);
+    const struct noun nouns[] = {{NULL, NULL, NULL}};
+    return command_main(&(struct command_table){commands, nouns}, argc, argv);
 }

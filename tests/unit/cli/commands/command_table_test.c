@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "cli/commands/commands.h"
+#include "cli/common/dispatch.h"
 
 static int call(const char *a, const char *b, const char *c, const char *d)
 {
@@ -31,7 +32,7 @@ static void wrong_use_is_two(void **state)
     assert_int_equal(call("balance", "x", "--node", NULL), EXIT_USAGE);
     assert_int_equal(call("balance", "no-slash", NULL, NULL), EXIT_USAGE);
     assert_int_equal(call("status", "--json=1", NULL, NULL), EXIT_USAGE);
-    assert_int_equal(call("status", "--profile", "/nowhere/p.json", NULL), EXIT_USAGE);
+    assert_int_equal(call("status", "--profile", "/nowhere/p.json", NULL), 3);
     assert_int_equal(call("statement", "a/b", "--limit=0", NULL), EXIT_USAGE);
     assert_int_equal(call("outcome", "a", "12", NULL), EXIT_USAGE);
     assert_int_equal(call("rules", "check", "/nowhere/x.rules", NULL), EXIT_USAGE);

@@ -41,8 +41,10 @@ static err read_order(struct bytes body, struct errtext *ret)
              getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
     assert_non_null(mkdtemp(folder));
     snprintf(path, sizeof path, "%s/a.csv", folder);
-    const struct job_arguments o = {&JOB, "c", "lea", NULL, open(folder, O_RDONLY | O_DIRECTORY),
-                                    NULL};
+    const struct job_arguments o = {.job = &JOB,
+                                    .program = "c",
+                                    .party = "lea",
+                                    .folder = open(folder, O_RDONLY | O_DIRECTORY)};
     arena_init(&a, JOB_ARGUMENTS_ARENA_BYTES);
     buf_init(&said, sizeof ret->text - 1);
     const err e = job_arguments_read(&o, body, &a, &argv, ret);

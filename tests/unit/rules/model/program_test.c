@@ -55,7 +55,8 @@ static void test_registry_extended(void **state)
     struct unit both;
     assert_false(failed(rules_registry_parse(bytes_text("measure EUR to 0.01"), &r, NULL)));
     assert_true(unit_find(r, bytes_text("EUR"), &eur));
-    assert_false(failed(rules_registry_extend(r, bytes_text("measure AUD to 0.05"), &more, NULL)));
+    assert_false(
+        failed(rules_registry_extend(r, bytes_text("measure AUD to 0.05"), 3, &more, NULL)));
     assert_int_equal(rules_registry_count(r), 1);
     assert_int_equal(rules_registry_count(more), 2);
     assert_false(unit_find(r, bytes_text("AUD"), &aud));
@@ -68,12 +69,21 @@ static void test_registry_extended(void **state)
     dim_print(more, &both.dim, &text);
     assert_true(bytes_equal(buf_bytes(&text), bytes_text("AUD*EUR")));
     buf_done(&text);
-    err e = rules_registry_extend(more, bytes_text("measure AUD to 0.01"), &none, &why);
+    err e = rules_registry_extend(more, bytes_text("measure AUD to 0.01"), 3, &none, &why);
     assert_true(err_is(e, ERR_EXISTS));
     assert_string_equal(why.text, "there is 'measure AUD to 0.05' already");
-    e = rules_registry_extend(more, bytes_text("measure aud to 0.01"), &none, &why);
+    e = rules_registry_extend(more, bytes_text("measure aud to 0.01"), 3, &none, &why);
     assert_true(err_is(e, ERR_EXISTS));
-    e = rules_registry_extend(more, bytes_text("measure GBP to 0.01\n"), &none, &why);
+    e = rules_registry_extend(more, bytes_text("measure m3 to 0.001"), 3, &none, &why);
+    assert_true(err_is(e, ERR_INVALID));
+    assert_string_equal(why.text, "m3 is no unit"); /* as level 3 records it */
+    struct rules_registry *cubic = NULL;
+    assert_false(
+        failed(rules_registry_extend(more, bytes_text("measure m3 to 0.001"), 4, &cubic, NULL)));
+    assert_int_equal(rules_registry_level(more), 1);
+    assert_int_equal(rules_registry_level(cubic), 4);
+    rules_registry_free(cubic);
+    e = rules_registry_extend(more, bytes_text("measure GBP to 0.01\n"), 3, &none, &why);
     assert_true(err_is(e, ERR_INVALID));
     rules_registry_free(more);
     rules_registry_free(r);

@@ -140,8 +140,7 @@ static void it_is_heard_anew_at_each_step(void **state)
     assert_non_null(strstr(log, "has 179 days left: then none"));
     assert_non_null(strstr(log, "has 6 days left: then none"));
     assert_non_null(strstr(log, "has ended: none"));
-    assert_int_equal(count_of(log, "`concordat authority add keys/ville-next/ca.crt --as ville`"),
-                     6);
+    assert_int_equal(count_of(log, "`concordat ca add keys/ville-next/ca.crt --as ville`"), 6);
 }
 
 static void a_renewed_certificate_ends_the_alarm(void **state)
@@ -165,7 +164,7 @@ static void the_remedy_is_ready_to_type(void **state)
     arena_init(&a, 1 << 16);
     const char *remedy = alarm_remedy(ALARM_CERTIFICATE, &n->members.rows[0], &a);
     assert_non_null(strstr(
-        remedy, "`concordat keygen node ville2 --institution-dir keys/ville --dir node --renew`"));
+        remedy, "`concordat node keygen ville2 --institution-dir keys/ville --dir node --renew`"));
     assert_string_equal(alarm_fill(&a, "NODE, NODE", "NODE", bytes_text("NODE2")), "NODE2, NODE2");
     arena_done(&a);
 }

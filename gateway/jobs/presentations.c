@@ -1,4 +1,4 @@
-#include "gateway/presentations.h"
+#include "gateway/jobs/presentations.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -138,7 +138,7 @@ err presentations_join(const char *delivered, const char *local, struct buf *out
                        struct errtext *reterr)
 {
     buf_put_u8(out, '[');
-    TRY(add_folder(delivered, false, out, reterr));
+    TRY(delivered == NULL ? err_ok() : add_folder(delivered, false, out, reterr));
     TRY(local == NULL ? err_ok() : add_folder(local, true, out, reterr));
     buf_put_u8(out, ']');
     return out->overflow ? err_fail(reterr, ERR_LIMIT, "the presentation files exceed %d MiB",

@@ -1,12 +1,13 @@
-/* The presentation files of contracts (NAME.ui.json), checked and joined for the web UI. */
-#ifndef GATEWAY_PRESENTATIONS_H
-#define GATEWAY_PRESENTATIONS_H
+/* The presentation files of contracts (NAME.ui.json), checked and joined for the web UI and
+ * for jobs. */
+#ifndef GATEWAY_JOBS_PRESENTATIONS_H
+#define GATEWAY_JOBS_PRESENTATIONS_H
 
 #include "base/buf.h"
 #include "base/err.h"
 
 /* Appends a JSON array of the files in both directories, each with `name` and `local` added.
- * `local` may be NULL. IO; LIMIT: `out` is full; INVALID, naming the file and the entry. */
+ * Either may be NULL. IO; LIMIT: `out` is full; INVALID, naming the file and the entry. */
 err presentations_join(const char *delivered, const char *local, struct buf *out,
                        struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,0 +1,110 @@
+#include "apps/common/letters/labels.h"
+
+#include "crypto/keyfile.h"
+#include "rules/model/program.h"
+
+enum { FILE_BYTES_MAX = 16 << 20 };
+
+/* "EVENT" or "EVENT.ARGUMENT". */
+static bool declares(const struct rules_program *program, const char *name)
+{
+    const size_t size = strcspn(name, ".");
+    const struct event *event = program_event(program, bytes_of(name, size));
+    for (uint32_t i = 0; event != NULL && name[size] == '.' && i < event->arg_count; i++) {
+        if (bytes_equal(event->args[i].name, bytes_text(name + size + 1))) {
+            return true;
+        }
+    }
+    return event != NULL && name[size] == '\0';
+}
+
+static const char *text_at(const json_t *list, size_t index)
+{
+    const char *text = json_string_value(json_array_get(list, index));
+    return text == NULL ? "" : text;
+}
+
+/* The higher, the earlier its labels apply; 0: it does not match. */
+static size_t rank_of(const json_t *file, const struct rules_program *program)
+{
+    const json_t *contracts = json_object_get(json_object_get(file, "match"), "contracts");
+    const json_t *events = json_object_get(json_object_get(file, "match"), "events");
+    for (size_t i = 0; i < json_array_size(contracts); i++) {
+        if (bytes_equal(bytes_text(text_at(contracts, i)), program->facts.contract)) {
+            return SIZE_MAX;
+        }
+    }
+    for (size_t i = 0; i < json_array_size(events); i++) {
+        if (!declares(program, text_at(events, i))) {
+            return 0;
+        }
+    }
+    return json_array_size(events);
+}
+
+static void merge_matching(json_t *files, const struct rules_program *program, json_t *ret)
+{
+    for (;;) {
+        size_t best = 0;
+        for (size_t i = 1; i < json_array_size(files); i++) {
+            if (rank_of(json_array_get(files, i), program) >
+                rank_of(json_array_get(files, best), program)) {
+                best = i;
+            }
+        }
+        if (rank_of(json_array_get(files, best), program) == 0) {
+            return;
+        }
+        json_object_update_missing(ret, json_object_get(json_array_get(files, best), "labels"));
+        json_array_remove(files, best);
+    }
+}
+
+static err parse(const char *path, struct bytes text, const struct rules_program *program,
+                 struct labels *ret, struct errtext *reterr)
+{
+    const size_t mark = bytes_has_prefix(text, bytes_text("\xef\xbb\xbf")) ? 3 : 0;
+    json_error_t error;
+    json_t *file = json_loadb((const char *)text.data + mark, text.size - mark,
+                              JSON_REJECT_DUPLICATES, &error);
+    if (file == NULL) {
+        return err_fail(reterr, ERR_INVALID, "%s: line %d: %s", path, error.line, error.text);
+    }
+    const bool is_foreign = json_is_object(file) && rank_of(file, program) == 0;
+    json_t *files = json_is_array(file) ? file : json_pack("[o]", file);
+    ret->by_key = json_object();
+    merge_matching(files, program, ret->by_key);
+    json_decref(files);
+    return is_foreign
+               ? err_fail(reterr, ERR_INVALID, "%s: its `match` does not fit this contract", path)
+               : err_ok();
+}
+
+err labels_read(const char *path, const struct rules_program *program, struct labels *ret,
+                struct errtext *reterr)
+{
+    *ret = (struct labels){NULL};
+    if (path == NULL) {
+        return err_ok();
+    }
+    struct buf text;
+    buf_init(&text, FILE_BYTES_MAX);
+    err e = keyfile_read_public(path, &text, reterr);
+    e = failed(e) ? e : parse(path, buf_bytes(&text), program, ret, reterr);
+    buf_done(&text);
+    return e;
+}
+
+const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key)
+{
+    json_t *texts = json_object_get(labels->by_key, key);
+    const json_t *text = json_object_get(texts, locale_tag(locale));
+    text = text != NULL ? text : json_object_get(texts, "en");
+    return json_string_value(text != NULL ? text : json_object_iter_value(json_object_iter(texts)));
+}
+
+void labels_done(struct labels *labels)
+{
+    json_decref(labels->by_key);
+    *labels = (struct labels){NULL};
+}

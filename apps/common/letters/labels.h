@@ -1,0 +1,27 @@
+/* The labels of the presentation files that match a contract (docs/reference/presentation.md). */
+#ifndef APPS_COMMON_LETTERS_LABELS_H
+#define APPS_COMMON_LETTERS_LABELS_H
+
+#include <jansson.h>
+
+#include "formats/text/locale.h"
+#include "rules/rules.h"
+
+#define PRESENTATION_OPTION                                                                        \
+    {"presentation", "FILE", "NAME.ui.json, with the labels of a contract's own documents", false}
+
+struct labels {
+    json_t *by_key; /* owned; NULL: none */
+};
+
+/* The file has one presentation, or a list of which those that match apply. `path` may be NULL. The
+ * caller frees *ret either way. INVALID, IO. */
+err labels_read(const char *path, const struct rules_program *program, struct labels *ret,
+                struct errtext *reterr) ERR_MUST_USE;
+
+/* In the locale's language, or else in English, or else in any. NULL: there is no such label. */
+const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key);
+
+void labels_done(struct labels *labels);
+
+#endif

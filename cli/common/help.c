@@ -1,0 +1,119 @@
+#include "cli/common/help.h"
+
+#include <string.h>
+
+static const char ABOUT[] =
+    "\n"
+    "files:\n"
+    "  profile.json                a JSON object with origin, ledger_id, nodes, ca, cert, key "
+    "and,\n"
+    "                              for signing, parties, governance and officers; its paths\n"
+    "                              are relative to its directory\n"
+    "  " CONCORDAT_CONTRACTS "\n"
+    "                              bundled contracts\n\n"
+    "environment:\n"
+    "  CONCORDAT_PROFILE           default for --profile\n"
+    "  CONCORDAT_PASSPHRASE_FILE   default for --passphrase-file\n\n"
+    "examples:\n"
+    "  concordat status\n"
+    "  concordat contract deploy " CONCORDAT_CONTRACTS "/solar.rules\n"
+    "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
+    "  concordat community import readings solar.roquefort october.xlsx\n"
+    "  concordat statement show 'solar.roquefort/wallet[c01]'\n\n"
+    "exit codes: 0 success, 1 refused or rejected by the ledger, or a check failed,\n"
+    "2 usage error or invalid input, 3 outcome unknown (retry);\n"
+    "status: 0 healthy, 1 degraded, 2 no quorum, 3 no node reachable or no profile\n";
+
+static void print_option(const struct option *o)
+{
+    char left[64];
+    snprintf(left, sizeof left, "--%s%s%s", o->name, o->placeholder == NULL ? "" : " ",
+             o->placeholder == NULL ? "" : o->placeholder);
+    const char *text = o->help;
+    printf("  %-26s  ", left);
+    for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1) {
+        printf("%.*s\n%-30s", (int)(end - text), text, "");
+    }
+    printf("%s%s\n", text, o->repeats ? " (repeatable)" : "");
+}
+
+static void print_options(const struct option *o)
+{
+    for (; o->name != NULL; o++) {
+        print_option(o);
+    }
+}
+
+void help_print_command(const struct command *c)
+{
+    printf("usage: concordat %s%s%s [options]\n\n%s\n\noptions:\n", c->name,
+           c->arguments[0] == '\0' ? "" : " ", c->arguments, c->summary);
+    print_options(c->options);
+    print_options(COMMON_OPTIONS);
+    printf("\nexamples:\n%s", c->examples);
+}
+
+static bool begins_with(const struct command *c, const char *words)
+{
+    return strncmp(c->name, words, strlen(words)) == 0 && c->name[strlen(words)] == ' ';
+}
+
+static void print_summary(const struct command *c, FILE *to)
+{
+    fprintf(to, "  %-25s  %.*s\n", c->name, (int)strcspn(c->summary, "\n"), c->summary);
+}
+
+bool help_print_group(const struct command_table *table, const char *words, FILE *to)
+{
+    bool any = false;
+    for (size_t i = 0; table->commands[i] != NULL; i++) {
+        if (begins_with(table->commands[i], words)) {
+            if (!any) {
+                fprintf(to, "usage: concordat %s COMMAND [arguments] [options]\n\n", words);
+            }
+            print_summary(table->commands[i], to);
+            any = true;
+        }
+    }
+    if (any) {
+        fprintf(to, "\nFor options and examples, add --help to a command.\n");
+    }
+    return any;
+}
+
+void help_print_overview(const struct command_table *table)
+{
+    puts("usage: concordat NOUN VERB [arguments] [--profile FILE] [--json]");
+    for (const struct noun *noun = table->nouns; noun->name != NULL; noun++) {
+        if (noun->heading != NULL) {
+            printf("\n%s:\n", noun->heading);
+        }
+        printf("  %-12s  %s\n", noun->name, noun->summary);
+    }
+    puts("\n`concordat NOUN --help` lists a noun's verbs. `concordat help all` lists every\n"
+         "command, the global options and the exit codes.");
+}
+
+void help_print_all(const struct command_table *table)
+{
+    puts("usage: concordat NOUN VERB [arguments] [options]\n\n"
+         "Operate and use a Concordat ledger\n\n"
+         "For options and examples, see `concordat NOUN VERB --help` or\n"
+         "`man concordat-NOUN-VERB`. The options of all commands may stand anywhere.\n"
+         "--dry-run previews a command, --out names its output file, and a contract is\n"
+         "its first argument. The spellings of earlier releases keep working.");
+    for (const struct noun *noun = table->nouns; noun->name != NULL; noun++) {
+        if (noun->heading != NULL) {
+            printf("\n%s:\n", noun->heading);
+        }
+        for (size_t i = 0; table->commands[i] != NULL; i++) {
+            const struct command *c = table->commands[i];
+            if (begins_with(c, noun->name) || strcmp(c->name, noun->name) == 0) {
+                print_summary(c, stdout);
+            }
+        }
+    }
+    printf("\noptions of all commands:\n");
+    print_options(COMMON_OPTIONS);
+    fputs(ABOUT, stdout);
+}

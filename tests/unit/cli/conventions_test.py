@@ -1,0 +1,136 @@
+#!/usr/bin/env python3
+"""Every command follows the conventions, and every released spelling still parses.
+
+usage: conventions_test.py CONCORDAT
+       conventions_test.py --record RELEASED_CONCORDAT...     prints released_commands.txt
+"""
+import json
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+RELEASED = Path(__file__).with_name("released_commands.txt")
+WITHOUT_NOUN = {"submit", "status", "doctor", "completion"}
+RETIRED_OPTIONS = {"--check", "--save", "--trial", "--no-trial", "--authority"}
+# No preview and not the command's own output: a test ledger, a verdict, and requests beside files.
+EXCEPTIONS = {("contract fmt", "--check"),
+              ("founding keygen", "--trial"), ("invoice write", "--unsigned"),
+              ("letter write", "--unsigned"), ("bank export", "--unsigned")}
+PRIVATE_WORDS = re.compile(r"books (are )?closed|\bpace\b|(?<!\")\bsifted\b|\bsight\b|\bmend")
+
+
+def run(*words, program=None):
+    environment = {"PATH": os.environ["PATH"], "HOME": "/nonexistent",
+                   "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "")}
+    return subprocess.run([program or PROGRAM, *words], capture_output=True, text=True,
+                          env=environment, check=False)
+
+
+def commands_in(overview):
+    listed = overview.partition("\noptions")[0]
+    return re.findall(r"(?m)^  ([a-z][a-z-]*(?: [a-z-]+){0,2})  +[A-Z]", listed)
+
+
+def options_in(text):
+    """With = after those that take a value. An alias takes what its option does."""
+    found = []
+    for entry in re.split(r"\n(?=  --)", text.partition("\nexamples:")[0])[1:]:
+        name, value = re.match(r"  (--[\w-]+)( \S)?", entry).groups()
+        found += [one + "=" * bool(value) for one in [name, *re.findall(r"alias: (--[\w-]+)", entry)]]
+    return found
+
+
+def record(programs):
+    options = {}
+    for program in programs:
+        overview = run("--help", program=program).stdout
+        for command in commands_in(overview) + re.findall(r"\(alias: ([a-z -]+)\)", overview):
+            found = options_in(run(*command.split(), "--help", program=program).stdout)
+            options.setdefault(command, set()).update(set(found) - {"--help"})
+    for command in sorted(options):
+        print(f"{command}: {' '.join(sorted(options[command]))}")
+
+
+class Conventions(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.overview = run("--help").stdout
+        cls.helps = {command: run(*command.split(), "--help").stdout
+                     for command in commands_in(run("help", "all").stdout)}
+
+    def test_the_overview_is_short_and_leads_to_every_command(self):
+        self.assertLessEqual(len(self.overview.splitlines()), 50)
+        self.assertGreater(len(self.helps), 130)
+        nouns = commands_in(self.overview)
+        self.assertEqual(set(nouns), {command.split()[0] for command in self.helps})
+        listed = [command for noun in set(nouns) - WITHOUT_NOUN
+                  for command in commands_in(run(noun, "--help").stdout)]
+        self.assertCountEqual([*listed, *WITHOUT_NOUN], self.helps)
+
+    def test_a_command_is_a_noun_and_a_verb(self):
+        self.assertEqual({command for command in self.helps if " " not in command}, WITHOUT_NOUN)
+        for command in self.helps:
+            noun = command.split()[0]
+            self.assertTrue(not noun.endswith("s") or noun in ("status", "genesis"), command)
+            self.assertFalse([other for other in self.helps if other.startswith(command + " ")])
+
+    def test_previews_and_output_files_have_one_spelling(self):
+        for command, text in self.helps.items():
+            options = {option.rstrip("=") for option in options_in(text)}
+            self.assertLessEqual({"--json", "--profile", "--help"}, options, command)
+            for option in options & (RETIRED_OPTIONS | {"--unsigned", "--output", "--preview"}):
+                self.assertIn((command, option), EXCEPTIONS)
+
+    def test_help_has_current_spellings_and_standard_terms(self):
+        for command, text in self.helps.items():
+            self.assertIsNone(PRIVATE_WORDS.search(text), command)
+            for example in re.findall(r"(?m)^  concordat (.*)", text.partition("\nexamples:")[2]):
+                self.assertTrue(any(f"{example} ".startswith(f"{one} ") for one in self.helps),
+                                example)
+
+    def test_every_released_command_and_option_is_found(self):
+        lines = RELEASED.read_text(encoding="utf-8").splitlines()
+        self.assertGreater(len(lines), 125)
+        for line in lines:
+            command, _, options = line.partition(": ")
+            words = [option + "x" * option.endswith("=") for option in options.split()]
+            done = run(*command.split(), *words, "--help")
+            # Two spellings of one option cannot be given together.
+            for one in [run(*command.split(), word, "--help") for word in words
+                        ] if "too often" in done.stderr else [done]:
+                self.assertEqual((one.returncode, one.stderr), (0, ""), one.args)
+
+    def test_global_options_stand_anywhere(self):
+        for words in (["--profile", "none.json", "node", "list"],
+                      ["node", "--profile=none.json", "list"]):
+            self.assertIn("none.json", run(*words).stderr)
+
+    def test_typing_errors_get_a_suggestion(self):
+        for words, meant in (("stauts", "`concordat status`"), ("nod list", "`concordat node list`"),
+                             ("node lsit", "`concordat node list`"), ("status --jsno", "--json")):
+            done = run(*words.split())
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(f"did you mean {meant}", done.stderr)
+
+    def test_failures_are_json_except_under_a_released_alias(self):
+        error = json.loads(run("account", "show", "no-slash", "--json").stdout)["error"]
+        self.assertEqual(error["exit"], 2)
+        done = run("balance", "no-slash", "--json")
+        self.assertEqual((done.returncode, done.stdout), (2, ""))
+        self.assertIn(error["message"], done.stderr)
+        self.assertEqual(run("status").returncode, 3)
+
+    def test_diagnostics_are_json(self):
+        error = json.loads(run("contract", "check", __file__, "--json").stdout)["error"]
+        self.assertEqual([error["findings"][0][key] for key in ("file", "line")], [__file__, 1])
+
+
+if __name__ == "__main__":
+    if sys.argv[1] == "--record":
+        record(sys.argv[2:])
+    else:
+        PROGRAM = sys.argv.pop(1)
+        unittest.main()
