@@ -58,9 +58,10 @@ static err check_private(int fd, const char *path, struct errtext *reterr)
         return fail_errno(reterr, "stat", path);
     }
     if ((st.st_mode & (S_IRWXG | S_IRWXO)) != 0 && !is_handed_over(&st)) {
+        const bool is_for_group = st.st_uid == 0 && st.st_gid != 0;
         return err_fail(reterr, ERR_DENIED,
-                        "%s: a private key that others can read (mode %04o): run chmod 600 %s",
-                        path, (unsigned)(st.st_mode & 07777), path);
+                        "%s: a private key that others can read (mode %04o): run chmod %s %s", path,
+                        (unsigned)(st.st_mode & 07777), is_for_group ? "440" : "600", path);
     }
     return err_ok();
 }

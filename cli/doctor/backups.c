@@ -85,7 +85,8 @@ static void report_lists(struct doctor *d, const char *contract, const json_t *l
                           contract, owner);
         } else {
             diagnosis_add(part, DIAGNOSIS_PROBLEM,
-                          "`concordat directory verify` lists all; restore the directory's backup",
+                          "`concordat directory verify` lists all; restore a backup from before "
+                          "the change (docs/how-to/operate/back-up-the-directory.md)",
                           "%s, %s: %s", contract, owner,
                           diagnosis_text(json_array_get(problems, 0), "text"));
         }
@@ -147,7 +148,8 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
     snprintf(folder.path, sizeof folder.path, "%s", folder_path);
     const struct backup_age age = backup_age_read(&folder);
     if (!age.configured) {
-        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "set `directory` under `backups` in settings.yaml",
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM,
+                      "set `directory` under `backups` in settings.yaml",
                       "people lists and issued documents are in no backup");
     } else if (age.overdue) {
         diagnosis_add(backups, DIAGNOSIS_PROBLEM, "see `journalctl -u concordat-directory-backup`",

@@ -77,7 +77,8 @@ static void check_proxy(struct doctor *d, const json_t *report)
         d, (struct http_probe){.url = arena_printf(&d->arena, "%s/profile.json", url)});
     if (r.status != 200) {
         diagnosis_add(proxy, DIAGNOSIS_PROBLEM,
-                      "check the DNS name, the certificate, and that the proxy passes to `listen`",
+                      "start the proxy; check the DNS name, the certificate, and that it passes "
+                      "to `listen`",
                       "%s does not answer: %s", url, reason_of(d, &r));
         return;
     }
@@ -103,7 +104,7 @@ static void check_sign_up(struct doctor *d, const json_t *report)
         return;
     }
     if (d->level < KEY_PURPOSES_LEVEL && !has_registrar) {
-        diagnosis_add(part, DIAGNOSIS_PROBLEM, "add a `registrar`, or raise the ledger to level 4",
+        diagnosis_add(part, DIAGNOSIS_PROBLEM, "add a `registrar`",
                       "invitations cannot be used: feature level %u needs a registrar", d->level);
     } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar) {
         diagnosis_add(part, DIAGNOSIS_OFF,
@@ -126,8 +127,9 @@ static void set_state_directory(const char *config)
 void doctor_check_gateway(struct doctor *d, const char *config)
 {
     set_state_directory(config);
-    const struct tool_result r = doctor_run(
-        d, (const char *[]){"concordat-gateway", "--config", config, "--diagnose", NULL}, 0);
+    const struct tool_result r = doctor_run_as_service(
+        d, getenv("STATE_DIRECTORY"),
+        (const char *[]){"concordat-gateway", "--config", config, "--diagnose", NULL});
     json_t *report = json_loads(r.output, 0, NULL);
     if (report == NULL) {
         diagnosis_add(doctor_part(d, "gateway"), DIAGNOSIS_SKIPPED,
@@ -145,6 +147,10 @@ void doctor_check_gateway(struct doctor *d, const char *config)
     check_sign_up(d, report);
     if (json_object_get(report, "directory") != NULL) {
         doctor_check_directory(d, diagnosis_text(report, "directory"));
+    } else if (!is_valid) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED,
+                      "correct the gateway's settings first",
+                      "proxy, lists and archive were not tried");
     }
     json_decref(report);
 }

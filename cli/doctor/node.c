@@ -29,8 +29,8 @@ void doctor_check_node(struct doctor *d, const char *config)
         diagnosis_add(node, DIAGNOSIS_PROBLEM, REMEDY, "%s", why.text);
         return;
     }
-    const struct tool_result r =
-        doctor_run(d, (const char *[]){"concordatd", "--config", config, "--check", NULL}, 0);
+    const struct tool_result r = doctor_run_as_service(
+        d, c.data, (const char *[]){"concordatd", "--config", config, "--check", NULL});
     if (r.exit == 0) {
         diagnosis_add(node, DIAGNOSIS_OK, NULL, "%s and its keys are valid", config);
     } else if (r.exit < 0) {

@@ -1,11 +1,13 @@
 #include "cli/doctor/tool.h"
 
 #include <errno.h>
+#include <pwd.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -66,6 +68,26 @@ struct tool_result doctor_run(struct doctor *d, const char *const argv[], size_t
         close(streams[i]);
     }
     return result;
+}
+
+struct tool_result doctor_run_as_service(struct doctor *d, const char *data,
+                                         const char *const argv[])
+{
+    enum { WORDS = 16 };
+    struct stat owner;
+    /* systemd reads credentials as root, and hands them over. */
+    if (geteuid() != 0 || getenv("CREDENTIALS_DIRECTORY") != NULL || data == NULL ||
+        stat(data, &owner) != 0 || owner.st_uid == 0 || getpwuid(owner.st_uid) == NULL) {
+        return doctor_run(d, argv, 0);
+    }
+    const char *words[WORDS] = {"setpriv", arena_printf(&d->arena, "--reuid=%u", owner.st_uid),
+                                arena_printf(&d->arena, "--regid=%u", owner.st_gid),
+                                "--init-groups"};
+    for (size_t from = 0, to = 4; argv[from] != NULL; from++, to++) {
+        require(to + 1 < WORDS);
+        words[to] = argv[from];
+    }
+    return doctor_run(d, words, 0);
 }
 
 struct http_result doctor_fetch(struct doctor *d, struct http_probe probe)

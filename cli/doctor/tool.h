@@ -13,6 +13,10 @@ struct tool_result {
 /* The program is looked up in PATH. Its standard input is so many zero bytes. */
 struct tool_result doctor_run(struct doctor *d, const char *const argv[], size_t input_bytes);
 
+/* Root runs it as the owner of a service's data, who must be able to read the service's keys. */
+struct tool_result doctor_run_as_service(struct doctor *d, const char *data,
+                                         const char *const argv[]);
+
 struct http_result {
     int status; /* 0: no response; -1: curl is not installed */
     const char *body;

@@ -80,7 +80,7 @@ def finish(folder: Folder, values: dict[str, Any]) -> None:
 
 
 def start(folder: Folder, instance: str) -> None:
-    """For a new installation. What the operator gave to `found finish` stays."""
+    """For a new installation. What the operator gave to `founding finish` stays."""
     own = last_known(folder, "genesis.bin").own(folder)
     host = own.client.rpartition(":")[0]
     suffix = f"-{instance}" if instance else ""

@@ -67,7 +67,8 @@ def refuse_edits(changes: list[Change], written: dict[str, str]) -> None:
                             for one in (change.describe() for change in edited))
         raise Failure(f"these files were changed by hand, or from another copy of the folder:\n"
                       f"{listing}\nCopy what you want to keep (-) into settings.yaml or the "
-                      "folder, or discard it with --force. Nothing was changed.")
+                      "folder, or discard it with --force. If your copy is the older one, get the "
+                      "newer instead. Nothing was changed.")
 
 
 def write(path: Path, data: bytes | None, access: Access) -> None:

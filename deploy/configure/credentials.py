@@ -3,14 +3,17 @@ import json
 import os
 import secrets
 import shutil
+import tempfile
 from datetime import datetime, timedelta, timezone
+from typing import Any
 
-from .errors import Failure, attempt, run
+from .errors import EXIT_FAILED, Failure, attempt, run
 from .folder import Folder
 from .ledger import KEY_PURPOSES_LEVEL, Ledger
 from .settings import PARTY, Settings, read_parties
 
 RENEW_DAYS = 180  # when the node's alarm begins
+REVOCATION_LEVEL = 2
 PARTIES_MAX = 64  # of one certificate
 REGISTRAR_KEY = "gateway/registrar/officer.key"
 PUBLIC_KEY = "gateway/public.key"
@@ -38,7 +41,7 @@ def renew(folder: Folder, always: bool) -> None:
     first = min(json.loads(line)["expires"] for line in listing.splitlines())
     limit = datetime.now(timezone.utc) + timedelta(days=RENEW_DAYS)
     if (always or first < limit.isoformat()) and folder.step(
-            f"renew all certificates; the first lasts until {first[:10]}"):
+            f"renew and install all certificates; the first lasts until {first[:10]}"):
         done = attempt(*folder.command("certificate", "renew", folder.path))
         if done.returncode != 0 and always:
             raise Failure(done.stderr.strip())
@@ -54,7 +57,7 @@ def certificate(folder: Folder, subfolder: str, name: str, parties: list[str] | 
     if folder.step(f"issue the certificate of {name}"
                    + (f", which reads as {', '.join(parties)}" if parties else "")):
         (folder.path / subfolder).mkdir(0o700, parents=True, exist_ok=True)
-        run(folder.program, "keygen", "client", name, "--institution-dir", folder.ca, "--force",
+        run(folder.program, "certificate", "new", name, "--institution-dir", folder.ca, "--force",
             "--dir", folder.path / subfolder, *(f"--party={party}" for party in parties or []))
         folder.remember(parties=known | {subfolder: parties or []})
 
@@ -62,7 +65,6 @@ def certificate(folder: Folder, subfolder: str, name: str, parties: list[str] | 
 def secret(folder: Folder, name: str, purpose: str) -> None:
     if not folder.has(name) and folder.step(f"create {purpose} in {folder.path / name}"):
         folder.write(name, f"{secrets.token_hex(32)}\n".encode())
-        folder.has_new_keys = True
 
 
 def signing_key(folder: Folder, name: str, party: str) -> None:
@@ -70,9 +72,8 @@ def signing_key(folder: Folder, name: str, party: str) -> None:
         (folder.path / name).parent.mkdir(0o700, parents=True, exist_ok=True)
         environment = {key: value for key, value in os.environ.items()
                        if key != "CONCORDAT_PASSPHRASE_FILE"}  # the gateway has no passphrase
-        run(folder.program, "keygen", "party", party, "--out", folder.path / name, "--force",
+        run(folder.program, "key", "new", party, "--out", folder.path / name, "--force",
             env=environment)
-        folder.has_new_keys = True
 
 
 def list_owners(settings: Settings, folder: Folder) -> list[str]:
@@ -124,12 +125,55 @@ def obsolete(settings: Settings, folder: Folder) -> list[str]:
     return [str(path.relative_to(folder.path)) for path in staff + tokens]
 
 
-def keys_of(folder: Folder, party: str) -> list[str] | None:
-    """None: the party is not registered."""
+def retire(folder: Folder, certificates: list[bytes]) -> None:
+    """An older copy of the folder would bring these back, so the ledger must refuse them."""
+    if certificates and folder.step("revoke the certificates of removed tokens and staff"):
+        folder.remember(retired=[*folder.record.get("retired", []),
+                                 *(pem.decode() for pem in certificates)])
+
+
+def revoke_retired(folder: Folder, ledger: Ledger) -> None:
+    signer = next(iter(folder.json("profile.json").get("officers", {})), folder.institution)
+    while (pending := folder.record.get("retired")) and ledger.level >= REVOCATION_LEVEL:
+        with tempfile.NamedTemporaryFile("w", encoding="ascii", suffix=".crt") as file:
+            print(pending[0], file=file, flush=True)
+            done = attempt(*folder.command("certificate", "revoke", file.name, "--as", signer))
+        said = (done.stderr or done.stdout).strip()
+        if done.returncode == EXIT_FAILED:  # rejected, as when it is revoked already
+            folder.report({"action": "note", "text": f"warning: not revoked: {said}"})
+        elif done.returncode != 0:
+            raise Failure(f"a removed certificate is not revoked yet: {said}")
+        folder.remember(retired=pending[1:])
+
+
+def look_up(folder: Folder, party: str) -> dict[str, Any]:
+    """Empty if the party is not registered."""
     profile = "officer.json" if folder.has("officer.json") else "profile.json"
     done = attempt(folder.program, "key", "list", party, "--json",
                    "--profile", folder.path / profile)
-    return [one["key"] for one in json.loads(done.stdout)["keys"]] if done.returncode == 0 else None
+    return dict(json.loads(done.stdout)) if done.returncode == 0 else {}
+
+
+def keys_of(folder: Folder, party: str) -> list[str] | None:
+    """None: the party is not registered."""
+    found = look_up(folder, party)
+    return [one["key"] for one in found["keys"]] if found else None
+
+
+def check_readers(settings: Settings, folder: Folder, ledger: Ledger) -> None:
+    """Before a certificate that works is replaced. A party may be registered later."""
+    known = folder.record.get("parties", {})
+    for kind, readers in (("staff", settings.staff), ("tokens", settings.tokens)):
+        for name, reader in readers.items() if ledger.is_live else ():
+            for party in sorted({*(reader.parties or [])} - {*known.get(f"gateway/{kind}/{name}", [])}):
+                section = settings.top.section(kind)
+                owner = look_up(folder, party).get("institution")
+                if owner not in (None, folder.institution):
+                    raise section.error(name, f"{party} belongs to {owner}; name your own parties")
+                if owner is None:
+                    folder.report({"action": "note", "text": (
+                        f"warning: {section.place(name)}: {folder.institution} has no party "
+                        f"{party}; correct the name, or register it")})
 
 
 def register(folder: Folder, party: str, key: str, signer: str) -> None:

@@ -1,4 +1,4 @@
-"""An institution's folder, as `concordat found` makes it, and what was done with it so far."""
+"""An institution's folder, as `concordat founding` makes it, and what was done with it so far."""
 import functools
 import json
 import os
@@ -21,10 +21,9 @@ class Folder:
         names = sorted(path.glob("*/institution"))
         if not names or not (path / "profile.json").exists():
             raise Failure(f"{path} is not a finished founding folder; name the one of "
-                          "`concordat found finish`", EXIT_USAGE)
+                          "`concordat founding finish`", EXIT_USAGE)
         self.institution = names[0].read_text(encoding="utf-8").split()[0]
         self.record: dict[str, Any] = self.json(RECORD) if self.has(RECORD) else {}
-        self.has_new_keys = False
 
     def has(self, name: str) -> bool:
         return (self.path / name).exists()
@@ -85,6 +84,15 @@ class Folder:
                 raise Failure(f"{self.path / file} is a CA or governance key, which must stay off "
                               "the server; move it out of that subfolder")
         return files
+
+    def announce_change(self) -> bool:
+        """Whether settings or services' files differ from the last call's. A failed run makes none."""
+        files = self.service_files() | {"settings.yaml": self.read("settings.yaml")}
+        digest = changes.digest(as_json({name: changes.digest(files[name])
+                                         for name in sorted(files)}))
+        is_new = digest != self.record.get("announced")
+        self.remember(announced=digest)
+        return is_new
 
 
 def as_json(value: Any) -> bytes:

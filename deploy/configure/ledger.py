@@ -66,12 +66,18 @@ def ask(folder: Folder) -> Ledger | None:
         ["ed25519:" + base64.b64encode(bytes.fromhex(node[key])).decode()
          for key in ("head_key", "next_head_key") if node[key]]) for node in listed}
     ledger = Ledger(status.get("level", 1), list(nodes.values()), is_live=True)
-    institutions = json.loads(folder.concordat("authority", "list", "--json"))["institutions"]
+    institutions = json.loads(folder.concordat("ca", "list", "--json"))["institutions"]
     authorities = {one["name"]: "".join(ssl.DER_cert_to_PEM_cert(bytes.fromhex(ca["certificate"]))
                                         for ca in one["authorities"] if not ca["ended_height"])
                    for one in institutions}
     folder.remember(ledger=asdict(ledger), authorities=authorities)
     return ledger
+
+
+def can_spare_node(folder: Folder) -> bool:
+    """False if there is a quorum, which one voter's restart would end."""
+    status = json.loads(attempt(*folder.command("status", "--json")).stdout or "{}")
+    return status.get("health") != "degraded" or status["voters_reachable"] > status["quorum"]
 
 
 def has_joined(folder: Folder, node: Node) -> bool:

@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from . import adopt, changes, checks, credentials, ledger as ledgers, node_keys, remote, server
 from . import settings as settings_file
@@ -43,13 +44,15 @@ def parse_arguments() -> argparse.Namespace:
         formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("folder", metavar="FOLDER", nargs="?", default="founding", type=Path,
-        help="made by `concordat found`; default: founding")
+        help="made by `concordat founding`; default: founding")
     add("--dry-run", action="store_true", help="only show what would change")
     add("--renew", action="store_true",
         help="renew all certificates now; default: 180 days before the first expires")
     add("--replace-node", action="store_true",
         help="the server's disk is lost: propose a new node, and restore the backups")
-    add("--force", action="store_true", help="overwrite files that were changed by hand")
+    add("--force", action="store_true",
+        help="overwrite files that were changed by hand, change the host of `url`, or restart a "
+        "node that the quorum needs")
     add("--wait", metavar="SECONDS", type=int, default=600,
         help="for the other institutions' nodes or votes; default: 600")
     add("--adopt", metavar="SERVER", help="first run: take the settings from a running server")
@@ -130,7 +133,7 @@ class Run:
                           "same, stop it and move that folder away", EXIT_USAGE)
         if not (number := node_keys.propose_replacement(folder, ledger)):
             return ledger
-        return self.wait(f"the other institutions to run `concordat vote {number} yes`",
+        return self.wait(f"the other institutions to run `concordat proposal vote {number} yes`",
                          lambda one: one.holder(folder, "next"))
 
     def call(self, step: str, **request: Any) -> dict[str, Any]:
@@ -150,11 +153,12 @@ class Run:
             installed=record.get("installed", {}), force=self.args.force, dry_run=folder.dry_run,
             data=self.data(), ledger_backups=self.settings.backups.ledger,
             expect_data=record.get("node_started") == head_key and not self.args.replace_node,
-            directory=renderer.directory(),
+            directory=renderer.directory(), institution=folder.institution,
+            may_restart_node=self.args.force or ledgers.can_spare_node(folder),
             expect_directory=record.get("has_directory_backup") and not self.args.force)
         self.output.report_server(reply)
         folder.remember(installed={name: changes.digest(data) for name, data in files.items()},
-                        has_directory_backup=bool(renderer.directory()),
+                        url=self.settings.url, has_directory_backup=bool(renderer.directory()),
                         is_new_node=record.get("is_new_node") or not reply["had_data"])
         return bool(reply["changes"] or reply["steps"])
 
@@ -180,6 +184,8 @@ class Run:
         if not self.args.force:
             changes.refuse_edits([one for one in planned if one.name in GUARDED], written)
         has_changed = False
+        retired = [one.old for one in planned if one.old and one.new is None
+                   and one.path.name == "client.crt"]
         try:
             with changes.applied([] if folder.dry_run else planned, lambda _: PRIVATE):
                 if self.has_server:
@@ -188,6 +194,8 @@ class Run:
                     checks.check_in_place(folder.path)
         except Failure as failure:
             raise settings.explain(failure, files) from None
+        if self.has_server:
+            credentials.retire(folder, retired)
         for change in planned if not self.has_server else []:
             self.output.report(change.describe())
         folder.remember(written={name: changes.digest(data) for name, data in files.items()})
@@ -198,6 +206,7 @@ class Run:
         ledger = self.wait("the other institutions' nodes", lambda _: True)
         before = len(self.output.events)
         credentials.register_all(self.settings, folder, ledger)
+        credentials.revoke_retired(folder, ledger)
         has_registered = len(self.output.events) > before
         folder.remember(node_started=folder.read("node/head.key.pub").decode())
         is_new_node = folder.record["is_new_node"]
@@ -212,6 +221,14 @@ class Run:
         self.output.report_findings(reply["findings"])
         return bool(reply["good"])
 
+    def refuse_new_host(self) -> None:
+        old, new = (urlsplit(url).hostname for url in (self.folder.record.get("url", ""),
+                                                       self.settings.url))
+        if old and new and old != new and not self.args.force:
+            raise self.settings.top.error(
+                "url", f"all passkeys belong to {old}, so each user would need her paper code or a "
+                "new invitation; to change it all the same, add --force")
+
     def run(self) -> int:
         folder, settings = self.folder, self.settings
         if not self.args.offline:
@@ -222,6 +239,9 @@ class Run:
         node_keys.take_over(folder, ledger)
         renderer = Renderer(settings, folder, ledger)
         renderer.files()  # refuses what it can, before credentials are created
+        if self.has_server:
+            self.refuse_new_host()
+            credentials.check_readers(settings, folder, ledger)
         credentials.create(settings, folder, ledger)
         if ledger.is_live:
             credentials.retire_registrar(settings, folder, ledger)
@@ -231,8 +251,8 @@ class Run:
             good = self.verify(renderer, has_changed)
         elif ledger.is_live:
             credentials.register_all(settings, folder, ledger)
-        if folder.has_new_keys:
-            self.output.say(f"{folder.path} has new keys: update its off-site copy.")
+        if self.has_server and not folder.dry_run and folder.announce_change():
+            self.output.say(f"{folder.path} has changed: update its off-site copy.")
         if folder.dry_run:
             self.output.say("This was a dry run: nothing was changed.")
         elif self.has_server:

@@ -19,10 +19,10 @@ def propose_replacement(folder: Folder, ledger: Ledger) -> int:
         return 0
     keys = folder.path / "next"
     hosts = {address.rpartition(":")[0].strip("[]") for address in (node.client, node.peer)}
-    run(folder.program, "keygen", "node", node.name, "--institution-dir", folder.ca, "--dir", keys,
+    run(folder.program, "node", "keygen", node.name, "--institution-dir", folder.ca, "--dir", keys,
         "--force", *(f"--host={host}" for host in sorted(hosts)))
     proposed = folder.concordat(
-        "propose", "node", "replace", node.name, node.name, "--certificate", keys / "node.crt",
+        "proposal", "new", "node", "replace", node.name, node.name, "--certificate", keys / "node.crt",
         "--head-key", keys / "head.key.pub", "--peer", node.peer, "--client", node.client,
         "--note", f"{folder.institution} has a new machine", "--json")
     folder.remember(replacement=json.loads(proposed)["proposal"]["number"])
@@ -38,4 +38,3 @@ def take_over(folder: Folder, ledger: Ledger) -> None:
         folder.write("node/nodes.txt", folder.concordat("node", "list", "--bootstrap").encode())
         shutil.rmtree(folder.path / "next")
         folder.remember(replacement=None)
-        folder.has_new_keys = True

@@ -48,6 +48,8 @@ class Renderer:
             if name not in institutions:
                 raise settings.top.section("other_gateways").error(
                     name, f"is no institution of the ledger; these are {', '.join(institutions)}")
+            if name != folder.institution and settings.other_gateways[name] == settings.url:
+                raise settings.top.error("url", f"is the gateway of {name}; write your own")
         self.urls = settings.other_gateways | (
             {folder.institution: settings.url} if settings.url else {})
         self.public_parties = ", ".join(f"{name}.public" for name in institutions)

@@ -6,6 +6,7 @@ import fnmatch
 import grp
 import json
 import os
+import re
 import shlex
 import shutil
 import sys
@@ -127,11 +128,9 @@ def prepare_storage(layout: Layout, request: Request) -> list[str]:
     return backups.prepare_directory(layout, request["directory"], request["expect_directory"])
 
 
-def set_timers(layout: Layout, request: Request) -> None:
-    for name, wanted in (("concordat-backup", request["ledger_backups"]),
-                         ("concordat-directory-backup", request["directory"])):
-        (run if wanted else attempt)("systemctl", "enable" if wanted else "disable", "--now",
-                                     f"{layout.named(name)}.timer")
+def timers(layout: Layout, request: Request) -> dict[str, bool]:
+    return {f"{layout.named('concordat-backup')}.timer": bool(request["ledger_backups"]),
+            f"{layout.named('concordat-directory-backup')}.timer": bool(request["directory"])}
 
 
 def restore_services(touched: list[tuple[str, bool]]) -> None:
@@ -145,9 +144,42 @@ def probe(_: Layout, request: Request) -> Request:
     return {"has_data": os.path.exists(os.path.join(request["data"], "identity"))}
 
 
+def refuse_other_institution(layout: Layout, institution: str) -> None:
+    config = Path(layout.path(CONFIGS["node"]))
+    found = re.search(r"(?m)^institution: *[\"']?([\w.-]+)",
+                      config.read_text(errors="replace") if config.exists() else "")
+    if found and found[1] != institution:
+        raise Failure(f"this server runs the node of {found[1]}; correct `server` in the settings")
+
+
+def refuse_missing_mounts(files: dict[str, bytes], request: Request) -> None:
+    """A typing error would move the backups onto the system's disk."""
+    local = re.findall(r'(?m)^RESTIC_REPOSITORY="(/.*)"', files.get("gateway/backup.env", b"").decode())
+    for folder in filter(None, (request["ledger_backups"], *local)):
+        if not Path(folder).parent.is_dir():
+            raise Failure(f"{folder} cannot be created, since the server has no folder "
+                          f"{Path(folder).parent}", section="backups")
+
+
+def wrong_access(layout: Layout, files: dict[str, bytes]) -> dict[str, Access]:
+    """Root's keys that their service cannot read, or that everybody can."""
+    wrong = {}
+    for name in files:
+        path = layout.path(name)
+        if name.endswith((".key", "/token", ".password")) and os.path.exists(path):
+            facts, right = os.stat(path), access_of(layout, name)
+            is_readable = right.group == 0 or (facts.st_gid, facts.st_mode & 0o040) == (
+                right.group, 0o040)
+            if facts.st_uid == 0 and (facts.st_mode & 0o007 or not is_readable):
+                wrong[path] = right
+    return wrong
+
+
 def install(layout: Layout, request: Request) -> Request:
     files = {name: base64.b64decode(data) for name, data in request["files"].items()}
     require_packages(files)
+    refuse_other_institution(layout, request["institution"])
+    refuse_missing_mounts(files, request)
     has_data = probe(layout, request)["has_data"]
     if request["expect_data"] and not has_data:
         raise Failure(f"{request['data']} is empty, but this node has run before. If its disk is "
@@ -157,13 +189,24 @@ def install(layout: Layout, request: Request) -> Request:
         changes.refuse_edits(planned, request["installed"])
     actions = {service: action for service, config in CONFIGS.items()
                if (action := action_for(layout, service, planned, config in files))}
-    steps = [f"{action} {unit_of(layout, service)}" for service, action in actions.items()]
+    if actions.get("node") == "restart" and not request["may_restart_node"]:
+        raise Failure("another voter is down, so the ledger would stop while this node restarts. "
+                      "Wait until `concordat status` is good, or add --force. Nothing was changed.")
+    repairs = wrong_access(layout, files)
+    steps = [f"restore the mode of {path}" for path in repairs]
+    steps += [f"{action} {unit_of(layout, service)}" for service, action in actions.items()]
+    steps += [f"{'start' if wanted else 'stop'} {timer}"
+              for timer, wanted in timers(layout, request).items()
+              if wanted != (attempt("systemctl", "is-active", timer).returncode == 0)]
     reply = {"changes": [change.describe() for change in planned], "steps": steps,
              "had_data": has_data}
     if request["dry_run"]:
         return reply
     for service in ("node", "gateway") if layout.instance else ():
         run("systemd-sysusers", "--inline", f"u {layout.group(service)} -")
+    for path, access in repairs.items():
+        os.chown(path, access.user, access.group)
+        os.chmod(path, access.mode)
     touched: list[tuple[str, bool]] = []
     with contextlib.ExitStack() as undo:
         undo.callback(restore_services, touched)
@@ -175,7 +218,8 @@ def install(layout: Layout, request: Request) -> Request:
                 touched.append((unit_of(layout, service), action != "start"))
                 carry_out(action, unit_of(layout, service), service)
         undo.pop_all()
-    set_timers(layout, request)
+    for timer, wanted in timers(layout, request).items():
+        (run if wanted else attempt)("systemctl", "enable" if wanted else "disable", "--now", timer)
     return reply
 
 

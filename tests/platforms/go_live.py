@@ -200,6 +200,9 @@ def refuse_wrong_settings(town):
             ("gateway:\n  sign_out_s: half an hour\n", "sign_out_s", "must be a number"),
             ("gateway:\n  institution_logo: arms.svg\n", "institution_logo", "arms.svg"),
             ("gateway:\n  listen: 127.0.0.1:22\n", "listen", "in use"),
+            ("url: https://ledger.social.example\n", "url", "the gateway of social"),
+            ("url: https://new.ville.example\n", "url", "all passkeys belong to"),
+            ("backups:\n  ledger: /mnt/bakup/ledger\n", "ledger:", "no folder /mnt/bakup"),
             ("proxy:\n  certificate: tls.crt\n  private_key: other.key\n", "certificate", "other.key")]:
         anna.edit(section)
         lines = anna.settings.read_text(encoding="utf-8").splitlines()
@@ -213,6 +216,46 @@ def refuse_wrong_settings(town):
     server.must("echo 'workers: 3' >>/etc/concordat/node.yaml")
     check("- workers: 3" in anna.run("concordat-configure").stderr, "an edit by hand is not lost")
     anna.must("concordat-configure --force")
+
+
+def survive_mistakes(town):
+    anna, server = town.operators["ville"], town.servers["ville"]
+    right = anna.settings.read_text(encoding="utf-8")
+    server.must("chmod 644 /etc/concordat/node.key")
+    check("chmod 440" in server.must("concordat doctor || true"), "the remedy keeps a key readable")
+    server.must("chmod 600 /etc/concordat/node.key; systemctl stop concordat-backup.timer")
+    check("node.key: Permission denied" in server.must("concordat doctor || true"),
+          "the doctor reads keys as the service does")
+    said = anna.must("concordat-configure")
+    check("restore the mode of" in said and "start concordat-backup.timer" in said, "both are fixed")
+
+    anna.edit("server: root@ledger.social.example\n")
+    check("runs the node of social" in anna.run("concordat-configure --force").stderr,
+          "another institution's server is never overwritten")
+    anna.settings.write_text(right + "node:\n  memory_mib: 256\n", encoding="utf-8")
+    town.servers["social"].must("systemctl stop concordat-node")
+    wait_for(lambda: anna.run("concordat-configure --dry-run").stderr, "the quorum is kept",
+             lambda said: "another voter is down" in said)
+    town.servers["social"].must("systemctl start concordat-node")
+    wait_for(lambda: anna.run("concordat status").returncode == 0, "the ledger is healthy again")
+
+    anna.settings.write_text(right + "tokens:\n  leak: {parties: [enedis]}\n", encoding="utf-8")
+    said = anna.run("concordat-configure --dry-run")
+    check("enedis" in said.stdout + said.stderr and "settings.yaml:" in said.stdout + said.stderr,
+          "a token's foreign party is named with its line")
+    anna.edit("tokens:\n  leak: {parties: [pmo.roquefort]}\n")
+    anna.must("concordat-configure; cp -r founding outdated")
+    anna.settings.write_text(right, encoding="utf-8")
+    check("update its off-site copy" in anna.must("concordat-configure"), "a removal is announced")
+    anna.run("concordat-configure outdated --force")
+    equal(anna.must("curl -s -o /dev/null -w '%{http_code}' --json {} --oauth2-bearer"
+                    " $(cat outdated/gateway/tokens/leak/token)"
+                    " https://ledger.ville.example/concordat.v1.Operator/Status") == "200", False,
+          "an outdated copy of the folder does not bring back a removed token")
+    anna.edit("tokens:\n  leak: {parties: [pmo.roquefort]}\n")
+    anna.run("concordat-configure --force")
+    anna.settings.write_text(right, encoding="utf-8")
+    anna.must("concordat-configure; rm -r outdated")
 
 
 def add_services(town):
@@ -383,6 +426,7 @@ def run(folder, debs, base, built):
         try:
             go_live(town)
             refuse_wrong_settings(town)
+            survive_mistakes(town)
             add_services(town)
             use_token(town)
             invoice = download_invoice(town, bill_a_month(town))
