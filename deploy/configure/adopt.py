@@ -84,9 +84,10 @@ def start(folder: Folder, instance: str) -> None:
     own = last_known(folder, "genesis.bin").own(folder)
     host = own.client.rpartition(":")[0]
     suffix = f"-{instance}" if instance else ""
-    values = {"server": f"root@{host.strip('[]')}", "instance": instance,
-              "backups": {key: path + suffix for key, path in NEW_BACKUPS.items()},
-              **gateway_urls(folder, "profile.json")}
+    values: dict[str, Any] = {
+        "server": f"root@{host.strip('[]')}", "instance": instance,
+        "backups": {key: path + suffix for key, path in NEW_BACKUPS.items()},
+        **gateway_urls(folder, "profile.json")}
     values["url"] = values["url"] or f"https://{host}"
     renderer = renderer_of(folder, values)
     values["node"] = differences(values_of(folder, "node"), renderer.node_defaults() | {

@@ -21,7 +21,8 @@ def refuse_unknown_keys(service: str, config: Path) -> None:
     section = document.read(config)
     for key in section:
         if difflib.get_close_matches(key, known, 1, 0.8) not in ([], [key]):
-            raise Failure(str(section.error(key, document.unknown_key(key, known))), section=service)
+            raise Failure(str(section.error(key, document.unknown_key(key, known))),
+                          section=service)
 
 
 def check(service: str, config: Path, **options: Any) -> None:
@@ -48,8 +49,8 @@ def check_proxy(site: str) -> None:
             if all(pair):
                 ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(*pair, password="")
         except OSError as error:
-            raise Failure(f"{pair[0]} and {pair[1]} must be a certificate chain and its unencrypted "
-                          f"key, in PEM: {error.strerror}", section="proxy") from None
+            raise Failure(f"{pair[0]} and {pair[1]} must be a certificate chain and its "
+                          f"unencrypted key, in PEM: {error.strerror}", section="proxy") from None
     done = attempt("apache2ctl", "-t")
     if done.returncode != 0:
         raise Failure(done.stderr.strip(), section="proxy")

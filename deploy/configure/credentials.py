@@ -165,7 +165,8 @@ def check_readers(settings: Settings, folder: Folder, ledger: Ledger) -> None:
     known = folder.record.get("parties", {})
     for kind, readers in (("staff", settings.staff), ("tokens", settings.tokens)):
         for name, reader in readers.items() if ledger.is_live else ():
-            for party in sorted({*(reader.parties or [])} - {*known.get(f"gateway/{kind}/{name}", [])}):
+            had = known.get(f"gateway/{kind}/{name}", [])
+            for party in sorted({*(reader.parties or [])} - {*had}):
                 section = settings.top.section(kind)
                 owner = look_up(folder, party).get("institution")
                 if owner not in (None, folder.institution):

@@ -86,7 +86,7 @@ class Folder:
         return files
 
     def announce_change(self) -> bool:
-        """Whether settings or services' files differ from the last call's. A failed run makes none."""
+        """Whether settings or services' files changed since the last successful call."""
         files = self.service_files() | {"settings.yaml": self.read("settings.yaml")}
         digest = changes.digest(as_json({name: changes.digest(files[name])
                                          for name in sorted(files)}))

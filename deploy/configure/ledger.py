@@ -77,7 +77,7 @@ def ask(folder: Folder) -> Ledger | None:
 def can_spare_node(folder: Folder) -> bool:
     """False if there is a quorum, which one voter's restart would end."""
     status = json.loads(attempt(*folder.command("status", "--json")).stdout or "{}")
-    return status.get("health") != "degraded" or status["voters_reachable"] > status["quorum"]
+    return status.get("health") != "degraded" or bool(status["voters_reachable"] > status["quorum"])
 
 
 def has_joined(folder: Folder, node: Node) -> bool:
@@ -97,7 +97,8 @@ def authorities(folder: Folder) -> dict[str, bytes]:
 def profile(folder: Folder, ledger: Ledger, urls: dict[str, str], prefix: str) -> dict[str, Any]:
     """The public part. The own node is asked first, and `prefix` leads to the CA files."""
     own = ledger.own(folder)
-    nodes = sorted(ledger.nodes, key=lambda node: (node != own, node.institution != own.institution))
+    nodes = sorted(ledger.nodes,
+                   key=lambda node: (node != own, node.institution != own.institution))
     unused = dict(urls)  # a gateway serves one node
     known = folder.json("profile.json")
     return {"origin": known["origin"], "ledger_id": known["ledger_id"],

@@ -149,7 +149,8 @@ class Run:
         folder, record = self.folder, self.folder.record
         head_key = folder.read("node/head.key.pub").decode()
         reply = self.call(
-            "install", files={name: base64.b64encode(data).decode() for name, data in files.items()},
+            "install",
+            files={name: base64.b64encode(data).decode() for name, data in files.items()},
             installed=record.get("installed", {}), force=self.args.force, dry_run=folder.dry_run,
             data=self.data(), ledger_backups=self.settings.backups.ledger,
             expect_data=record.get("node_started") == head_key and not self.args.replace_node,

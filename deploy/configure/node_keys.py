@@ -22,7 +22,8 @@ def propose_replacement(folder: Folder, ledger: Ledger) -> int:
     run(folder.program, "node", "keygen", node.name, "--institution-dir", folder.ca, "--dir", keys,
         "--force", *(f"--host={host}" for host in sorted(hosts)))
     proposed = folder.concordat(
-        "proposal", "new", "node", "replace", node.name, node.name, "--certificate", keys / "node.crt",
+        "proposal", "new", "node", "replace", node.name, node.name, "--certificate",
+        keys / "node.crt",
         "--head-key", keys / "head.key.pub", "--peer", node.peer, "--client", node.client,
         "--note", f"{folder.institution} has a new machine", "--json")
     folder.remember(replacement=json.loads(proposed)["proposal"]["number"])

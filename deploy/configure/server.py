@@ -61,7 +61,8 @@ def require_packages(files: dict[str, bytes]) -> None:
     missing = ["apache2" if service == "proxy" else f"concordat-{service}"
                for service, config in CONFIGS.items()
                if config in files and not os.path.exists(PROGRAMS[service])]
-    if b"Define STAFF_URL" in files.get("proxy/apache.conf", b"") and not Path(OIDC_MODULE).exists():
+    has_staff = b"Define STAFF_URL" in files.get("proxy/apache.conf", b"")
+    if has_staff and not Path(OIDC_MODULE).exists():
         missing.append("libapache2-mod-auth-openidc")
     if "gateway/backup.env" in files and not shutil.which("restic"):
         missing.append("restic")
@@ -121,8 +122,9 @@ def check_all(layout: Layout, files: dict[str, bytes]) -> None:
 
 
 def prepare_storage(layout: Layout, request: Request) -> list[str]:
-    for folder in filter(None, (request["data"], request["ledger_backups"])):
-        backups.own_folder(folder, layout.group("node"))
+    for folder in request["data"], request["ledger_backups"]:
+        if folder:
+            backups.own_folder(folder, layout.group("node"))
     if not request["directory"]:
         return []
     return backups.prepare_directory(layout, request["directory"], request["expect_directory"])
@@ -154,9 +156,10 @@ def refuse_other_institution(layout: Layout, institution: str) -> None:
 
 def refuse_missing_mounts(files: dict[str, bytes], request: Request) -> None:
     """A typing error would move the backups onto the system's disk."""
-    local = re.findall(r'(?m)^RESTIC_REPOSITORY="(/.*)"', files.get("gateway/backup.env", b"").decode())
-    for folder in filter(None, (request["ledger_backups"], *local)):
-        if not Path(folder).parent.is_dir():
+    environment = files.get("gateway/backup.env", b"").decode()
+    local = re.findall(r'(?m)^RESTIC_REPOSITORY="(/.*)"', environment)
+    for folder in request["ledger_backups"], *local:
+        if folder and not (Path(folder).parent.is_dir() or folder.startswith("/var/backups/")):
             raise Failure(f"{folder} cannot be created, since the server has no folder "
                           f"{Path(folder).parent}", section="backups")
 

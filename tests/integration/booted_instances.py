@@ -30,7 +30,8 @@ install -d -o concordat-node-gateway -m 700 /var/offsite
 (umask 077; openssl rand -hex 32 >/etc/offsite.key; chown concordat-node-gateway /etc/offsite.key)
 mkdir /etc/systemd/system/concordat-backup@gateway.service.d
 printf '[Service]\\nEnvironment=BACKUP_DIR=/var/offsite BACKUP_KEY=--key=/etc/offsite.key
-ReadWritePaths=/var/offsite\\n' >/etc/systemd/system/concordat-backup@gateway.service.d/override.conf
+ReadWritePaths=/var/offsite\\n' \\
+  >/etc/systemd/system/concordat-backup@gateway.service.d/override.conf
 systemctl enable --now --no-block concordat-node@gateway concordat-backup@gateway.timer \\
     concordat-gateway@gateway
 """
@@ -96,7 +97,8 @@ def follow_guide(machine, ledger, addresses):
                    "concordat backup list /var/lib/concordat-backup@care --proved-within 1")
     equal(eventually(lambda: health(addresses["care"])), 200, "the gateway reaches its node")
     shutil.copy(ledger.institutions[0].governance_key, machine.path("root/care/founding/node/a"))
-    check("must stay off the server" in configure(machine, "care"), "no governance key is installed")
+    check("must stay off the server" in configure(machine, "care"),
+          "no governance key is installed")
     os.remove(machine.path("root/care/founding/node/a"))
 
 
@@ -107,8 +109,9 @@ def adopt(machine, address):
                               f"name)).items()) for name in sys.argv[1:]])' {files}\n"
                               "cat /etc/concordat-gateway@gateway/staff/zoe/*")
     before = effective()
-    shell(machine, "cd /root/gateway; cp -a founding new; concordat-configure new --instance gateway"
-                   "; printf 'server: local\\ninstance: gateway\\n' >new/settings.yaml")
+    shell(machine,
+          "cd /root/gateway; cp -a founding new; concordat-configure new --instance gateway"
+          "; printf 'server: local\\ninstance: gateway\\n' >new/settings.yaml")
     check("changed by hand" in shell(machine, "concordat-configure /root/gateway/new 2>&1 || true"),
           "an installation that was not adopted is not overwritten")
     configure(machine, "gateway", "--adopt local --instance gateway")

@@ -55,7 +55,7 @@ class Operator:
             self.settings.write_bytes(text if isinstance(text, bytes) else text.encode())
         done = subprocess.run([PROGRAM, self.folder, *options], env={"PATH": self.path},
                               capture_output=True, text=True, check=False)
-        assert done.returncode == code, f"{text}: exit {done.returncode}\n{done.stdout}{done.stderr}"
+        assert done.returncode == code, f"{text}: {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout + done.stderr
 
     def files(self):
@@ -76,7 +76,8 @@ class Operator:
 def first_runs(op):
     op.ville.node.configure(workers=3)
     op.run()
-    check("  workers: 3\n" in op.read("settings.yaml"), "the first settings keep the operator's own")
+    check("  workers: 3\n" in op.read("settings.yaml"),
+          "the first settings keep the operator's own")
     op.run(text=op.right)
     equal(op.problems(), [], "the gateway's files are complete, and its registrar is registered")
     gateway = op.read("gateway/gateway.yaml")
@@ -128,7 +129,8 @@ def readers(op):
 def follow_the_ledger(op):
     ledger, ville = op.ledger, op.ville
     ledger.run("certificate", "renew", ville.folder, "--days", 100)
-    check("renew all certificates" in op.run(), "certificates are renewed before they expire")
+    check("renew and install all certificates" in op.run(),
+          "certificates are renewed before they expire")
     equal(op.run(), "", "once")
     new_ca = ville.folder / "ca-2"
     ledger.run("keygen", "authority", "--institution-dir", ville.ca, "--dir", new_ca)
@@ -143,7 +145,8 @@ def follow_the_ledger(op):
     op.run(text=op.right + "registrar: none\n")
     keys = ledger.run("key", "list", "ledger.ville.desk", profile=ville.profile)
     check(key not in keys and "registrar" not in op.read("gateway/gateway.yaml")
-          and not (op.folder / "gateway/registrar").exists(), "the registrar is revoked and deleted")
+          and not (op.folder / "gateway/registrar").exists(),
+          "the registrar is revoked and deleted")
 
 
 def main(bench, _args):

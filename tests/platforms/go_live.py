@@ -2,7 +2,7 @@
 """The operators' guides, in order, from packages on clean Debian machines in a private network.
 
 Three operators go live from a fourth machine. A resident downloads her invoice and a staff member
-signs in. Two years pass, certificates are renewed, and the city's server is deleted and restored."""
+signs in. Two years pass, certificates are renewed, and a server is deleted and restored."""
 import argparse
 import contextlib
 import datetime
@@ -203,7 +203,8 @@ def refuse_wrong_settings(town):
             ("url: https://ledger.social.example\n", "url", "the gateway of social"),
             ("url: https://new.ville.example\n", "url", "all passkeys belong to"),
             ("backups:\n  ledger: /mnt/bakup/ledger\n", "ledger:", "no folder /mnt/bakup"),
-            ("proxy:\n  certificate: tls.crt\n  private_key: other.key\n", "certificate", "other.key")]:
+            ("proxy:\n  certificate: tls.crt\n  private_key: other.key\n", "certificate",
+             "other.key")]:
         anna.edit(section)
         lines = anna.settings.read_text(encoding="utf-8").splitlines()
         line = next(i + 1 for i, text in enumerate(lines) if text.strip().startswith(mark))
@@ -227,7 +228,8 @@ def survive_mistakes(town):
     check("node.key: Permission denied" in server.must("concordat doctor || true"),
           "the doctor reads keys as the service does")
     said = anna.must("concordat-configure")
-    check("restore the mode of" in said and "start concordat-backup.timer" in said, "both are fixed")
+    check("restore the mode of" in said and "start concordat-backup.timer" in said,
+          "both are fixed")
 
     anna.edit("server: root@ledger.social.example\n")
     check("runs the node of social" in anna.run("concordat-configure --force").stderr,
@@ -268,7 +270,8 @@ def add_services(town):
     anna.edit(next(text for _, text in blocks("gateway", "yaml") if text.startswith("tokens")))
     anna.edit(next(blocks("public-checks", "yaml"))[1] + "  managers: [roq.office]\n"
               "  institution_name: Ville de Roquefort\n")
-    anna.must("concordat-configure; concordat key list ville.public --profile founding/officer.json")
+    anna.must("concordat-configure; "
+              "concordat key list ville.public --profile founding/officer.json")
 
 
 def use_token(town):
