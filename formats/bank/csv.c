@@ -5,6 +5,8 @@
 #include <strings.h>
 
 #include "formats/bank/columns.h"
+#include "formats/bank/returns.h"
+#include "formats/bank/sepa.h"
 #include "formats/bank/statement.h"
 #include "formats/table/moment.h"
 #include "formats/table/number.h"
@@ -333,6 +335,21 @@ static int64_t read_amount(struct reader *r, const struct row *row, const struct
     return sum;
 }
 
+/* Tables have no column for the ISO 20022 reason of a return. Banks put it in the text, where
+ * those that stop further orders are looked for. */
+static void read_reason(struct camt_payment *p)
+{
+    static const char SEPARATORS[] = " /:;,.()";
+    for (const char *at = p->text; *at != '\0' && p->reason[0] == '\0';) {
+        const size_t size = strcspn(at, SEPARATORS);
+        char code[RETURN_CODE_LENGTH + 1] = "";
+        if (size == RETURN_CODE_LENGTH && sepa_final_return(memcpy(code, at, size)) != NULL) {
+            memcpy(p->reason, code, sizeof code);
+        }
+        at += size + strspn(at + size, SEPARATORS);
+    }
+}
+
 /* Only the bank writes the type, so a payer's text cannot make a payment a fee or a return. */
 static void read_payment(const struct reader *r, const struct row *row, struct camt_payment *p)
 {
@@ -351,7 +368,11 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
         type, "fee fees entgelt entgelte entgeltabschluss abschluss gebuhren frais kosten");
     p->returned = has_one_of(type, "return returned rucklastschrift ruecklastschrift "
                                    "ruckbelastung rueckbelastung retoure impaye rejet stornering "
-                                   "ruckuberweisung rueckueberweisung");
+                                   "ruckuberweisung rueckueberweisung retour ruckbuchung "
+                                   "rueckbuchung storno terugboeking retourboeking");
+    if (p->returned) {
+        read_reason(p);
+    }
     p->ordered = has_one_of(type, "batch sammel sammler sammellastschrift sammeluberweisung "
                                   "lastschrifteinzug verzamelbetaling");
     p->untyped = r->columns->at[BANK_MANDATE] == 0;

@@ -24,12 +24,14 @@ enum kind {
     DURATION,
     MASS,
     EXTENT,
+    DISTANCE,
 };
 
 enum {
     WEAK = 1,   /* also an ordinary word, so its position decides */
     SUFFIX = 2, /* may end a longer word */
     UNCLEAR = 4,
+    EXPECTED = 8, /* a unit only where its quantity is expected, as "meter" */
 };
 
 struct term {
@@ -101,7 +103,11 @@ static const struct term TERMS[] = {
     {"m³|m3|Nm³|Nm3|kubikmeter", "m3", EXTENT, 0, 0},
     {"liter|liters|litre|litres", "l", EXTENT, 0, WEAK},
     {"m²|m2|qm", "m2", EXTENT, 0, WEAK},
-    {"km", "km", EXTENT, 0, WEAK},
+    {"km", "km", DISTANCE, 0, WEAK},
+    {"kms|kilometer|kilometers|kilometre|kilometres|kilomètre|kilomètres", "km", DISTANCE, 0,
+     EXPECTED},
+    {"m|meter|meters|metern|metre|metres|mètre|mètres", "km", DISTANCE, -3, WEAK | EXPECTED},
+    {"mi|mile|miles|meile|meilen|mijl|mijlen|milles", "", DISTANCE, 0, UNCLEAR | EXPECTED},
 };
 /* clang-format on */
 
@@ -168,7 +174,9 @@ static struct token find_term(const struct reader *r, struct bytes text, size_t 
     }
     const bool within_word = !is_boundary(text, at, true);
     for (size_t i = 0; i < sizeof TERMS / sizeof *TERMS; i++) {
-        if (!within_word || (TERMS[i].flags & SUFFIX) != 0) {
+        const bool expected = TERMS[i].kind == r->quantity || TERMS[i].kind == r->per_quantity;
+        if ((!within_word || (TERMS[i].flags & SUFFIX) != 0) &&
+            (expected || (TERMS[i].flags & EXPECTED) == 0)) {
             match_term(text, at, &TERMS[i], &best);
         }
     }

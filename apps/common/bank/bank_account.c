@@ -11,7 +11,9 @@
 #include "clients/core/rows.h"
 #include "proto/service.h"
 
-#define UPGRADE_HINT "`concordat proposal new upgrades TEMPLATE --contract %s --effective DATE`"
+#define UPGRADE_HINT                                                                               \
+    "`concordat proposal new upgrades TEMPLATE --contract %s --effective DATE`, or add bank_own "  \
+    "to a contract of your own"
 
 /* ---- reading ---- */
 

@@ -185,7 +185,7 @@ static err write_letter(const struct writer *w)
                                      issued, (long long)head->net, head->line_count);
     l->date = l->date_given ? l->date : head->issued;
     TRY(letters_begin(l, &(struct letter){.id = {"letter", head->number, head->who, facts}}));
-    document_fact(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), head->number);
+    document_fact(d, document_phrase(d, PHRASE_OUR_REFERENCE), head->number);
     TRY(put_text(w));
     TRY(head->lines == NULL ? err_ok() : put_lines(w));
     l->total_cents += head->net + head->tax;
@@ -223,12 +223,18 @@ static err write_all(struct writer *w, struct arena *a)
                     &l->session.why));
     TRY(doc_tables_read(&l->law, &query, a, &all));
     if (query.number != NULL && all.count == 0) {
+        return err_fail(
+            &l->session.why, ERR_NOT_FOUND,
+            "%s has no %s '%s' that this profile may read; give a number, a year or a first day",
+            l->contract, l->kind, query.number);
+    }
+    if (all.count == 0 && l->to.count > 0) {
         return err_fail(&l->session.why, ERR_NOT_FOUND,
-                        "%s has no %s '%s' that this profile may read", l->contract, l->kind,
-                        query.number);
+                        "%s has no %s for those recipients that this profile may read; check --to",
+                        l->contract, l->kind);
     }
     if (all.partial && l->to.count == 0) {
-        session_note_sifted("the letters to others are missing; the issuer's profile reads all");
+        session_note_sifted("the letters to others are missing; " DOC_READERS_HINT);
     }
     err e = err_ok();
     for (w->head = all.first; w->head != NULL && !failed(e); w->head = w->head->next) {

@@ -293,6 +293,12 @@ static bool is_selected(const struct doc_query *q, struct table_row *row)
            day < q->end && option_selects(q->recipients, field_text(row, "who"));
 }
 
+static bool is_letter(struct table_row *row)
+{
+    const char *kind = field_text(row, "kind");
+    return strcmp(kind, "invoice") != 0 && strcmp(kind, "credit_note") != 0;
+}
+
 static struct doc_head *head_of(const struct reader *r, struct table_row *row)
 {
     struct doc_head *head = arena_new(r->arena, 1, sizeof *head);
@@ -315,6 +321,28 @@ static struct doc_head *head_of(const struct reader *r, struct table_row *row)
     return head;
 }
 
+static int compare_numbers(const void *left, const void *right)
+{
+    const struct doc_head *const *a = left;
+    const struct doc_head *const *b = right;
+    return strverscmp((*a)->number, (*b)->number);
+}
+
+/* So that 3 comes before 10. */
+static void sort_by_number(struct doc_list *list, struct arena *a)
+{
+    struct doc_head **all = arena_new(a, list->count + 1, sizeof *all);
+    size_t count = 0;
+    for (struct doc_head *head = list->first; head != NULL; head = head->next) {
+        all[count++] = head;
+    }
+    qsort(all, count, sizeof *all, compare_numbers);
+    for (size_t i = 0; i < count; i++) {
+        all[i]->next = all[i + 1];
+    }
+    list->first = all[0];
+}
+
 err doc_tables_read(struct law *law, const struct doc_query *query, struct arena *a,
                     struct doc_list *ret)
 {
@@ -326,6 +354,7 @@ err doc_tables_read(struct law *law, const struct doc_query *query, struct arena
     TRY(check_tables(law));
     open_rows(&r, HEADS, query->number == NULL ? NULL : &number, &rows);
     while (rows_next(&rows)) {
+        ret->has_letters |= is_letter(&rows.row);
         if (is_selected(query, &rows.row)) {
             *end = head_of(&r, &rows.row);
             end = &(*end)->next;
@@ -334,6 +363,7 @@ err doc_tables_read(struct law *law, const struct doc_query *query, struct arena
     }
     TRY(rows_close(&rows));
     ret->partial = rows.partial;
+    sort_by_number(ret, a);
     for (struct doc_head *head = ret->first; head != NULL && table_of(law, LINES) != NULL;
          head = head->next) {
         TRY(read_lines(&r, head));

@@ -39,10 +39,15 @@ struct doc_query {
     bool local;
 };
 
+#define DOC_READERS_HINT                                                                           \
+    "`contract show --rights` lists who reads all of doc_head, and a read policy can add the "     \
+    "issuer"
+
 struct doc_list {
     struct doc_head *first; /* in the order of their numbers */
     size_t count;
-    bool partial; /* the reader does not see all documents */
+    bool has_letters; /* the table has other kinds than invoices and credit notes */
+    bool partial;     /* the reader does not see all documents */
 };
 
 bool doc_tables_exist(const struct law *law);

@@ -39,6 +39,7 @@ static void on_message(void *ctx, struct bytes message)
         return;
     }
     r->history->hidden |= reply->contracts_sifted || reply->revision < READ_REVISION_REQUESTS;
+    r->history->erased |= reply->skipped_to > 0;
     for (size_t i = 0; i < reply->entry_count; i++) {
         add_entry(r, &reply->entries[i]);
     }
@@ -67,7 +68,8 @@ err list_history_read(struct list_import *m, const struct law_parties *parties,
                                     .action_count = 1,
                                     .until_now = true,
                                     .chunks = true,
-                                    .requests = true};
+                                    .requests = true,
+                                    .skip_pruned = true};
     *ret = (struct list_history){.hidden = false};
     map_init(&ret->requests, 0, 0);
     chunks_init(&r.chunks);

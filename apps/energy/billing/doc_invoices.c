@@ -212,7 +212,11 @@ static int show(struct output *o)
                         o->law->name, r->number != NULL ? r->number : o->period);
     }
     if (o->heads.partial && options->members.count == 0 && r->number == NULL) {
-        session_note_sifted("the invoices of others are missing; the issuer's profile reads all");
+        session_note_sifted("the invoices of others are missing; " DOC_READERS_HINT);
+    }
+    if (options->journal != NULL && o->heads.has_letters) {
+        complain(EXIT_DONE, "warning: the journal has no letters; if they grant or claim money, "
+                            "its balances differ from `concordat account list`");
     }
     if (!options->json) {
         show_plain_output();
