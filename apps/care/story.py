@@ -50,7 +50,8 @@ def set_up_office(story: Story) -> None:
         story.submit(institution, REGISTERS, "appoint", who=officer, until=story.today() + YEAR)
     common = [f"since={month(story, -2)}", f"before={month(story, 10)}", "any_period=false",
               "short=partial", "late=hold", "hours=cut"]
-    story.run("request", "import", story.files / "budgets.csv", "--contract", CARE, "--event", "grant",
+    story.run("request", "import", story.files / "budgets.csv", "--contract", CARE, "--event",
+              "grant",
               "--as", OFFICE, *(f"--arg={value}" for value in common), party=OFFICE)
     for contract, owner in ((CARE, PAYER), (RECOVERY, PAYER), (DOCUMENTS, OFFICE)):
         story.store_list(contract, owner, story.files / "people.csv")

@@ -19,7 +19,7 @@ from apps.energy import story as energy
 from apps.energy.demo import readings
 from apps.tax import story as tax
 
-RESIDENT = f"{energy.CONTRACT}.m101"  # `community import members` gives the first household this name
+RESIDENT = f"{energy.CONTRACT}.m101"  # the name that the import gives the first household
 PERSON = {"name": "Samira de Vries", "email": "samira.devries@roquefort.example",
           "street": "13 rue du Moulin", "postcode": "12250", "city": "Roquefort", "country": "FR"}
 CUSTOMER, SHOPS = "galet.m12", ("galet.m1", "galet.m2")
@@ -80,7 +80,8 @@ def bill_energy(story: Story, zone: ZoneInfo) -> None:
     community.members["c01"][1].update(PERSON)
     community.admit()
     story.step(f"Import generated readings of {month:%Y-%m}")
-    story.run("community", "import", "readings", *source, "--contract", energy.CONTRACT, "--as", energy.MANAGER,
+    story.run("community", "import", "readings", *source, "--contract", energy.CONTRACT, "--as",
+              energy.MANAGER,
               "--points", community.people, party=energy.MANAGER)
     [[invoice]] = [bill["bought"] for bill in community.bill(month) if bill["party"] == RESIDENT]
     story.facts["invoice"] = {"month": month, "due": invoice["due"],

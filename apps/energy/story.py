@@ -62,13 +62,15 @@ class Community:
         shutil.rmtree(self.out, ignore_errors=True)
         self.out.mkdir()
         people.write(self.people, rows)
-        self.story.run("community", "import", "members", self.people, "--contract", CONTRACT, "--register",
+        self.story.run("community", "import", "members", self.people, "--contract", CONTRACT,
+                       "--register",
                        party=MANAGER)
 
     def import_readings(self, source: list[str | Path]) -> None:
         story, log = self.story, self.out / "import.log"
         command: list[str | Path] = [
-            story.cli, "community", "import", "readings", *source, "--contract", CONTRACT, "--as", MANAGER,
+            story.cli, "community", "import", "readings", *source, "--contract", CONTRACT, "--as",
+            MANAGER,
             "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
         with log.open("w", encoding="utf-8") as file:
             if not readings.import_and_kill_leader(command, story.folder, len(self.survey.starts),

@@ -19,12 +19,14 @@ def assess(story: Story, *import_options: str) -> None:
                  part="31 pct", free="200 EUR")
 
     story.step(f"The office imports {story.files / 'roll.csv'}")
-    story.run("request", "import", story.files / "roll.csv", "--contract", CONTRACT, "--event=assess",
+    story.run("request", "import", story.files / "roll.csv", "--contract", CONTRACT,
+              "--event=assess",
               "--arg=kind=land", f"--arg=base_day={new_year}", *import_options, party=OFFICE)
 
     story.facts["notices"] = notices = story.folder / "notices.pdf"
     story.step(f"It prints the notices to {notices}")
-    story.run("letter", "write", "tax-notice", CONTRACT, "--lang=fr", "--pdf", notices, party=OFFICE)
+    story.run("letter", "write", "tax-notice", CONTRACT, "--lang=fr", "--pdf", notices,
+              party=OFFICE)
 
 
 def set_up(story: Story) -> None:

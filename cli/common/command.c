@@ -57,6 +57,7 @@ int complain_err(err e, const struct errtext *why)
     case ERR_FULL:
     case ERR_DENIED:
     case ERR_CONFLICT:
+    case ERR_PRUNED:
         break;
     }
     return complain(code, "%s", why->text[0] == '\0' ? err_name(e.code) : why->text);

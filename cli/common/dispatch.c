@@ -294,6 +294,15 @@ static int run_match(const struct heading *h, struct match m)
     return c->run(&g);
 }
 
+static bool is_noun(const struct command_table *table, const char *word)
+{
+    const struct noun *noun = table->nouns;
+    while (noun->name != NULL && strcmp(noun->name, word) != 0) {
+        noun++;
+    }
+    return noun->name != NULL;
+}
+
 /* `concordat help node add`, as people know it from git. */
 static int help_on(const struct command_table *table, const struct heading *h)
 {
@@ -303,7 +312,8 @@ static int help_on(const struct command_table *table, const struct heading *h)
         help_print_overview(table);
     } else if (strcmp(h->line[h->at[0]], "all") == 0) {
         help_print_all(table);
-    } else if (help_print_group(table, join_words(h, h->count, words), stdout)) {
+    } else if ((c == NULL || is_noun(table, h->line[h->at[0]])) &&
+               help_print_group(table, join_words(h, h->count, words), stdout)) {
         return EXIT_DONE;
     } else if (c != NULL) {
         help_print_command(c);
@@ -327,7 +337,6 @@ static int run(const struct command_table *table, const char *const *line, size_
         return EXIT_DONE;
     }
     const struct match m = find(table, &h);
-    /* Earlier names keep their empty output on failure. */
     if (m.alias == NULL && has_word(&h, is_json)) {
         findings_keep();
     }
@@ -343,7 +352,8 @@ static int run(const struct command_table *table, const char *const *line, size_
         return explain_unknown(table, &h, asked);
     }
     /* `backup` is a noun, and also the earlier name of `backup new`. */
-    if (asked && m.alias != NULL && h.count == 1 && help_print_group(table, first, stdout)) {
+    if (asked && m.alias != NULL && h.count == 1 && is_noun(table, first) &&
+        help_print_group(table, first, stdout)) {
         return EXIT_DONE;
     }
     return run_match(&h, m);

@@ -1,5 +1,7 @@
 #include "cli/common/help.h"
 
+#include "cli/common/alias.h"
+
 #include <string.h>
 
 static const char ABOUT[] =
@@ -53,9 +55,24 @@ void help_print_command(const struct command *c)
     printf("\nexamples:\n%s", c->examples);
 }
 
+static bool name_begins_with(const char *name, const char *words)
+{
+    return strncmp(name, words, strlen(words)) == 0 && name[strlen(words)] == ' ';
+}
+
 static bool begins_with(const struct command *c, const char *words)
 {
-    return strncmp(c->name, words, strlen(words)) == 0 && c->name[strlen(words)] == ' ';
+    return name_begins_with(c->name, words);
+}
+
+static bool alias_begins_with(const struct command *c, const char *words)
+{
+    for (const struct command_alias *a = COMMAND_ALIASES; a->alias != NULL; a++) {
+        if (name_begins_with(a->alias, words) && strcmp(a->command, c->name) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void print_summary(const struct command *c, FILE *to)
@@ -63,13 +80,19 @@ static void print_summary(const struct command *c, FILE *to)
     fprintf(to, "  %-25s  %.*s\n", c->name, (int)strcspn(c->summary, "\n"), c->summary);
 }
 
+/* An earlier group, such as `rules`, lists today's names of its commands. */
 bool help_print_group(const struct command_table *table, const char *words, FILE *to)
 {
+    bool current = false;
     bool any = false;
     for (size_t i = 0; table->commands[i] != NULL; i++) {
-        if (begins_with(table->commands[i], words)) {
+        current = current || begins_with(table->commands[i], words);
+    }
+    for (size_t i = 0; table->commands[i] != NULL; i++) {
+        if ((current ? begins_with : alias_begins_with)(table->commands[i], words)) {
             if (!any) {
-                fprintf(to, "usage: concordat %s COMMAND [arguments] [options]\n\n", words);
+                fprintf(to, "usage: concordat %s%sCOMMAND [arguments] [options]\n\n",
+                        current ? words : "", current ? " " : "");
             }
             print_summary(table->commands[i], to);
             any = true;

@@ -25,7 +25,7 @@ except ImportError as skip:
 PAY, CARE = "transfer.roquefort", "care.office"
 ROLES = ("ville/client", "ville/officer", "energie/client", "energie/officer", "social/client")
 SERVICES = ("archive", "contracts", "ledger", "operator", "persons", "proposals", "query")
-OPEN = ("Archive/Erasure", "Contracts/Schema", "Contracts/Schemas",
+OPEN = ("Archive/Erasure", "Archive/History", "Contracts/Schema", "Contracts/Schemas",
         "Archive/Genesis", "Archive/Heads", "Contracts/List", "Contracts/Get", "Contracts/Measures",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
@@ -225,10 +225,10 @@ def grant(bench, askers, rows):
 def main(bench, args):
     """All calls by all roles; --gateway: again through a gateway."""
     bench.up(3)
-    check("books      open" in bench.run("status").stdout, "at level 1 the books are open")
+    check("access     open" in bench.run("status").stdout, "at level 1 the books are open")
     bench.raise_level()
     bench.wait_migrated()
-    check("books      open" in bench.run("status").stdout, "and stay so when the level is raised")
+    check("access     open" in bench.run("status").stdout, "and stay so when the level is raised")
     paid, noted = fill(bench)
     rows = table(paid, noted)
     schema = Schema(bench.folder)
@@ -237,7 +237,7 @@ def main(bench, args):
     bench.run("receipt", "get", noted["party"], noted["request_id"], "--node", "ville",
               "--out", os.path.join(bench.folder, "r"), "--deadline", "30")
     agree(bench, 1, "setting_change", name="closed_books", value="true")
-    check("books      closed" in bench.run("status").stdout, "`status` says that they are")
+    check("access     controlled" in bench.run("status").stdout, "`status` says that they are")
     askers = [Asker(bench, schema, role) for role in ROLES]
     for row in rows:
         ask_all(askers, *row)

@@ -43,7 +43,8 @@ def main(bench, _args):
     ports = [str(port) for port in harness.lab_module.free_ports(6, 0)]
     guide.run(bench, "how-to/operate/care-ledger.md", [
         (r"\b7201\b", ports[0]), (r"\b7202\b", ports[1]),
-        ("ledger.zorg.example", "127.0.0.1 --no-passphrase"), ("founding sign", "founding sign --yes"),
+        ("ledger.zorg.example", "127.0.0.1 --no-passphrase"),
+        ("founding sign", "founding sign --yes"),
         ("founding finish", "founding finish --listen 127.0.0.1"),
         ("/usr/share/concordat", '"$ROOT"'),
     ], setup=f"PORTS=({' '.join(ports)})\n{SETUP}")

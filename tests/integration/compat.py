@@ -160,7 +160,9 @@ def same_commands(bench, said):
     """No command and no option of that release has gone."""
     for name, options in said["options"].items():
         done = subprocess.run([bench.cli, *name.split(), "--help"], capture_output=True, text=True)
-        gone = [o for o in options if f"  {o} " not in done.stdout]
+        gone = [o for o in options if f"  {o} " not in done.stdout and "unknown option" in
+                subprocess.run([bench.cli, *name.split(), o], capture_output=True,
+                               text=True).stderr]
         if done.returncode != 0 or gone:
             raise AssertionError(f"{name}: {gone or done.stderr}")
     check(len(said["options"]) > 40, f"{len(said['options'])} commands have all their options")

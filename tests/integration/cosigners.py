@@ -51,7 +51,7 @@ def main(bench, args):
     holiday = ("submit", "care.office", "set_holiday", "--as", OFFICE, "--arg",
                "free_day=2099-05-05", "--arg", "name=liberation")
     alone = bench.run(*holiday, code=(1, 2))
-    check(CITY in alone.stderr and "--save" in alone.stderr,
+    check(CITY in alone.stderr and "--out" in alone.stderr,
           f"who sends it alone is told what to do: {alone.stderr.strip()}")
     early = bench.run(*holiday, "--save", path, code=1)
     check(f"waits for the signature of {CITY}" in early.stdout, early.stdout.strip())

@@ -46,7 +46,7 @@ def add_measure(bench):
     """Before the vote nobody counts in it, afterwards the command knows it, too."""
     text = in_francs(bench)
     early = bench.run("contract", "deploy", text, code=1).stderr
-    check("a unit of this ledger is expected" in early,
+    check("CHF is not a measure of this ledger" in early,
           f"nobody knows the measure yet: {early.splitlines()[0]}")
     agree(bench, 1, "measure_add", f"line={LINE}")
     check("contracts can count in one more measure" in bench.run("proposal", "show", "1").stdout,

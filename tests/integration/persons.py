@@ -188,7 +188,8 @@ def endings(town, lea):
     town.agree("setting_change", name="closed_books", value="false")
     town.certified("ville", "energie", "client").start("Query/Balance", account=WALLET)
     check("OTHERS_DATA" in lea.run("balance", PAY + "/wallet[eva]", code=1)
-          and "no eggs" not in lea.run("watch", "--json") and "books are open" in lea.run("looks"),
+          and "no eggs" not in lea.run("watch", "--json")
+          and "reads are not logged" in lea.run("looks"),
           "open books are not open to persons")
     ends(Reader(town, "ville").open("lea"), "revoked", lambda: town.bench.run(
         "key", "revoke", "lea", "--key", town.profile["parties"]["lea"] + ".pub", "--as",
@@ -202,7 +203,7 @@ def main(bench, args):
     print(f"seed {args.seed}")
     draw = random.Random(args.seed)
     bench.up(3)
-    check("books      closed" in bench.run("status").stdout, "a new ledger has closed books")
+    check("access     controlled" in bench.run("status").stdout, "a new ledger has closed books")
     town = Town(bench)
     town.agree("setting_change", name="head_interval_ms", value="100")
     for grant in GRANTS:

@@ -182,7 +182,8 @@ def damaged(bench, best, poor, backup):
     check(by[backup]["kind"] == "backup" and by[backup]["records"] > 0,
           f"a backup has {by[backup]['records']}")
     said = bench.run("recover", "plan", best).stdout
-    check(f"concordat ledger audit {best}" in said and "recovery propose" in said, "it says what to do now")
+    check(f"concordat ledger audit {best}" in said and "recovery propose" in said,
+          "it says what to do now")
 
 
 def founded_twice(bench, data):

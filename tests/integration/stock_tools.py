@@ -271,7 +271,7 @@ def cases(tools, request, position, erased):
         "Proposals/List": {"ended": True},
         "Proposals/Trial": {"number": proposal, "month": "2021-01"},
         "Archive/Genesis": {}, "Archive/Blocks": {"fromHeight": "1"}, "Archive/Heads": {},
-        "Archive/Erasure": {"position": erased}, "Persons/Challenge": {},
+        "Archive/Erasure": {"position": erased}, "Archive/History": {}, "Persons/Challenge": {},
         "Operator/Status": {}, "Operator/Nodes": {"ever": True}, "Operator/Institutions": {},
         "Operator/Charter": {},
     }.items()} | {"/grpc.health.v1.Health/Check": {}, ENDLESS: {"service": "concordat.v1.Ledger"}}

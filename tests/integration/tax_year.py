@@ -79,13 +79,13 @@ def says(page, *phrases):
 def spring(city):
     city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
                       since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
-    city.guide("import list")
+    city.guide("request import")
     (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
     says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
     check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
           "a valid account causes no warning")
     city.guide("directory store")
-    city.guide("letters tax-notice")
+    city.guide("letter write tax-notice")
     lea, omar, _, _ = city.pages("notices.pdf")
     says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
     says(omar, "À payer 996,81", "RUM-1002")
@@ -147,7 +147,7 @@ def summer(city, reference):
     city.bank.write(str(city.work / "statement.xml"))
     says(city.guide("bank import", code=1), "@fees", "names nothing")  # not TF10 or TF-1002
     city.go("06-06")
-    city.guide("letters tax-reminder")
+    city.guide("letter write tax-reminder")
     [reminder] = city.pages("reminders.pdf")
     says(reminder, "Léa Martin", "Frais de relance 7,50", "Déjà payé -100,00",
          "Échéances suivantes -413,33", "À payer 94,17")
@@ -162,13 +162,14 @@ def corrected_list(city):
     city.go("08-20")
     (city.work / "corrections.csv").write_text(
         "id;no;base;reason\nTF-1001;1;1 200,00;Surface\nTF-1003;1;1 880,00;Garage\n")
-    says(city.guide("import list corrections.csv"), "only the values were checked")
-    city.guide(f"sign corrections.jsonl --as {OFFICE}")
+    says(city.guide(r"request import \S+ corrections.csv"), "only the values were checked")
+    city.guide(f"request sign corrections.jsonl --as {OFFICE}")
     says(city.guide("submit corrections.jsonl", code=2), "line 1", "1 of 2 signatures")
     signed = (city.work / "corrections.jsonl").read_text()
     (city.work / "forged.jsonl").write_text(signed.replace("Garage", "Abri"))
     says(city.run(f"sign forged.jsonl --as {CONTROLLER}", 2, CONTROLLER), "line 2", "changed")
-    says(city.guide(f"sign corrections.jsonl --as {CONTROLLER}", party=CONTROLLER), "Surface")
+    says(city.guide(f"request sign corrections.jsonl --as {CONTROLLER}", party=CONTROLLER),
+         "Surface")
     for _ in range(2):
         city.guide("submit corrections.jsonl", party=CONTROLLER)
     supplement, lower, higher = city.letters("tax-notice", f"{YEAR}-08-20")

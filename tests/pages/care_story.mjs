@@ -291,7 +291,9 @@ async function listStaysAtItsInstitution(payer) {
   await fails();
   await payer.unrouteAll();
   await stage.kill("ville");
-  await fails();
+  await payer.press("community.orders.look");
+  await expect(payer.control("community.order")).toBeVisible({ timeout: PATIENCE_MS });
+  assert.deepEqual([...origins], [stage.url()]);
   await stage.start("ville");
   stage.ok("with her gateway busy or its node down, the list goes to no other institution");
 }

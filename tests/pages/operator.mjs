@@ -46,7 +46,7 @@ async function tokenOf(stage, page, { cert, key }) {
   const entry = { token_file: file, certificate: cert, private_key: key };
   const path = stage.path("ville", "gateway", "gateway.yaml");
   const settings = readFileSync(path, "utf8");
-  writeFileSync(path, settings.replace("tokens:\n", `tokens:\n  - ${JSON.stringify(entry)}\n`));
+  writeFileSync(path, settings.replace("tokens: [", `tokens: [${JSON.stringify(entry)}, `));
   await stage.kill("ville/gateway");
   await page.sees("operator.miss.gateway", { node: "ville" });
   await stage.start("ville/gateway");

@@ -576,9 +576,11 @@ on pay() signed by clock {{ transfer 2.50 EUR from budget to bank }}
 def level_4(desk: Desk) -> None:
     for title, old, new, remedy, earlier in (
             ("two signers", "by office dated", "by office or limit dated", "anyone", "'dated' is"),
-            ("a reason with a value", '"too much"', '"too much " + who', "fixed text", "a statement"),
+            ("a reason with a value", '"too much"', '"too much " + who', "fixed text",
+             "a statement"),
             ("a default", "amount - 10 EUR", "amount ?? 0 EUR", "has(x) ? x", "a value is"),
-            ("a unit", "party office", "measure m3 to 1\nparty office", "measure_add", "a unit of")):
+            ("a unit", "party office", "measure m3 to 1\nparty office", "measure_add",
+             "a unit of")):
         desk.case(f"13 {title}")
         desk.write("x.rules", edited(old, new)())
         desk.run("check x.rules", remedy, 1)

@@ -12,7 +12,7 @@ Fenced blocks of a page, by the words behind the three backquotes:
   rules error        must fail, with exactly the block `message` that follows it
   json file=NAME     is written to the file NAME
   console            `$ COMMAND` lines run in one directory; the other lines are their output
-  try                a session of `concordat rules try` on the text: `> LINE` is typed
+  try                a session of `concordat contract try` on the text: `> LINE` is typed
   sh                 is not run, but each `concordat` command in it must exist
 The words and functions of the language are read from rules/: each must stand in an example that
 passes."""
@@ -102,7 +102,7 @@ class Page:
                 self.text = text
         whole = self.placed(text)
         self.write(self.name, whole.replace(MARK, ""))
-        code, output = self.run(["rules", "test", self.name])
+        code, output = self.run(["contract", "test", self.name])
         if "error" in words:
             return code, output
         if code != 0:
@@ -131,7 +131,7 @@ class Page:
             if words[0] == "touch":
                 self.write(words[1], "")
                 output = ""
-            elif words[:2] == ["concordat", "rules"]:
+            elif words[:2] == ["concordat", "contract"]:
                 _, output = self.run(words[1:])
             else:
                 self.fail(line, f"'{command}' cannot be run here")
@@ -141,7 +141,7 @@ class Page:
 
     def session(self, line, text):
         self.write(self.name, self.text)
-        _, output = self.run(["rules", "try", self.name], "".join(re.findall(r"^> (.*\n)", text, re.M)))
+        _, output = self.run(["contract", "try", self.name], "".join(re.findall(r"^> (.*\n)", text, re.M)))
         if output != text:
             self.fail(line, f"the session is\n{output}")
 

@@ -434,6 +434,8 @@ def main():
         compiled = [(t, compile_text(concordat, folder, text, 1)) for t, text in compiler_cases()]
         compiled += [("level 2, " + t, compile_text(concordat, folder, text, 2))
                      for t, text in level_2_cases()]
+        compiled.append(("level 4, an event that is never emitted",
+                         compile_text(concordat, folder, test("then not emitted paid"), 4)))
         lines = list(input_cases())
         judged = list(zip([t for t, _ in lines],
                           run_lines(concordat, folder, [line for _, line in lines])))

@@ -84,7 +84,8 @@ class Survey:
 
 def survey(cli: str | Path, arguments: Sequence[str | Path], quiet: bool = False) -> Survey:
     """What `concordat community import readings` finds in the files. `quiet` hides its notices."""
-    done = subprocess.run([cli, "community", "import", "readings", *arguments, "--print"], text=True,
+    done = subprocess.run([cli, "community", "import", "readings", *arguments, "--print"],
+                          text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE if quiet else None)
     if done.returncode != 0:
         reason = f":\n{done.stderr.rstrip()}" if quiet else "; see above"

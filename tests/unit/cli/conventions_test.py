@@ -39,7 +39,8 @@ def options_in(text):
     found = []
     for entry in re.split(r"\n(?=  --)", text.partition("\nexamples:")[0])[1:]:
         name, value = re.match(r"  (--[\w-]+)( \S)?", entry).groups()
-        found += [one + "=" * bool(value) for one in [name, *re.findall(r"alias: (--[\w-]+)", entry)]]
+        found += [one + "=" * bool(value)
+                  for one in [name, *re.findall(r"alias: (--[\w-]+)", entry)]]
     return found
 
 
@@ -52,6 +53,11 @@ def record(programs):
             options.setdefault(command, set()).update(set(found) - {"--help"})
     for command in sorted(options):
         print(f"{command}: {' '.join(sorted(options[command]))}")
+
+
+def error_of(done):
+    assert done.stdout == "", "scripts take any standard output for a result"
+    return json.loads(done.stderr.splitlines()[-1])["error"]
 
 
 class Conventions(unittest.TestCase):
@@ -109,14 +115,15 @@ class Conventions(unittest.TestCase):
             self.assertIn("none.json", run(*words).stderr)
 
     def test_typing_errors_get_a_suggestion(self):
-        for words, meant in (("stauts", "`concordat status`"), ("nod list", "`concordat node list`"),
+        for words, meant in (("stauts", "`concordat status`"),
+                             ("nod list", "`concordat node list`"),
                              ("node lsit", "`concordat node list`"), ("status --jsno", "--json")):
             done = run(*words.split())
             self.assertEqual(done.returncode, 2)
             self.assertIn(f"did you mean {meant}", done.stderr)
 
     def test_failures_are_json_except_under_a_released_alias(self):
-        error = json.loads(run("account", "show", "no-slash", "--json").stdout)["error"]
+        error = error_of(run("account", "show", "no-slash", "--json"))
         self.assertEqual(error["exit"], 2)
         done = run("balance", "no-slash", "--json")
         self.assertEqual((done.returncode, done.stdout), (2, ""))
@@ -124,7 +131,7 @@ class Conventions(unittest.TestCase):
         self.assertEqual(run("status").returncode, 3)
 
     def test_diagnostics_are_json(self):
-        error = json.loads(run("contract", "check", __file__, "--json").stdout)["error"]
+        error = error_of(run("contract", "check", __file__, "--json"))
         self.assertEqual([error["findings"][0][key] for key in ("file", "line")], [__file__, 1])
 
 

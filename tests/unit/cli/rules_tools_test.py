@@ -82,9 +82,9 @@ def test_output(path):
 
 def test_help():
     code, out, err = run("--help")
-    check("help of a group", (code, "rules explain" in out, err), (0, True, ""))
+    check("help of a group", (code, "contract explain" in out, err), (0, True, ""))
     code, out, err = run("chek", "x")
-    check("an unknown second word", (code, out, "no 'rules chek'" in err, "rules check" in err),
+    check("an unknown second word", (code, out, "'rules chek'" in err, "contract check" in err),
           (2, "", True, True))
     check("-h", run("check", "-h")[1], run("check", "--help")[1])
 
@@ -127,7 +127,7 @@ def test_explain(path):
 def main():
     for name in ("fmt", "mutate", "explain"):
         code, out, _ = run(name, "--help")
-        check(f"{name} --help", (code, f"concordat rules {name}" in out), (0, True))
+        check(f"{name} --help", (code, f"concordat contract {name}" in out), (0, True))
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "a.rules")
         with open(path, "w", encoding="utf-8") as f:
