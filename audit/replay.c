@@ -426,7 +426,7 @@ static err block_replay(struct replay *r, uint64_t height, const struct archived
     if (result == NULL) {
         return err_fail(reterr, ERR_FULL, "%s: %s", r->options.work, ledger_failure(r->ledger));
     }
-    if (ledger_erased_height(r->ledger) == height && r->options.kept) {
+    if (ledger_removed_height(r->ledger) == height && r->options.kept) {
         TRY(erasures_purge(r->kv, height - 1, reterr));
     }
     r->result.blocks++;

@@ -263,7 +263,7 @@ static uint64_t purged_of(const char *data)
     struct purged purged;
     struct errtext why;
     const uint64_t height =
-        failed(purged_read(&files, data, &purged, &why)) ? 0 : purged_height(&purged);
+        failed(purged_read(&files, data, PURGED_FILE, &purged, &why)) ? 0 : purged_height(&purged);
     free(purged.list);
     return height;
 }

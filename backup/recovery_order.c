@@ -2,6 +2,7 @@
 #include "backup/recovery_source.h"
 
 #include "base/limits.h"
+#include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/stored.h"
 #include "proto/block.h"
@@ -25,8 +26,11 @@ static err same_block(const struct recovery_source *a, const struct recovery_sou
 err recovery_source_fork(const struct recovery_source *a, const struct recovery_source *b,
                          uint64_t *ret, struct errtext *reterr)
 {
-    uint64_t same = 0;
+    const uint64_t pruned[] = {ledger_history(a->ledger)->deleted.height,
+                               ledger_history(b->ledger)->deleted.height};
+    uint64_t same = pruned[pruned[0] < pruned[1]]; /* agreed on long ago */
     uint64_t other = (a->head.height < b->head.height ? a->head.height : b->head.height) + 1;
+    same = same < other ? same : other - 1;
     uint64_t next = other - 1; /* mostly all of it */
     while (same + 1 < other) {
         bool equal = false;
@@ -42,7 +46,7 @@ err recovery_source_fork(const struct recovery_source *a, const struct recovery_
 err recovery_source_size_at(const struct recovery_source *s, uint64_t height, uint64_t *ret,
                             struct errtext *reterr)
 {
-    uint64_t low = 0;
+    uint64_t low = ledger_history(s->ledger)->deleted.position;
     uint64_t high = s->head.position;
     struct buf value;
     err e = err_ok();

@@ -13,7 +13,7 @@ err snapshot_trust_policy(struct bytes policy, struct bytes note,
                           struct errtext *reterr) ERR_MUST_USE;
 
 /* By the keys of the state's genesis, or of a charter that is proved from them. The state and the
- * attestations in `dir` only supply the proofs. The chain ends at a disaster recovery. */
+ * attestations in `dir` only supply the proofs. Recovery documents are links of the chain. */
 err snapshot_trust_chain(struct kv *state, const char *dir, struct bytes note,
                          struct errtext *reterr) ERR_MUST_USE;
 

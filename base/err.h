@@ -13,19 +13,20 @@
 /* code, name; numbers are never reused. */
 #define ERR_CODES(X)                                                                               \
     X(OK, 0, "ok")                                                                                 \
-    X(INVALID, 1, "invalid")         /* malformed or meaningless input */                          \
-    X(LIMIT, 2, "limit")             /* larger than base/limits.h allows */                        \
-    X(NOT_FOUND, 3, "not found")     /* no such thing */                                           \
-    X(EXISTS, 4, "exists")           /* such a thing is there already */                           \
-    X(IO, 5, "io")                   /* the operating system said no */                            \
-    X(CORRUPT, 6, "corrupt")         /* stored bytes are not what was written */                   \
-    X(FULL, 7, "full")               /* no room now: queue, disk */                                \
-    X(AGAIN, 8, "again")             /* not now; the same call may succeed later */                \
-    X(DENIED, 9, "denied")           /* identity, signature or authority is missing */             \
+    X(INVALID, 1, "invalid")          /* malformed or meaningless input */                         \
+    X(LIMIT, 2, "limit")              /* larger than base/limits.h allows */                       \
+    X(NOT_FOUND, 3, "not found")      /* no such thing */                                          \
+    X(EXISTS, 4, "exists")            /* such a thing is there already */                          \
+    X(IO, 5, "io")                    /* the operating system said no */                           \
+    X(CORRUPT, 6, "corrupt")          /* stored bytes are not what was written */                  \
+    X(FULL, 7, "full")                /* no room now: queue, disk */                               \
+    X(AGAIN, 8, "again")              /* not now; the same call may succeed later */               \
+    X(DENIED, 9, "denied")            /* identity, signature or authority is missing */            \
     X(UNSUPPORTED, 10, "unsupported") /* a version or feature we do not have */                    \
-    X(CONFLICT, 11, "conflict")      /* contradicts what is recorded */                            \
-    X(CANCELLED, 12, "cancelled")    /* given up before it was done */                             \
-    X(TIMEOUT, 13, "timeout")        /* the deadline has passed */
+    X(CONFLICT, 11, "conflict")       /* contradicts what is recorded */                           \
+    X(CANCELLED, 12, "cancelled")     /* given up before it was done */                            \
+    X(TIMEOUT, 13, "timeout")         /* the deadline has passed */                                \
+    X(PRUNED, 14, "pruned")           /* it existed, and its retention period has ended */
 
 enum err_code {
 #define ERR_ENUM(name, number, text) ERR_##name = number,

@@ -2,6 +2,7 @@
 import argparse
 import contextlib
 import dataclasses
+import datetime
 import io
 import itertools
 import os
@@ -172,6 +173,42 @@ def maintenance(city: City, absent: Any) -> Iterator[Step]:
     yield "verification, snapshot", partial(compared, "verify", partial(verify, "--from-snapshot"))
 
 
+def pruning(city: City) -> Iterator[Step]:
+    """Everything so far is pruned, 431 days later. The lab's profile votes for all institutions."""
+    bench = city.bench
+    today = datetime.datetime.fromtimestamp(city.head().time_ns / 1e9, datetime.timezone.utc).date()
+
+    def complete() -> int:
+        time.sleep(0.5)  # each question starts a process
+        shown = [bench.json("history", "show", "--node", node) for node in bench.nodes]
+        return sum(one["oldest_position"] > 0 and one["purged"] for one in shown)
+
+    def work() -> None:
+        city.advance(today + datetime.timedelta(days=431))
+        city.wait("nodes that have pruned", complete, len(bench.nodes), MAINTENANCE_S)
+
+    def prune() -> Figure:
+        with contextlib.redirect_stdout(io.StringIO()):
+            members.remove(bench, "ville.2")
+        bench.run("proposal", "new", "action", "setting_change", "--arg=name=history_days",
+                  "--arg=value=400")
+        city.advance(today + datetime.timedelta(days=415))
+        size = -1
+        while size != (size := city.head().size):  # the timers of that year
+            time.sleep(2)
+        bench.run("history", "prune", "--before", str(today + datetime.timedelta(days=2)))
+        before = max(measure.disk_bytes(bench)) >> 20
+        figure = payments(city, work)
+        after = max(measure.disk_bytes(bench)) >> 20
+        pruned = bench.json("history", "show")["oldest_position"]
+        return figure | {"pruned": pruned, "disk_mb_before": before, "disk_mb_after": after,
+                         "summary": f"{pruned:,} of {size:,} records, {before} to {after} MB, "
+                                    f"{figure['elections']} elections"}
+
+    if bench.level >= 4:
+        yield "payments, pruning", prune
+
+
 def attempt(city: City, name: str, step: Callable[[], Figure]) -> Figure:
     """A failure becomes part of the figure, so that a long run still measures the other steps."""
     city.args.progress(name)
@@ -194,7 +231,8 @@ def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
             with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
                 city = City(bench, decades.Clock(args.build, bench.folder), args)
                 absent = absent_node(city)
-            for name, step in itertools.chain(workload(city), maintenance(city, absent)):
+            for name, step in itertools.chain(workload(city), maintenance(city, absent),
+                                              pruning(city)):
                 yield attempt(city, name, step)
         finally:
             bench.down()

@@ -19,6 +19,7 @@ cli_lib = static_library(
     'commands/cmd_keygen_cert.c', 'commands/cmd_letters.c', 'commands/cmd_node.c',
     'commands/cmd_node_list.c', 'commands/cmd_party.c', 'commands/cmd_party_export.c',
     'commands/cmd_party_list.c', 'governance/key_options.c',
+    'commands/cmd_history.c', 'governance/history.c',
     'commands/cmd_party_profile.c', 'commands/cmd_propose.c', 'commands/cmd_query.c',
     'commands/cmd_receipt.c', 'commands/cmd_recover.c', 'commands/cmd_recover_start.c',
     'commands/cmd_rules.c', 'commands/cmd_rules_check.c', 'commands/cmd_rules_tools.c',

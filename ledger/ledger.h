@@ -274,7 +274,8 @@ err ledger_block_apply(struct ledger *l, const struct ledger_input *input,
 
 /* ---- queries --------------------------------------------------------------------------------- */
 /* Pure reads of the last finished block. Each can fail with IO or CORRUPT (the database) besides
- * what it says. Everything returned lives in the arena; one of LEDGER_QUERY_ARENA_MAX bytes does.
+ * what it says, and with PRUNED below the cut (ledger/state/history.h).
+ * Everything returned lives in the arena; one of LEDGER_QUERY_ARENA_MAX bytes does.
  * Lists are paged: `limit` items at most (0: LEDGER_PAGE_MAX), and a token to go on from, empty at
  * the start and at the end. */
 enum { LEDGER_PAGE_MAX = 1000 };
@@ -345,6 +346,7 @@ struct ledger_statement {
     struct ledger_posting *postings;
     size_t count;
     struct bytes token;
+    uint64_t pruned; /* how many of the account's first postings were pruned */
 
     /* private: first <= numbers < end; bounds that are found; postings from first on not read */
     uint64_t first, end;

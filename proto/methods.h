@@ -38,6 +38,7 @@
 #define METHOD_BLOCKS "/concordat.v1.Archive/Blocks"
 #define METHOD_HEADS "/concordat.v1.Archive/Heads"
 #define METHOD_ERASURE "/concordat.v1.Archive/Erasure"
+#define METHOD_HISTORY "/concordat.v1.Archive/History"
 #define METHOD_STATUS "/concordat.v1.Operator/Status"
 #define METHOD_NODES "/concordat.v1.Operator/Nodes"
 #define METHOD_INSTITUTIONS "/concordat.v1.Operator/Institutions"

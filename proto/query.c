@@ -139,6 +139,7 @@ static const struct shape_field FIELDS_statement_reply[] = {
     F_VALUE(statement_reply, balance_quanta),
     F_VALUE(statement_reply, balance),
     F_VALUE(statement_reply, revision),
+    F_VALUE(statement_reply, pruned_postings),
 };
 SHAPE_DEFINE(statement_reply, concordat__v1__statement_reply__descriptor);
 

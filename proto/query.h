@@ -140,6 +140,7 @@ struct statement_reply {
     int64_t balance_quanta;
     struct bytes balance;
     uint32_t revision;
+    uint64_t pruned_postings;
 };
 
 struct prove_statement_request {

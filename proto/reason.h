@@ -46,7 +46,8 @@ enum retry { RETRY_YES, RETRY_LATER, RETRY_NEVER };
     X(NOT_COSIGNED, 46, 14, LATER)                                                                 \
     X(OTHERS_DATA, 47, 7, YES)                                                                     \
     X(RECORDS_REPLACED, 48, 9, NEVER)                                                              \
-    X(SESSION_ENDED, 49, 16, YES)
+    X(SESSION_ENDED, 49, 16, YES)                                                                  \
+    X(PRUNED, 50, 11, NEVER)
 
 enum reason {
 #define REASON_ENUM(name, number, status, retry) REASON_##name = number,

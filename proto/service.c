@@ -120,6 +120,7 @@ static const struct shape_field FIELDS_watch_request[] = {
     F_VALUE(watch_request, requests),
     F_VALUE(watch_request, named_effects),
     F_VALUE(watch_request, omit_effects),
+    F_VALUE(watch_request, skip_pruned),
 };
 SHAPE(watch_request, concordat__v1__watch_request__descriptor);
 
@@ -159,6 +160,7 @@ static const struct shape_field FIELDS_watch_reply[] = {
     F_VALUE(watch_reply, effects_offset),
     F_VALUE(watch_reply, effects_size),
     F_VALUE(watch_reply, contracts_sifted),
+    F_VALUE(watch_reply, skipped_to),
 };
 SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 
@@ -412,6 +414,30 @@ static const struct shape_field FIELDS_erasure_reply[] = {
     F_VALUE(erasure_reply, certificate),
 };
 SHAPE(erasure_reply, concordat__v1__erasure_reply__descriptor);
+
+static const struct shape_field FIELDS_cut_shown[] = {
+    F_VALUE(cut_shown, height),
+    F_VALUE(cut_shown, position),
+    F_VALUE(cut_shown, postings),
+    F_VALUE(cut_shown, time_ns),
+};
+SHAPE(cut_shown, concordat__v1__cut__descriptor);
+
+static const struct shape_field FIELDS_history_request[] = {
+    F_VALUE(history_request, before_ns),
+    F_VALUE(history_request, local),
+};
+SHAPE(history_request, concordat__v1__history_request__descriptor);
+
+static const struct shape_field FIELDS_history_reply[] = {
+    F_INNER(history_reply, at, &SHAPE_at),
+    F_VALUE(history_reply, history_days),
+    F_INNER(history_reply, cut, &SHAPE_cut_shown),
+    F_INNER(history_reply, before, &SHAPE_cut_shown),
+    F_VALUE(history_reply, phase),
+    F_VALUE(history_reply, purged),
+};
+SHAPE(history_reply, concordat__v1__history_reply__descriptor);
 
 static const struct shape_field FIELDS_heads_request[] = {
     F_VALUE(heads_request, from_size),

@@ -106,7 +106,7 @@ struct watch_request {
     const struct bytes *contracts, *actions, *accounts, *parties;
     const enum end *ends;
     size_t contract_count, action_count, account_count, party_count, end_count;
-    bool chunks, requests, named_effects, omit_effects;
+    bool chunks, requests, named_effects, omit_effects, skip_pruned;
     uint64_t effects_offset;
 };
 
@@ -134,6 +134,7 @@ struct watch_reply {
     bool sifted, contracts_sifted;
     struct bytes effects_chunk;
     uint64_t effects_offset, effects_size;
+    uint64_t skipped_to;
 };
 
 /* ---- contracts.proto ---- */
@@ -354,6 +355,23 @@ struct erasure_request {
 struct erasure_reply {
     struct at at;
     struct bytes text, signature, certificate;
+};
+
+struct cut_shown {
+    uint64_t height, position, postings, time_ns;
+};
+
+struct history_request {
+    uint64_t before_ns;
+    bool local;
+};
+
+struct history_reply {
+    struct at at;
+    uint64_t history_days;
+    struct cut_shown cut, before;
+    struct bytes phase;
+    bool purged;
 };
 
 struct heads_request {
@@ -595,6 +613,8 @@ struct health_check_response {
     X(genesis_reply)                                                                               \
     X(blocks_request)                                                                              \
     X(blocks_reply)                                                                                \
+    X(history_request)                                                                             \
+    X(history_reply)                                                                               \
     X(erasure_request)                                                                             \
     X(erasure_reply)                                                                               \
     X(heads_request)                                                                               \

@@ -396,6 +396,10 @@ bool rules_day_in_zone(struct rules_time time, const char *zone, int32_t *ret_da
 err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
                       size_t *ret_family, struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for the accounts that begin with some keys, or none: `avail[anna]`, `avail`. */
+err rules_account_prefix(const struct rules_program *program, struct bytes text,
+                         struct buf *ret_prefix, struct errtext *reterr) ERR_MUST_USE;
+
 /* Appends the key prefix of rows written `supply`, `supply[2026-07-01]` or with all keys. */
 err rules_row_prefix(const struct rules_program *program, struct bytes text, struct buf *ret_prefix,
                      size_t *ret_table, struct errtext *reterr) ERR_MUST_USE;

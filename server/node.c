@@ -241,6 +241,7 @@ static void each_second(struct loop_timer *timer)
     checkpoint_tell(n);
     checkpoint_judge(n);
     repair_second(n);
+    party_index_second(n);
     purge_second(n);
     layout_second(n);
     fetch_watch(n);

@@ -60,3 +60,13 @@ void refusal_send_broken(struct grpc_call *call, const struct errtext *why)
     require(call != NULL);
     grpc_call_finish(call, GRPC_DATA_LOSS, why->text);
 }
+
+void refusal_send_failed(struct grpc_call *call, err e, const struct errtext *why)
+{
+    if (err_is(e, ERR_PRUNED)) {
+        const struct refusal no = refusal_of(REASON_PRUNED, "%s", why->text);
+        refusal_send(call, &no);
+    } else {
+        refusal_send_broken(call, why);
+    }
+}

@@ -30,4 +30,7 @@ void refusal_of_server(struct grpc_call *call, enum grpc_refusal why);
  * is known. */
 void refusal_send_broken(struct grpc_call *call, const struct errtext *why);
 
+/* A read of the ledger has failed: PRUNED is a refusal, anything else as above. */
+void refusal_send_failed(struct grpc_call *call, err e, const struct errtext *why);
+
 #endif

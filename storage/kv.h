@@ -117,6 +117,9 @@ void kv_batch_delete(struct kv_batch *b, const struct kv *kv, size_t family, str
 void kv_batch_delete_range(struct kv_batch *b, const struct kv *kv, size_t family,
                            struct bytes first, struct bytes last);
 
+/* Of a sequence: deletes every stored key below that number. */
+void kv_batch_delete_below(struct kv_batch *b, const struct kv *kv, size_t family, uint64_t end);
+
 size_t kv_batch_count(const struct kv_batch *b); /* writes in it */
 size_t kv_batch_bytes(const struct kv_batch *b); /* of its keys and values, and some for each */
 
@@ -184,6 +187,9 @@ err kv_checkpoint(struct kv *kv, const char *dir, atomic_bool *ret_marked,
  * made, or an iterator holds on to the old files. FULL, IO. */
 err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last,
              struct errtext *reterr) ERR_MUST_USE;
+
+/* The same for all keys of any family. None of them may begin with eight bytes 0xff. */
+err kv_purge_family(struct kv *kv, size_t family, struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads every block of every family and checks its checksum. CORRUPT names the file. Any thread. */
 err kv_verify(struct kv *kv, struct errtext *reterr) ERR_MUST_USE;

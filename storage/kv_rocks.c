@@ -590,6 +590,28 @@ void kv_batch_delete_range(struct kv_batch *b, const struct kv *kv, size_t famil
                                        first.size, kv_rocks_chars(last), last.size);
 }
 
+void kv_batch_delete_below(struct kv_batch *b, const struct kv *kv, size_t family, uint64_t end)
+{
+    require(kv->sequence[family]);
+    uint8_t last[KV_PACK_KEY_SIZE];
+    struct pack_view view;
+    struct pack_room room;
+    pack_key_put(end, last);
+    kv_batch_delete_range(b, kv, family, bytes_of(last, 0), bytes_of(last, sizeof last));
+    /* The range has also taken the whole of a pack that begins below the end and goes on. */
+    pack_room_init(&room);
+    room.folding = kv->folding[family];
+    rocksdb_iterator_t *it =
+        rocksdb_create_iterator_cf(kv->db, kv->read, kv_rocks_family(kv, family));
+    rocksdb_iter_seek_for_prev(it, (const char *)last, sizeof last);
+    if (rocksdb_iter_valid(it) && !failed(kv_rocks_view(it, &room, &view)) && view.first < end &&
+        end - view.first < view.count) {
+        put_run(b, kv, family, &view, (uint32_t)(end - view.first));
+    }
+    pack_room_done(&room);
+    rocksdb_iter_destroy(it);
+}
+
 size_t kv_batch_count(const struct kv_batch *b)
 {
     require(b != NULL);

@@ -163,21 +163,14 @@ static bool merged_are_gone(const struct kv *kv, size_t family)
     return false;
 }
 
-err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct errtext *reterr)
+static err purge_range(struct kv *kv, size_t family, struct bytes from, struct bytes to,
+                       struct errtext *reterr)
 {
-    require(kv != NULL && family < kv->families_count);
-    require(first <= last && last < UINT64_MAX);
     const uint64_t errors = kv_rocks_errors(kv);
-    const uint64_t before = kv->sequence[family] ? KV_PACK_VALUES : 0; /* where its pack began */
-    require(kv->folding[family] == NULL);
-    uint8_t from[KV_PACK_KEY_SIZE];
-    uint8_t to[KV_PACK_KEY_SIZE];
-    pack_key_put(first > before ? first - before : 0, from);
-    pack_key_put(last + 1, to);
     /* A table that overlaps none goes down a level as it is, and where the first round has ended
      * depends on what RocksDB merged meanwhile by itself: the second one finds all in one place. */
     for (int round = 0; round < 2; round++) {
-        if (!merge_range(kv, family, bytes_of(from, sizeof from), bytes_of(to, sizeof to))) {
+        if (!merge_range(kv, family, from, to)) {
             return err_fail(reterr, ERR_AGAIN, "the state is being copied, or takes no writes");
         }
     }
@@ -187,4 +180,25 @@ err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct
     return merged_are_gone(kv, family)
                ? err_ok()
                : err_fail(reterr, ERR_AGAIN, "old tables of the state are still being read");
+}
+
+err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct errtext *reterr)
+{
+    require(kv != NULL && family < kv->families_count);
+    require(first <= last && last < UINT64_MAX);
+    const uint64_t before = kv->sequence[family] ? KV_PACK_VALUES : 0; /* where its pack began */
+    require(kv->folding[family] == NULL);
+    uint8_t from[KV_PACK_KEY_SIZE];
+    uint8_t to[KV_PACK_KEY_SIZE];
+    pack_key_put(first > before ? first - before : 0, from);
+    pack_key_put(last + 1, to);
+    return purge_range(kv, family, bytes_of(from, sizeof from), bytes_of(to, sizeof to), reterr);
+}
+
+err kv_purge_family(struct kv *kv, size_t family, struct errtext *reterr)
+{
+    require(kv != NULL && family < kv->families_count);
+    uint8_t to[KV_PACK_KEY_SIZE];
+    pack_key_put(UINT64_MAX, to);
+    return purge_range(kv, family, bytes_of(to, 0), bytes_of(to, sizeof to), reterr);
 }

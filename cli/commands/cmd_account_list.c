@@ -85,9 +85,10 @@ const struct command ACCOUNT_LIST = {
     1,
     2,
     "List the accounts of a family\n\n"
-    "Shows each account that was ever posted to and that the profile may read. A long\n"
-    "list is read in pages of 256, each at one height.",
+    "Shows each account that was ever posted to and that the profile may read. FAMILY may\n"
+    "name the first keys. A long list is read in pages of 256, each at one height.",
     OPTIONS,
     "  concordat account list solar.roquefort/wallet\n"
+    "  concordat account list 'coins.roquefort/voucher[c01]'\n"
     "  concordat account list heat.nord/wallet --negative --json\n",
     run};

@@ -52,8 +52,7 @@ static const char *node_profile(struct doctor *d, const char *node_config, const
 {
     const char *slash = node_config == NULL ? NULL : strrchr(node_config, '/');
     const int size = slash == NULL ? 0 : (int)(slash + 1 - node_config);
-    const char *path =
-        arena_printf(&d->arena, "%.*s%s", size, size > 0 ? node_config : "", name);
+    const char *path = arena_printf(&d->arena, "%.*s%s", size, size > 0 ? node_config : "", name);
     return node_config != NULL && access(path, F_OK) == 0 ? path : NULL;
 }
 

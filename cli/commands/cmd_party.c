@@ -144,6 +144,42 @@ static int run_key_revoke(const struct given *g)
     return run_action(g, "key_revoke");
 }
 
+static int run_party_close(const struct given *g)
+{
+    struct session s;
+    struct buf args;
+    if (given_value(g, "as") == NULL) {
+        return complain(EXIT_USAGE, "party close needs --as OFFICER");
+    }
+    int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    buf_init_in(&args, &s.profile.arena, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "party", bytes_text(g->arguments[0]));
+    const err e = govern_act(&s, "party_close", &args, &code);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+}
+
+static const struct option CLOSE_OPTIONS[] = {
+    {"as", "OFFICER", "signer: an officer of the party's institution (ville.anna)", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+const struct command PARTY_CLOSE = {
+    "party close",
+    "PARTY",
+    1,
+    1,
+    "Revoke all keys of a party, so that pruning deletes it\n\n"
+    "Pay out her balances first. When this day is pruned, the party and its keys are\n"
+    "deleted, and the name can never be registered again. Until then, `key add`\n"
+    "undoes it. Rows and accounts that name her stay. Requires feature level 4.",
+    CLOSE_OPTIONS,
+    "  concordat party close lea.martin --as ville.officer\n",
+    run_party_close};
+
 /* ---- certificates of clients ---- */
 
 static err certificate_hash(const char *path, uint8_t ret[32], struct errtext *reterr)

@@ -11,6 +11,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/history.h"
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/template_upgrades.h"
@@ -21,7 +22,8 @@
 #include "rules/model/civil.h"
 #include "rules/rules.h"
 
-enum { CLOSES_DAYS_DEFAULT = 14 };
+/* The hour makes it a full two weeks for the ledger too, as pruning requires. */
+enum { CLOSES_SECONDS_DEFAULT = 14 * 86400 + 3600 };
 
 #define PROPOSE_OPTIONS                                                                            \
     {"closes", "DATE",                                                                             \
@@ -40,7 +42,7 @@ enum { CLOSES_DAYS_DEFAULT = 14 };
 static err put_dates(struct session *s, struct buf *args)
 {
     const int64_t now = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
-    int64_t closes = now + CLOSES_DAYS_DEFAULT * INT64_C(86400);
+    int64_t closes = now + CLOSES_SECONDS_DEFAULT;
     int64_t from;
     if (given_has(s->given, "closes")) {
         TRY(govern_date(s, "closes", true, &closes));
@@ -415,6 +417,36 @@ const struct command ERASE_PARTY = {
     "  concordat erasure new party lea.martin lea.martin.jsonl --dry-run\n"
     "  concordat erasure new party lea.martin lea.martin.jsonl --note 'File 2026-118'\n",
     run_erase_party};
+
+/* ---- pruning ---- */
+
+static const struct option PRUNE_OPTIONS[] = {
+    {"before", "DATE", "the first day to keep; required", false},
+    {"dry-run", NULL, "show what would be deleted, without proposing", false},
+    PROPOSE_OPTIONS,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_prune(const struct given *g)
+{
+    return run(g, history_prune_args);
+}
+
+const struct command HISTORY_PRUNE = {
+    "history prune",
+    "",
+    0,
+    0,
+    "Propose to delete the history before a date\n\n"
+    "Deletes requests, records and postings that are older than the setting\n"
+    "history_days, and parties that were closed before that date. Balances, rows and\n"
+    "timers stay. Voting lasts at least 14 days, and one institution's no ends it.\n"
+    "Archive the journals of those years first. Requires feature level 4.",
+    PRUNE_OPTIONS,
+    "  concordat history prune --before 2027-01-01 --dry-run\n"
+    "  concordat history prune --before 2027-01-01 --note 'Yearly run'\n",
+    run_prune};
 
 /* ---- any other action ---- */
 

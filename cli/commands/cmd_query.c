@@ -300,6 +300,12 @@ static err statement_page(struct statement_walk *w, bool *ret_last)
         printf("%6s  %-20s %9s  %-28s %-6s %16s %16s\n", "NUMBER", "TIME", "POSITION", "WITH",
                "CLAUSE", "AMOUNT", "BALANCE");
     }
+    if (w->shown == 0 && r->pruned_postings > 0 && w->q.from_position == 0 &&
+        w->q.from_time_ns == 0) {
+        fprintf(stderr,
+                "concordat: the first %llu postings were pruned; the balances include them\n",
+                (unsigned long long)r->pruned_postings);
+    }
     for (size_t i = 0; i < r->posting_count; i++) {
         if (s->given->json) {
             show_json_line(posting_json(&r->postings[i]));

@@ -12,6 +12,7 @@
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_begin.h"
 #include "crypto/keyfile.h"
+#include "ledger/state/history.h"
 #include "storage/dir.h"
 #include "storage/tree.h"
 
@@ -187,7 +188,8 @@ static err start_run(struct start *s, const char *data)
     }
     recovery_source_combine(s->sources, s->count, s->given->json);
     TRY(source_choose(s, &source));
-    if (given_has(s->given, "from-snapshot")) {
+    const bool pruned = ledger_history(source->ledger)->deleted.height > 0;
+    if (given_has(s->given, "from-snapshot") || (pruned && !given_has(s->given, "trust"))) {
         TRY(use_snapshot(s, source));
     }
     const struct recovery_place place = {.data = data,

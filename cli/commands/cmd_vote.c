@@ -10,6 +10,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/backtest.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/history.h"
 #include "cli/governance/proposal_diff.h"
 #include "cli/governance/proposals.h"
 #include "rules/rules.h"
@@ -300,7 +301,10 @@ static int send_votes(const struct given *g, const uint64_t *numbers, size_t cou
         arena_reset(&s.arena);
         buf_init(&args, 256);
         put_vote(g, numbers[i], &args);
-        e = proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
+        if (strcmp(g->arguments[count], "yes") == 0) {
+            e = history_check_vote(&s, numbers[i]);
+        }
+        e = failed(e) ? e : proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
         buf_done(&args);
         if (count > 1 && (failed(e) || outcome != EXIT_DONE)) {
             complain(outcome, "proposal %s: %s", g->arguments[i],

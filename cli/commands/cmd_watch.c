@@ -21,6 +21,7 @@ static const struct option OPTIONS[] = {
     {"end", "END", "only records with this outcome: accepted, rejected or fault", true},
     {"account", "ACCOUNT", "only records that post to or from this account", true},
     {"party", "NAME", "only records whose postings or rows refer to this party", true},
+    {"skip-pruned", NULL, "start at the oldest record if --from was pruned", false},
     {"follow", NULL, "keep waiting for new records", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -116,6 +117,10 @@ static void on_message(void *ctx, struct bytes message)
         w->sifted = true;
         session_note_sifted("records and effects that concern others are left out");
     }
+    if (r->skipped_to > w->next) {
+        fprintf(stderr, "concordat: the records below %llu were pruned, and are left out\n",
+                (unsigned long long)r->skipped_to);
+    }
     for (size_t i = 0; i < r->entry_count && !failed(w->e); i++) {
         struct record record;
         w->e = record_decode(r->entries[i].record, &record, &w->s->why);
@@ -208,8 +213,11 @@ static err follow(struct watching *w, uint64_t deadline_ns)
 
 err watch_collect(struct session *s, json_t *records)
 {
-    struct watching w = {
-        .s = s, .revision = PERSONAL_REVISION, .collected = records, .sifted = true};
+    struct watching w = {.s = s,
+                         .asked.skip_pruned = true,
+                         .revision = PERSONAL_REVISION,
+                         .collected = records,
+                         .sifted = true};
     const err e = follow(&w, CLIENT_DEADLINE_NS);
     buf_clear(&s->request);
     if (!w.done) { /* The open stream refers to `w`. */
@@ -255,11 +263,13 @@ static bool ends_given(const struct given *g, enum end ret[WATCH_ITEMS_MAX], siz
 static bool filter_given(const struct given *g, struct filter *f, struct watching *w)
 {
     struct watch_request *q = &w->asked;
-    *q = (struct watch_request){.contracts = f->contracts,
-                                .actions = f->actions,
-                                .accounts = f->accounts,
-                                .parties = f->parties,
-                                .ends = f->ends};
+    *q =
+        (struct watch_request){.contracts = f->contracts,
+                               .actions = f->actions,
+                               .accounts = f->accounts,
+                               .parties = f->parties,
+                               .ends = f->ends,
+                               .skip_pruned = given_has(g, "skip-pruned") || !given_has(g, "from")};
     if (!list_given(g, "contract", f->contracts, &q->contract_count) ||
         !list_given(g, "action", f->actions, &q->action_count) ||
         !list_given(g, "account", f->accounts, &q->account_count) ||

@@ -39,6 +39,7 @@ extern const struct command AUDIT, EXPORT, UPGRADE_STATUS, UPGRADE_RAISE;
 extern const struct command RECOVER_PLAN, RECOVER_PROPOSE, RECOVER_SIGN, RECOVER_START;
 extern const struct command BACKUP, BACKUP_VERIFY, BACKUP_LIST, BACKUP_DECRYPT;
 extern const struct command BACKUP_RESTORE_ACCESS_LOG;
+extern const struct command HISTORY_SHOW, HISTORY_PRUNE, PARTY_CLOSE;
 extern const struct command ERASE, ERASE_PARTY, ERASE_STATUS, ERASE_VERIFY, PARTY_EXPORT;
 extern const struct command TIMERS, TIMERS_RETRY, TIMERS_ABANDON;
 extern const struct command RULES_RUN;

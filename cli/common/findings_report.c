@@ -156,8 +156,8 @@ void findings_print_error(int exit_code)
     json_t *error =
         json_pack("{s{si ss* sO* sO}}", "error", "exit", exit_code, "reason", kept_reason,
                   "message", json_object_get(last, "text"), "findings", kept);
-    (void)json_dumpf(error, stdout, JSON_COMPACT);
-    putchar('\n');
+    (void)json_dumpf(error, stderr, JSON_COMPACT);
+    (void)fputc('\n', stderr);
     json_decref(error);
 }
 

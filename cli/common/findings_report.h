@@ -15,7 +15,8 @@ void findings_keep_reason(const char *reason);
 /* A compiler's message, which its caller prints in another form. */
 void findings_keep_diagnostic(const char *file, uint32_t line, uint32_t column, const char *text);
 
-/* Prints what was kept as {"error": ...} on standard output; nothing without findings_keep. */
+/* Prints what was kept as {"error": ...}; nothing without findings_keep. It goes to standard error,
+ * since scripts take any standard output for a result. */
 void findings_print_error(int exit_code);
 
 /* Writes one message, with control characters replaced. */

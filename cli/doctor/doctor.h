@@ -9,9 +9,9 @@
 struct doctor {
     json_t *findings;
     struct arena arena;
-    const char *profile; /* the file with which the ledger was asked; NULL: none */
+    const char *profile;       /* the file with which the ledger was asked; NULL: none */
     const char *lists_profile; /* one that reads as the lists' owners; NULL: none */
-    uint32_t level;      /* the ledger's feature level; 0: no node has answered */
+    uint32_t level;            /* the ledger's feature level; 0: no node has answered */
 };
 
 static inline struct diagnosis doctor_part(const struct doctor *d, const char *part)

@@ -75,9 +75,13 @@ struct tool_result doctor_run_as_service(struct doctor *d, const char *data,
 {
     enum { WORDS = 16 };
     struct stat owner;
+    struct passwd entry;
+    struct passwd *user = NULL;
+    char texts[4096];
     /* systemd reads credentials as root, and hands them over. */
     if (geteuid() != 0 || getenv("CREDENTIALS_DIRECTORY") != NULL || data == NULL ||
-        stat(data, &owner) != 0 || owner.st_uid == 0 || getpwuid(owner.st_uid) == NULL) {
+        stat(data, &owner) != 0 || owner.st_uid == 0 ||
+        getpwuid_r(owner.st_uid, &entry, texts, sizeof texts, &user) != 0 || user == NULL) {
         return doctor_run(d, argv, 0);
     }
     const char *words[WORDS] = {"setpriv", arena_printf(&d->arena, "--reuid=%u", owner.st_uid),

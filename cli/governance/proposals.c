@@ -185,6 +185,18 @@ static void print_votes(const struct proposal_shown *p, const struct reader *r, 
     }
 }
 
+static bool sets_history_days(const struct proposal_shown *p)
+{
+    return bytes_equal(p->action, bytes_text("setting_change")) &&
+           bytes_equal(proposal_argument(p, "name"), bytes_text("history_days"));
+}
+
+/* Whether any one institution can end it by voting no, until it closes. */
+static bool has_notice(const struct proposal_shown *p)
+{
+    return bytes_equal(p->action, bytes_text("prune"));
+}
+
 static void print_dates(const struct proposal_shown *p, const struct reader *r)
 {
     const char *needed = reader_number(r, p->needed);
@@ -196,7 +208,9 @@ static void print_dates(const struct proposal_shown *p, const struct reader *r)
     if (p->state == PROPOSAL_STATE_OPEN) {
         printf("  %s\n", TOLD(r, WORD_UNTIL, reader_time(r, p->closes_ns)));
     }
-    printf("  %s\n", p->from_ns != 0 ? TOLD(r, WORD_FROM, reader_time(r, p->from_ns))
+    printf("  %s\n", p->from_ns != 0        ? TOLD(r, WORD_FROM, reader_time(r, p->from_ns))
+                     : has_notice(p)        ? TOLD(r, WORD_NOTICE, needed)
+                     : sets_history_days(p) ? TOLD(r, WORD_NOTICE_PERIOD, needed)
                      : bytes_equal(p->action, bytes_text("keys_restore"))
                          ? TOLD(r, WORD_RESTORE, needed)
                          : TOLD(r, WORD_AT_ONCE, needed));
@@ -217,6 +231,11 @@ static const char *deed_of(const struct proposal_shown *p, const struct reader *
                  {"sight_grant", WORD_DO_SIGHT},         {"erase", WORD_DO_ERASE},
                  {"name_assign", WORD_DO_NAME},          {"policy_set", WORD_DO_POLICY},
                  {"erase_list", WORD_DO_ERASE_LIST},     {"key_revoke", WORD_DO_KEY_REVOKE}};
+    if (has_notice(p)) {
+        return TOLD(r, WORD_DO_PRUNE,
+                    reader_time(r, (uint64_t)proposal_number(p, "time") * NS_PER_S),
+                    reader_number(r, (uint64_t)proposal_number(p, "position")));
+    }
     for (size_t i = 0; i < sizeof DEEDS / sizeof *DEEDS; i++) {
         if (bytes_equal(p->action, bytes_text(DEEDS[i].action))) {
             return words_text(r->language, DEEDS[i].word);

@@ -15,6 +15,7 @@
 #include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"
 #include "crypto/snapshot_note.h"
+#include "ledger/state/history.h"
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
 #include "storage/dir.h"
@@ -159,10 +160,23 @@ static bool options_read(struct replaying *r, struct replay_options *ret)
     return !failed(hex_decode(bytes_text(id), ret->ledger_id, sizeof(ret->ledger_id)));
 }
 
+static bool source_is_pruned(const struct replaying *r)
+{
+    struct kv_options options = {.read_only = true};
+    struct ledger_history history;
+    struct kv *kv = NULL;
+    ledger_kv_families(&options);
+    const bool pruned = r->state[0] != '\0' && !failed(kv_open(r->state, &options, &kv, NULL)) &&
+                        !failed(history_read(kv, &history, NULL)) && history.deleted.height > 0;
+    kv_close(kv);
+    return pruned;
+}
+
 /* A work directory that has a state resumes from it, which keeps an earlier replay unbroken. */
 static err start_from_snapshot(struct replaying *r, const struct replay_options *replay)
 {
-    if (!given_has(r->given, "from-snapshot") || is_there(r->work, "state")) {
+    if (is_there(r->work, "state") ||
+        (!given_has(r->given, "from-snapshot") && !source_is_pruned(r))) {
         return err_ok();
     }
     if (given_has(r->given, "policy") && r->policy.size == 0) {
@@ -214,6 +228,12 @@ int replaying_run(struct replaying *r)
     scratch_graceful(false); /* what follows can be done again, and ends at once */
     if (!r->given->json && isatty(STDERR_FILENO) == 1) {
         fprintf(stderr, "\r\033[K");
+    }
+    if (err_is(e, ERR_PRUNED)) {
+        return complain(EXIT_USAGE,
+                        "%s; a replay can only start from the signed snapshot of a backup, with "
+                        "an empty --from directory or none",
+                        r->why.text);
     }
     if (err_is(e, ERR_CANCELLED)) {
         return complain(EXIT_UNKNOWN, "%s%s%s", r->why.text,

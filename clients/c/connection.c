@@ -44,6 +44,8 @@ static const struct {
     {REASON_RECORDS_REPLACED, CONCORDAT_REFUSED,
      "the ledger was recovered: undo what followed from the lost records, and watch from an "
      "earlier position"},
+    {REASON_PRUNED, CONCORDAT_REFUSED,
+     "read from the oldest record on; earlier history is only in your own archive"},
 };
 
 uint64_t connection_now_ns(void)

@@ -318,6 +318,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}erasure-late: erased content is still on this node's disk an hour after the node learned of the erasure"
           remedy: "bring the unreachable nodes back online, since a majority must agree on a snapshot; free disk space on {{ $labels.node }}; check its log for the cause"
+      - alert: ConcordatHistoryOverdue
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='history-overdue'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}history-overdue: the oldest record has outlived the setting history_days by more than a year"
+          remedy: "propose to prune it with `concordat history prune`, or vote a longer period"
       - alert: ConcordatCapacityLow
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='capacity-low'}) == 1"
         for: 0s
@@ -331,7 +338,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}timer-refused: a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it until it is retried or abandoned"
-          remedy: "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer list abandon`"
+          remedy: "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer abandon`"
       - alert: ConcordatPersonQuota
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='person-quota'}) == 1"
         for: 0s

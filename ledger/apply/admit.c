@@ -84,9 +84,15 @@ void ledger_admit(const struct ledger *l, struct bytes envelope, uint64_t now_ns
     admit_identify(&request, ret);
     struct request_entry entry = {0};
     bool known = answered(l, &request.envelope->body, &entry);
-    if (known && memcmp(entry.hash, request.hash, sizeof(entry.hash)) == 0) {
+    if (known && request_entry_matches(&entry, request.hash)) {
         struct errtext why = {{0}};
         err e = answer_load(l, &entry, a, &ret->answer, &why);
+        if (err_is(e, ERR_PRUNED)) {
+            ret->refusal.reason = REASON_DUPLICATE;
+            (void)snprintf(ret->refusal.text, sizeof(ret->refusal.text), "%.250s", why.text);
+            admit_refuse(ret);
+            return;
+        }
         if (err_is(e, ERR_LIMIT)) {
             ret->refusal.reason = REASON_DUPLICATE;
             (void)snprintf(ret->refusal.text, sizeof(ret->refusal.text),
@@ -102,6 +108,13 @@ void ledger_admit(const struct ledger *l, struct bytes envelope, uint64_t now_ns
         return;
     }
     if (request_check(l, &input, &request, &ret->refusal) != REASON_NONE) {
+        admit_refuse(ret);
+        return;
+    }
+    if (known && entry.pruned) {
+        ret->refusal.reason = REASON_REQUEST_ID_REUSED;
+        (void)snprintf(ret->refusal.text, sizeof(ret->refusal.text),
+                       "body.request_id: was used by a request that has since been pruned");
         admit_refuse(ret);
         return;
     }

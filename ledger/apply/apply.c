@@ -398,13 +398,13 @@ static enum reason request_judge(struct ledger *l, struct ledger_applied *applie
     struct request_entry entry = {0};
     bool finished = false;
     bool answered = entry_find(l, request, &entry, &finished);
-    if (answered && memcmp(entry.hash, request->hash, sizeof(entry.hash)) == 0) {
+    if (answered && request_entry_matches(&entry, request->hash)) {
         struct errtext why = {{0}};
         /* Whoever sends a large answer's request many times gets it from a query. */
         bool room = ap->arena.used < RULES_APPLY_ARENA_MAX / 4;
         err e = finished && room ? answer_load(l, &entry, &ap->arena, &applied->answer, &why)
                                  : err_ok();
-        if (failed(e) && !err_is(e, ERR_LIMIT)) {
+        if (failed(e) && !err_is(e, ERR_LIMIT) && !err_is(e, ERR_PRUNED)) {
             die("state database: %s", why.text);
         }
         return REASON_DUPLICATE;
@@ -632,62 +632,4 @@ bool ledger_apply_step(struct ledger *l, uint32_t event_budget)
         }
     }
     return l->apply.phase == APPLY_DONE;
-}
-
-const struct ledger_result *ledger_apply_finish(struct ledger *l)
-{
-    require(l != NULL);
-    struct apply *ap = &l->apply;
-    require(ap->phase == APPLY_DONE);
-    bool timers_changed = l->timers.overlay.count > 0;
-    rows_write(&l->rows, l->batch);
-    rows_write(&l->timers, l->batch);
-    rows_write(&l->proposals, l->batch);
-    parties_write(&l->parties, l->batch);
-    grants_write(&l->grants, l->batch);
-    accounts_write(&l->accounts, l->batch);
-    record_run_put(&l->records, l->batch, l->kv);
-    for (const struct tree_node *n = tree_first(&ap->requests); n != NULL; n = n->next) {
-        kv_batch_put(l->batch, l->kv, FAMILY_REQUESTS, n->key, *(const struct bytes *)n->value);
-    }
-    buf_clear(&l->key);
-    buf_put_u64(&l->key, ap->head.height);
-    kv_batch_put(l->batch, l->kv, FAMILY_BLOCKS, buf_bytes(&l->key), ap->input.block);
-    tiles_grow(l->tiles, l->batch);
-    require(tiles_size(l->tiles) == ap->head.position);
-    struct merkle_hash root;
-    tiles_root(l->tiles, &root);
-    memcpy(ap->head.root, root.bytes, sizeof(ap->head.root));
-    head_put(l, &ap->head, ap->input.raft_index);
-    if (failed(erasures_write(l, &l->failure)) ||
-        failed(kv_commit(l->kv, l->batch, false, &l->failure))) {
-        return NULL;
-    }
-    kv_batch_clear(l->batch);
-    accounts_settle(&l->accounts);
-    l->head = ap->head;
-    l->applied_index = ap->input.raft_index;
-    if (timers_changed) {
-        timer_next_update(l);
-    }
-    ap->result.nodes_changed = nodes_publish(&l->nodes);
-    ap->result.settings_changed = settings_publish(&l->settings);
-    names_shed(&l->names);
-    ap->result.institutions_changed = institutions_publish(&l->institutions);
-    ap->result.head = l->head;
-    ap->phase = APPLY_IDLE;
-    ledger_caches_trim(l);
-    return &ap->result;
-}
-
-err ledger_block_apply(struct ledger *l, const struct ledger_input *input,
-                       const struct ledger_result **ret, struct errtext *reterr)
-{
-    require(l != NULL);
-    require(ret != NULL);
-    TRY(ledger_apply_begin(l, input, reterr));
-    while (!ledger_apply_step(l, EVENTS_MAX)) {
-    }
-    *ret = ledger_apply_finish(l);
-    return *ret == NULL ? err_fail(reterr, ERR_IO, "%s", l->failure.text) : err_ok();
 }

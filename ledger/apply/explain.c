@@ -47,6 +47,7 @@ static err load(const struct telling *t, size_t family, uint64_t number, struct 
 static err load_record(struct telling *t, uint64_t position, struct errtext *reterr)
 {
     struct bytes value;
+    TRY(history_check_position(t->l, position, reterr));
     err e = load(t, FAMILY_RECORDS, position, &value, reterr);
     if (err_is(e, ERR_NOT_FOUND)) {
         return err_fail(reterr, e.code, "there is no record %llu", (unsigned long long)position);

@@ -187,6 +187,7 @@ static err load(struct ledger *l, struct errtext *reterr)
 {
     TRY(head_load(l, reterr));
     TRY(check_whole(l, reterr));
+    TRY(history_load(l, reterr));
     TRY(level_load(l, reterr));
     TRY(recovery_load(l, reterr));
     TRY(void_blocks_load(l, reterr));
@@ -244,6 +245,9 @@ static void prepare(struct ledger *l, struct kv *kv)
     l->rows.ahead.enabled = l->timers.ahead.enabled = true;
     rows_init(&l->proposals, kv, FAMILY_META, seed);
     l->proposals.cached = false;
+    rows_init(&l->closed, kv, FAMILY_META, seed);
+    l->closed.cached = false;
+    buf_init(&l->history.cursor, ROW_BYTES_MAX);
     erasures_init(&l->erasures, kv, seed);
     parties_init(&l->parties, kv, seed);
     read_policies_init(&l->read_policies, seed);
@@ -298,6 +302,8 @@ void ledger_close(struct ledger *l)
     rows_done(&l->rows);
     rows_done(&l->timers);
     rows_done(&l->proposals);
+    rows_done(&l->closed);
+    buf_done(&l->history.cursor);
     erasures_done(&l->erasures);
     parties_done(&l->parties);
     read_policies_done(&l->read_policies);

@@ -50,6 +50,7 @@ err ledger_match_retry(struct ledger *l, struct bytes envelope, struct arena *a,
     if (request_check(l, &input, &retry, &refusal) != REASON_NONE || !request_verify(l, &retry)) {
         return err_fail(reterr, ERR_NOT_FOUND, "the retry is not validly signed");
     }
+    TRY(request_entry_check(l, &entry, reterr));
     const struct ledger_records_query query = {.from = entry.position, .limit = 1};
     struct ledger_records found;
     const struct origin *first = NULL;

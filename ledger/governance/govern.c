@@ -29,6 +29,7 @@ static const struct action_form ACTIONS[] = {
      0},
     {"key_change", ACTION_KEY_CHANGE, BY_PARTY, LEVEL_4, govern_key_change, 0,
      ARG(KEY) | ARGS_KEY_ATTRIBUTES | ARG(REVOKE)},
+    {"party_close", ACTION_PARTY_CLOSE, BY_OFFICER, LEVEL_4, govern_party_close, ARG(PARTY), 0},
     {"certificate_revoke", ACTION_CERTIFICATE_REVOKE, BY_OFFICER, LEVEL_2,
      govern_certificate_revoke, ARG(CERTIFICATE), 0},
     {"authority_add", ACTION_AUTHORITY_ADD, BY_INSTITUTION, LEVEL_2, govern_authority_add,
@@ -57,6 +58,8 @@ static const struct action_form ACTIONS[] = {
      ARG(PARTY) | ARG(CONTRACT) | ARG(PLACE) | ARG(UNTIL), 0},
     {"erase", ACTION_ERASE, BY_MAJORITY, LEVEL_2, govern_erase, ARG(POSITION), 0},
     {"erase_list", ACTION_ERASE_LIST, BY_MAJORITY, LEVEL_3, govern_erase_list, ARG(POSITIONS), 0},
+    {"prune", ACTION_PRUNE, BY_VOTE, LEVEL_4, govern_prune, ARG(HEIGHT) | ARG(POSITION) | ARG(TIME),
+     0},
     {"timer_retry", ACTION_TIMER_RETRY, BY_OFFICER, LEVEL_2, govern_timer_retry,
      ARG(CONTRACT) | ARG(POSITION), 0},
     {"timer_abandon", ACTION_TIMER_ABANDON, BY_MAJORITY, LEVEL_2, govern_timer_abandon,
@@ -116,6 +119,7 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_LABEL] = {"label", RULES_ARG_TEXT, 0},
     [ARG_EXPIRES] = {"expires", RULES_ARG_INT, 0},
     [ARG_REVOKE] = {"revoke", RULES_ARG_OCTETS, 0},
+    [ARG_TIME] = {"time", RULES_ARG_INT, 0},
 };
 
 uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
@@ -660,6 +664,10 @@ void govern_timer(struct ledger *l, const struct timer *timer, struct arena *a,
     require(l != NULL);
     struct deed d = {.l = l, .salt = timer->salt, .action = deed_action(timer->event)};
     buf_init(&d.effects, EFFECTS_BYTES_MAX);
-    (d.action == ACTION_ERASE ? govern_erase_due : govern_proposal_due)(&d, timer);
+    if (d.action == ACTION_PRUNE) {
+        govern_prune_due(&d);
+    } else {
+        (d.action == ACTION_ERASE ? govern_erase_due : govern_proposal_due)(&d, timer);
+    }
     outcome_of(&d, timer->event, a, ret);
 }

@@ -73,7 +73,11 @@ void govern_policy_set(struct deed *d);
 void govern_party_add(struct deed *d);
 void govern_key_add(struct deed *d);
 void govern_key_revoke(struct deed *d);
+void govern_party_close(struct deed *d);
 void govern_certificate_revoke(struct deed *d);
+
+/* Rejects the argument `party` if a deleted party had that name. */
+bool deed_name_available(struct deed *d);
 
 /* govern_key_change.c */
 void govern_key_change(struct deed *d);
@@ -110,12 +114,20 @@ void govern_measure_add(struct deed *d);
 void govern_setting_change(struct deed *d);
 enum proposal_kind govern_setting_kind(const struct deed *d);
 
+/* Whether it is a setting_change that would let history be pruned sooner than now. */
+bool govern_shortens_history(const struct deed *d);
+
+/* govern_prune.c */
+void govern_prune(struct deed *d);
+void govern_prune_due(struct deed *d);
+
 /* govern_names.c */
 void govern_name_assign(struct deed *d);
 
 /* govern_erase.c */
 void govern_erase(struct deed *d);
 bool govern_erase_counted(struct deed *d); /* against the block's limit; false: rejected */
+bool govern_erase_retained(struct deed *d, uint64_t position); /* not pruned; false: rejected */
 void govern_erase_request(struct deed *d, uint64_t position); /* of a record that exists */
 
 /* govern_erase_list.c */

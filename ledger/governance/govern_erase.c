@@ -75,8 +75,9 @@ static void voids_find(struct erasing *x)
         struct cursor c = cursor_of(bytes_of(key.data + 1, key.size - 1));
         struct void_value v = {0};
         must(void_decode(value, &v), &why);
-        if (memcmp(v.request_hash, x->erasure.request_hash, sizeof(v.request_hash)) == 0) {
-            const uint64_t height = cursor_u64(&c);
+        const uint64_t height = cursor_u64(&c);
+        if (memcmp(v.request_hash, x->erasure.request_hash, sizeof(v.request_hash)) == 0 &&
+            height > ledger_history(x->l)->cut.height) {
             x->voids = mem_resize(x->voids, x->void_count + 1, sizeof(*x->voids));
             x->voids[x->void_count++] = (struct copy){height, cursor_u32(&c), v.reason};
         }
@@ -258,8 +259,21 @@ bool govern_erase_counted(struct deed *d)
     return d->clause == NULL;
 }
 
+bool govern_erase_retained(struct deed *d, uint64_t position)
+{
+    const uint64_t oldest = ledger_history(d->l)->cut.position;
+    if (position < oldest) {
+        deed_reject(d, "29.7", "record %llu is pruned already; the oldest record is %llu",
+                    (unsigned long long)position, (unsigned long long)oldest);
+    }
+    return d->clause == NULL;
+}
+
 void govern_erase_request(struct deed *d, uint64_t position)
 {
+    if (!govern_erase_retained(d, position)) {
+        return;
+    }
     struct erasing x = {.l = d->l, .arena = &d->l->apply.event_arena};
     arena_init(&x.scratch, RULES_APPLY_ARENA_MAX);
     judge(d, &x, position);

@@ -39,6 +39,9 @@ static bool request_find(struct deed *d, uint64_t position, struct ledger_erasur
                     (unsigned long long)position);
         return false;
     }
+    if (!govern_erase_retained(d, position)) {
+        return false;
+    }
     if (failed(stored_record(d->l->kv, position, &d->l->value, &r, &why))) {
         die("state database: %s", why.text);
     }

@@ -29,7 +29,7 @@ void govern_name_assign(struct deed *d)
     } else if (strcmp(party == NULL ? names_owner(l, name) : party->institution, row->name) == 0) {
         deed_reject(d, "28.3", "args.party: the name belongs to %s already", row->name);
     }
-    if (d->clause != NULL || d->trial) {
+    if (d->clause != NULL || !deed_name_available(d) || d->trial) {
         return;
     }
     name_put(l, name, row->name);

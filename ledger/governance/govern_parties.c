@@ -6,6 +6,7 @@
 #include "base/require.h"
 #include "crypto/public_key.h"
 #include "ledger/governance/govern_keys.h"
+#include "ledger/state/closed.h"
 #include "ledger/state/level.h"
 #include "ledger/state/names.h"
 #include "ledger/state/outcome.h"
@@ -48,6 +49,14 @@ static bool party_fits(struct deed *d, bool officer)
     return d->clause == NULL;
 }
 
+bool deed_name_available(struct deed *d)
+{
+    if (ledger_level(d->l) >= LEVEL_4 && closed_name_reserved(d->l, d->args[ARG_PARTY])) {
+        deed_reject(d, "2.5", "a party of this name was closed and deleted; choose another name");
+    }
+    return d->clause == NULL;
+}
+
 void govern_party_add(struct deed *d)
 {
     struct parties *parties = &d->l->parties;
@@ -74,7 +83,7 @@ void govern_party_add(struct deed *d)
         return;
     }
     struct key_attributes attributes;
-    if (!party_fits(d, officer) || !deed_key_available(d) ||
+    if (!deed_name_available(d) || !party_fits(d, officer) || !deed_key_available(d) ||
         !deed_key_attributes(d, officer ? PARTY_OFFICER : PARTY_PLAIN, &attributes)) {
         return;
     }
@@ -219,6 +228,41 @@ void govern_key_revoke(struct deed *d)
     parties_revoke_key(party, index, d->l->apply.head.height);
     deed_key_effect(d, "key_revoke", "4", party, &party->keys[index]);
     deed_keys_store(d, party);
+}
+
+/* A name without a key belongs to the institution that brought it into the ledger. */
+static bool may_close(struct deed *d, const struct party *party)
+{
+    const struct bytes name = d->args[ARG_PARTY];
+    if (party == NULL && name_party_valid(name) &&
+        strcmp(names_owner(d->l, name), d->institution) == 0) {
+        return true;
+    }
+    if (party_own(d) != NULL && party->kind == PARTY_GOVERNANCE) {
+        deed_reject(d, "4.4", "the party of an institution's governance keys cannot be closed");
+    }
+    return d->clause == NULL;
+}
+
+/* A key_revoke effect for each key, then ["party_close","4",0,"lea.martin","ville"]. */
+void govern_party_close(struct deed *d)
+{
+    struct party *party = parties_find(&d->l->parties, d->args[ARG_PARTY]);
+    if (!may_close(d, party)) {
+        return;
+    }
+    if (party != NULL) {
+        bool all[PARTY_KEYS_EVER_MAX];
+        memset(all, true, sizeof all);
+        deed_keys_revoke(d, party, all);
+        parties_put(&d->l->parties, d->l->batch, party);
+    }
+    closed_mark(d->l, d->args[ARG_PARTY]);
+    buf_printf(&d->effects, "%c[\"party_close\",\"4\",0,", d->effects.size == 0 ? '[' : ',');
+    json_put_string(&d->effects, d->args[ARG_PARTY]);
+    buf_put_u8(&d->effects, ',');
+    json_put_string(&d->effects, bytes_text(d->institution));
+    buf_put_text(&d->effects, "]]");
 }
 
 /* ["certificate_revoke","13",0,"ville","5e..."] */

@@ -14,6 +14,7 @@ enum {
     CLOSES_SECONDS_MAX = 366 * 86400, /* from now: longer, and the members are others */
     FROM_SECONDS_MAX = 2 * 366 * 86400,
     OBJECT_SECONDS = 7 * 86400, /* for an institution whose keys are said to be lost */
+    NOTICE_SECONDS = HISTORY_NOTICE_DAYS * 86400,
     TEXTS_MAX = 2, /* contracts that proposals have judged in one block: one institution alone
                       makes all nodes compile them, and run their examples */
 };
@@ -251,16 +252,34 @@ static bool asks_leader(const struct deed *asked)
     return govern_node_deed(asked->action) != LEDGER_NODE_NOTHING;
 }
 
+/* What deletes history waits for its closing date, and any one institution can stop it. */
+static bool needs_notice(const struct deed *asked)
+{
+    return asked->action == ACTION_PRUNE || govern_shortens_history(asked);
+}
+
 /* Two of four shall not take over a third that still has its keys: it votes no. */
 static bool is_objected(const struct deed *asked, const struct ledger_proposal *p)
 {
-    for (size_t i = 0; i < p->vote_count && asked->action == ACTION_KEYS_RESTORE; i++) {
-        if (p->votes[i].ballot == BALLOT_NO &&
-            bytes_equal(p->votes[i].institution, asked->args[ARG_INSTITUTION])) {
+    for (size_t i = 0; i < p->vote_count; i++) {
+        const bool concerned = asked->action == ACTION_KEYS_RESTORE &&
+                               bytes_equal(p->votes[i].institution, asked->args[ARG_INSTITUTION]);
+        if (p->votes[i].ballot == BALLOT_NO && (concerned || needs_notice(asked))) {
             return true;
         }
     }
     return false;
+}
+
+/* Also checked at the end: a longer period, once proposed, may have become a shorter one. */
+static void check_notice(struct deed *asked, int64_t opened, int64_t closes, bool has_from)
+{
+    if (needs_notice(asked) && (closes < opened + NOTICE_SECONDS || has_from)) {
+        deed_reject(asked, "20.2",
+                    "args.closes: at least %d days after it is proposed, in which any institution "
+                    "can object; it then takes effect, so args.from is not allowed",
+                    HISTORY_NOTICE_DAYS);
+    }
 }
 
 /* Where the votes stand now: it ends, or goes on. Closes the list of effects. */
@@ -272,9 +291,10 @@ static void settle(struct deed *d, struct ledger_proposal *p)
     (void)deed_take(&asked, p->action, p->args);
     const struct weight w = weigh(&asked, p);
     const bool agreed = w.yes >= p->needed && !(over && asks_leader(&asked));
-    const bool waits = asked.action == ACTION_KEYS_RESTORE && !over;
+    const bool waits = (asked.action == ACTION_KEYS_RESTORE || needs_notice(&asked)) && !over;
     const bool objected = is_objected(&asked, p);
     if (agreed && now >= p->from && !waits && !objected) {
+        check_notice(&asked, rules_time_of_ns(p->opened_ns).seconds, p->closes, p->from != 0);
         execute(d, &asked, p);
     } else if (!agreed && over && !objected) {
         end(d, p, PROPOSAL_EXPIRED);
@@ -354,7 +374,11 @@ static bool asked_good(struct deed *d, struct deed *asked)
                         TEXTS_MAX);
             return false;
         }
-        deed_decide(asked);
+        check_notice(asked, block_seconds(d->l), d->numbers[ARG_CLOSES],
+                     d->args[ARG_FROM].data != NULL);
+        if (asked->clause == NULL) {
+            deed_decide(asked);
+        }
     }
     if (asked->clause != NULL) {
         d->clause = asked->clause;

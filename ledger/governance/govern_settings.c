@@ -12,6 +12,16 @@ enum proposal_kind govern_setting_kind(const struct deed *d)
     return setting_kind(setting_find(d->args[ARG_NAME]));
 }
 
+bool govern_shortens_history(const struct deed *d)
+{
+    const uint64_t now = d->l->settings.next[SETTING_HISTORY_DAYS].number;
+    uint64_t days = 0;
+    return d->action == ACTION_SETTING_CHANGE && ledger_level(d->l) >= LEVEL_4 &&
+           setting_find(d->args[ARG_NAME]) == SETTING_HISTORY_DAYS &&
+           !failed(setting_read(SETTING_HISTORY_DAYS, d->args[ARG_VALUE], &days, NULL)) &&
+           days != 0 && (now == 0 || days < now);
+}
+
 static const char HAS_IT[] = "it has that value already";
 
 static void zone_check(struct deed *d)
@@ -45,6 +55,10 @@ static void number_check(struct deed *d, enum setting setting, uint64_t *ret)
         deed_reject(d, "24.5", "closed_books: strict reads need it; turn strict_reads off first");
     } else if (*ret == d->l->settings.next[setting].number) {
         deed_reject(d, "24.3", HAS_IT);
+    } else if (d->request != NULL && govern_shortens_history(d)) {
+        deed_reject(d, "24.6",
+                    "history_days: a shorter period needs a proposal, so that every institution "
+                    "can object; use `concordat proposal new action setting_change`");
     }
 }
 

@@ -6,7 +6,6 @@
 #include "ledger/state/state.h"
 #include "ledger/tables/read.h"
 
-#define PROPOSAL_PREFIX "proposal/" /* of FAMILY_META, then u64 number */
 #define OPEN_KEY "proposals"
 enum { PROPOSAL_VERSION = 1, OPEN_VERSION = 1, KEY_SIZE = sizeof(PROPOSAL_PREFIX) - 1 + 8 };
 
@@ -124,6 +123,17 @@ bool proposal_get(struct ledger *l, uint64_t number, struct arena *a, struct led
         die("state database: proposal %llu does not decode", (unsigned long long)number);
     }
     return true;
+}
+
+void proposal_remove_ended(struct ledger *l, struct bytes key, struct bytes value, uint64_t height)
+{
+    struct ledger_proposal p;
+    if (failed(proposal_decode(0, value, &p))) {
+        die("state database: a proposal does not decode");
+    }
+    if (p.ended_height != 0 && p.ended_height <= height) {
+        rows_remove(&l->proposals, key);
+    }
 }
 
 /* A value of the last finished block, in the arena. */
@@ -254,10 +264,13 @@ static err list(const struct ledger *l, const struct ledger_proposals_query *que
     while (ret->next != 0 && ret->count < page_limit(query->limit) &&
            size < RECORDS_ANSWER_BYTES_MAX) {
         struct ledger_proposal *p = &ret->list[ret->count];
-        TRY(show(l, ret->next, a, p, reterr));
-        size += p->args.size + p->note.size + sizeof(*p);
-        ret->count++;
-        ret->next = next_of(&open, query->ended, p->number + 1);
+        const err e = show(l, ret->next, a, p, reterr);
+        if (!err_is(e, ERR_NOT_FOUND)) { /* else it was pruned */
+            TRY(e);
+            size += p->args.size + p->note.size + sizeof(*p);
+            ret->count++;
+        }
+        ret->next = next_of(&open, query->ended, ret->next + 1);
     }
     return err_ok();
 }
@@ -268,12 +281,18 @@ static err number_at(const struct ledger *l, uint64_t position, struct arena *a,
 {
     struct proposals_open open = {.last = 0};
     struct ledger_proposal p = {.position = UINT64_MAX};
+    TRY(history_check_position(l, position, reterr));
     TRY(open_read(l, a, &open, reterr));
     uint64_t least = 1;
     uint64_t most = open.last;
     while (least <= most && p.position != position) {
         const uint64_t middle = least + (most - least) / 2;
-        TRY(proposal_read(l, middle, a, &p, reterr));
+        const err e = proposal_read(l, middle, a, &p, reterr);
+        if (err_is(e, ERR_NOT_FOUND)) { /* it was pruned, so it was opened earlier */
+            least = middle + 1;
+            continue;
+        }
+        TRY(e);
         least = p.position < position ? middle + 1 : least;
         most = p.position > position ? middle - 1 : most;
     }
@@ -282,6 +301,17 @@ static err number_at(const struct ledger *l, uint64_t position, struct arena *a,
                ? err_ok()
                : err_fail(reterr, ERR_NOT_FOUND, "record %llu opened no proposal",
                           (unsigned long long)position);
+}
+
+static err show_numbered(const struct ledger *l, uint64_t number, struct arena *a,
+                         struct ledger_proposal *ret, struct errtext *reterr)
+{
+    struct proposals_open open;
+    TRY(open_read(l, a, &open, reterr));
+    const err e = show(l, number, a, ret, reterr);
+    return err_is(e, ERR_NOT_FOUND) && number <= open.last
+               ? history_refuse(&ledger_history(l)->cut, "proposal", number, reterr)
+               : e;
 }
 
 err ledger_query_proposals(const struct ledger *l, const struct ledger_proposals_query *query,
@@ -301,7 +331,7 @@ err ledger_query_proposals(const struct ledger *l, const struct ledger_proposals
         TRY(number_at(l, query->position, a, &number, reterr));
     }
     if (one) {
-        TRY(show(l, number, a, &found.list[0], reterr));
+        TRY(show_numbered(l, number, a, &found.list[0], reterr));
         found.count = 1;
     } else {
         TRY(list(l, query, a, &found, reterr));

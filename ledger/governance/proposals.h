@@ -85,6 +85,7 @@ err ledger_query_proposals(const struct ledger *l, const struct ledger_proposals
 
 /* ---- for this folder ---- */
 
+#define PROPOSAL_PREFIX "proposal/" /* of FAMILY_META, then u64 number */
 #define PROPOSAL_NO_TIMER UINT64_MAX
 
 enum {
@@ -110,6 +111,9 @@ bool proposal_get(struct ledger *l, uint64_t number, struct arena *a, struct led
 /* Changes of the block. */
 void proposals_open_put(struct ledger *l, const struct proposals_open *open);
 void proposal_put(struct ledger *l, const struct ledger_proposal *p);
+
+/* Removes the proposal of a stored entry if it ended in that block or earlier. */
+void proposal_remove_ended(struct ledger *l, struct bytes key, struct bytes value, uint64_t height);
 
 /* As the last finished block left it. NOT_FOUND, LIMIT, CORRUPT, IO. */
 err proposal_read(const struct ledger *l, uint64_t number, struct arena *a,

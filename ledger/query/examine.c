@@ -28,6 +28,7 @@ enum { SECTIONED_COUNT = sizeof(SECTIONED) / sizeof(SECTIONED[0]) };
 
 struct ledger_sections {
     struct buf digests[SECTIONED_COUNT]; /* 32 bytes each, of the complete ones from the first on */
+    uint64_t swept_height;  /* of the last sweep that they know of: the next one moves the first */
     uint64_t erased_height; /* the last erasure that they know of: the next one changes a block */
 };
 
@@ -54,6 +55,7 @@ struct reading {
     const struct ledger_leave *leave; /* NULL: it need not be asked for */
     size_t bytes;                     /* read since it was asked for */
     bool ended;
+    struct history_cut deleted;
     struct errtext *reterr;
 };
 
@@ -97,7 +99,7 @@ static err entries_add(struct reading *r, const struct kv_range *range, struct s
 
 /* The section being read. */
 struct section {
-    uint64_t number;
+    uint64_t first, number; /* of the first one that is not pruned, and of this one */
     bool any; /* entry of it was read */
     struct sha256 entries;
 };
@@ -107,7 +109,7 @@ static void section_end(struct section *at, struct sha256 *s, struct buf *known)
     uint8_t digest[SHA256_SIZE];
     sha256_end(&at->entries, digest);
     sha256_add(s, digest, sizeof(digest));
-    if (known != NULL && known->size / sizeof(digest) == at->number &&
+    if (known != NULL && known->size / sizeof(digest) == at->number - at->first &&
         known->size + sizeof(digest) <= LEDGER_SECTIONS_BYTES_MAX) {
         buf_put(known, digest, sizeof(digest));
     }
@@ -138,12 +140,22 @@ static err section_entry(struct section *at, size_t which, struct bytes key, str
     return err_ok();
 }
 
+static uint64_t first_section(size_t which, const struct history_cut *deleted)
+{
+    const uint64_t first_key[FAMILIES_REPLICATED] = {[FAMILY_BLOCKS] = deleted->height + 1,
+                                                     [FAMILY_RECORDS] = deleted->position,
+                                                     [FAMILY_POSTINGS] = deleted->posting};
+    return first_key[SECTIONED[which].family] / SECTIONED[which].keys;
+}
+
 /* known: digests of the first sections, to which those that turn out to be complete are added;
  * NULL: none. */
 static err sections_add(struct reading *r, size_t which, struct kv_range range, struct buf *known,
                         struct sha256 *s)
 {
-    struct section at = {.number = known == NULL ? 0 : known->size / SHA256_SIZE};
+    const uint64_t first = first_section(which, &r->deleted);
+    struct section at = {.first = first,
+                         .number = first + (known == NULL ? 0 : known->size / SHA256_SIZE)};
     struct bytes key;
     struct bytes value;
     struct buf from;
@@ -152,7 +164,7 @@ static err sections_add(struct reading *r, size_t which, struct kv_range range, 
         sha256_add_bytes(s, buf_bytes(known));
     }
     buf_init(&from, KV_PREFIX_BYTES_MAX);
-    if (at.number > 0) { /* else from the very first key, whatever it is */
+    if (at.number > first) { /* else from the very first key, whatever it is */
         buf_put_bytes(&from, SECTIONED[which].part);
         buf_put_u64(&from, at.number * SECTIONED[which].keys);
         range.lower = buf_bytes(&from);
@@ -214,6 +226,15 @@ static err digest_of(struct reading *r, struct ledger_sections *known, uint8_t r
 {
     uint8_t families[FAMILIES_REPLICATED][SHA256_SIZE];
     uint64_t erased = 0;
+    struct ledger_history history;
+    TRY(history_read(r->kv, &history, r->reterr));
+    r->deleted = history.deleted;
+    if (known != NULL && known->swept_height != history.swept_height) {
+        for (size_t i = 0; i < SECTIONED_COUNT; i++) {
+            buf_clear(&known->digests[i]);
+        }
+        known->swept_height = history.swept_height;
+    }
     TRY(known == NULL ? err_ok() : erasures_height(r->kv, &erased, r->reterr));
     if (known != NULL && known->erased_height != erased) {
         require(SECTIONED[0].family == FAMILY_BLOCKS);

@@ -7,13 +7,14 @@
 #include "ledger/tables/read.h"
 #include "proto/block.h"
 
-/* Replaces the previous block's hash with this block's. */
-static err block_check(struct bytes wire, uint64_t height, struct arena *a, uint8_t hash[32],
-                       struct errtext *reterr)
+/* Replaces the previous block's hash with this block's. After a pruned block that hash is not
+ * known; the last block's hash still vouches for this one. */
+static err block_check(struct bytes wire, uint64_t height, bool after_pruned, struct arena *a,
+                       uint8_t hash[32], struct errtext *reterr)
 {
     struct block *block = NULL;
     if (failed(block_decode_stored(wire, a, &block, reterr)) || block->height != height ||
-        memcmp(block->previous, hash, 32) != 0) {
+        (!after_pruned && memcmp(block->previous, hash, 32) != 0)) {
         return err_fail(reterr, ERR_CORRUPT, "block %" PRIu64 " does not follow the previous one",
                         height);
     }
@@ -25,19 +26,21 @@ static err block_check(struct bytes wire, uint64_t height, struct arena *a, uint
     return err_ok();
 }
 
-static err blocks_check(struct kv *kv, const struct ledger_head *head, struct errtext *reterr)
+static err blocks_check(struct kv *kv, const struct ledger_head *head, uint64_t pruned,
+                        struct errtext *reterr)
 {
     struct kv_iter *it = kv_iter_open(kv, &(struct kv_range){.family = FAMILY_BLOCKS});
     struct bytes key;
     struct bytes value;
     struct arena a;
     uint8_t hash[32] = {0};
-    uint64_t height = 0;
+    uint64_t height = pruned;
     err e = err_ok();
     arena_init(&a, BLOCK_ARENA_MAX + (EVENTS_MAX + 1) * sizeof hash + ARENA_SLACK);
     while (!failed(e) && kv_iter_next(it, &key, &value)) {
         arena_reset(&a);
-        e = block_check(value, ++height, &a, hash, reterr);
+        e = block_check(value, height + 1, pruned > 0 && height == pruned, &a, hash, reterr);
+        height++;
     }
     arena_done(&a);
     TRY(iter_end(it, e, reterr));
@@ -74,15 +77,35 @@ static err record_check(struct bytes value, struct merkle *tree, struct errtext 
     return err_ok();
 }
 
-static err records_check(struct kv *kv, const struct ledger_head *head, struct errtext *reterr)
+/* Starts the tree with the stored leaves of the pruned records. */
+static err add_pruned_leaves(struct kv *kv, uint64_t count, struct merkle *tree,
+                             struct errtext *reterr)
 {
-    struct kv_iter *it = kv_iter_open(kv, &(struct kv_range){.family = FAMILY_RECORDS});
+    struct merkle_hash leaves[TILE_WIDTH];
+    while (count - tree->size >= TILE_WIDTH) {
+        TRY(tiles_stored_leaves(kv, tree->size / TILE_WIDTH, leaves, reterr));
+        for (size_t i = 0; i < TILE_WIDTH; i++) {
+            merkle_add(tree, &leaves[i]);
+        }
+    }
+    while (tree->size < count) {
+        TRY(history_kept_leaf(kv, tree->size, leaves, reterr));
+        merkle_add(tree, leaves);
+    }
+    return err_ok();
+}
+
+static err records_check(struct kv *kv, const struct ledger_head *head, uint64_t pruned,
+                         struct errtext *reterr)
+{
     struct bytes key;
     struct bytes value;
     struct merkle tree;
     struct merkle_hash root;
     err e = err_ok();
     merkle_init(&tree);
+    TRY(add_pruned_leaves(kv, pruned, &tree, reterr));
+    struct kv_iter *it = kv_iter_open(kv, &(struct kv_range){.family = FAMILY_RECORDS});
     while (!failed(e) && kv_iter_next(it, &key, &value)) {
         e = record_check(value, &tree, reterr);
     }
@@ -96,6 +119,8 @@ static err records_check(struct kv *kv, const struct ledger_head *head, struct e
 
 err history_check(struct kv *kv, const struct ledger_head *head, struct errtext *reterr)
 {
-    TRY(blocks_check(kv, head, reterr));
-    return records_check(kv, head, reterr);
+    struct ledger_history history;
+    TRY(history_read(kv, &history, reterr));
+    TRY(blocks_check(kv, head, history.deleted.height, reterr));
+    return records_check(kv, head, history.deleted.position, reterr);
 }

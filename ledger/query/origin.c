@@ -13,6 +13,8 @@ static err load(const struct ledger *l, size_t family, uint64_t number, struct a
 {
     struct buf key;
     struct buf value;
+    TRY((family == FAMILY_BLOCKS ? history_check_height : history_check_position)(l, number,
+                                                                                  reterr));
     buf_init(&key, 8);
     buf_init(&value, ROW_BYTES_MAX);
     buf_put_u64(&key, number);
@@ -194,7 +196,9 @@ err ledger_reveal_next(struct ledger_revelation *v, struct arena *a, struct ledg
     if (r->height != v->height) {
         return err_ok();
     }
-    if (r->kind == RECORD_TIMER) {
+    if (r->kind == RECORD_TIMER && found.record.seal.size > 0) { /* its origin may be pruned */
+        memcpy(found.seal, found.record.seal.data, sizeof(found.seal));
+    } else if (r->kind == RECORD_TIMER) {
         TRY(origin_salt(v->ledger, r, a, salt, reterr));
         record_seal(salt, r->index, found.seal);
     } else {

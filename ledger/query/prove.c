@@ -15,36 +15,19 @@ struct prover {
     struct errtext *reterr;
 };
 
-/* The account with its first `number` postings. */
-static err head_after(struct prover *p, uint64_t number, struct account_head *ret)
-{
-    struct buf value;
-    struct posting_value v = {0};
-    *ret = (struct account_head){.count = number};
-    if (number == 0) {
-        return err_ok();
-    }
-    buf_init(&value, ROW_BYTES_MAX);
-    err e = posting_load(&p->account, number, &value, &v, p->reterr);
-    buf_done(&value);
-    memcpy(ret->chain, v.chain, sizeof(ret->chain));
-    return e;
-}
-
 err ledger_account_at(const struct ledger *l, struct bytes account, uint64_t size,
                       struct account_head *ret, struct errtext *reterr)
 {
     require(l != NULL);
     require(ret != NULL);
-    struct prover p = {.l = l, .reterr = reterr};
-    uint64_t first = 0;
+    struct account_view view;
     if (size > l->head.position) {
         return err_fail(reterr, ERR_LIMIT, "the tree has %llu records yet, not %llu",
                         (unsigned long long)l->head.position, (unsigned long long)size);
     }
-    TRY(account_view(l, account, &p.account, reterr));
-    TRY(posting_find(&p.account, p.account.state.head.count, size, &first, reterr));
-    return head_after(&p, first - 1, ret);
+    TRY(history_check_position(l, size, reterr));
+    TRY(account_view(l, account, &view, reterr));
+    return posting_head_at(&view, size, ret, reterr);
 }
 
 /* ---- one record ---- */
@@ -147,7 +130,7 @@ static err start_of(struct prover *p, uint64_t count, uint64_t *ret)
     }
     uint64_t first = 1;
     TRY(posting_find(&p->account, count, p->query->from, &first, p->reterr));
-    if (first > 1) {
+    if (first > p->account.opening.count + 1) {
         buf_init(&value, ROW_BYTES_MAX);
         err e = posting_load(&p->account, first - 1, &value, &v, p->reterr);
         buf_done(&value);
@@ -201,7 +184,7 @@ static err page_make(struct prover *p, uint64_t count, uint64_t start,
         struct statement_entry *entry = &ret->entries[ret->count];
         *entry = (struct statement_entry){0};
         TRY(record_end(p, count, at, &end, &position));
-        TRY(head_after(p, end - 1, &after));
+        TRY(posting_head(&p->account, end - 1, &after, p->reterr));
         TRY(entry_make(p, position, &after, entry));
         TRY(postings_copy(p, at, end, entry));
         ret->closed = position >= to;
@@ -220,6 +203,7 @@ static err page_find(struct prover *p, struct ledger_account_proof *proof, uint6
     if (query->to != 0 && query->from > query->to) {
         return err_fail(p->reterr, ERR_INVALID, "the range ends before it begins");
     }
+    TRY(statement_check_bounds(p->l, query->from, query->to, p->reterr));
     proof->view = arena_try(p->arena, 1, sizeof(*proof->view));
     if (proof->view == NULL) {
         return no_room(p->reterr);
@@ -232,7 +216,7 @@ static err page_find(struct prover *p, struct ledger_account_proof *proof, uint6
     if (*ret_start == 0 || *ret_start > proof->after.count + 1) {
         return err_fail(p->reterr, ERR_INVALID, "page token: not one of this list");
     }
-    return head_after(p, *ret_start - 1, &proof->before);
+    return posting_head(&p->account, *ret_start - 1, &proof->before, p->reterr);
 }
 
 err ledger_prove_account(const struct ledger *l, const struct ledger_prove_query *query,

@@ -5,6 +5,7 @@
 #include "ledger/query/pages.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
+#include "ledger/tables/openings.h"
 #include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
 
@@ -95,7 +96,26 @@ err account_view(const struct ledger *l, struct bytes key, struct account_view *
                  struct errtext *reterr)
 {
     *ret = (struct account_view){.kv = l->kv, .key = key};
+    if (ledger_history(l)->cut.height > 0) {
+        TRY(opening_read(l->kv, key, &ret->opening, reterr));
+    }
     return accounts_read(&l->accounts, key, &ret->state, reterr);
+}
+
+err statement_check_bounds(const struct ledger *l, uint64_t from_position, uint64_t to_position,
+                           struct errtext *reterr)
+{
+    TRY(from_position == 0 ? err_ok() : history_check_position(l, from_position, reterr));
+    return to_position == 0 ? err_ok() : history_check_position(l, to_position - 1, reterr);
+}
+
+static err statement_check_times(const struct ledger *l, const struct ledger_statement_query *q,
+                                 struct errtext *reterr)
+{
+    const struct history_cut *cut = &ledger_history(l)->cut;
+    const bool pruned = (q->from_time_ns != 0 && q->from_time_ns <= cut->time_ns) ||
+                        (q->until_time_ns != 0 && q->until_time_ns <= cut->time_ns);
+    return pruned ? history_refuse(cut, "block", cut->height, reterr) : err_ok();
 }
 
 static err balance_keep(const struct account_view *account, struct rules_measure measure,
@@ -284,9 +304,10 @@ static err statement_range(const struct ledger_statement_query *query, struct ar
 
 static err statement_fail(err e, struct errtext *reterr)
 {
-    const char *why = err_is(e, ERR_INVALID) ? "page token: not one of this list"
-                      : err_is(e, ERR_AGAIN) ? "page token: this node has not that posting yet"
-                                             : "the statement cannot be read";
+    const char *why = err_is(e, ERR_INVALID)  ? "page token: not one of this list"
+                      : err_is(e, ERR_AGAIN)  ? "page token: this node has not that posting yet"
+                      : err_is(e, ERR_PRUNED) ? "these postings were pruned meanwhile; start again"
+                                              : "the statement cannot be read";
     return failed(e) ? err_fail(reterr, e.code, "%s", why) : e;
 }
 
@@ -302,13 +323,16 @@ err ledger_query_statement_begin(const struct ledger *l, const struct ledger_sta
     if (s.account == NULL) {
         return no_room(reterr);
     }
+    TRY(statement_check_bounds(l, query->from_position, query->to_position, reterr));
+    TRY(statement_check_times(l, query, reterr));
     buf_init(&key, ROW_BYTES_MAX);
     err e = account_find(l, &query->place, &key, &measure, reterr);
     if (!failed(e)) {
         e = account_view(l, buf_bytes(&key), s.account, NULL);
         e = failed(e) ? e : balance_keep(s.account, measure, a, &s.balance);
         s.account->key = s.balance.key;
-        s.first = 1;
+        s.pruned = s.account->opening.count;
+        s.first = s.pruned + 1;
         s.end = s.balance.postings + 1;
         e = failed(e) || query->token.size == 0 ? e : token_read(query, &s);
         e = statement_fail(failed(e) ? e : statement_range(query, a, &s), reterr);
@@ -335,6 +359,9 @@ err ledger_query_statement_more(const struct ledger *l, const struct ledger_stat
     TRY(contract_of(l, query->place.contract, &contract, reterr));
     scan.program = contract->program;
     statement->account->kv = l->kv;
+    if (ledger_history(l)->cut.height > 0) { /* a sweep may have come by since the last call */
+        TRY(opening_read(l->kv, statement->account->key, &statement->account->opening, reterr));
+    }
     if (statement->bounds < STATEMENT_BOUNDS) {
         *ret_more = true;
         return statement_fail(statement_range(query, a, statement), reterr);
@@ -368,6 +395,7 @@ err ledger_query_records(const struct ledger *l, const struct ledger_records_que
 {
     require(l != NULL);
     require(ret != NULL);
+    TRY(history_check_position(l, query->from, reterr));
     uint32_t limit = page_limit(query->limit);
     struct ledger_records found = {.next = query->from};
     found.records = arena_try(a, limit, sizeof(*found.records));
@@ -413,6 +441,7 @@ err ledger_query_block(const struct ledger *l, uint64_t height, struct buf *ret,
 {
     require(l != NULL);
     require(ret != NULL);
+    TRY(history_check_height(l, height, reterr));
     struct buf key;
     buf_init(&key, 8);
     buf_put_u64(&key, height);
@@ -430,6 +459,7 @@ err ledger_query_voids(const struct ledger *l, uint64_t height, struct arena *a,
 {
     require(l != NULL);
     require(ret != NULL);
+    TRY(history_check_height(l, height, reterr));
     struct ledger_voids found = {.voids = arena_try(a, EVENTS_MAX, sizeof(struct ledger_void))};
     if (found.voids == NULL) {
         return no_room(reterr);

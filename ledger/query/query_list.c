@@ -382,30 +382,20 @@ static err narrow_to_family(const struct ledger *l, const struct ledger_accounts
 {
     const struct ledger_contract *c =
         contracts_find(&l->contracts, query->contract, 0, next_height(l));
-    size_t i = 0;
     if (c == NULL) {
         return err_fail(reterr, ERR_NOT_FOUND, "contract: there is none of this name");
     }
-    const size_t count = rules_program_facts(c->program)->family_count;
-    while (i < count && !bytes_equal(rules_program_family(c->program, i)->name, query->family)) {
-        i++;
-    }
-    if (i == count) {
-        return err_fail(reterr, ERR_NOT_FOUND, "family: the contract has no accounts of this name");
-    }
-    /* Keys begin with: contract 00 family 00. */
-    const size_t size = query->contract.size + query->family.size + 2;
-    uint8_t *bounds = arena_new(a, 2, size);
-    for (uint8_t *at = bounds; at <= bounds + size; at += size) {
-        memcpy(at, query->contract.data, query->contract.size);
-        memcpy(at + query->contract.size + 1, query->family.data, query->family.size);
-    }
-    bounds[(2 * size) - 1] = 1;
-    if (query->token.size > 0 && !bytes_has_prefix(query->token, bytes_of(bounds, size))) {
+    struct buf prefix;
+    struct buf upper;
+    buf_init_in(&prefix, a, ROW_BYTES_MAX);
+    buf_init_in(&upper, a, ROW_BYTES_MAX);
+    TRY(rules_account_prefix(c->program, query->family, &prefix, reterr));
+    if (query->token.size > 0 && !bytes_has_prefix(query->token, buf_bytes(&prefix))) {
         return err_fail(reterr, ERR_INVALID, "page_token: it is of another list");
     }
-    range->lower = query->token.size > 0 ? query->token : bytes_of(bounds, size);
-    range->upper = bytes_of(bounds + size, size);
+    range_upper(buf_bytes(&prefix), &upper);
+    range->lower = query->token.size > 0 ? query->token : buf_bytes(&prefix);
+    range->upper = buf_bytes(&upper);
     return err_ok();
 }
 

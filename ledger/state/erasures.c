@@ -12,7 +12,6 @@
 #include "ledger/tables/read.h"
 
 #define LAST_KEY "erasures"
-#define ENTRY_PREFIX "erased/"
 #define STUB_PREFIX "stub/"
 
 enum {
@@ -26,7 +25,7 @@ enum {
 static void block_prefix(uint64_t height, struct buf *ret)
 {
     buf_clear(ret);
-    buf_put_text(ret, ENTRY_PREFIX);
+    buf_put_text(ret, ERASURE_PREFIX);
     buf_put_u64(ret, height);
 }
 
@@ -55,7 +54,7 @@ static err entry_decode(struct bytes key, struct bytes value, struct ledger_eras
 {
     struct cursor k = cursor_of(key);
     struct cursor c = cursor_of(value);
-    (void)cursor_bytes(&k, sizeof(ENTRY_PREFIX) - 1);
+    (void)cursor_bytes(&k, sizeof(ERASURE_PREFIX) - 1);
     ret->height = cursor_u64(&k);
     ret->position = cursor_u64(&k);
     const uint8_t version = cursor_u8(&c);
@@ -80,6 +79,12 @@ uint64_t ledger_erased_height(const struct ledger *l)
     return l->erasures.height;
 }
 
+uint64_t ledger_removed_height(const struct ledger *l)
+{
+    const uint64_t swept = ledger_history(l)->swept_height;
+    return swept > l->erasures.height ? swept : l->erasures.height;
+}
+
 err erasures_height(struct kv *kv, uint64_t *ret, struct errtext *reterr)
 {
     struct buf value;
@@ -102,6 +107,7 @@ err ledger_query_erasure(const struct ledger *l, uint64_t position, struct ledge
     struct ledger_record r;
     struct buf key;
     struct buf value;
+    TRY(history_check_position(l, position, reterr));
     buf_init(&key, KEY_BYTES_MAX);
     buf_init(&value, ROW_BYTES_MAX);
     err e = stored_record(l->kv, position, &value, &r, reterr);
@@ -139,7 +145,7 @@ err ledger_stub_undecided(const struct ledger *l, uint64_t *ret, struct errtext 
 err erasures_since(struct kv *kv, uint64_t height, struct ledger_erasures *ret,
                    struct errtext *reterr)
 {
-    struct kv_iter *it = range_open(kv, FAMILY_META, bytes_text(ENTRY_PREFIX), bytes_of(NULL, 0));
+    struct kv_iter *it = range_open(kv, FAMILY_META, bytes_text(ERASURE_PREFIX), bytes_of(NULL, 0));
     struct bytes key;
     struct bytes value;
     err e = err_ok();
@@ -173,9 +179,24 @@ static err purge(struct kv *kv, const struct ledger_erasure *list, size_t count,
     return kv_purge(kv, FAMILY_INPUTS, list[0].position, last, reterr);
 }
 
+static err purge_everything(struct kv *kv, struct errtext *reterr)
+{
+    for (size_t family = 0; family < FAMILIES_COUNT; family++) {
+        if (family != FAMILY_TREE && family != FAMILY_HEADS) { /* large, and they lose nothing */
+            TRY(kv_purge_family(kv, family, reterr));
+        }
+    }
+    return err_ok();
+}
+
 err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr)
 {
     struct ledger_erasures all;
+    struct ledger_history history;
+    TRY(history_read(kv, &history, reterr));
+    if (history.swept_height > height) {
+        return purge_everything(kv, reterr);
+    }
     err e = erasures_since(kv, height, &all, reterr);
     const size_t together = all.count > PURGED_APART_MAX ? all.count : 1;
     for (size_t i = 0; !failed(e) && i < all.count; i += together) {

@@ -32,6 +32,9 @@ struct ledger_erasure {
 /* The last finished block that erased something; 0: none has. */
 uint64_t ledger_erased_height(const struct ledger *l);
 
+/* The last one that erased something or ended a sweep of pruned history. */
+uint64_t ledger_removed_height(const struct ledger *l);
+
 /* The erasure of the request that has this record. NOT_FOUND: no such record, or it is not erased.
  * CORRUPT, IO. */
 err ledger_query_erasure(const struct ledger *l, uint64_t position, struct ledger_erasure *ret,
@@ -56,10 +59,12 @@ err erasures_since(struct kv *kv, uint64_t height, struct ledger_erasures *ret,
 /* Deletes the traces and inputs of all erased requests, in case another node has kept them. */
 err erasures_forget_explanations(struct kv *kv, struct errtext *reterr) ERR_MUST_USE;
 
-/* Writes the files again that still hold what those have replaced; as kv_purge. */
+/* Rewrites the files that still hold what was erased or pruned above a height; as kv_purge. */
 err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr) ERR_MUST_USE;
 
 /* ---- for this folder ---- */
+
+#define ERASURE_PREFIX "erased/"
 
 struct erasures {
     uint64_t height;

@@ -15,6 +15,8 @@
  *                                            the party itself (level 4, where party_add and key_add
  *                                            also take purpose, label and expires)
  *
+ *   party_close {party: text}                as key_revoke (level 4; ledger/state/closed.h)
+ *
  *   certificate_revoke {certificate: octets}  officer of the institution that issued it (from level
  *                                            2 on; ledger/state/revoked.h)
  *   authority_add {certificate: octets}, authority_end: likewise
@@ -54,6 +56,8 @@
  * By such a vote alone:
  *   keys_restore {institution: text, key: octets}    for one that has lost its governance keys: it
  *                                            has a week to object, with a key that it still has
+ *   prune {height, position, time: int}      any institution has 14 days to object (level 4;
+ *                                            ledger/state/history.h)
  *
  * In a decree alone (ledger/apply/decree.h); elsewhere they are no actions:
  *   level_raise {level: int [, draft: bool]}     governance keys of a majority of institutions

@@ -9,7 +9,6 @@
 #include "ledger/state/state.h"
 #include "ledger/tables/range.h"
 
-#define GRANT_PREFIX "grant/" /* of FAMILY_META */
 #define INDEX_PREFIX "granted/"
 #define NEVER INT32_MIN
 
@@ -319,6 +318,33 @@ void grants_move(struct ledger *l, struct bytes party, const char *institution)
     }
 }
 
+static void grant_remove(struct ledger *l, const struct ledger_grant *grant)
+{
+    rows_remove(&l->grants.rows, grant_key(&l->key, grant));
+    index_set(l, grant, institution_of(l, grant), false);
+    l->grants.changed = true;
+}
+
+void grant_remove_ended(struct ledger *l, struct bytes key, int32_t day)
+{
+    struct bytes value;
+    if (rows_get(&l->grants.rows, key, &value)) {
+        const struct ledger_grant grant = grant_of(key, value);
+        if (grant.until < day) {
+            grant_remove(l, &grant);
+        }
+    }
+}
+
+void grants_remove_all(struct ledger *l, struct bytes party)
+{
+    arena_reset(&l->apply.event_arena);
+    const struct listed *at = list_to_change(l, holder_key(&l->key, GRANT_PREFIX, party));
+    for (; at != NULL; at = at->next) {
+        grant_remove(l, &at->grant);
+    }
+}
+
 bool grant_in_force(struct ledger *l, const struct ledger_grant *like, int32_t today)
 {
     const struct bytes key = grant_key(&l->key, like);
@@ -337,8 +363,7 @@ bool grant_put(struct ledger *l, const struct ledger_grant *grant, int32_t today
         if (old->until < today ||
             (bytes_equal(old->party, grant->party) && bytes_equal(old->contract, grant->contract) &&
              bytes_equal(old->place, grant->place))) {
-            rows_remove(&g->rows, grant_key(&l->key, old));
-            index_set(l, old, institution_of(l, old), false);
+            grant_remove(l, old);
             g->count -= limited;
         }
     }

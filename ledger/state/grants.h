@@ -35,6 +35,8 @@ bool ledger_party_has_grant(const struct ledger *l, struct bytes party, uint64_t
 
 /* ---- for this folder ---- */
 
+#define GRANT_PREFIX "grant/"
+
 struct ledger_grant {
     struct bytes party, contract, place; /* a table or family, or one of the above */
     int32_t until;                       /* civil day, the last one */
@@ -66,6 +68,12 @@ bool grant_in_force(struct ledger *l, const struct ledger_grant *like, int32_t t
 /* In the place of one that is like it; what has ended before `today` goes, from level 3 on only of
  * the same party. A last day before today ends it. False: there are GRANTS_MAX. */
 bool grant_put(struct ledger *l, const struct ledger_grant *grant, int32_t today);
+
+/* Removes the grant with that stored key, if it is still there and ended before that day. */
+void grant_remove_ended(struct ledger *l, struct bytes key, int32_t day);
+
+/* Removes all grants of a party. */
+void grants_remove_all(struct ledger *l, struct bytes party);
 
 /* Adds the changes to the batch that is about to be committed. */
 void grants_write(struct grants *g, struct kv_batch *batch);

@@ -32,12 +32,17 @@ void names_done(struct names *n)
     forget(n);
 }
 
+void names_forget(struct names *n)
+{
+    const uint64_t seed[2] = {n->known.seed[0], n->known.seed[1]};
+    forget(n);
+    names_init(n, seed);
+}
+
 void names_shed(struct names *n)
 {
     if (n->known.count > KNOWN_MAX) {
-        const uint64_t seed[2] = {n->known.seed[0], n->known.seed[1]};
-        forget(n);
-        names_init(n, seed);
+        names_forget(n);
     }
 }
 
@@ -105,6 +110,12 @@ void name_put(struct ledger *l, struct bytes name, const char *institution)
     buf_put_u64(&l->value, l->apply.head.height);
     buf_put_sized(&l->value, bytes_text(institution));
     kv_batch_put(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key), buf_bytes(&l->value));
+}
+
+void name_delete(struct ledger *l, struct bytes name)
+{
+    key_put(&l->key, name);
+    kv_batch_delete(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key));
 }
 
 /* ---- what an event wrote ---- */

@@ -39,6 +39,12 @@ err names_reserved(const struct ledger *l, struct bytes name, bool *ret,
 /* Into the batch. */
 void name_put(struct ledger *l, struct bytes name, const char *institution);
 
+/* Into the batch. names_forget must follow the commit. */
+void name_delete(struct ledger *l, struct bytes name);
+
+/* Empties the cache. All changes must be committed. */
+void names_forget(struct names *n);
+
 /* The names that an accepted event wrote belong to that institution, if they are new. After its
  * record was written. */
 void names_take(struct ledger *l, const struct rules_program *program, const struct rules_out *out,

@@ -64,6 +64,12 @@ void parties_trim(struct parties *p)
     }
 }
 
+void parties_forget(struct parties *p)
+{
+    require(p->indexed);
+    cache_clear(p->cache);
+}
+
 void parties_done(struct parties *p)
 {
     require(p != NULL);
@@ -196,6 +202,24 @@ void parties_move(struct parties *p, struct party *party, const char *institutio
     count_of(p, bytes_text(institution))->parties++;
     free(party->institution);
     party->institution = mem_text(institution);
+}
+
+void parties_delete(struct parties *p, struct kv_batch *batch, const struct party *party)
+{
+    require(p->indexed);
+    struct party_count *count = count_of(p, bytes_text(party->institution));
+    count->parties--;
+    count->officers -= party->kind == PARTY_OFFICER;
+    p->total--;
+    kv_batch_delete(batch, p->kv, FAMILY_PARTIES, bytes_text(party->name));
+    for (size_t i = 0; i < party->key_count; i++) {
+        uint8_t id[32];
+        struct buf key;
+        sign_key_id(party->keys[i].public_key, id);
+        key_init(&key, KEY_PREFIX, bytes_of(id, sizeof(id)));
+        kv_batch_delete(batch, p->kv, FAMILY_META, buf_bytes(&key));
+        buf_done(&key);
+    }
 }
 
 size_t party_key_index(const struct party *party, const uint8_t public_key[32])

@@ -69,6 +69,12 @@ void parties_write(struct parties *p, struct kv_batch *batch);
 /* Empties the cache if it is over PARTIES_CACHED_MAX. All changes must be committed. */
 void parties_trim(struct parties *p);
 
+/* Empties the cache. The state has the index, and all changes are committed. */
+void parties_forget(struct parties *p);
+
+/* Adds the deletion of a party and its keys to the batch. parties_forget must follow the commit. */
+void parties_delete(struct parties *p, struct kv_batch *batch, const struct party *party);
+
 struct party_count parties_count(const struct parties *p, struct bytes institution);
 
 /* How many parties an institution can reach in a ledger for `most`, by the rule of parties_room. */

@@ -270,11 +270,25 @@ static bool answer_outcome(struct arena *a, const struct ledger_record *record,
            keep(a, ret->action, &ret->action);
 }
 
+err request_entry_check(const struct ledger *l, const struct request_entry *entry,
+                        struct errtext *reterr)
+{
+    const uint64_t oldest = ledger_history(l)->cut.position;
+    if (entry->pruned || entry->position < oldest) {
+        return err_fail(reterr, ERR_PRUNED,
+                        "this request was recorded before, and its outcome was pruned with the "
+                        "records below %llu; it is not applied again",
+                        (unsigned long long)oldest);
+    }
+    return err_ok();
+}
+
 err answer_load(const struct ledger *l, const struct request_entry *entry, struct arena *a,
                 struct ledger_answer *ret, struct errtext *reterr)
 {
     require(l != NULL);
     require(ret != NULL);
+    TRY(request_entry_check(l, entry, reterr));
     if (entry->count == 0 || entry->count > EVENTS_MAX) {
         return err_fail(reterr, ERR_CORRUPT, "a stored request entry does not decode");
     }

@@ -56,7 +56,11 @@ struct request_entry {
     uint8_t hash[32];
     uint64_t height, position;
     uint32_t count;
+    bool pruned; /* only the start of the hash is left */
 };
+
+/* Whether it is the entry of the request with that hash. */
+bool request_entry_matches(const struct request_entry *entry, const uint8_t hash[32]);
 
 /* Key (party 00 id) and value of the entry. */
 void request_entry_key(struct bytes party, const uint8_t id[16], struct buf *key);

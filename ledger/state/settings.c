@@ -11,7 +11,7 @@
 
 enum { SETTING_VERSION = 1, SETTING_NAME_MAX = 40 };
 
-enum form { NUMBER, TRUTH, RULE, ZONE };
+enum form { NUMBER, NUMBER_OR_ZERO, TRUTH, RULE, ZONE };
 
 static const struct {
     const char *name;
@@ -54,6 +54,8 @@ static const struct {
                                       "who has to agree to another setting"},
     [SETTING_STRICT_READS] = {"strict_reads", TRUTH, 0, 1,
                               "whether a credential reads only as the parties that it was given"},
+    [SETTING_HISTORY_DAYS] = {"history_days", NUMBER_OR_ZERO, HISTORY_DAYS_MIN, HISTORY_DAYS_MAX,
+                              "days after which a vote may prune history; 0: never"},
 };
 
 static const char *const RULES[] = {
@@ -215,6 +217,14 @@ err setting_read(enum setting setting, struct bytes text, uint64_t *ret, struct 
                    : err_fail(reterr, ERR_INVALID, "%s: a number from %llu to %llu is expected",
                               name, (unsigned long long)FORMS[setting].least,
                               (unsigned long long)FORMS[setting].most);
+    case NUMBER_OR_ZERO:
+        return number_read(text, ret) &&
+                       (*ret == 0 || (*ret >= FORMS[setting].least && *ret <= FORMS[setting].most))
+                   ? err_ok()
+                   : err_fail(reterr, ERR_INVALID,
+                              "%s: 0 or a number from %llu to %llu is expected", name,
+                              (unsigned long long)FORMS[setting].least,
+                              (unsigned long long)FORMS[setting].most);
     case TRUTH:
         *ret = bytes_equal(text, bytes_text("true"));
         return *ret != 0 || bytes_equal(text, bytes_text("false"))
@@ -241,6 +251,7 @@ static const char *value_text(const struct ledger *l, enum setting setting, stru
     const uint64_t value = l->settings.now[setting].number;
     switch (FORMS[setting].form) {
     case NUMBER:
+    case NUMBER_OR_ZERO:
         return arena_printf(a, "%llu", (unsigned long long)value);
     case TRUTH:
         return value != 0 ? "true" : "false";
@@ -266,7 +277,10 @@ bool ledger_strict_reads(const struct ledger *l)
 
 size_t ledger_settings_count(const struct ledger *l)
 {
-    return ledger_level(l) >= LEVEL_3 ? SETTINGS_COUNT : SETTING_STRICT_READS;
+    if (ledger_level(l) < LEVEL_3) {
+        return SETTING_STRICT_READS;
+    }
+    return ledger_level(l) < LEVEL_4 ? SETTING_HISTORY_DAYS : SETTINGS_COUNT;
 }
 
 const struct ledger_setting *ledger_settings(const struct ledger *l, struct arena *a)

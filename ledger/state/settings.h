@@ -33,6 +33,7 @@ enum setting {
     SETTING_AGREE_MEASURE_ADD,
     SETTING_AGREE_SETTING_CHANGE,
     SETTING_STRICT_READS, /* level 3 */
+    SETTING_HISTORY_DAYS, /* level 4 */
     SETTINGS_COUNT,
 };
 

@@ -9,6 +9,7 @@
 #include "ledger/state/days.h"
 #include "ledger/state/erasures.h"
 #include "ledger/state/grants.h"
+#include "ledger/state/history.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/level.h"
 #include "ledger/state/measures.h"
@@ -98,6 +99,7 @@ struct ledger {
     struct record_run records; /* the last ones of the block, where the layout folds them */
     struct rows rows, timers;
     struct rows proposals; /* of FAMILY_META: theirs alone */
+    struct rows closed;    /* likewise, of ledger/state/closed.h */
     struct parties parties;
     struct contracts contracts;
     struct read_policies read_policies;
@@ -107,6 +109,7 @@ struct ledger {
     struct grants grants;
     struct names names;
     struct erasures erasures;
+    struct history history;
     struct {
         bool known; /* unless who takes part has changed since */
         uint8_t hash[32];

@@ -27,14 +27,27 @@ static err number_get(struct kv *kv, size_t family, uint64_t number, struct buf 
 err stored_block(struct kv *kv, uint64_t height, struct buf *ret, struct errtext *reterr)
 {
     require(kv != NULL);
-    return number_get(kv, FAMILY_BLOCKS, height, ret, reterr);
+    struct ledger_history h;
+    const err e = number_get(kv, FAMILY_BLOCKS, height, ret, reterr);
+    if (!err_is(e, ERR_NOT_FOUND) || height == 0 || failed(history_read(kv, &h, NULL)) ||
+        height > h.deleted.height) {
+        return e;
+    }
+    const err kept = history_kept_block(kv, height, ret, reterr);
+    return err_is(kept, ERR_NOT_FOUND) ? history_refuse(&h.cut, "block", height, reterr) : kept;
 }
 
 err stored_record(struct kv *kv, uint64_t position, struct buf *value, struct ledger_record *ret,
                   struct errtext *reterr)
 {
     require(kv != NULL);
-    TRY(number_get(kv, FAMILY_RECORDS, position, value, reterr));
+    struct ledger_history h;
+    const err e = number_get(kv, FAMILY_RECORDS, position, value, reterr);
+    if (err_is(e, ERR_NOT_FOUND) && !failed(history_read(kv, &h, NULL)) &&
+        position < h.deleted.position) {
+        return history_refuse(&h.cut, "record", position, reterr);
+    }
+    TRY(e);
     if (failed(record_read(buf_bytes(value), ret))) {
         return err_fail(reterr, ERR_CORRUPT, "the stored record %llu does not decode",
                         (unsigned long long)position);

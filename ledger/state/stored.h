@@ -11,12 +11,12 @@ struct kv;
 /* The genesis bytes into ret (initialised, the caller's). NOT_FOUND: it holds none. */
 err stored_genesis(struct kv *kv, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* The block of a height, of at most STORED_BLOCK_BYTES_MAX. NOT_FOUND. */
+/* The block of a height, of at most STORED_BLOCK_BYTES_MAX. NOT_FOUND, PRUNED. */
 err stored_block(struct kv *kv, uint64_t height, struct buf *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* The record of a position; views into value (initialised, the caller's). NOT_FOUND; CORRUPT also
- * if it does not decode. */
+/* The record of a position; views into value (initialised, the caller's). NOT_FOUND, PRUNED;
+ * CORRUPT also if it does not decode. */
 err stored_record(struct kv *kv, uint64_t position, struct buf *value, struct ledger_record *ret,
                   struct errtext *reterr) ERR_MUST_USE;
 

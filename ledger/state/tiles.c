@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/tilepath.h"
+#include "ledger/state/history.h"
 #include "ledger/state/record.h"
 #include "ledger/tables/families.h"
 #include "ledger/tables/read.h"
@@ -197,25 +198,38 @@ static err tile_wrong(uint32_t level, uint64_t index, const char *what, struct e
     return err_fail(reterr, ERR_CORRUPT, "the tree of records: %s %s", text, what);
 }
 
-static err grove_read(struct tiles *t, uint32_t level, uint64_t index, struct grove *ret,
-                      struct errtext *reterr)
+static err hashes_read(struct kv *kv, uint32_t level, uint64_t index,
+                       struct merkle_hash ret[TILE_WIDTH], struct errtext *reterr)
 {
     struct buf key;
+    struct buf value;
     buf_init(&key, TILE_KEY_BYTES);
+    buf_init(&value, ROW_BYTES_MAX);
     tile_key(level, index, &key);
-    buf_clear(&t->value);
-    err e = kv_get(t->kv, FAMILY_TREE, buf_bytes(&key), &t->value, reterr);
+    const err e = kv_get(kv, FAMILY_TREE, buf_bytes(&key), &value, reterr);
+    struct cursor c = cursor_of(buf_bytes(&value));
+    const uint8_t version = cursor_u8(&c);
+    cursor_copy(&c, ret, TILE_BYTES);
+    const bool sound = cursor_done(&c) && version == TILE_VERSION;
     buf_done(&key);
+    buf_done(&value);
     if (err_is(e, ERR_NOT_FOUND)) {
         return tile_wrong(level, index, "is missing", reterr);
     }
     TRY(e);
-    struct cursor c = cursor_of(buf_bytes(&t->value));
-    uint8_t version = cursor_u8(&c);
-    cursor_copy(&c, ret->nodes, TILE_BYTES);
-    if (!cursor_done(&c) || version != TILE_VERSION) {
-        return tile_wrong(level, index, "does not decode", reterr);
-    }
+    return sound ? err_ok() : tile_wrong(level, index, "does not decode", reterr);
+}
+
+err tiles_stored_leaves(struct kv *kv, uint64_t index, struct merkle_hash ret[TILE_WIDTH],
+                        struct errtext *reterr)
+{
+    return hashes_read(kv, 0, index, ret, reterr);
+}
+
+static err grove_read(struct tiles *t, uint32_t level, uint64_t index, struct grove *ret,
+                      struct errtext *reterr)
+{
+    TRY(hashes_read(t->kv, level, index, ret->nodes, reterr));
     grove_complete(ret, TILE_WIDTH);
     return err_ok();
 }
@@ -351,6 +365,9 @@ static err leaf_of(struct tiles *t, uint64_t position, struct merkle_hash *ret,
     buf_clear(&t->value);
     err e = kv_get(t->kv, FAMILY_RECORDS, buf_bytes(&key), &t->value, reterr);
     buf_done(&key);
+    if (err_is(e, ERR_NOT_FOUND) && !failed(history_kept_leaf(t->kv, position, ret, NULL))) {
+        return err_ok();
+    }
     if (err_is(e, ERR_NOT_FOUND)) {
         return err_fail(reterr, ERR_CORRUPT, "record %llu is missing",
                         (unsigned long long)position);

@@ -60,4 +60,8 @@ struct merkle_source tiles_source(struct tiles *t);
 err tiles_read(struct tiles *t, const struct ledger_tile *which, struct buf *ret,
                struct errtext *reterr) ERR_MUST_USE;
 
+/* The leaves of a full tile as they are stored, unchecked. Any thread. CORRUPT, IO. */
+err tiles_stored_leaves(struct kv *kv, uint64_t index, struct merkle_hash ret[TILE_WIDTH],
+                        struct errtext *reterr) ERR_MUST_USE;
+
 #endif

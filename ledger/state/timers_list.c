@@ -39,7 +39,13 @@ static err describe(const struct ledger *l, const struct timer_stored *from, str
         !keep_args(l, t, a, &ret->args_json)) {
         return no_room(reterr);
     }
-    if (from->refused) {
+    if (from->refused && from->refusal < ledger_history(l)->cut.position) {
+        ret->outcome = (struct ledger_outcome){.position = from->refusal,
+                                               .end = LEDGER_REJECTED,
+                                               .text = bytes_text("its record was pruned"),
+                                               .contract = ret->contract,
+                                               .action = ret->event};
+    } else if (from->refused) {
         struct ledger_record record;
         struct buf value;
         buf_init_in(&value, a, ROW_BYTES_MAX);

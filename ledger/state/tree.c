@@ -83,6 +83,7 @@ err ledger_tree_entries(const struct ledger *l, const struct ledger_tile *which,
         return err_fail(reterr, ERR_NOT_FOUND, "the tree does not reach to this tile yet");
     }
     uint64_t first = which->index * TILE_WIDTH;
+    TRY(history_check_position(l, first, reterr));
     struct buf lower;
     buf_init(&lower, sizeof(uint64_t));
     buf_put_u64(&lower, first);
@@ -152,7 +153,16 @@ err ledger_size_at(const struct ledger *l, uint64_t height, uint64_t *ret_size,
         return err_fail(reterr, ERR_NOT_FOUND, "block %llu does not exist yet",
                         (unsigned long long)height);
     }
-    uint64_t low = 0;                 /* records below it are of these blocks */
+    const struct ledger_history *h = ledger_history(l);
+    if (height > 0 && height < h->deleted.height) {
+        const err e = history_kept_size(l->kv, height, ret_size, reterr);
+        return err_is(e, ERR_NOT_FOUND) ? history_refuse(&h->cut, "block", height, reterr) : e;
+    }
+    if (height == 0) {
+        *ret_size = 0;
+        return err_ok();
+    }
+    uint64_t low = h->deleted.position; /* records below it are of these blocks */
     uint64_t high = l->head.position; /* those from it on are of later ones */
     if (height == l->head.height) {
         low = high;
@@ -177,7 +187,11 @@ err ledger_size_before(const struct ledger *l, uint64_t time_ns, uint64_t *ret_s
     require(l != NULL);
     require(ret_size != NULL);
     uint64_t high = l->head.position;
-    uint64_t low = time_ns > l->head.time_ns ? high : 0;
+    const struct history_cut *deleted = &ledger_history(l)->deleted;
+    if (deleted->height > 0 && time_ns <= deleted->time_ns) {
+        return history_refuse(deleted, "block", deleted->height, reterr);
+    }
+    uint64_t low = time_ns > l->head.time_ns ? high : deleted->position;
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
         struct stamp at = {0};

@@ -550,6 +550,15 @@ static bool is_behind(const struct accounts *a, uint64_t postings)
     return a->oldest != NULL && a->postings - a->oldest->since >= postings;
 }
 
+static struct ledger_account *take_oldest(struct accounts *a)
+{
+    struct ledger_account *account = a->oldest;
+    a->oldest = account->later;
+    account->waiting = false;
+    a->waiting_bytes -= ACCOUNT_WAITING_BYTES + account->key_size;
+    return account;
+}
+
 /* Those that the block brought, and from the front those whose time has come. With the first of
  * them go those whose time comes soon: the more there are at once, the less lies between them in
  * the database (2 % of a transfer). */
@@ -563,12 +572,15 @@ static void take_due(struct accounts *a, struct account_list *ret)
     }
     uint64_t least = is_behind(a, a->lag) ? a->lag - a->lag / ACCOUNTS_LAG_SHARE : a->lag;
     while (is_behind(a, least) || a->waiting_bytes > a->waiting_max) {
-        struct ledger_account *account = a->oldest;
-        a->oldest = account->later;
-        account->waiting = false;
-        a->waiting_bytes -= ACCOUNT_WAITING_BYTES + account->key_size;
-        list_add(ret, account);
+        list_add(ret, take_oldest(a));
     }
+}
+
+static void account_put(struct accounts *a, const struct ledger_account *account,
+                        struct kv_batch *batch)
+{
+    account_value_put(account, a->postings, &a->value);
+    kv_batch_put(batch, a->kv, FAMILY_ACCOUNTS, account_key(account), buf_bytes(&a->value));
 }
 
 void accounts_write(struct accounts *a, struct kv_batch *batch)
@@ -582,10 +594,33 @@ void accounts_write(struct accounts *a, struct kv_batch *batch)
     take_due(a, due);
     sort(due); /* neighbours cost the database a third of what scattered keys do */
     for (size_t i = 0; i < due->count; i++) {
-        account_value_put(due->items[i], a->postings, &a->value);
-        kv_batch_put(batch, a->kv, FAMILY_ACCOUNTS, account_key(due->items[i]),
-                     buf_bytes(&a->value));
+        account_put(a, due->items[i], batch);
     }
+}
+
+bool accounts_flush(struct accounts *a, uint64_t posting, size_t limit, struct kv_batch *batch)
+{
+    for (size_t count = 0; a->oldest != NULL && a->oldest->since < posting; count++) {
+        if (count == limit) {
+            return false;
+        }
+        account_put(a, take_oldest(a), batch);
+    }
+    a->written_below = posting;
+    return true;
+}
+
+bool accounts_delete(struct accounts *a, struct bytes key, struct kv_batch *batch)
+{
+    struct ledger_account *account = accounts_of(a, key);
+    if (account->before != NULL) {
+        return false;
+    }
+    require(!account->waiting && account->balance == 0 && account->posted.head.count > 0);
+    account->posted = (struct account_state){.balance = 0};
+    account->family->accounts--;
+    kv_batch_delete(batch, a->kv, FAMILY_ACCOUNTS, key);
+    return true;
 }
 
 void accounts_settle(struct accounts *a)

@@ -107,6 +107,7 @@ struct accounts {
     bool undo_on;
     struct account_list touched; /* by the record being written; then those to be written */
     uint64_t postings;           /* of the whole ledger */
+    uint64_t written_below;      /* no account waits for a posting below this number */
     struct posting_run run;      /* the last ones, where the layout folds them */
     struct buf value, name;
     struct buf leaves;   /* of the accounts that the last record touched, in key order */
@@ -159,6 +160,14 @@ void accounts_record(struct accounts *a, const struct posting_source *place,
  * sums to zero (dies otherwise), and adds the last postings, and the accounts whose time has come,
  * to the batch. */
 void accounts_write(struct accounts *a, struct kv_batch *batch);
+
+/* After accounts_write: also writes up to `limit` accounts that wait for a posting below that
+ * number. True: none is left, so opening needs those postings no more. */
+bool accounts_flush(struct accounts *a, uint64_t posting, size_t limit, struct kv_batch *batch);
+
+/* After accounts_write: deletes a stored account at zero that does not wait, unless the block has
+ * posted to it. Its next posting begins a new chain. */
+bool accounts_delete(struct accounts *a, struct bytes key, struct kv_batch *batch);
 
 /* The batch is committed: reads see the block from now on. Without it nothing else may follow. */
 void accounts_settle(struct accounts *a);

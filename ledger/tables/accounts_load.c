@@ -169,7 +169,8 @@ static err load_postings(struct accounts *a, struct errtext *reterr)
     struct bytes key;
     struct bytes value;
     struct errtext why;
-    uint64_t number = a->postings > a->lag ? a->postings - a->lag : 0;
+    uint64_t number =
+        a->postings - a->written_below > a->lag ? a->postings - a->lag : a->written_below;
     buf_init(&from, sizeof(number));
     buf_put_u64(&from, number);
     struct kv_range range = {.family = FAMILY_POSTINGS, .lower = buf_bytes(&from)};
@@ -224,6 +225,7 @@ err accounts_load(struct accounts *a, struct errtext *reterr)
     require(a != NULL);
     require(a->dirty.count == 0);
     TRY(postings_count(a->kv, &a->postings, reterr));
+    a->postings = a->postings == 0 ? a->written_below : a->postings; /* all may be pruned */
     a->whole = true;
     TRY(load_stored(a, reterr));
     TRY(load_postings(a, reterr));

@@ -156,6 +156,30 @@ err postings_count(struct kv *kv, uint64_t *ret, struct errtext *reterr)
     return err_ok();
 }
 
+err postings_below(struct kv *kv, uint64_t position, uint64_t *count, struct errtext *reterr)
+{
+    struct posting p = {0};
+    struct buf value;
+    uint64_t end = 0;
+    TRY(postings_count(kv, &end, reterr));
+    buf_init(&value, ROW_BYTES_MAX);
+    bool sound = true;
+    while (sound && *count < end) {
+        const uint64_t middle = *count + (end - *count) / 2;
+        uint8_t key[KV_PACK_KEY_SIZE];
+        pack_key_put(middle, key);
+        sound = !failed(kv_get(kv, FAMILY_POSTINGS, bytes_of(key, sizeof(key)), &value, NULL)) &&
+                !failed(posting_decode(buf_bytes(&value), &p));
+        if (p.position < position) {
+            *count = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    buf_done(&value);
+    return sound ? err_ok() : err_fail(reterr, ERR_CORRUPT, "a stored posting cannot be read");
+}
+
 /* The posting at a place, from the account's side. CORRUPT: it is another's. */
 static err load_at(const struct account_view *account, uint64_t place, struct buf *value,
                    struct posting *ret, const struct posting_side **ret_own, struct errtext *reterr)
@@ -251,6 +275,11 @@ err posting_load(struct account_view *account, uint64_t number, struct buf *valu
 {
     require(account != NULL);
     require(number > 0);
+    if (number <= account->opening.count) {
+        return err_fail(reterr, ERR_PRUNED,
+                        "posting %llu of this account was pruned; its oldest is %llu",
+                        (unsigned long long)number, (unsigned long long)account->opening.count + 1);
+    }
     err e = load(account, number, value, ret, reterr);
     return err_is(e, ERR_NOT_FOUND) || err_is(e, ERR_CORRUPT)
                ? err_fail(reterr, ERR_CORRUPT, "posting %llu of an account does not decode",
@@ -277,8 +306,8 @@ static err find(struct account_view *account, uint64_t count, const struct posti
     struct buf value;
     struct posting_value v = {0};
     uint64_t first = count + 1; /* the lowest number known to be at or after it */
-    uint64_t below = 0;         /* the highest known to be before it */
-    uint64_t next = count;
+    uint64_t below = account->opening.count; /* the highest known to be before it */
+    uint64_t next = count > below ? count : 0;
     err e = err_ok();
     buf_init(&value, ROW_BYTES_MAX);
     while (!failed(e) && next > 0) {
@@ -305,4 +334,32 @@ err posting_find_time(struct account_view *account, uint64_t count, uint64_t tim
                       struct errtext *reterr)
 {
     return find(account, count, &(struct posting_value){.time_ns = time_ns}, ret, reterr);
+}
+
+err posting_head(struct account_view *account, uint64_t number, struct account_head *ret,
+                 struct errtext *reterr)
+{
+    struct buf value;
+    struct posting_value v = {0};
+    if (number == account->opening.count) {
+        *ret = account->opening;
+        return err_ok();
+    }
+    if (number == 0) {
+        return err_fail(reterr, ERR_PRUNED, "the first postings of this account were pruned");
+    }
+    buf_init(&value, ROW_BYTES_MAX);
+    const err e = posting_load(account, number, &value, &v, reterr);
+    buf_done(&value);
+    ret->count = number;
+    memcpy(ret->chain, v.chain, sizeof(ret->chain));
+    return e;
+}
+
+err posting_head_at(struct account_view *account, uint64_t position, struct account_head *ret,
+                    struct errtext *reterr)
+{
+    uint64_t first = 0;
+    TRY(posting_find(account, account->state.head.count, position, &first, reterr));
+    return posting_head(account, first - 1, ret, reterr);
 }

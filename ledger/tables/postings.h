@@ -69,6 +69,11 @@ void posting_note(struct account_state *state, uint64_t place);
 /* How many postings are stored. CORRUPT, IO. */
 err postings_count(struct kv *kv, uint64_t *ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* How many postings the records below a position have made. *count is a lower bound on entry, and
+ * no posting from there on is pruned. CORRUPT, IO. */
+err postings_below(struct kv *kv, uint64_t position, uint64_t *count,
+                   struct errtext *reterr) ERR_MUST_USE;
+
 /* A stored posting; views. CORRUPT. */
 err posting_decode(struct bytes value, struct posting *ret) ERR_MUST_USE;
 
@@ -88,6 +93,7 @@ struct account_view {
     struct kv *kv;
     struct bytes key;
     struct account_state state; /* as the last finished block left it */
+    struct account_head opening; /* after its pruned postings, which are never read */
     struct posting_seen {
         uint64_t number, place; /* number 0: none */
     } path[POSTING_PATH];
@@ -96,18 +102,24 @@ struct account_view {
 };
 
 /* Posting `number` (from 1) of the account; views into value (initialised, the caller's). CORRUPT:
- * it is not there or does not decode; IO. */
+ * it is not there or does not decode; PRUNED, IO. */
 err posting_load(struct account_view *account, uint64_t number, struct buf *value,
                  struct posting_value *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The number of the first of the account's first `count` postings at or after a position; count + 1
- * if there is none. Positions rise with numbers: some 2 log2(count) postings are read. CORRUPT,
- * IO. */
+ * if there is none. Pruned postings count as earlier. Positions rise with numbers: some
+ * 2 log2(count) postings are read. CORRUPT, IO. */
 err posting_find(struct account_view *account, uint64_t count, uint64_t position, uint64_t *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
 /* The same for the first one whose block has that time or a later one: times rise, too. */
 err posting_find_time(struct account_view *account, uint64_t count, uint64_t time_ns, uint64_t *ret,
                       struct errtext *reterr) ERR_MUST_USE;
+
+/* The account with its first `number` postings, or after the records below a position. */
+err posting_head(struct account_view *account, uint64_t number, struct account_head *ret,
+                 struct errtext *reterr) ERR_MUST_USE;
+err posting_head_at(struct account_view *account, uint64_t position, struct account_head *ret,
+                    struct errtext *reterr) ERR_MUST_USE;
 
 #endif

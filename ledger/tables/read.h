@@ -17,6 +17,10 @@ static inline uint32_t page_limit(uint32_t limit)
 err account_view(const struct ledger *l, struct bytes key, struct account_view *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
+/* PRUNED if a bound of a statement lies below the cut; 0 is no bound. */
+err statement_check_bounds(const struct ledger *l, uint64_t from_position, uint64_t to_position,
+                           struct errtext *reterr) ERR_MUST_USE;
+
 /* Closes an iterator; the first of the two errors counts. */
 err iter_end(struct kv_iter *it, err e, struct errtext *reterr) ERR_MUST_USE;
 

@@ -9,6 +9,7 @@
 #include "ledger/state/state.h"
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
+#include "ledger/trust/charter.h"
 
 enum { LATEST_KEYS = 128 }; /* their revocations fit one reply for seven institutions */
 
@@ -88,15 +89,54 @@ static err find_records(const struct ledger *l, const struct ledger_key *key, ui
     buf_init(&value, ROW_BYTES_MAX);
     for (int found = 0; position < end && found < 2 && !failed(e); position++) {
         struct ledger_record r;
-        e = stored_record(l->kv, position, &value, &r, reterr);
-        if (!failed(e) && bytes_equal(r.record.contract, bytes_text(GOVERNANCE_CONTRACT)) &&
-            memmem(r.effects_json.data, r.effects_json.size, hex, sizeof hex - 1) != NULL) {
+        e = history_trust_record(l->kv, position, &value, &r, reterr);
+        if (err_is(e, ERR_PRUNED)) { /* those that name a key were kept */
+            e = err_ok();
+        } else if (!failed(e) && bytes_equal(r.record.contract, bytes_text(GOVERNANCE_CONTRACT)) &&
+                   memmem(r.effects_json.data, r.effects_json.size, hex, sizeof hex - 1) != NULL) {
             buf_put_u64(ret, position);
             found++;
         }
     }
     buf_done(&value);
     return e;
+}
+
+err chain_block_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
+                            struct errtext *reterr)
+{
+    size_t count = 0;
+    const struct ledger_institution *all = ledger_institutions_ever(l, &count);
+    for (size_t i = 0; i < count; i++) {
+        const struct ledger_party party = chain_governance_keys(l, all[i].name);
+        for (size_t k = 0; k < party.key_count; k++) {
+            const struct ledger_key *key = &party.keys[k];
+            if (key->added_height == height || key->revoked_height == height) {
+                TRY(find_records(l, key, height, ret, reterr));
+            }
+        }
+    }
+    return err_ok();
+}
+
+static void take_earlier(uint64_t *first, uint64_t height, uint64_t after)
+{
+    *first = height > after && (*first == 0 || height < *first) ? height : *first;
+}
+
+uint64_t chain_next_change(const struct ledger *l, uint64_t after)
+{
+    const struct head_keys *keys = l->nodes.head_keys;
+    uint64_t first = ledger_charter_changes(l, after, UINT64_MAX).first;
+    for (size_t i = 0; i < keys->count; i++) { /* level 1 has these, and no charters */
+        take_earlier(&first, keys->list[i].from, after);
+        take_earlier(&first, keys->list[i].until, after);
+    }
+    for (size_t i = 0; i < l->nodes.ever_count; i++) {
+        const struct chain_epoch epoch = epoch_started_by(&l->nodes.ever[i]);
+        take_earlier(&first, epoch.number == 0 ? 0 : epoch.height, after);
+    }
+    return first;
 }
 
 /* A member's keys as of that block; none if it had left. */

@@ -30,6 +30,13 @@ struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes i
 err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for one block, with all its changes. */
+err chain_block_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
+                            struct errtext *reterr) ERR_MUST_USE;
+
+/* The first block after that one which changes signing keys, CAs or members; 0: none. */
+uint64_t chain_next_change(const struct ledger *l, uint64_t after);
+
 /* How many pairs of member and block those revocations have. */
 size_t chain_revocations(const struct ledger *l, uint64_t height);
 

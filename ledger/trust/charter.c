@@ -136,47 +136,33 @@ struct ledger_charter_changes ledger_charter_changes(const struct ledger *l, uin
     return s.found;
 }
 
-/* Whether the record at a position names a charter, and of which block it is. */
-static err look(const struct ledger *l, uint64_t position, uint64_t *ret_height, bool *ret_names,
-                struct errtext *reterr)
+/* Whether the record at a position names a charter. A pruned block keeps the last such. */
+static err look(const struct ledger *l, uint64_t position, bool *ret_names, struct errtext *reterr)
 {
     static const uint8_t NONE[32]; /* below level 2 */
     struct ledger_record record;
-    struct buf key;
     struct buf value;
-    buf_init(&key, sizeof(uint64_t));
     buf_init(&value, ROW_BYTES_MAX);
-    buf_put_u64(&key, position);
-    err e = kv_get(l->kv, FAMILY_RECORDS, buf_bytes(&key), &value, reterr);
-    if (!failed(e) && failed(record_read(buf_bytes(&value), &record))) {
-        e = err_fail(reterr, ERR_CORRUPT, "record %llu does not decode",
-                     (unsigned long long)position);
-    }
-    if (!failed(e)) {
-        *ret_height = record.record.height;
-        *ret_names = bytes_equal(record.record.contract, bytes_text(GOVERNANCE_CONTRACT)) &&
-                     memcmp(record.record.text_hash, NONE, sizeof(NONE)) != 0;
-    }
-    buf_done(&key);
+    const err e = history_trust_record(l->kv, position, &value, &record, reterr);
+    *ret_names = !failed(e) &&
+                 bytes_equal(record.record.contract, bytes_text(GOVERNANCE_CONTRACT)) &&
+                 memcmp(record.record.text_hash, NONE, sizeof(NONE)) != 0;
     buf_done(&value);
-    return e;
+    return err_is(e, ERR_PRUNED) ? err_ok() : e;
 }
 
 err ledger_charter_record(const struct ledger *l, uint64_t height, uint64_t *ret,
                           struct errtext *reterr)
 {
+    uint64_t first = 0;
     uint64_t at = 0;
-    uint64_t of = height;
     bool names = false;
+    TRY(ledger_size_at(l, height == 0 ? 0 : height - 1, &first, reterr));
     TRY(ledger_size_at(l, height, &at, reterr));
-    while (at > 0 && !names) {
-        at--;
-        TRY(look(l, at, &of, &names, reterr));
-        if (of != height) {
-            break;
-        }
+    while (at > first && !names) {
+        TRY(look(l, --at, &names, reterr));
     }
-    if (!names || of != height) {
+    if (!names) {
         return err_fail(reterr, ERR_NOT_FOUND, "no record of block %llu names the charter",
                         (unsigned long long)height);
     }

@@ -41,14 +41,14 @@ static err put_words(const struct rules_place *w, const struct field *fields, st
 }
 
 static err account_key(const struct rules_program *program, const struct rules_place *w,
-                       struct buf *ret_key, size_t *ret_family, struct errtext *reterr)
+                       bool prefix, struct buf *ret_key, size_t *ret_family, struct errtext *reterr)
 {
     const struct family *f = program_family(program, w->name);
     if (f == NULL) {
         return err_fail(reterr, ERR_INVALID, "%.*s has no account '%.*s'",
                         BYTES_ARG(program->facts.contract), BYTES_ARG(w->name));
     }
-    if (w->count != f->key_count) {
+    if (prefix ? w->count > f->key_count : w->count != f->key_count) {
         return err_fail(reterr, ERR_INVALID, "the account '%.*s' has %u keys, not %u",
                         BYTES_ARG(f->name), f->key_count, w->count);
     }
@@ -63,8 +63,8 @@ static err account_key(const struct rules_program *program, const struct rules_p
     return e;
 }
 
-err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
-                      size_t *ret_family, struct errtext *reterr)
+static err read_account(const struct rules_program *program, struct bytes text, bool prefix,
+                        struct buf *ret_key, size_t *ret_family, struct errtext *reterr)
 {
     require(program != NULL);
     require(ret_key != NULL);
@@ -72,12 +72,25 @@ err rules_account_key(const struct rules_program *program, struct bytes text, st
     struct arena arena;
     arena_init(&arena, (size_t)RULES_APPLY_ARENA_MAX);
     err e = rules_place_read(text, &arena, &w)
-                ? account_key(program, &w, ret_key, ret_family, reterr)
+                ? account_key(program, &w, prefix, ret_key, ret_family, reterr)
                 : err_fail(reterr, ERR_INVALID,
                            "an account is written as name[key, key], or in JSON as "
                            "[\"name\", \"key\", \"key\"]");
     arena_done(&arena);
     return e;
+}
+
+err rules_account_key(const struct rules_program *program, struct bytes text, struct buf *ret_key,
+                      size_t *ret_family, struct errtext *reterr)
+{
+    return read_account(program, text, false, ret_key, ret_family, reterr);
+}
+
+err rules_account_prefix(const struct rules_program *program, struct bytes text,
+                         struct buf *ret_prefix, struct errtext *reterr)
+{
+    size_t family = 0;
+    return read_account(program, text, true, ret_prefix, &family, reterr);
 }
 
 static err row_prefix(const struct rules_program *program, const struct rules_place *w,

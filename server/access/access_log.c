@@ -5,9 +5,17 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "crypto/random.h"
+#include "ledger/state/history.h"
 #include "ledger/state/level.h"
 #include "ledger/state/settings.h"
 #include "server/parts.h"
+
+/* The log names parties, so it does not outlast the ledger's history. */
+static uint64_t kept_days(const struct node *n)
+{
+    const uint64_t history = n->ledger == NULL ? 0 : ledger_history_days(n->ledger);
+    return history != 0 && history < n->config.looks_days ? history : n->config.looks_days;
+}
 
 static void begin(struct node *n)
 {
@@ -19,7 +27,7 @@ static void begin(struct node *n)
     access_log_dedup_init(&l->trails, n->clock, seed);
     l->store = (struct access_log_store){.files = fileops_system(),
                                          .data = n->config.data,
-                                         .kept_ns = n->config.looks_days * LOOKS_DAY_NS,
+                                         .kept_ns = kept_days(n) * LOOKS_DAY_NS,
                                          .bytes_max = (uint64_t)n->config.looks_mib << 20};
     l->forget_ns = loop_now_ns(n->loop) + LOOKS_REPEAT_NS;
     l->begun = true;
@@ -51,7 +59,7 @@ struct writing {
     struct pool_job job; /* first */
     struct looks *looks;
     struct buf notes; /* owned; empty: old files are removed, no more */
-    uint64_t now_ns;
+    uint64_t now_ns, kept_ns;
     err written, trimmed;
     struct errtext why;
 };
@@ -61,6 +69,7 @@ static void write_run(struct pool_job *job)
     struct writing *w = (struct writing *)job;
     struct access_log_store *s = &w->looks->store;
     const uint64_t file = s->file;
+    s->kept_ns = w->kept_ns;
     if (w->notes.size > 0) {
         w->written = access_log_store_append(s, buf_bytes(&w->notes), &w->why);
     }
@@ -90,7 +99,8 @@ static bool write_start(struct node *n, struct buf notes)
     *w = (struct writing){.job = {.run = write_run, .done = write_done},
                           .looks = &n->looks,
                           .notes = notes,
-                          .now_ns = clock_wall_ns(&n->clock)};
+                          .now_ns = clock_wall_ns(&n->clock),
+                          .kept_ns = kept_days(n) * LOOKS_DAY_NS};
     if (!submit(n, &w->job, LOOKS_JOBS_MAX)) {
         free(w);
         return false;
@@ -190,7 +200,7 @@ static void ask_answer(struct asking *a, struct grpc_call *call)
         refusal_send(call, &no);
         return;
     }
-    a->reply.kept_days = a->node->config.looks_days;
+    a->reply.kept_days = (uint32_t)kept_days(a->node);
     a->reply.open_books = a->open_books;
     buf_init(&reply, GRPC_MESSAGE_BYTES_MAX);
     looks_reply_encode(&a->reply, &reply);

@@ -11,8 +11,12 @@
 #include "crypto/sha256.h"
 #include "ledger/query/origin.h"
 #include "ledger/state/contracts.h"
+#include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
+#include "ledger/tables/accounts.h"
+#include "ledger/tables/families.h"
 #include "ledger/tables/range.h"
+#include "ledger/tables/read.h"
 #include "rules/access/subjects.h"
 #include "rules/model/json_split.h"
 #include "server/parts.h"
@@ -34,51 +38,6 @@ enum {
 };
 
 static const char AT_KEY[] = "at";
-
-/* ---- terms ---- */
-
-uint64_t party_index_term(struct bytes scope, struct bytes text)
-{
-    uint8_t digest[SHA256_SIZE];
-    struct sha256 hash;
-    sha256_init(&hash);
-    sha256_add_u32(&hash, (uint32_t)scope.size);
-    sha256_add_bytes(&hash, scope);
-    sha256_add_bytes(&hash, text);
-    sha256_end(&hash, digest);
-    struct cursor c = cursor_of(bytes_of(digest, sizeof digest));
-    return cursor_u64(&c);
-}
-
-bool party_index_holds(struct bytes value)
-{
-    const uint8_t *text = value.data;
-    if (value.size == 0 || (text[0] != '-' && (text[0] < '0' || text[0] > '9'))) {
-        return true;
-    }
-    const bool dated = value.size >= 10 && text[4] == '-' && text[7] == '-' &&
-                       (value.size == 10 || text[10] == 'T');
-    return !dated && memchr(text, ' ', value.size) == NULL;
-}
-
-bool party_index_next_value(struct bytes *json, struct bytes *ret)
-{
-    for (size_t at = 0; at < json->size; at++) {
-        if (json->data[at] != '"') {
-            continue;
-        }
-        const size_t from = ++at;
-        while (at < json->size && json->data[at] != '"') {
-            at += json->data[at] == '\\' ? 2 : 1;
-        }
-        if (at + 1 == json->size || (at < json->size && json->data[at + 1] != ':')) {
-            *ret = bytes_of(json->data + from, at - from);
-            *json = bytes_of(json->data + at + 1, json->size - at - 1);
-            return true;
-        }
-    }
-    return false;
-}
 
 static void start_key(struct buf *key, uint8_t kind, uint64_t term)
 {
@@ -105,19 +64,34 @@ void party_index_close(struct node *n)
     n->index.kv = NULL;
     n->index.size = 0;
     map_done(&n->index.recent_rows);
+    buf_done(&n->index.next_row);
+}
+
+static void remove_index(struct node *n)
+{
+    char path[PATH_MAX];
+    struct errtext left;
+    path_of(n, path);
+    party_index_close(n);
+    if (failed(dir_remove(path, &left))) {
+        log_warn("cannot remove the party index: %s", left.text);
+    }
+}
+
+void party_index_second(struct node *n)
+{
+    const uint64_t swept = ledger_history(n->ledger)->swept_height;
+    if (swept > purged_height(&n->purge.pruned) && swept != n->index.removed_for) {
+        n->index.removed_for = swept;
+        remove_index(n);
+    }
 }
 
 /* The first failure since the start is retried at once. */
 static void discard(struct node *n, const struct errtext *why)
 {
-    char path[PATH_MAX];
-    struct errtext left;
-    path_of(n, path);
     log_warn("the party index will be rebuilt, and reads scan meanwhile: %s", why->text);
-    party_index_close(n);
-    if (failed(dir_remove(path, &left))) {
-        log_warn("cannot remove the party index: %s", left.text);
-    }
+    remove_index(n);
     n->index.retry_ns = loop_now_ns(n->loop) + (n->index.retry_ns == 0 ? 0 : RETRY_S * NS_PER_S);
 }
 
@@ -162,6 +136,7 @@ static err open_index(struct node *n, struct arena *a, struct errtext *reterr)
     char path[PATH_MAX];
     path_of(n, path);
     map_init(&n->index.recent_rows, random_u64(), random_u64());
+    buf_init(&n->index.next_row, ROW_BYTES_MAX);
     TRY(dir_make(path, reterr));
     TRY(kv_open(path, &options, &n->index.kv, reterr));
     return load_size(n, a, reterr);
@@ -265,6 +240,18 @@ static void note_row_entry(struct adding *x, struct bytes key, bool present)
     }
 }
 
+static void note_row_values(struct adding *x, struct bytes table, struct bytes row_key,
+                            struct bytes json, bool present)
+{
+    for (struct bytes value; party_index_next_value(&json, &value);) {
+        if (party_index_holds(value)) {
+            start_key(&x->key, 'r', party_index_term(table, value));
+            buf_put_bytes(&x->key, after(row_key, table.size));
+            note_row_entry(x, buf_bytes(&x->key), present);
+        }
+    }
+}
+
 /* `rest` is what follows the table's name in the effect: ,[keys],{fields}] or ,[keys]] */
 static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool removed,
                    struct errtext *reterr)
@@ -288,14 +275,7 @@ static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool 
     buf_clear(&x->value);
     TRY(rules_row_prefix(contract.program, buf_bytes(&x->key), &x->value, &table, reterr));
     const struct bytes prefix = rules_declared_find(contract.program, name).prefix;
-    for (struct bytes value; party_index_next_value(&rest, &value);) {
-        if (!party_index_holds(value)) {
-            continue;
-        }
-        start_key(&x->key, 'r', party_index_term(prefix, value));
-        buf_put_bytes(&x->key, after(buf_bytes(&x->value), prefix.size));
-        note_row_entry(x, buf_bytes(&x->key), !removed);
-    }
+    note_row_values(x, prefix, buf_bytes(&x->value), rest, !removed);
     return err_ok();
 }
 
@@ -421,6 +401,62 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
     return err_ok();
 }
 
+static err add_stored_row(struct adding *x, struct bytes key, struct bytes row,
+                          struct errtext *reterr)
+{
+    struct ledger_contract contract;
+    struct bytes owner;
+    struct bytes name;
+    if (!account_key_split(key, &owner, &name, NULL) || /* rows have keys of the same form */
+        !ledger_contract_find(x->node->ledger, owner, 0, &contract)) {
+        return err_fail(reterr, ERR_CORRUPT, "a row belongs to no contract");
+    }
+    const struct rules_declared table = rules_declared_find(contract.program, name);
+    buf_clear(&x->value);
+    if (table.prefix.size == 0 || failed(rules_key_print(contract.program, key, &x->value)) ||
+        failed(rules_row_print(contract.program, table.index, row, &x->value))) {
+        return err_fail(reterr, ERR_CORRUPT, "a stored row does not decode");
+    }
+    note_row_values(x, table.prefix, key, buf_bytes(&x->value), true);
+    return err_ok();
+}
+
+/* The next rows, in place of the pruned records that wrote them. Rows that change meanwhile are
+ * corrected by the records from the cut on. */
+static err add_stored_rows(struct adding *x, struct errtext *reterr)
+{
+    struct node *n = x->node;
+    struct buf *next = &n->index.next_row;
+    struct kv_iter *it = range_open(n->kv, FAMILY_ROWS, bytes_text(""), buf_bytes(next));
+    struct bytes key;
+    struct bytes row;
+    err e = err_ok();
+    buf_clear(next);
+    for (size_t count = 0, bytes = 0; !failed(e) && kv_iter_next(it, &key, &row); count++) {
+        if (count == STEP_RECORDS || bytes >= STEP_BYTES) {
+            buf_put_bytes(next, key);
+            break;
+        }
+        bytes += key.size + row.size;
+        e = add_stored_row(x, key, row, reterr);
+    }
+    TRY(iter_end(it, e, reterr));
+    put_row_entries(x);
+    return kv_commit(n->index.kv, x->batch, false, reterr);
+}
+
+/* If the cut moves while rows are added, the next records are refused and it begins again. */
+static err add_next(struct adding *x, struct arena *a, struct errtext *reterr)
+{
+    struct party_index *index = &x->node->index;
+    const uint64_t oldest = ledger_history(x->node->ledger)->cut.position;
+    if (index->size == 0 && oldest > 0) {
+        index->size = oldest;
+        return add_stored_rows(x, reterr);
+    }
+    return index->next_row.size > 0 ? add_stored_rows(x, reterr) : add_records(x, a, reterr);
+}
+
 static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
 {
     struct arena entries;
@@ -430,7 +466,7 @@ static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
     buf_init(&x.occurrences, LEDGER_QUERY_ARENA_MAX);
     buf_init(&x.key, ROW_BYTES_MAX);
     buf_init(&x.value, ROW_BYTES_MAX);
-    const err e = add_records(&x, a, reterr);
+    const err e = add_next(&x, a, reterr);
     arena_done(&entries);
     buf_done(&x.value);
     buf_done(&x.key);

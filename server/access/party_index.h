@@ -2,7 +2,8 @@
  * It is derived from the records after they are applied, in a database of its own (data/index), so
  * it is in no digest, snapshot or backup. It knows no policy and holds only what survives an
  * erasure: effects, and on whose behalf a request was sent. The first read that needs it opens it;
- * if it is missing, damaged or of another history, it is rebuilt. Reads scan meanwhile.
+ * if it is missing, damaged or of another history, it is rebuilt. Reads scan meanwhile. After a
+ * pruning it begins with the rows of the state, and goes on with the records from the cut.
  *
  *   "at"                                    u8 format, u32 epoch, u64 records, 32 last digest
  *   'p' u64 term, u64 last position         u64 positions of one batch, ascending
@@ -28,14 +29,20 @@ struct party_index {
     struct loop_task task; /* calls party_index_step */
     uint32_t step_records; /* how many fill a step, judging by the last one */
     uint64_t in_use_until_ns;
-    uint64_t owed; /* records to add before the next block */
+    uint64_t removed_for; /* the height of the last sweep after which it was deleted */
+    uint64_t owed;        /* records to add before the next block */
     /* The last request: one of thousands of events spans many steps, and its block is large. */
     uint8_t request_hash[32];
     uint64_t signer_term;
+    struct buf next_row;    /* while it is filled from the rows of a pruned state; else empty */
     struct map recent_rows; /* set of rows whose keys were indexed lately */
 };
 
 void party_index_close(struct node *n);
+
+/* After a pruning, deletes it with the names that it holds; the next read rebuilds it. To be called
+ * before purge_second, which reports when the disk is free of them. */
+void party_index_second(struct node *n);
 
 /* Adds the next few records. False: there are none, or it cannot be written now, as on a
  * disk that is nearly full. */

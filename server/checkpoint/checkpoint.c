@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/history.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/checkpoint/signatures.h"
 #include "server/checkpoint/triggers.h"
@@ -298,6 +299,10 @@ static uint64_t unit_at(const struct node *n, uint64_t log_bytes)
 {
     uint64_t unit = n->config.checkpoint_bytes;
     require(unit > 0);
+    const uint64_t pruned = ledger_history(n->ledger)->cut.height;
+    if (pruned > 0) { /* an estimate of what is retained, by the average block */
+        log_bytes -= log_bytes / ledger_head(n->ledger).height * pruned;
+    }
     while (unit < log_bytes / CHECKPOINT_SHARE) {
         unit *= 2;
     }

@@ -12,6 +12,7 @@
 
 #include "base/log.h"
 #include "base/require.h"
+#include "ledger/state/history.h"
 #include "ledger/state/level.h"
 #include "server/checkpoint/migration_work.h"
 #include "server/config/memory_limit.h"
@@ -86,10 +87,11 @@ err layout_remake(const struct config *c, uint32_t level, struct errtext *reterr
 
 /* ---- the node: begins ---- */
 
+/* A pruned state cannot be rebuilt from its blocks, and works in any layout. */
 static bool is_wanted(const struct node *n)
 {
     return kv_layout(n->kv) < layout_of_level(ledger_level(n->ledger)) &&
-           !ledger_outdated(n->ledger);
+           !ledger_outdated(n->ledger) && ledger_history(n->ledger)->cut.height == 0;
 }
 
 /* The second state is hardly larger than the first. */

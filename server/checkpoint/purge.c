@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "ledger/state/erasures.h"
+#include "ledger/state/history.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/checkpoint/migration.h"
 #include "server/host.h"
@@ -57,7 +58,9 @@ static void state_done(struct pool_job *job)
 static void state_begin(struct node *n)
 {
     struct purge *p = &n->purge;
-    p->height = ledger_erased_height(n->ledger);
+    p->height = ledger_removed_height(n->ledger);
+    p->erased = ledger_erased_height(n->ledger);
+    p->swept = ledger_history(n->ledger)->swept_height;
     logstore_seal(n->log);
     layout_begin_anew(n);
     p->job = (struct pool_job){.run = state_run, .done = state_done};
@@ -66,7 +69,7 @@ static void state_begin(struct node *n)
 
 bool purge_holds_checkpoints(const struct node *n)
 {
-    return ledger_erased_height(n->ledger) > n->purge.state_height;
+    return ledger_removed_height(n->ledger) > n->purge.state_height;
 }
 
 /* ---- the log, and checkpoints ---- */
@@ -75,7 +78,7 @@ void purge_marker_asked(struct node *n)
 {
     struct purge *p = &n->purge;
     const bool rested = p->marker_ns == 0 || loop_now_ns(n->loop) - p->marker_ns >= PAUSE_NS_MIN;
-    if (host_leads(n) && ledger_erased_height(n->ledger) > 0 && rested &&
+    if (host_leads(n) && ledger_removed_height(n->ledger) > 0 && rested &&
         n->checkpoints.taking == TAKING_NOTHING) {
         p->marker_wanted = true;
         loop_post(n->loop, &n->pump_task);
@@ -97,7 +100,7 @@ static void marker_ask(struct node *n)
 
 bool purge_applied(struct node *n, const struct ledger_result *r)
 {
-    if (r->applied_count > 0 || r->timers > 0 || ledger_erased_height(n->ledger) == 0) {
+    if (r->applied_count > 0 || r->timers > 0 || ledger_removed_height(n->ledger) == 0) {
         return false;
     }
     n->purge.marker_ns = loop_now_ns(n->loop);
@@ -162,13 +165,28 @@ static void rest_run(struct pool_job *job) /* worker */
     n->purge.result = rest_remove(&paths, n->purge.height, &n->purge.why);
 }
 
+static err note_done(struct node *n, struct purged *file, uint64_t height)
+{
+    const struct purged_at now = {height, clock_wall_ns(&n->clock) / NS_PER_S};
+    return height <= purged_height(file)
+               ? err_ok()
+               : purged_add(&n->checkpoints.files, n->config.data, file, now, &n->purge.why);
+}
+
+/* Each purge covers both kinds, so the greater height speaks for both. */
+static uint64_t done_height(const struct purge *p)
+{
+    const uint64_t erased = purged_height(&p->done);
+    const uint64_t pruned = purged_height(&p->pruned);
+    return erased > pruned ? erased : pruned;
+}
+
 static void rest_done(struct pool_job *job)
 {
     struct node *n = node_of(job);
     struct purge *p = &n->purge;
-    const struct purged_at now = {p->height, clock_wall_ns(&n->clock) / NS_PER_S};
-    if (failed(p->result) ||
-        failed(purged_add(&n->checkpoints.files, n->config.data, &p->done, now, &p->why))) {
+    if (failed(p->result) || failed(note_done(n, &p->done, p->erased)) ||
+        failed(note_done(n, &p->pruned, p->swept))) {
         try_later(n);
         return;
     }
@@ -201,8 +219,9 @@ void purge_second(struct node *n)
 {
     struct purge *p = &n->purge;
     const uint64_t now = loop_now_ns(n->loop);
-    if (ledger_erased_height(n->ledger) <= purged_height(&p->done) || n->draining ||
-        n->failure[0] != '\0' || n->failing[0] != '\0') {
+    const bool pending = ledger_erased_height(n->ledger) > purged_height(&p->done) ||
+                         ledger_history(n->ledger)->swept_height > purged_height(&p->pruned);
+    if (!pending || n->draining || n->failure[0] != '\0' || n->failing[0] != '\0') {
         return;
     }
     if (p->began_ns == 0) {
@@ -223,12 +242,17 @@ void purge_second(struct node *n)
 void purge_forget(struct node *n)
 {
     n->purge.phase = PURGE_IDLE;
-    n->purge.state_height = purged_height(&n->purge.done);
+    n->purge.state_height = done_height(&n->purge);
 }
 
 err purge_open(struct node *n, struct errtext *reterr)
 {
-    err e = purged_read(&n->checkpoints.files, n->config.data, &n->purge.done, reterr);
+    struct purge *p = &n->purge;
+    p->pruned = (struct purged){.file = PRUNED_FILE};
+    err e = purged_read(&n->checkpoints.files, n->config.data, PURGED_FILE, &p->done, reterr);
+    if (!failed(e)) {
+        e = purged_read(&n->checkpoints.files, n->config.data, PRUNED_FILE, &p->pruned, reterr);
+    }
     if (err_is(e, ERR_CORRUPT) || err_is(e, ERR_LIMIT)) {
         log_warn("%s: this node confirms all erasures again", reterr->text);
         e = err_ok();
@@ -240,4 +264,5 @@ err purge_open(struct node *n, struct errtext *reterr)
 void purge_close(struct node *n)
 {
     free(n->purge.done.list);
+    free(n->purge.pruned.list);
 }

@@ -1,4 +1,4 @@
-/* What the ledger has erased (ledger/state/erasures.h) leaves this node's disk.
+/* What the ledger has erased (ledger/state/erasures.h) or pruned leaves this node's disk.
  *
  *   STATE   the log goes on in a new segment; a worker writes the tables again that held it
  *   LOG     the leader is asked for a *marker*, a block with nothing in it. All nodes take a
@@ -18,10 +18,11 @@
 struct node;
 
 struct purge {
-    struct purged done;
+    struct purged done, pruned; /* of erasures, and of pruned history */
     enum { PURGE_IDLE, PURGE_STATE, PURGE_LOG, PURGE_REST } phase;
-    uint64_t height;       /* up to which erasures are being purged */
-    uint64_t state_height; /* up to which the open state is free of them */
+    uint64_t height;        /* up to which erasures are being purged */
+    uint64_t erased, swept; /* the last erasure and the last sweep up to there */
+    uint64_t state_height;  /* up to which the open state is free of them */
     uint64_t began_ns, next_ns, pause_ns;
     struct pool_job job; /* of STATE and REST, with its result */
     err result;

@@ -10,8 +10,6 @@
 #include "base/require.h"
 #include "storage/smallfile.h"
 
-#define FILE_NAME "purged"
-
 enum {
     VERSION = 1,
     ITEM_BYTES = 16,
@@ -33,7 +31,7 @@ static err decode(struct bytes wire, struct purged *ret, struct errtext *reterr)
     if (!cursor_done(&c) || sum != crc32c(0, wire.data, wire.size - sizeof sum)) {
         return err_fail(reterr, ERR_CORRUPT, "it is damaged");
     }
-    *ret = (struct purged){mem_new(count, sizeof *ret->list), count};
+    *ret = (struct purged){ret->file, mem_new(count, sizeof *ret->list), count};
     for (size_t i = 0; i < count; i++) {
         ret->list[i].height = cursor_u64(&items);
         ret->list[i].time_s = cursor_u64(&items);
@@ -41,13 +39,13 @@ static err decode(struct bytes wire, struct purged *ret, struct errtext *reterr)
     return err_ok();
 }
 
-err purged_read(const struct fileops *files, const char *data, struct purged *ret,
+err purged_read(const struct fileops *files, const char *data, const char *file, struct purged *ret,
                 struct errtext *reterr)
 {
     char path[PATH_MAX];
     struct buf wire;
-    *ret = (struct purged){NULL, 0};
-    snprintf(path, sizeof path, "%s/" FILE_NAME, data);
+    *ret = (struct purged){file, NULL, 0};
+    snprintf(path, sizeof path, "%s/%s", data, file);
     buf_init(&wire, BYTES_MAX);
     err e = smallfile_read(files, path, &wire, reterr);
     if (!failed(e)) {
@@ -73,7 +71,7 @@ err purged_add(const struct fileops *files, const char *data, struct purged *p, 
         buf_put_u64(&wire, p->list[i].time_s);
     }
     buf_put_u32(&wire, crc32c(0, wire.data, wire.size));
-    err e = smallfile_write(files, data, FILE_NAME, buf_bytes(&wire), reterr);
+    err e = smallfile_write(files, data, p->file, buf_bytes(&wire), reterr);
     buf_done(&wire);
     p->count += !failed(e);
     return e;

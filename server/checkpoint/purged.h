@@ -1,4 +1,5 @@
 /* data/purged: when this node's disk was free of all that the ledger had erased up to a height.
+ * data/pruned says the same of pruned history, which unlike an erasure leaves backups alone.
  *
  *   u8 version | ascending { u64 height, u64 Unix seconds } | u32 CRC-32C
  *
@@ -9,7 +10,11 @@
 #include "base/err.h"
 #include "storage/fileops.h"
 
+#define PURGED_FILE "purged"
+#define PRUNED_FILE "pruned"
+
 struct purged {
+    const char *file; /* one of these */
     struct purged_at {
         uint64_t height, time_s;
     } *list; /* owned: free() */
@@ -17,7 +22,7 @@ struct purged {
 };
 
 /* Empty if there is no such file, and on failure. CORRUPT, UNSUPPORTED, LIMIT, IO. */
-err purged_read(const struct fileops *files, const char *data, struct purged *ret,
+err purged_read(const struct fileops *files, const char *data, const char *file, struct purged *ret,
                 struct errtext *reterr) ERR_MUST_USE;
 
 /* Adds one above all, durably; unchanged on failure. FULL, IO. */

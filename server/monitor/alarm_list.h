@@ -177,6 +177,9 @@
       "erased content is still on this node's disk an hour after the node learned of the erasure", \
       "bring the unreachable nodes back online, since a majority must agree on a snapshot; free "  \
       "disk space on NODE; check its log for the cause")                                           \
+    X(HISTORY_OVERDUE, "history-overdue", FIGURES,                                                 \
+      "the oldest record has outlived the setting history_days by more than a year",               \
+      "propose to prune it with `concordat history prune`, or vote a longer period")               \
     X(CAPACITY_LOW, "capacity-low", FIGURES,                                                       \
       "the ledger has used 80 % of a capacity limit, such as parties per institution or timers "   \
       "per contract; at the limit, further ones are rejected",                                     \
@@ -185,7 +188,7 @@
       "a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it " \
       "until it is retried or abandoned",                                                          \
       "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), " \
-      "then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer list "  \
+      "then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer "       \
       "abandon`")                                                                                  \
     X(PERSON_QUOTA, "person-quota", QUIET,                                                         \
       "the named node, as leader, refuses a party that has reached its daily quota",               \

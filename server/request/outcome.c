@@ -252,7 +252,7 @@ static void look(struct outcome *o, struct grpc_call *call)
         ask_nodes(o);
     } else if (failed(e)) {
         grpc_call_set_user(call, NULL);
-        refusal_send_broken(call, &why);
+        refusal_send_failed(call, e, &why);
         outcome_free(o);
     } else if (no.reason != REASON_NONE) {
         no = not_recorded(o, &no);

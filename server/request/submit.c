@@ -374,7 +374,7 @@ static void match_retry(struct node *n, struct bytes envelope, struct arena *a,
     const err e = ledger_match_retry(n->ledger, envelope, a, &admission->answer, &why);
     if (!failed(e)) {
         admission->end = LEDGER_ADMIT_ANSWERED;
-    } else if (!err_is(e, ERR_NOT_FOUND)) {
+    } else if (!err_is(e, ERR_NOT_FOUND) && !err_is(e, ERR_PRUNED)) {
         admission->refusal.reason = REASON_UNKNOWN_OUTCOME;
         (void)snprintf(admission->refusal.text, sizeof admission->refusal.text,
                        "cannot read the recorded request of this id: %.150s", why.text);

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/cursor.h"
+#include "ledger/state/history.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
@@ -131,17 +132,19 @@ static err prove_key_changes(struct node *n, const struct receipts_head *head, u
     TRY(chain_key_changes(n->ledger, height, &positions, reterr));
     r->key_changes = arena_new(a, positions.size / sizeof(uint64_t) + 1, sizeof *r->key_changes);
     for (struct cursor c = cursor_of(buf_bytes(&positions)); cursor_left(&c) > 0;) {
-        const struct ledger_records_query query = {.from = cursor_u64(&c), .limit = 1};
+        const uint64_t position = cursor_u64(&c);
         struct key_change *change = &r->key_changes[r->key_change_count++];
-        struct ledger_records found;
+        struct ledger_record record;
         struct buf receipt;
+        struct buf value;
         buf_init_in(&receipt, a, PROOF_BYTES_MAX);
-        TRY(receipts_put(n, query.from, head, a, &receipt, reterr));
-        TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
-        struct cursor seal = cursor_of(found.records[0].seal);
+        buf_init_in(&value, a, ROW_BYTES_MAX);
+        TRY(receipts_put(n, position, head, a, &receipt, reterr));
+        TRY(history_trust_record(n->kv, position, &value, &record, reterr));
+        struct cursor seal = cursor_of(record.seal);
         cursor_copy(&seal, change->seal, sizeof change->seal);
         change->receipt = buf_bytes(&receipt);
-        change->effects = found.records[0].effects_json;
+        change->effects = record.effects_json;
     }
     return err_ok();
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "ledger/query/origin.h"
+#include "ledger/state/history.h"
 #include "proto/persons.h"
 #include "server/access/involvement.h"
 #include "server/parts.h"
@@ -51,7 +52,7 @@ static err record_at(const struct ledger *l, uint64_t position, struct arena *a,
 {
     const struct ledger_records_query query = {.from = position, .limit = 1};
     struct ledger_records found = {.count = 0};
-    if (position < ledger_head(l).position) {
+    if (position < ledger_head(l).position && position >= ledger_history(l)->cut.position) {
         TRY(ledger_query_records(l, &query, a, &found, reterr));
     }
     *ret = found.count == 1 ? found.records : NULL;
@@ -73,6 +74,10 @@ static err begin(struct classifying *c, struct arena *a, struct errtext *reterr)
     const struct ledger_record *r = NULL;
     const struct origin *origin = NULL;
     TRY(record_at(l, ref->position, a, &r, reterr));
+    if (ref->position < ledger_history(l)->cut.position) {
+        c->reply.relations[c->reply.relation_count++] = RELATION_ERASED;
+        return err_ok();
+    }
     if (r == NULL ||
         memcmp(r->record.request_hash, ref->request_hash, sizeof ref->request_hash) != 0) {
         conclude(c, (struct involvement){.party = false});

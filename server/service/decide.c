@@ -456,7 +456,7 @@ static void answer(struct decide *d, struct grpc_call *call)
                                       : run_explain(d, &reply, &no, &why);
     hide_refusal(d, &no);
     if (failed(e)) {
-        refusal_send_broken(call, &why);
+        refusal_send_failed(call, e, &why);
     } else if (no.reason != REASON_NONE) {
         refusal_send(call, &no);
     } else if (reply.overflow) {

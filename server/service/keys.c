@@ -81,7 +81,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
         const err e = key->added_height == 0
                           ? err_ok()
                           : block_time(n, key->added_height, a, &held->added_ns, reterr);
-        if (failed(e)) {
+        if (failed(e) && !err_is(e, ERR_PRUNED)) { /* then the time stays unknown */
             return query_or_refuse(e, no, reterr);
         }
     }

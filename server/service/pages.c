@@ -38,6 +38,8 @@ static void page_tile(const struct node *n, const struct tile_path *path, struct
                 : ledger_tree_entries(n->ledger, &which, &ret->body, &why);
     if (err_is(e, ERR_NOT_FOUND)) {
         page_text(ret, 404, "the tree does not reach so far yet\n");
+    } else if (err_is(e, ERR_PRUNED)) {
+        page_text(ret, 404, "these records were pruned\n");
     } else if (failed(e)) {
         page_text(ret, 500, "this node cannot read that tile; ask another one\n");
     } else {

@@ -70,6 +70,10 @@ err query_or_refuse(err e, struct refusal *no, const struct errtext *why)
         *no = refusal_of(REASON_NOT_FOUND, "%s", why->text);
         return err_ok();
     }
+    if (err_is(e, ERR_PRUNED)) {
+        *no = refusal_of(REASON_PRUNED, "%s", why->text);
+        return err_ok();
+    }
     if (err_is(e, ERR_INVALID) || err_is(e, ERR_LIMIT)) {
         *no = refusal_of(REASON_BAD_REQUEST, "%s", why->text);
         return err_ok();
@@ -199,6 +203,7 @@ static err serve_statement(struct node *n, const void *request, struct arena *a,
         .next_page_token = s->token,
         .balance_quanta = s->balance.quanta,
         .balance = s->balance.amount,
+        .pruned_postings = s->pruned,
         .revision = READ_REVISION,
     };
     (void)n;
@@ -390,6 +395,7 @@ static const struct query_kind *find_kind(const char *path)
     kind = kind == NULL ? kind_in(RECEIPT_KINDS, RECEIPT_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(ARCHIVE_KINDS, ARCHIVE_KIND_COUNT, path) : kind;
     kind = kind == NULL ? kind_in(&ERASURE_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&HISTORY_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&STATEMENT_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&PROPOSALS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&TRIAL_KIND, 1, path) : kind;
@@ -454,7 +460,7 @@ static void serve(struct query *q, struct grpc_call *call)
     err e = failed(q->failure) ? query_or_refuse(q->failure, &no, why)
                                : q->kind->serve(q->node, q->request, &q->arena, &reply, &no, why);
     if (failed(e)) {
-        refusal_send_broken(call, why);
+        refusal_send_failed(call, e, why);
     } else if (no.reason != REASON_NONE) {
         refusal_send(call, &no);
     } else if (reply.overflow) {

@@ -109,7 +109,7 @@ extern const struct query_kind KEYS_KIND, PARTIES_KIND, CHECK_NAMES_KIND, CLASSI
 extern const struct query_kind SCHEMA_KIND, SCHEMAS_KIND;
 
 /* That of erasure.c. */
-extern const struct query_kind ERASURE_KIND;
+extern const struct query_kind ERASURE_KIND, HISTORY_KIND;
 
 /* The kinds of archive.c. */
 extern const struct query_kind ARCHIVE_KINDS[];

@@ -8,6 +8,7 @@
 #include "base/require.h"
 #include "crypto/consistency.h"
 #include "crypto/proof.h"
+#include "ledger/state/history.h"
 #include "ledger/state/tree.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
@@ -29,21 +30,16 @@ static struct refusal not_cosigned(const struct node *n, uint64_t size)
 err receipts_put(struct node *n, uint64_t position, const struct receipts_head *head,
                  struct arena *a, struct buf *ret, struct errtext *reterr)
 {
-    const struct ledger_records_query query = {.from = position, .limit = 1};
-    struct ledger_records found;
+    struct ledger_record record;
     struct merkle_proof path;
+    struct buf value;
     require(position < head->size);
-    TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
-    if (found.count != 1 || found.records[0].record.position != position) {
-        return err_fail(reterr, ERR_CORRUPT, "record %llu is missing",
-                        (unsigned long long)position);
-    }
+    buf_init_in(&value, a, ROW_BYTES_MAX);
+    TRY(history_trust_record(n->kv, position, &value, &record, reterr));
     TRY(ledger_tree_inclusion(n->ledger, position, head->size, &path, reterr));
     struct proof *proof = arena_new(a, 1, sizeof *proof);
-    *proof = (struct proof){.extra = found.records[0].bytes,
-                            .index = position,
-                            .path_count = path.count,
-                            .note = head->note};
+    *proof = (struct proof){
+        .extra = record.bytes, .index = position, .path_count = path.count, .note = head->note};
     memcpy(proof->path, path.hashes, path.count * sizeof path.hashes[0]);
     proof_print(proof, ret);
     return ret->overflow ? err_fail(reterr, ERR_CORRUPT, "a receipt over %d bytes", PROOF_BYTES_MAX)
@@ -54,6 +50,7 @@ err receipts_put(struct node *n, uint64_t position, const struct receipts_head *
 static err make_receipt(struct node *n, uint64_t position, struct arena *a, struct buf *ret,
                         struct errtext *reterr)
 {
+    TRY(history_check_position(n->ledger, position, reterr));
     const struct receipts_head newest = {n->heads.newest_size, buf_bytes(&n->heads.newest)};
     return receipts_put(n, position, &newest, a, ret, reterr);
 }
@@ -83,7 +80,7 @@ static void permit_get_receipt(const struct sight *who, void *request, struct re
 
 /* Which record of a request is meant, or the refusal. */
 static err find_position(struct node *n, const struct get_receipt_request *q, struct arena *a,
-                         uint64_t *ret, struct refusal *no)
+                         uint64_t *ret, struct refusal *no, struct errtext *reterr)
 {
     struct ledger_request_id id = {.party = q->party};
     struct ledger_answer answer = {.outcome_count = 0};
@@ -92,7 +89,7 @@ static err find_position(struct node *n, const struct get_receipt_request *q, st
         return err_ok();
     }
     memcpy(id.id, q->request_id.data, sizeof id.id);
-    TRY(query_answer(n, &id, a, &answer, no, NULL));
+    TRY(query_answer(n, &id, a, &answer, no, reterr));
     if (no->reason != REASON_NONE) {
         return err_ok();
     }
@@ -112,8 +109,7 @@ static err serve_get_receipt(struct node *n, const void *request, struct arena *
     struct get_receipt_reply r = {.size = n->heads.newest_size, .position = q->position};
     struct buf text;
     if (q->party.size > 0) {
-        err e = find_position(n, q, a, &r.position, no);
-        TRY(failed(e) ? err_fail(reterr, e.code, "the answer to a request") : e);
+        TRY(find_position(n, q, a, &r.position, no, reterr));
     } else if (!q->has_position) {
         *no = refusal_of(REASON_BAD_REQUEST,
                          "a receipt is asked for by party and request_id, or by position");
@@ -241,7 +237,7 @@ static void answer(struct cosigned *c, struct grpc_call *call, bool covered)
         e = err_fail(&why, ERR_CORRUPT, "an answer that was given is gone");
     }
     if (failed(e)) {
-        refusal_send_broken(call, &why);
+        refusal_send_failed(call, e, &why);
     } else {
         services_answer(&s.answer, c->duplicate, buf_bytes(&receipt), &a, &reply);
         require(!reply.overflow);

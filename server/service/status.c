@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "ledger/state/capacity.h"
 #include "ledger/state/days.h"
+#include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/settings.h"
 #include "ledger/state/timers_list.h"
@@ -351,6 +352,26 @@ static void alarm_capacity(struct report *p)
     }
 }
 
+static void alarm_history(struct report *p)
+{
+    const struct ledger *l = p->n->ledger;
+    const struct ledger_records_query oldest = {.from = ledger_history(l)->cut.position,
+                                                .limit = 1};
+    const uint64_t days = ledger_history_days(l);
+    struct ledger_records found;
+    if (days == 0 || failed(ledger_query_records(l, &oldest, p->a, &found, NULL)) ||
+        found.count == 0) {
+        return;
+    }
+    const uint64_t age =
+        (ledger_head(l).time_ns - found.records[0].record.time_ns) / NS_PER_S / 86400;
+    if (age > days + 366 && p->r->alarm_count < ALARMS_MAX) {
+        add_alarm(p, 0, ALARM_HISTORY_OVERDUE,
+                  arena_printf(p->a, "the oldest record is %llu days old; history_days is %llu",
+                               (unsigned long long)age, (unsigned long long)days));
+    }
+}
+
 static void alarm_raised(struct report *p)
 {
     for (size_t i = 0; i < ALARMS_RAISED_MAX; i++) {
@@ -507,6 +528,7 @@ static void judge(struct report *p)
     alarm_installing(p);
     alarm_timers(p);
     alarm_capacity(p);
+    alarm_history(p);
 }
 
 /* With the alarms that this node has by itself. */

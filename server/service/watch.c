@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/state/contracts.h"
+#include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
 #include "proto/service.h"
 #include "server/parts.h"
@@ -37,7 +38,8 @@ struct watcher {
     bool has_digest; /* of the record before `told` */
     uint8_t digest[32];
     bool sifted, contracts_sifted; /* since the last message */
-    bool chunks, requests, named_effects, omit_effects;
+    bool chunks, requests, named_effects, omit_effects, skip_pruned;
+    uint64_t skipped_to;
     struct origin_cursor origins; /* released after each page */
     uint64_t offset; /* bytes of the next entry's effects that the caller has */
     struct sight who;
@@ -184,6 +186,14 @@ static err find_record(const struct node *n, const struct ledger_records *page, 
             return err_ok();
         }
     }
+    const struct history_cut *cut = &ledger_history(n->ledger)->cut;
+    if (position + 1 == cut->position) { /* only its digest is asked for, and that is kept */
+        struct record *last = arena_new(a, 1, sizeof *last);
+        last->salted = true;
+        memcpy(last->digest, cut->digest, sizeof last->digest);
+        *ret = last;
+        return err_ok();
+    }
     TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
     if (found.count != 1) {
         return err_fail(reterr, ERR_CORRUPT, "record %llu is missing",
@@ -309,7 +319,9 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     const struct ledger_records_query query = {
         w->from, n->lane.alone ? WATCH_BATCH_ALONE : WATCH_BATCH,
         contracts->count == 1 ? contracts->items[0] : bytes_of(NULL, 0)};
-    struct watch_reply reply = {.size = ledger_head(n->ledger).position, .revision = READ_REVISION};
+    struct watch_reply reply = {.size = ledger_head(n->ledger).position,
+                                .revision = READ_REVISION,
+                                .skipped_to = w->skipped_to};
     struct ledger_records found;
     struct errtext why;
     if (failed(indexed_records(&w->indexed, &query, a, &found, &why))) {
@@ -343,6 +355,46 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     return send_reply(w, call, &reply, next);
 }
 
+/* Only rejections can name a contract before it is deployed. */
+static bool all_deployed_after(const struct ledger *l, const struct watch_names *names,
+                               uint64_t height)
+{
+    struct arena a;
+    size_t count = 0;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    const struct ledger_contract *all = ledger_contracts(l, &a, &count);
+    bool after = names->count > 0;
+    for (size_t i = 0; after && i < names->count; i++) {
+        after = !bytes_equal(names->items[i], bytes_text(GOVERNANCE_CONTRACT));
+        for (size_t k = 0; after && k < count; k++) {
+            after = all[k].height > height || !bytes_equal(all[k].name, names->items[i]);
+        }
+    }
+    arena_done(&a);
+    return after;
+}
+
+/* A cursor never passes pruned records unnoticed. False: the call is over. */
+static bool cursor_retained(struct node *n, struct watcher *w, struct grpc_call *call)
+{
+    const struct history_cut *cut = &ledger_history(n->ledger)->cut;
+    struct errtext why;
+    if (!failed(history_check_position(n->ledger, w->from, &why))) {
+        return true;
+    }
+    const bool misses = !all_deployed_after(n->ledger, &w->filter.contracts, cut->height);
+    if (misses && !w->skip_pruned) {
+        return end_refused(w, call, refusal_of(REASON_PRUNED, "%s", why.text));
+    }
+    w->skipped_to = misses ? cut->position : 0;
+    w->from = w->quiet_from = w->told = cut->position;
+    w->offset = 0;
+    w->doubts = false;
+    w->has_digest = true;
+    memcpy(w->digest, cut->digest, sizeof w->digest);
+    return true;
+}
+
 /* Sends what fits one message; false: nothing more now, or the call is over. */
 static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
 {
@@ -350,7 +402,7 @@ static bool send_some(struct node *n, struct watcher *w, struct grpc_call *call)
     uint64_t end = w->until < head.position ? w->until : head.position;
     struct refusal no;
     struct arena a;
-    if (w->doubts && !cursor_holds(n, w, call)) {
+    if (!cursor_retained(n, w, call) || (w->doubts && !cursor_holds(n, w, call))) {
         return false;
     }
     if (w->from >= end && w->first_sent) {
@@ -447,6 +499,7 @@ static err watcher_read(struct watcher *w, struct bytes message, struct arena *a
     w->requests = q->requests;
     w->named_effects = q->named_effects;
     w->omit_effects = q->omit_effects;
+    w->skip_pruned = q->skip_pruned;
     w->offset = q->chunks ? q->effects_offset : 0;
     w->until = q->until_now ? ledger_head(ledger).position : UINT64_MAX;
     w->doubts = w->has_digest = q->digest.size > 0 && q->from_position > 0;

@@ -45,6 +45,8 @@ def declare(descriptor, name, found, parent=None):
                 declare(part, f"{name}/{part.name}", found, descriptor)
         if field.name in PARTS + MAY_GROW + ("oneof_index",):
             own.ClearField(field.name)
+    if isinstance(own, descriptor_pb2.FileDescriptorProto):
+        own.ClearField("options")  # they name generated packages; releases up to 0.3 set none
     found[name] = text_format.MessageToString(own, as_one_line=True)
     if isinstance(own, descriptor_pb2.FieldDescriptorProto) and descriptor.HasField("oneof_index"):
         found[name] += " oneof: " + parent.oneof_decl[descriptor.oneof_index].name

@@ -21,15 +21,16 @@ import snapshot
 from harness import check, equal
 
 ZSTD_FRAME = re.escape(bytes.fromhex("28b52ffd"))
+ZSTD, ROOM = ctypes.CDLL("libzstd.so.1"), ctypes.create_string_buffer(1 << 22)
 
 
 def unpacked(value):
     """A value, and what the frames of Zstandard in it hold."""
     yield value
     for frame in re.finditer(ZSTD_FRAME, value):
-        size = unpacked.zstd.ZSTD_decompress(unpacked.room, len(unpacked.room),
-                                             value[frame.start():], len(value) - frame.start())
-        yield ctypes.string_at(unpacked.room, max(size, 0))
+        size = ZSTD.ZSTD_decompress(ROOM, len(ROOM), value[frame.start():],
+                                    len(value) - frame.start())
+        yield ctypes.string_at(ROOM, max(size, 0))
 
 
 def contents(path):
@@ -206,7 +207,6 @@ def main(bench, args):
     """Erases claims on three nodes, and looks for them everywhere."""
     if not shutil.which("sst_dump"):
         raise harness.Skip("sst_dump is not installed (rocksdb-tools); deploy/setup installs it")
-    unpacked.zstd, unpacked.room = ctypes.CDLL("libzstd.so.1"), ctypes.create_string_buffer(1 << 22)
     bench.up(3, 500, checkpoint_bytes=snapshot.CHECKPOINT, log_segment_bytes=1 << 20)
     case = Case(bench, args.seed)
     care.register_parties(bench)

@@ -105,6 +105,7 @@ foreach name, call : {
   'dry_runs': [files('dry_runs.py'), []],
   'ended': [files('ended.py'), []],
   'erasure': [files('erasure.py'), []],
+  'pruning': [files('pruning.py'), []],
   'exactly_once': [files('exactly_once.py'), []],
   'exchanged': [files('exchanged.py'), []],
   'expiry': [files('expiry.py'), []],

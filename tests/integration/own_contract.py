@@ -59,7 +59,8 @@ on enter(number: string(35), kind: "invoice" | "credit_note", day: date, reader:
 }
 """
 LABELS = {"letter.decision": {"en": "Decision {number}", "de": "Bescheid {number}"},
-          "letter.decision.text": {"en": "Dear {name},\nYour {distance} of {issued} are {outcome}.\n"
+          "letter.decision.text": {"en": "Dear {name},\n"
+                                         "Your {distance} of {issued} are {outcome}.\n"
                                          "The reason: {reason}"},
           "choice.outcome.granted": {"en": "paid for"}, "item.trip": {"en": "Trips"}}
 
@@ -86,20 +87,23 @@ def heating(bench):
                   "Hot water 10.5 m³ €9.50/m³ 19% €99.75", "collect €594.70 by SEPA direct debit"):
         check(words.replace("19%", "19") in said.replace(" %", "").replace("%", ""), words)
     check("energy" not in said.lower(), "the invoice says nothing about energy")
-    equal(values(f"{stem}.xml", "BilledQuantity"), ["1 C62", "1 C62", "10.500 MTQ"], "its quantities")
+    equal(values(f"{stem}.xml", "BilledQuantity"), ["1 C62", "1 C62", "10.500 MTQ"],
+          "its quantities")
     equal(values(f"{stem}.xml", "DuePayableAmount"), ["594.70"], "its amount")
     note = "invoices/2025-bob-HK-2025-2-G1.xml"
     equal([values(note, path) for path in ("ExchangedDocument/TypeCode", "GrandTotalAmount",
                                            "InvoiceReferencedDocument/IssuerAssignedID")],
           [["381"], ["22.61"], ["HK-2025-2"]], "the credit note cites its invoice")
-    check("HK-2025-1" in next(Path("bank").glob("*.xml")).read_text(), "the debit cites the invoice")
+    check("HK-2025-1" in next(Path("bank").glob("*.xml")).read_text(),
+          "the debit cites the invoice")
     equal([path.suffix for path in sorted(Path("outbox").iterdir())], [".eml", ".pdf"], "the mail")
     with open("invoices/2025-journal.csv", encoding="utf-8-sig") as file:
         rows = list(csv.reader(file))
     equal(sum("output-vat" in row for row in rows), 3, "the journal has each document's VAT")
     bench.run("invoice", "write", "heat.nord", "--number=HK-2025-1", "--presentation=heat.ui.json",
               "--out=again", "--lang=en")
-    equal(text_of("again/invoice-ann-HK-2025-1.pdf"), said, "one invoice is reprinted by its number")
+    equal(text_of("again/invoice-ann-HK-2025-1.pdf"), said,
+          "one invoice is reprinted by its number")
     said = bench.run("invoice", "write", "heat.nord", "2025", "--out=bare", code=2).stderr
     check("label item.base" in said and not Path("bare").exists(), "no invoice has an unnamed line")
 
@@ -123,7 +127,9 @@ def long_family(bench):
     listed = bench.lines("account", "list", "heat.nord/wallet", "--positive")
     equal([(one["account"], one["quanta"]) for one in listed],
           [(f"wallet[t{i:03}]", 100 * (i + 1)) for i in range(300)], "a family of several pages")
-    check("no accounts of this name" in bench.run("account", "list", "heat.nord/wall", code=1).stderr,
+    equal([one["account"] for one in bench.lines("account", "list", "heat.nord/wallet[t007]")],
+          ["wallet[t007]"], "the first keys narrow the list")
+    check("has no account 'wall'" in bench.run("account", "list", "heat.nord/wall", code=2).stderr,
           "the start of a family's name lists nothing")
 
 
@@ -146,7 +152,8 @@ def letters(bench):
     bench.run("contract", "deploy", "mobility.rules")
     bench.run("directory", "store", "city.mobility", "people.csv", "--owner=nord.manager")
     for number, who, more in (("B-1", "ann", []), ("B-2", "bob", ["--arg=reason=too {short}"])):
-        bench.run("submit", "city.mobility", "decide", "--as=nord.manager", f"--arg=number={number}",
+        bench.run("submit", "city.mobility", "decide", "--as=nord.manager",
+                  f"--arg=number={number}",
                   f"--arg=who={who}", "--arg=distance=1234.5 km", *more)
     command = ["letter", "write", "decision", "city.mobility", "--presentation=mobility.ui.json",
                "--out=letters", "--lang=en"]

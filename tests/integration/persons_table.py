@@ -11,7 +11,8 @@ from persons_town import MEALS, NODES, PAY, Reader
 
 REFUSALS = ("DENIED", "OTHERS_DATA")
 FOR_ALL = {"Ledger/GetPolicy": {}, "Ledger/GetConsistency": {"old_size": 1}, "Archive/Genesis": {},
-           "Archive/Heads": {}, "Contracts/List": {}, "Contracts/Get": {"name": PAY},
+           "Archive/Heads": {}, "Archive/History": {},
+           "Contracts/List": {}, "Contracts/Get": {"name": PAY},
            "Contracts/Schema": {"contract": PAY}, "Contracts/Schemas": {},
            "Contracts/Measures": {}, "Proposals/List": {}, "Operator/Status": {},
            "Operator/Nodes": {}, "Operator/Institutions": {}, "Operator/Charter": {}}

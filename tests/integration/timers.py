@@ -38,7 +38,7 @@ def profile_of(bench, institution):
 def operators_are_told(bench, officer):
     facts = bench.wait_alarm("ville", "timer-refused")
     alarm = next(a for a in facts["alarms"] if a["code"] == "timer-refused")
-    check(f"2 timers of {BONUS}" in alarm["text"] and "timers retry" in alarm["remedy"],
+    check(f"2 timers of {BONUS}" in alarm["text"] and "timer retry" in alarm["remedy"],
           f"status: {alarm['text']}")
     url = f"http://{bench.lab.node('ville')['metrics']}/metrics"
     with urllib.request.urlopen(url, timeout=60) as page:

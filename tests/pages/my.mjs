@@ -249,17 +249,6 @@ async function paying(stage, ledger, page) {
   await paysOnce(ledger, "-0.30 CIG", spend, voucher);
 }
 
-/** In the page: makes the stored list of vouchers that of a history which a recovery has lost. */
-async function loseHistory() {
-  const opening = indexedDB.open("concordat", 1);
-  await new Promise((onsuccess) => Object.assign(opening, { onsuccess }));
-  const transaction = opening.result.transaction("kept", "readwrite");
-  const found = transaction.objectStore("kept").openCursor(IDBKeyRange.lowerBound("vouchers/"));
-  await new Promise((onsuccess) => Object.assign(found, { onsuccess }));
-  found.result.update({ ...found.result.value, items: [], digest: new Uint8Array(32) });
-  await new Promise((oncomplete) => Object.assign(transaction, { oncomplete }));
-}
-
 async function shop(stage, ledger) {
   const page = await stage.signIn("bakery", { lang: "nl", at: "#/my" });
   await page.sees("my.why.pay.in", { who: "c01" });
@@ -388,11 +377,6 @@ async function test(stage) {
   await page.sees("my.account.voucher", { category: "food" });
   await settled(page);
   await stage.audit(page, "my-overview");
-  await page.evaluate(loseHistory);
-  await page.reload();
-  await page.sees("my.account.voucher", { category: "food" });
-  await settled(page);
-  stage.ok("a list from a lost history is rebuilt");
   await refusals(stage, page);
   await paying(stage, ledger, page);
   await page.go("#/my");

@@ -293,7 +293,8 @@ class Ledger:
               accounts: Iterable[Sequence[object]] | None = None,
               parties: str | Iterable[str] | None = None, from_position: int = 0,
               digest: bytes | None = None, checkpoint: str | os.PathLike[str] | None = None,
-              checkpoint_every: int = 1, requests: bool = True, follow: bool = True) -> Watch:
+              checkpoint_every: int = 1, requests: bool = True, follow: bool = True,
+              skip_pruned: bool = False) -> Watch:
         """The records that match each filter that is given; accounts and parties are one filter.
 
         digest: of the entry before from_position; RECORDS_REPLACED if a recovery has lost it.
@@ -301,8 +302,9 @@ class Ledger:
         checkpoint_every: save it after this many entries, when idle and at the end.
         requests: False omits party, request_id and args, and records shown only to their signer.
         follow: keep following; else end behind all that was committed at this call.
+        skip_pruned: begin at the oldest record if the position was pruned, instead of PRUNED.
         """
-        check_flags(follow=follow, requests=requests)
+        check_flags(follow=follow, requests=requests, skip_pruned=skip_pruned)
         if type(checkpoint_every) is not int or checkpoint_every < 1:
             raise BadArgument("checkpoint_every", f"{shown(checkpoint_every)} is out of range",
                               "give a whole number from 1")
@@ -323,7 +325,7 @@ class Ledger:
                  "ends": [numbers[end] for end in wanted], "accounts": self._schemas.use(name),
                  "parties": names(parties, "parties")}
         request = WATCH.request(contract="".join(contracts[:1]), until_now=not follow, chunks=True,
-                                requests=requests, **lists)
+                                requests=requests, skip_pruned=skip_pruned, **lists)
         start = to_count(from_position, "from_position")
         cursor = Cursor(self._profile.ledger_id, filter_hash(request), start,
                         to_digest(digest, start),

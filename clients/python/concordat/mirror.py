@@ -26,7 +26,7 @@ from .mirror_writer import Writer, create_tables, drop_tables
 from .typecheck import typechecked
 from .values import NS_PER_S, check_flags
 from .watch import Reader, Watch
-from .wire import Message
+from .wire import METHODS, Message
 
 __all__ = ["Mirror", "MirrorError"]
 
@@ -75,14 +75,20 @@ class Mirror:
             with db.transaction():
                 position, digest = self._resume(db, rebuild)
             db.purge()  # the last run may have ended just after an erasure
+            cut = self._cut() if position == 0 else None
+            if cut is not None:
+                position = cut.position
             self._watch = self._ledger.watch(
                 [*self._contracts, "ledger"] if self._contracts else None,
                 from_position=position, digest=digest, follow=follow)
             try:
                 if not self._stopped.is_set():
                     with self._heartbeat(db, self._watch._reader):
-                        position = self._copy(db, self._watch._reader)
+                        position = self._copy(db, self._watch._reader, cut)
             except Refused as error:
+                if error.reason == "PRUNED":
+                    raise Refused(error.reason, "the ledger has pruned records that the mirror "
+                                  "has not copied", REBUILD) from error
                 if error.reason != "RECORDS_REPLACED":
                     raise
                 self._set(db, state="replaced")
@@ -95,6 +101,19 @@ class Mirror:
         self._stopped.set()
         if self._watch:
             self._watch.close()
+
+    def _cut(self) -> Message:
+        """Where a new mirror begins. Nodes that lack the call have pruned nothing."""
+        try:
+            reply = self._ledger._nodes.ask("Archive/History", {})
+        except Refused as error:
+            if error.reason != "UNIMPLEMENTED":
+                raise
+            return METHODS["Archive/History"].reply().cut
+        if reply.phase != "idle":  # opening balances are still moving
+            raise MirrorError("the ledger is being pruned",
+                              "run again when `concordat history show` says that it is complete")
+        return reply.cut
 
     def _resume(self, db: Database, rebuild: bool) -> tuple[int, bytes]:
         db.execute("create table if not exists concordat_mirror (format bigint, ledger_id text, "
@@ -116,16 +135,20 @@ class Mirror:
         db.execute("update concordat_mirror set owner = ?", self._owner)
         return position, bytes.fromhex(digest)
 
-    def _create(self, db: Database, writer: Writer) -> None:
+    def _create(self, db: Database, writer: Writer, cut: Message) -> None:
         for was_partial, in db.execute("select partial from concordat_mirror").fetchall():
             drop_tables(db, was_partial)
         db.execute("delete from concordat_mirror")
         db.insert("concordat_mirror", {**self._settings, "owner": self._owner})
         create_tables(db, self._partial)
-        for page in self._ledger._pages("Contracts/List", {}):
-            for contract in page.contracts:
-                if contract.height == 0:  # of the genesis, so no record deploys it
-                    writer.deploy(contract.name, contract.version)
+        earlier = [contract for page in self._ledger._pages("Contracts/List", {})
+                   for contract in page.contracts if contract.height <= cut.height]
+        for contract in earlier:  # of the genesis or pruned, so no record deploys it
+            writer.deploy(contract.name, contract.version)
+        if cut.position > 0:
+            writer.load(sorted({contract.name for contract in earlier}), cut.position)
+            if self._cut().position != cut.position:
+                raise MirrorError("the ledger was pruned while the mirror was loading", "run again")
 
     def _set(self, db: Database, **values: object) -> bool:
         """False: a mirror that started later owns the database."""
@@ -184,24 +207,23 @@ class Mirror:
         if held and not reader.stop.is_set():  # a watch that ends by itself ends with a block
             yield held, reader.cursor.position, reader.cursor.digest, "loading"
 
-    def _copy(self, db: Database, reader: Reader) -> int:
-        """Returns the position that the database has reached."""
+    def _copy(self, db: Database, reader: Reader, cut: Message | None) -> int:
+        """Returns the position that the database has reached. A new one begins at `cut`."""
         writer = Writer(db, self._ledger, reader.versions, self._contracts, self._partial)
         position = reader.cursor.position
-        fresh = position == 0
         with contextlib.closing(self._batches(db, reader)) as batches:
             for entries, position, digest, state in batches:
                 with self._writing, db.transaction():
-                    if fresh:  # not earlier: a refused rebuild must leave the old tables
-                        self._create(db, writer)
+                    if cut is not None:  # not earlier: a refused rebuild must leave the old tables
+                        self._create(db, writer, cut)
                     if not self._set(db, state=state, next_position=position, digest=digest.hex(),
                                      last_contact=sortable_time(time.time_ns())):
                         raise MirrorError("another mirror has taken over this database",
                                           "run one mirror per database")
                     for entry in entries:
                         writer.write(entry)
-                if fresh or writer.has_erased:
+                if cut is not None or writer.has_erased:
                     with self._writing:
                         db.purge()
-                fresh = writer.has_erased = False
+                cut, writer.has_erased = None, False
         return position

@@ -7,6 +7,7 @@ from .answers import Entry
 from .effects import Versions
 from .ledger import Ledger
 from .mirror_database import Database, quoted
+from .mirror_pruning import insert_openings, load_rows, read_openings, sum_postings
 from .mirror_tables import Table, json_text, quanta_of, quantum_of, sortable_time, table_names
 from .values import told_amount
 
@@ -98,6 +99,33 @@ class Writer:
                     "args = null, request_sifted = false, erased = true "
                     "where position >= ? and position < ?", first, first + count)
                 self.has_erased = True
+            elif effect[0] == "prune":
+                self._prune(effect[4])
+
+    def _prune(self, oldest: int) -> None:
+        postings = self._prefix + POSTINGS
+        sums = sum_postings(self._db, postings, oldest)
+        for name in (RECORDS, POSTINGS, EMITS):
+            self._db.execute(f"delete from {self._prefix}{name} where position < ?", oldest)
+        schemas = {contract: self._versions.schema(contract, self._newest(contract))
+                   for contract in {account[0] for account in sums}}
+        insert_openings(self._db, postings, oldest, (
+            (account, quantum_of(schemas[account[0]], account[3]), quanta)
+            for account, quanta in sorted(sums.items())))
+        self.has_erased = True
+
+    def _newest(self, contract: str) -> int:
+        return int(self._ledger._nodes.ask("Contracts/Get", {"name": contract}).contract.version)
+
+    def load(self, contracts: list[str], oldest: int) -> None:
+        """Stands in for the pruned records of these contracts."""
+        schemas = [self._versions.schema(name, self._newest(name)) for name in contracts
+                   if not self._contracts or name in self._contracts]
+        for schema in schemas:
+            load_rows(self._ledger, schema, self._tables_of(schema.name, self._newest(schema.name)),
+                      oldest - 1)
+        insert_openings(self._db, self._prefix + POSTINGS, oldest,
+                        (one for schema in schemas for one in read_openings(self._ledger, schema)))
 
     def _post(self, entry: Entry, effect: dict[str, Any], source: dict[str, object]) -> None:
         moved = told_amount(effect["amount"])

@@ -123,6 +123,10 @@ const REFUSALS: Record<string, [typeof Refused, string]> = {
     "the ledger was recovered without records that you have seen: undo what you made of them, " +
       "and watch again from an earlier position",
   ],
+  PRUNED: [
+    Refused,
+    "read from the oldest record on, as with skipPruned; earlier history is only in your own archive",
+  ],
   OUTDATED: [Refused, "upgrade the nodes: their release cannot answer this"],
   BAD_REQUEST: [Refused, "fix the call as the message says"],
   MALFORMED: [Refused, "fix the call as the message says"],

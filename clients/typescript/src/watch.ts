@@ -43,6 +43,8 @@ export interface WatchOptions {
   fromPosition?: IntLike | undefined;
   /** Of the entry before fromPosition; RECORDS_REPLACED if a recovery has lost it. */
   digest?: Uint8Array | undefined;
+  /** Begin at the oldest record if the position was pruned, instead of failing with PRUNED. */
+  skipPruned?: boolean | undefined;
   /** A file (Node), or any store. An entry counts as handled when the next one is asked for. */
   checkpoint?: string | CheckpointStore | undefined;
   /** Save it after this many entries, when idle and at the end; default 1. */
@@ -91,7 +93,7 @@ export interface Entry {
 }
 
 const OPTIONS = [
-  ...["contract", "actions", "ends", "accounts", "parties", "requests", "effects"],
+  ...["contract", "actions", "ends", "accounts", "parties", "requests", "effects", "skipPruned"],
   ...["fromPosition", "digest", "checkpoint", "checkpointEvery", "follow", "timeout", "signal"],
 ];
 
@@ -166,6 +168,7 @@ async function requestOf(context: Context, options: WatchOptions): Promise<Watch
     chunks: true,
     requests: options.requests ?? true,
     omitEffects: options.effects === false,
+    skipPruned: options.skipPruned ?? false,
     ...(contracts.length === 1 ? { contract: contracts[0] ?? "" } : { contracts }),
     actions,
     ends: listOf(options.ends, "ends", (end) => isName(end) && Object.hasOwn(ENDS, end)).map(

@@ -74,6 +74,7 @@ export function deedOf(motion: Motion): string {
   return t(key, {
     ...args,
     node: node?.name ?? args.node ?? "",
+    time: proposal.action === "prune" ? moment(BigInt(args.time ?? 0) * 1_000_000_000n) : "",
     setting: named("council.setting", args.name ?? ""),
     until: /^\d{4}-\d\d-\d\d$/.test(args.until ?? "") ? format.day(`${args.until}`) : "",
   });

@@ -35,6 +35,7 @@ async function ask(number: bigint): Promise<Motion> {
 function outlookOf(proposal: Proposal): string {
   if (proposal.fromNs > 0n) return t("council.when.from", { time: moment(proposal.fromNs) });
   if (proposal.action === "keys_restore") return t("council.when.restore");
+  if (proposal.action === "prune") return t("council.when.prune");
   const enough = voters(proposal, Ballot.YES).length >= proposal.needed;
   return t(enough ? "council.when.concerned" : "council.when.at_once");
 }

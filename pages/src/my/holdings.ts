@@ -11,9 +11,6 @@ import {
 import { Query } from "concordat/proto/query";
 import { current } from "../shell/cache";
 import { gather } from "../shell/load";
-import { catchUp } from "../shell/mirror";
-import { site } from "../shell/site";
-import { keep } from "../shell/store";
 import { type Visit, visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Zone } from "./calendar";
@@ -151,26 +148,30 @@ export function outline({ meters, accounts, ways }: Holdings): string {
 
 export const holdings = (): Promise<Holdings> => current(["holdings"], () => find(visit()));
 
-/** Accounts cannot be listed, so her records tell the categories. Each is read once a browser. */
+/** The keys of "voucher[c01, food]", or of the JSON array that names any other text. */
+function keysOf(place: string): string[] {
+  if (place.startsWith("[")) return (JSON.parse(place) as string[]).slice(1);
+  return place.slice(place.indexOf("[") + 1, -1).split(", ");
+}
+
 async function vouchersOf(schema: SchemaReply): Promise<Account[]> {
-  const { party } = visit();
+  const { ledger, party } = visit();
   const families = schema.families
     .filter((family) => holdsMoney(family) && family.keys.length === 2)
-    .filter(({ keys }) => keys[1]?.type?.kind === Kind.STRING)
-    .map(({ name }) => name);
-  const name = `vouchers/${site().profile.ledger_id}/${nameOf(schema)}/${party}`;
-  const filter = { contract: nameOf(schema), parties: party };
-  const known = await catchUp<[string, string]>(name, filter, (places, { effects }) => {
-    for (const effect of effects as unknown[][]) {
-      const [family, keys] = effect.slice(effect[0] === "transfer" ? 5 : 3) as [string, string[]];
-      if (!families.includes(family) || keys[0] !== party) continue;
-      if (!places.some((place) => place[0] === family && place[1] === keys[1])) {
-        places.push([family, `${keys[1]}`]);
-      }
-    }
-  });
-  await keep(name, known);
-  return known.items.map(([family, category]) => ({ schema, family, keys: [party, category] }));
+    .filter(({ keys }) => keys[1]?.type?.kind === Kind.STRING);
+  const found: Account[] = [];
+  for (const { name } of families) {
+    const query = { contract: nameOf(schema), family: JSON.stringify([name, party]) };
+    let pageToken: Uint8Array = new Uint8Array();
+    do {
+      const page = await ledger.call(Query.method.accounts, { ...query, pageToken });
+      found.push(
+        ...page.accounts.map(({ place }) => ({ schema, family: name, keys: keysOf(place) })),
+      );
+      pageToken = page.nextPageToken;
+    } while (pageToken.length > 0);
+  }
+  return found;
 }
 
 export async function allAccounts({ accounts, ways }: Holdings): Promise<Account[]> {

@@ -79,7 +79,14 @@ async function fromRecords(meter: Meter, day: string, readings: Reading[]) {
   const { ledger, party } = visit();
   const signal = AbortSignal.timeout(SEARCH_MS);
   const contract = nameOf(meter.schema);
-  const filter = { contract, parties: party, follow: false, requests: false, signal };
+  const filter = {
+    contract,
+    parties: party,
+    follow: false,
+    requests: false,
+    signal,
+    skipPruned: true,
+  };
   const fromPosition = await seek(+(readings[0]?.start ?? 0), { ...filter, actions: meter.event });
   const shares: Shares = new Map();
   const sums = new Map<Side, Amount>();

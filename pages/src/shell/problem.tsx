@@ -51,6 +51,7 @@ export function problemText(error: unknown): string {
   if (error instanceof NotManager) return t("problem.managers");
   if (error instanceof Refused && error.reason === "DENIED") return t("problem.denied");
   if (error instanceof Refused && error.reason === "TOO_LARGE") return t("problem.too_large");
+  if (error instanceof Refused && error.reason === "PRUNED") return t("problem.pruned");
   return t("problem.other");
 }
 

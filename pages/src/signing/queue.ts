@@ -80,7 +80,12 @@ async function isSignedBy(bytes: Uint8Array, key: Uint8Array): Promise<boolean> 
 /** Null unless its sender is a named signer and has signed it. */
 async function requestOf(row: Row & { from: bigint }): Promise<PartlySigned | null> {
   const filter = { contract: QUEUE, actions: "ask", ends: "accepted", parties: row.who } as const;
-  const asks = visit().ledger.watch({ ...filter, fromPosition: row.from, follow: false });
+  const asks = visit().ledger.watch({
+    ...filter,
+    fromPosition: row.from,
+    follow: false,
+    skipPruned: true,
+  });
   for await (const { args } of asks) {
     if (args.hash !== hex(row.hash) || !Array.isArray(args.envelope)) continue;
     const bytes = bytesOf(args.envelope.join(""));

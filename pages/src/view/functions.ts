@@ -68,7 +68,7 @@ async function writesTo({ contract }: Source, table: string): Promise<Json[][]> 
   const before = cache.getQueryData<Written>(key) ?? { next: first, puts: [] };
   const puts = before.puts.slice(-Number(HISTORY_RECORDS));
   const filter = { contract, fromPosition: before.next, follow: false, requests: false };
-  for await (const { position, effects } of visit().ledger.watch(filter)) {
+  for await (const { position, effects } of visit().ledger.watch({ ...filter, skipPruned: true })) {
     if (position >= size) break;
     puts.push(
       ...(effects as Json[][]).filter(([kind, , name]) => kind === "put" && name === table),

@@ -15,7 +15,7 @@ ledger_world_dep = declare_dependency(
 )
 foreach path : [
   'language',
-  'apply/admit', 'apply/apply', 'apply/explain', 'apply/restart',
+  'apply/admit', 'apply/apply', 'apply/explain', 'apply/restart', 'apply/sweep',
   'governance/govern', 'governance/proposals', 'governance/proposals_property',
   'governance/keys', 'governance/key_change', 'governance/restore',
   'query/backtest', 'query/examine', 'query/prove', 'query/query',

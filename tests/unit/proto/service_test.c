@@ -7,7 +7,7 @@
 #include "proto/shape.h"
 #include "proto/wire.h"
 
-enum { MESSAGES = 58, PARENTS_MAX = 8 };
+enum { MESSAGES = 62, PARENTS_MAX = 8 };
 
 /* ---- shapes against descriptors ---- */
 

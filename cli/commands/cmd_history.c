@@ -1,0 +1,73 @@
+/* concordat history show: the retention period, the oldest record, and a pruning in progress. */
+#include "cli/commands/commands.h"
+
+#include <inttypes.h>
+
+#include "cli/common/show.h"
+#include "cli/governance/history.h"
+
+static const struct option OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+
+static void print_json(const struct history_reply *r)
+{
+    show_json_line(json_pack(
+        "{s:I,s:I,s:I,s:o,s:I,s:o,s:b}", "history_days", (json_int_t)r->history_days,
+        "oldest_position", (json_int_t)r->cut.position, "pruned_height", (json_int_t)r->cut.height,
+        "pruned_until", r->cut.height == 0 ? json_null() : show_time_json(r->cut.time_ns),
+        "records", (json_int_t)(r->at.size - r->cut.position), "phase", show_text(r->phase),
+        "purged", r->purged));
+}
+
+static void print_text(const struct history_reply *r)
+{
+    char time[SHOW_TIME_SIZE];
+    if (r->history_days == 0) {
+        printf("period    none: all history is kept\n");
+    } else {
+        printf("period    %" PRIu64 " days, after which a vote may prune history\n",
+               r->history_days);
+    }
+    printf("records   %" PRIu64 ", from position %" PRIu64 "\n", r->at.size - r->cut.position,
+           r->cut.position);
+    if (r->cut.height == 0) {
+        printf("pruned    nothing\n");
+        return;
+    }
+    show_time(r->cut.time_ns, time);
+    printf("pruned    up to block %" PRIu64 " of %s\n", r->cut.height, time);
+    if (!bytes_equal(r->phase, bytes_text("idle"))) {
+        printf("progress  deleting, phase '%.*s'\n", (int)r->phase.size,
+               (const char *)r->phase.data);
+    } else {
+        printf("progress  %s\n", r->purged ? "complete on this node"
+                                           : "deleted; this node is still rewriting its files");
+    }
+}
+
+static int run(const struct given *g)
+{
+    struct session s;
+    struct history_reply *r = NULL;
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = history_ask(&s, 0, &r);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    (g->json ? print_json : print_text)(r);
+    return session_close(&s, EXIT_DONE);
+}
+
+const struct command HISTORY_SHOW = {
+    "history show",
+    "",
+    0,
+    0,
+    "Show how much history the ledger holds\n\n"
+    "After a pruning, ask each node with --node whether it has rewritten its files.",
+    OPTIONS,
+    "  concordat history show\n"
+    "  concordat history show --node energie --json\n",
+    run};

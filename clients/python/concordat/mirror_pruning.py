@@ -1,0 +1,77 @@
+"""A mirror of a ledger whose history is pruned. Each account's pruned postings become one posting
+of the kind "opening", so that a sum of postings is still its balance."""
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from .ledger import Ledger
+from .mirror_database import Database
+from .mirror_tables import Table, json_text, quantum_of
+from .schema import BOOL, INT, Schema
+from .values import Amount
+from .wire import Message
+
+Account = tuple[str, str, str, str]  # contract, family, keys as JSON, unit
+
+
+def insert_openings(db: Database, postings: str, oldest: int,
+                    balances: Iterable[tuple[Account, Amount, int]]) -> None:
+    """Accounts at zero get none, so a closed case leaves no name behind."""
+    for ordinal, ((contract, family, keys, unit), quantum, quanta) in enumerate(balances):
+        if quanta != 0:
+            db.insert(postings, {
+                "position": oldest - 1, "ordinal": ordinal, "side": "to", "kind": "opening",
+                "contract": contract, "family": family, "keys": keys,
+                "amount": f"{quantum.value * quanta:f}", "quanta": quanta, "unit": unit,
+                "clause": None})
+
+
+def sum_postings(db: Database, postings: str, oldest: int) -> dict[Account, int]:
+    """In Python, because the sums of SQLite overflow."""
+    sums: dict[Account, int] = defaultdict(int)
+    for contract, family, keys, unit, quanta in db.execute(
+            f"select contract, family, keys, unit, quanta from {postings} where position < ?",
+            oldest):
+        sums[contract, family, keys, unit] += quanta
+    return sums
+
+
+def keys_of(place: str, family: Message) -> dict[str, Any]:
+    """Of "wallet[c01]", or of the JSON form that a place with unusual keys has."""
+    if place.startswith("["):
+        values = json.loads(place)[1:]
+    else:
+        texts = place.partition("[")[2].removesuffix("]").split(",") if family.keys else []
+        values = [json.loads(text) if key.type.kind in (INT, BOOL) else text.strip()
+                  for key, text in zip(family.keys, texts, strict=True)]
+    return {key.name: value for key, value in zip(family.keys, values, strict=True)}
+
+
+def read_openings(ledger: Ledger, schema: Schema) -> Iterator[tuple[Account, Amount, int]]:
+    """The balance before each account's oldest posting."""
+    for family in schema.reply.families:
+        for page in ledger._pages("Query/Accounts", {"contract": schema.name,
+                                                     "family": family.name}):
+            for listed in page.accounts:
+                reply = ledger._nodes.ask("Query/Statement", {
+                    "account": {"contract": schema.name, "place": listed.place}, "page_size": 1})
+                quanta = next((first.balance_quanta - first.quanta for first in reply.postings),
+                              reply.balance_quanta)
+                keys = json_text(keys_of(listed.place, family))
+                yield ((schema.name, family.name, keys, listed.measure),
+                       quantum_of(schema, listed.measure), quanta)
+
+
+def load_rows(ledger: Ledger, schema: Schema, tables: dict[str, Table], position: int) -> None:
+    """Today's rows. The records from the cut on then rewrite those that changed since."""
+    for declared in schema.reply.tables:
+        if declared.name not in tables:
+            continue
+        names = [key.name for key in declared.keys]
+        for page in ledger._pages("Query/Rows", {"contract": schema.name, "place": declared.name}):
+            for row in (json.loads(one.json) for one in page.rows):
+                tables[declared.name].put(dict(zip(names, row["key"], strict=True)), row["row"],
+                                          position)

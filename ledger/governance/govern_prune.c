@@ -1,0 +1,87 @@
+/* The decision to prune history (level 4), and the timer that drives its sweep. */
+#include <inttypes.h>
+
+#include "base/require.h"
+#include "ledger/governance/govern_deed.h"
+#include "ledger/state/timers.h"
+
+#define SECOND_NS UINT64_C(1000000000)
+#define SLICE_PAUSE_NS (SECOND_NS / 50) /* leaves most of the time to requests */
+
+static void schedule_slice(struct deed *d)
+{
+    const struct ledger_head *head = &d->l->apply.head;
+    struct timer timer = {
+        .at = rules_time_of_ns(head->time_ns + SLICE_PAUSE_NS),
+        .position = head->position,
+        .ordinal = 1,
+        .legal = d->l->apply.day,
+        .contract = bytes_text(GOVERNANCE_CONTRACT),
+        .event = bytes_text("prune"),
+    };
+    memcpy(timer.salt, d->salt, sizeof timer.salt);
+    event_hash(head->digest, timer.ordinal, timer.hash);
+    timer_enqueue(d->l, &timer);
+}
+
+/* Voters read `position` and `time` in the proposal, so these must be true. */
+static void check_cut(struct deed *d, struct history_cut *ret)
+{
+    const uint64_t days = d->l->settings.next[SETTING_HISTORY_DAYS].number;
+    struct errtext why;
+    if (failed(history_cut_after(d->l, (uint64_t)d->numbers[ARG_HEIGHT], ret, &why))) {
+        die("state database: %s", why.text);
+    }
+    const uint64_t time_s = ret->time_ns / SECOND_NS;
+    const uint64_t age_days = (d->l->apply.head.time_ns - ret->time_ns) / SECOND_NS / 86400;
+    if (d->numbers[ARG_POSITION] != (int64_t)ret->position ||
+        d->numbers[ARG_TIME] != (int64_t)time_s) {
+        deed_reject(d, "34.4", "block %" PRIu64 " ends at position %" PRIu64 " and time %" PRIu64,
+                    ret->height, ret->position, time_s);
+    } else if (age_days < days) {
+        deed_reject(d, "34.5",
+                    "block %" PRIu64 " is %" PRIu64 " days old, and history_days is %" PRIu64
+                    "; choose an earlier date",
+                    ret->height, age_days, days);
+    }
+}
+
+/* ["prune","34",0,height,position] */
+void govern_prune(struct deed *d)
+{
+    struct ledger_history *h = &d->l->history.is;
+    const int64_t height = d->numbers[ARG_HEIGHT];
+    struct history_cut cut = {.height = 0};
+    if (d->l->settings.next[SETTING_HISTORY_DAYS].number == 0) {
+        deed_reject(d, "34.1", "this ledger keeps all history; vote on history_days first");
+    } else if (h->phase != HISTORY_IDLE) {
+        deed_reject(d, "34.2", "history is still being pruned; wait until that has ended");
+    } else if (height <= (int64_t)h->cut.height || height >= (int64_t)d->l->head.height) {
+        deed_reject(d, "34.3",
+                    "args.height: a block after %" PRIu64 " and before %" PRIu64 " is expected",
+                    h->cut.height, d->l->head.height);
+    } else {
+        check_cut(d, &cut);
+    }
+    if (d->clause != NULL || d->trial) {
+        return;
+    }
+    h->cut = cut;
+    h->phase = HISTORY_TRUST;
+    history_put(d->l);
+    schedule_slice(d);
+    buf_printf(&d->effects, "[[\"prune\",\"34\",0,%" PRIu64 ",%" PRIu64 "]]", cut.height,
+               cut.position);
+}
+
+/* ["prune_step","34",0,"accounts"] */
+void govern_prune_due(struct deed *d)
+{
+    const enum history_phase phase = d->l->history.is.phase;
+    require(phase != HISTORY_IDLE);
+    d->l->history.slice_due = true;
+    if (phase != HISTORY_DELETE) {
+        schedule_slice(d);
+    }
+    buf_printf(&d->effects, "[[\"prune_step\",\"34\",0,\"%s\"]]", history_phase_name(phase));
+}

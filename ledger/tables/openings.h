@@ -1,0 +1,18 @@
+/* Where the postings of an account begin once the earlier ones were pruned.
+ *
+ * FAMILY_META   "opening/", account key   u8 version, u64 postings, 32 chain */
+#ifndef LEDGER_TABLES_OPENINGS_H
+#define LEDGER_TABLES_OPENINGS_H
+
+#include "crypto/account.h"
+#include "storage/kv.h"
+
+/* The account's head after its pruned postings; all zero if it has none. CORRUPT, IO. */
+err opening_read(struct kv *kv, struct bytes account, struct account_head *ret,
+                 struct errtext *reterr) ERR_MUST_USE;
+
+/* A head without postings deletes the entry. */
+void opening_put(struct kv_batch *batch, const struct kv *kv, struct bytes account,
+                 const struct account_head *head);
+
+#endif
