@@ -234,14 +234,16 @@ def survive_mistakes(town):
     anna.edit("server: root@ledger.social.example\n")
     check("runs the node of social" in anna.run("concordat-configure --force").stderr,
           "another institution's server is never overwritten")
-    anna.settings.write_text(right + "node:\n  memory_mib: 256\n", encoding="utf-8")
+    anna.settings.write_text(right, encoding="utf-8")
+    anna.edit("node:\n  memory_mib: 256\n")
     town.servers["social"].must("systemctl stop concordat-node")
     wait_for(lambda: anna.run("concordat-configure --dry-run").stderr, "the quorum is kept",
              lambda said: "another voter is down" in said)
     town.servers["social"].must("systemctl start concordat-node")
     wait_for(lambda: anna.run("concordat status").returncode == 0, "the ledger is healthy again")
 
-    anna.settings.write_text(right + "tokens:\n  leak: {parties: [enedis]}\n", encoding="utf-8")
+    anna.settings.write_text(right, encoding="utf-8")
+    anna.edit("tokens:\n  leak: {parties: [enedis]}\n")
     said = anna.run("concordat-configure --dry-run")
     check("enedis" in said.stdout + said.stderr and "settings.yaml:" in said.stdout + said.stderr,
           "a token's foreign party is named with its line")
@@ -380,7 +382,7 @@ def renew(town, desk):
              "certificate-expiring" in done.stdout and "expires" in done.stderr, 120)
     _, command = next(blocks("rotate-keys", "sh"))
     for operator in town.operators.values():  # each still sees the alarms of those after her
-        check("renew all certificates" in operator.run(command).stdout, f"{operator.name} renews")
+        check("install all certificates" in operator.run(command).stdout, f"{operator.name} renews")
     pass_time(town, 827)
     wait_for(lambda: anna.run("concordat status"), "the ledger is healthy on day 827",
              lambda done: done.returncode == 0)
