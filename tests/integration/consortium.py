@@ -1,6 +1,7 @@
 """A ledger as institutions run it: founded with `concordat found`, each with only its own keys."""
 import itertools
 import json
+import os
 import shutil
 import subprocess
 import time
@@ -96,6 +97,22 @@ class Consortium:
         self.folder.mkdir()
         self.institutions, self.processes = [], []
         self.numbers = itertools.count(1)
+        self.build, self.environment, self.days_ahead = build, None, 0
+
+    def preload_clock(self):
+        """From now on, its programs read a clock that wait_days moves."""
+        (self.folder / "clock").write_text(f"{0:<20}")
+        self.environment = {**os.environ, "CLOCK": str(self.folder / "clock"),
+                            "LD_PRELOAD": f"{self.build}/tests/faulty/wrong_clock.so"}
+
+    def wait_days(self, days):
+        self.days_ahead += days
+        with open(self.folder / "clock", "r+", encoding="ascii") as file:  # it is mapped
+            file.write(f"{self.days_ahead * 86400:<20}")
+        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+
+    def date(self, days):
+        return time.strftime("%F", time.gmtime(time.time() + (self.days_ahead + days) * 86400))
 
     def new_path(self, stem):
         return self.folder / f"{stem}{next(self.numbers)}"
@@ -104,7 +121,8 @@ class Consortium:
         """Returns the command's output, and keeps a transcript in commands.log."""
         words = [str(word) for word in (*words, *(["--profile", profile] if profile else []))]
         done = subprocess.run([program or self.cli, *words], cwd=self.folder, capture_output=True,
-                              text=True, stdin=subprocess.DEVNULL, timeout=3 * PATIENCE_S)
+                              text=True, stdin=subprocess.DEVNULL, timeout=3 * PATIENCE_S,
+                              env=self.environment)
         report = f"{' '.join(words)}: exit {done.returncode}\n{done.stdout[-1500:]}{done.stderr}"
         with open(self.folder / "commands.log", "a", encoding="utf-8") as log:
             log.write(f"$ {time.strftime('%T')} {report}\n")
@@ -150,7 +168,7 @@ class Consortium:
         node.configure(listen_client=node.client, listen_peer=node.peer, **SETTINGS)
         with open(node.folder / "node.log", "ab") as log:
             node.process = subprocess.Popen([self.daemon, "--config", node.config], stderr=log,
-                                            stdin=subprocess.DEVNULL)
+                                            stdin=subprocess.DEVNULL, env=self.environment)
         self.processes.append(node.process)
 
     def join(self, node, profile):

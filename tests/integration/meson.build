@@ -106,6 +106,7 @@ foreach name, call : {
   'ended': [files('ended.py'), []],
   'erasure': [files('erasure.py'), []],
   'pruning': [files('pruning.py'), []],
+  'pruning_released': [files('pruning_released.py'), ['--fixture', '144274c']],
   'exactly_once': [files('exactly_once.py'), []],
   'exchanged': [files('exchanged.py'), []],
   'expiry': [files('expiry.py'), []],

@@ -13,9 +13,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 import harness
-from consortium import ORIGIN, PARTY, PATIENCE_S, Consortium, Institution, new_addresses, parallel
+from consortium import (ORIGIN, PARTY, PATIENCE_S, Consortium, Institution, eventually,
+                        new_addresses, parallel)
 
-LEVEL_MAX = 3
+PRUNING_LEVEL = 4
+HISTORY_DAYS, OBJECTION_DAYS = 400, 15
 INSTITUTIONS_MIN, INSTITUTIONS_MAX = 3, 5
 DEADLINE = ["--deadline", 60]
 
@@ -26,15 +28,22 @@ class Expected:
     level: int
     payments: int = 0
     erased: int = 0  # records are erased in order, so this is the first unerased position
+    first: int = 0  # the position of the first of a run of payments that are there to be erased
+    first_payer: int = 0
+    has_period: bool = False
 
 
 class Sequence:
     """Each procedure returns a description of the variant that it chose."""
 
-    def __init__(self, ledger, seed):
-        self.ledger, self.random = ledger, random.Random(seed)
+    def __init__(self, ledger, seed, steps, pruning):
+        self.ledger, self.random, self.steps = ledger, random.Random(seed), steps
         self.institutions = ledger.institutions
-        self.expected = Expected(level=self.random.choice([1, 2, 2, LEVEL_MAX]))
+        self.level_max = PRUNING_LEVEL if pruning else 3
+        self.expected = Expected(level=self.random.choice([2, 3, 4, 4] if pruning
+                                                          else [1, 2, 2, 3]))
+        if pruning:
+            ledger.preload_clock()
         self.backup = None  # the latest usable one, with what it holds
         self.counting = threading.Lock()
         self.first_profile = None
@@ -58,7 +67,7 @@ class Sequence:
     def current_nodes(self):
         return [{"name": i.node.name, "address": i.node.client} for i in self.institutions]
 
-    def found(self, payments):
+    def found(self):
         names = ["town", "grid", "clinic", "bank"][:self.random.choice([3, 3, 4])]
         self.ledger.found(names, self.expected.level)
         for institution in self.institutions:
@@ -72,7 +81,7 @@ class Sequence:
             "parties": {PARTY: str(home / made["parties"][PARTY])}}
         self.daily.write_text(json.dumps(self.first_profile))
         self.pay(self.daily, "--receipt", "first.receipt")
-        for _ in range(payments):
+        for _ in range(self.steps):
             self.pay(self.daily)
         return f"{len(names)} institutions at level {self.expected.level}"
 
@@ -192,14 +201,57 @@ class Sequence:
         self.backup = None
         return gone.name
 
-    def erase(self):
-        position, (proposer, *voters) = self.expected.erased, self.majority()
-        proposal = self.ledger.json("erase", position, profile=proposer.profile)["proposal"]
+    def vote(self, *words):
+        proposer, *voters = self.majority()
+        answer = self.ledger.run(*words, "--json", profile=proposer.profile).splitlines()[-1]
         for voter in voters:
-            self.ledger.run("vote", proposal["number"], "yes", profile=voter.profile)
+            self.ledger.run("vote", json.loads(answer)["proposal"]["number"], "yes",
+                            profile=voter.profile)
+        return proposer
+
+    def erase(self):
+        position = self.expected.erased
+        proposer = self.vote("erase", position)
         self.ledger.run("erase", "status", position, "--wait", PATIENCE_S, profile=proposer.profile)
         self.expected.erased += 1
         return f"record {position}"
+
+    def wait_out_history(self):
+        for owner in self.institutions:
+            self.ledger.certify(owner, owner.node, "--renew")
+            self.ledger.run("--config", owner.node.config, "--reload", program=self.ledger.daemon)
+            self.renew_client(owner)
+        if not self.expected.has_period:
+            self.vote("proposal", "new", "action", "setting_change", "--arg=name=history_days",
+                      f"--arg=value={HISTORY_DAYS}")
+            self.expected.has_period = True
+        self.ledger.wait_days(OBJECTION_DAYS)
+        self.pay(self.daily)
+        self.ledger.wait_days(HISTORY_DAYS + 2)
+
+    def prune(self):
+        """Everything so far, perhaps while a node is away."""
+        self.wait_out_history()
+        expected = self.expected
+        expected.first_payer = expected.payments
+        expected.first = expected.erased = self.pay(self.daily)
+        for _ in range(self.steps):
+            self.pay(self.daily)
+        self.vote("history", "prune", "--before", self.ledger.date(-HISTORY_DAYS))
+        absent = self.anyone().node if self.coin() else None
+        if absent:
+            absent.kill()
+        self.ledger.wait_days(OBJECTION_DAYS)
+        self.pay(self.daily)
+        if absent:
+            self.ledger.start(absent)
+
+        def assert_complete(node):
+            history = self.ledger.json("history", "show", "--node", node.name, profile=self.daily)
+            assert history["purged"] and history["oldest_position"] == expected.first, history
+        for owner in self.institutions:
+            eventually(lambda: assert_complete(owner.node))
+        return f"{expected.first} records" + (f", without {absent.name}" if absent else "")
 
     def back_up(self):
         owner = self.anyone()
@@ -260,24 +312,27 @@ class Sequence:
         level, size = self.expected.level, len(self.institutions)
         weights = {
             self.move_node: 2, self.rotate_signing_key: 1, self.back_up: 2, self.recover: 2,
-            self.raise_level: 6 if level == 1 else 2 * (level < LEVEL_MAX)}
+            self.raise_level: 6 if level == 1 else 2 * (level < self.level_max)}
         # Level 1 lacks most of these, and its records cannot prove new node keys to a client.
         if level >= 2:
             weights |= {self.replace_node: 4, self.rotate_node_keys: 2,
                         self.rotate_ca: 3, self.erase: 3,
                         self.add_institution: 2 * (size < INSTITUTIONS_MAX),
                         self.remove_institution: 3 * (size > INSTITUTIONS_MIN)}
+        if level >= PRUNING_LEVEL and self.ledger.days_ahead < 5 * 365:  # CAs expire
+            weights[self.prune] = 4 if self.expected.has_period else 15
         return self.random.choices(list(weights), list(weights.values()))[0]
 
     # ---- what must hold after each step; no command of a client is retried ----
 
     def pay(self, profile, *options):
-        self.ledger.run("submit", "transfer.roquefort", "pay", "--as", PARTY,
-                        "--arg", f"debtor=payer-{self.expected.payments}-x",
-                        "--arg", f"creditor={PARTY}", "--arg", "amount=1.00 EUR", *DEADLINE,
-                        *options, profile=profile)
+        paid = self.ledger.json("submit", "transfer.roquefort", "pay", "--as", PARTY,
+                                "--arg", f"debtor=payer-{self.expected.payments}-x",
+                                "--arg", f"creditor={PARTY}", "--arg", "amount=1.00 EUR", *DEADLINE,
+                                *options, profile=profile)
         with self.counting:
             self.expected.payments += 1
+        return paid["outcomes"][0]["position"]
 
     def assert_balance(self, node):
         """Afterwards that node has every acknowledged payment."""
@@ -288,7 +343,8 @@ class Sequence:
     def explain(self, profile, *options):
         text = self.ledger.run("explain", self.expected.erased, *DEADLINE, *options,
                                profile=profile)
-        assert f"payer-{self.expected.erased}-x" in text, text
+        payer = self.expected.first_payer + self.expected.erased - self.expected.first
+        assert f"payer-{payer}-x" in text, text
 
     def returning_profile(self):
         """It has learned nothing. Only if all its addresses are gone is it given a current one."""
@@ -317,7 +373,7 @@ class Sequence:
         for node in (i.node for i in self.institutions):
             self.assert_balance(node)
             self.explain(self.daily, "--node", node.name)
-        for position in range(self.expected.erased):
+        for position in range(self.expected.first, self.expected.erased):
             self.ledger.run("erase", "status", position, "--wait", PATIENCE_S,
                             profile=self.home.profile)
         assert self.ledger.wait_healthy()["level"] == self.expected.level
@@ -335,9 +391,9 @@ class Sequence:
 def run_sequence(bench, args, seed):
     """Returns whether it passed. A passed sequence leaves no files."""
     ledger = Consortium(bench.build, Path(bench.folder, f"seed-{seed}"))
-    sequence, began = Sequence(ledger, seed), time.monotonic()
+    sequence, began = Sequence(ledger, seed, args.steps, args.pruning), time.monotonic()
     try:
-        harness.note(f"seed {seed}: found: {sequence.found(payments=args.steps)}")
+        harness.note(f"seed {seed}: found: {sequence.found()}")
         for step in range(1, args.steps + 1):
             procedure = sequence.choose()
             harness.note(f"seed {seed}, step {step}: {procedure.__name__}: {procedure()}")
@@ -361,7 +417,10 @@ def run_sequence(bench, args, seed):
 
 def main(bench, args):
     """Runs --count sequences of --steps procedures from --seed on, --jobs at a time. The seed also
-    chooses the initial level. With --keep, a failed sequence leaves its nodes and commands.log."""
+    chooses the initial level. With --keep, a failed sequence leaves its nodes and commands.log.
+    --pruning 1 goes up to level 4, lets years pass and prunes them."""
+    if args.pruning and harness.sanitized(bench.build):
+        raise harness.Skip("a sanitizer and a clock both want to be loaded first")
     seeds = range(args.seed, args.seed + args.count)
     passed = parallel(lambda seed: run_sequence(bench, args, seed), seeds, args.jobs)
     failed = [seed for seed, ok in zip(seeds, passed) if not ok]
@@ -370,4 +429,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, seed=1, count=1, steps=12, jobs=1)
+    harness.main(main, seed=1, count=1, steps=12, jobs=1, pruning=0)
