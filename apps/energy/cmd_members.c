@@ -209,9 +209,11 @@ static json_t *skipped_json(const struct list_import *m)
     json_t *rows = json_array();
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         if (row->there) {
-            json_array_append_new(
-                rows, json_pack("{sI so*}", "line", (json_int_t)row->at.line, "recorded",
-                                m->by_state ? NULL : show_time_json(row->recorded_ns)));
+            json_array_append_new(rows, json_pack("{sI so*}", "line", (json_int_t)row->at.line,
+                                                  "recorded",
+                                                  m->by_state || row->recorded_ns == 0
+                                                      ? NULL
+                                                      : show_time_json(row->recorded_ns)));
         }
     }
     return rows;
@@ -226,8 +228,10 @@ static void print_skipped(const struct list_import *m)
         char time[SHOW_TIME_SIZE];
         char *args = json_dumps(row->args, 0);
         show_time(row->recorded_ns, time);
+        const bool dated = !m->by_state && row->recorded_ns != 0;
+        const char *undated = m->by_state ? "already admitted" : "submitted in the pruned history";
         complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
-                 m->by_state ? "already admitted" : "recorded on ", m->by_state ? "" : time, args);
+                 dated ? "recorded on " : undated, dated ? time : "", args);
         free(args);
     }
     if (m->there > 0 && !m->by_state) {

@@ -52,7 +52,7 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    const err e = history_ask(&s, 0, &r);
+    const err e = session_history(&s, 0, &r);
     if (failed(e)) {
         return session_fail(&s, e);
     }

@@ -1,5 +1,6 @@
 /* concordat party export: a person's data as JSON lines. Every row and posting comes from a record,
- * so the records that concern her name all her rows and accounts. */
+ * so the records that concern her name all her rows and accounts. Once history is pruned, the state
+ * is also searched for her name. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -9,10 +10,12 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/personal_files.h"
 #include "cli/commands/personal_data.h"
+#include "clients/core/contract_fetch.h"
 #include "clients/core/rows.h"
 #include "crypto/keyfile.h"
 #include "ledger/state/level.h"
 #include "proto/reason.h"
+#include "rules/model/place.h"
 
 static const struct {
     const char *what, *text;
@@ -35,7 +38,7 @@ struct exporting {
     json_t *tables;   /* [contract, table] */
     json_t *rows;     /* [contract, table, keys] */
     json_t *accounts; /* [contract, family, keys] */
-    bool log_missing;
+    bool log_missing, pruned;
 };
 
 static int on_text(const char *text, size_t size, void *buf)
@@ -159,18 +162,141 @@ static err put_records(struct exporting *x)
     return e;
 }
 
+/* ---- what pruned records had referred to ---- */
+
+static bool names_party(const json_t *value, const char *party)
+{
+    bool found = json_is_string(value) && strcmp(json_string_value(value), party) == 0;
+    for (size_t i = 0; i < json_array_size(value) && !found; i++) {
+        found = names_party(json_array_get(value, i), party);
+    }
+    for (void *at = json_object_iter((json_t *)value); at != NULL && !found;
+         at = json_object_iter_next((json_t *)value, at)) {
+        found = names_party(json_object_iter_value(at), party);
+    }
+    return found;
+}
+
+static void take_account(struct exporting *x, const char *contract, struct bytes text)
+{
+    struct rules_place place;
+    if (!rules_place_read(text, &x->s->arena, &place)) {
+        return;
+    }
+    json_t *keys = json_array();
+    for (size_t i = 0; i < place.count; i++) {
+        json_array_append_new(keys, show_text(place.keys[i]));
+    }
+    if (names_party(keys, x->s->profile.party)) {
+        set_add(x->accounts, json_pack("[soO]", contract, show_text(place.name), keys));
+    }
+    json_decref(keys);
+}
+
+static err search_family(struct exporting *x, const char *contract, struct bytes family)
+{
+    struct session *s = x->s;
+    struct accounts_request q = {.contract = bytes_text(contract), .family = family};
+    struct accounts_reply *r = NULL;
+    buf_clear(&s->token);
+    do {
+        struct bytes answer;
+        q.page_token = buf_bytes(&s->token);
+        accounts_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_ACCOUNTS, &answer));
+        TRY(accounts_reply_decode(answer, &s->arena, &r, &s->why));
+        for (size_t i = 0; i < r->account_count; i++) {
+            take_account(x, contract, r->accounts[i].place);
+        }
+    } while (session_next_page(s, r->next_page_token));
+    return err_ok();
+}
+
+static err search_contract(struct exporting *x, const json_t *member)
+{
+    const char *contract = json_string_value(json_array_get(member, 0));
+    struct law law;
+    TRY(law_load_version(x->s, contract, 0, &law));
+    const struct rules_facts *facts = rules_program_facts(law.programs[0]);
+    for (size_t i = 0; i < facts->table_count; i++) {
+        const struct rules_table_facts *table = rules_program_table(law.programs[0], i);
+        if (bytes_equal(table->owner, facts->contract)) {
+            set_add(x->tables, json_pack("[so]", contract, show_text(table->name)));
+        }
+    }
+    err e = err_ok();
+    for (size_t i = 0; i < facts->family_count && !failed(e); i++) {
+        e = search_family(x, contract, rules_program_family(law.programs[0], i)->name);
+    }
+    law_done(&law);
+    return e;
+}
+
+static err list_contracts(struct session *s, json_t *set)
+{
+    struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX};
+    struct list_contracts_reply *r = NULL;
+    buf_clear(&s->token);
+    do {
+        struct bytes answer;
+        q.page_token = buf_bytes(&s->token);
+        list_contracts_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
+        TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
+        for (size_t i = 0; i < r->contract_count; i++) {
+            set_add(set, json_pack("[o]", show_text(r->contracts[i].name)));
+        }
+    } while (session_next_page(s, r->next_page_token));
+    return err_ok();
+}
+
+static err put_each(struct exporting *x, json_t *set,
+                    err (*put)(struct exporting *, const json_t *))
+{
+    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
+        buf_clear(&x->s->token);
+        TRY(put(x, json_object_iter_value(at)));
+    }
+    return err_ok();
+}
+
+static err search_if_pruned(struct exporting *x)
+{
+    struct history_reply *r = NULL;
+    char time[SHOW_TIME_SIZE];
+    TRY(session_history(x->s, 0, &r));
+    x->pruned = r->cut.position > 0;
+    if (!x->pruned) {
+        return err_ok();
+    }
+    show_time(r->cut.time_ns, time);
+    put_omission(
+        x, "pruned",
+        arena_printf(&x->s->arena,
+                     "Records and postings up to %.10s, which were deleted. Of the rows "
+                     "and accounts unchanged since, only those that name you are included.",
+                     time));
+    json_t *contracts = json_object();
+    err e = list_contracts(x->s, contracts);
+    e = failed(e) ? e : put_each(x, contracts, search_contract);
+    json_decref(contracts);
+    return e;
+}
+
 /* ---- current state ---- */
 
 static err put_table(struct exporting *x, const json_t *table)
 {
     const struct rows_query query = {
-        .request = {.contract = part(table, 0), .place = part(table, 1)}, .view = ROWS_VISIBLE};
+        .request = {.contract = part(table, 0), .place = part(table, 1)},
+        .view = x->pruned ? ROWS_OPTIONAL : ROWS_VISIBLE};
     json_t *contract = json_array_get(table, 0);
     json_t *name = json_array_get(table, 1);
     struct rows rows;
     rows_open(&rows, x->s, &query);
     while (rows_next(&rows)) {
-        if (set_has(x->rows, json_pack("[OOO]", contract, name, rows.row.keys))) {
+        if (set_has(x->rows, json_pack("[OOO]", contract, name, rows.row.keys)) ||
+            (x->pruned && names_party(rows.row.json, x->s->profile.party))) {
             json_t *row = json_pack("{sO sO}", "contract", contract, "table", name);
             json_object_update(row, rows.row.json);
             put_line(x, "row", row);
@@ -223,16 +349,6 @@ static err put_account(struct exporting *x, const json_t *account)
     free(text);
     json_decref(place);
     return e;
-}
-
-static err put_each(struct exporting *x, json_t *set,
-                    err (*put)(struct exporting *, const json_t *))
-{
-    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
-        buf_clear(&x->s->token);
-        TRY(put(x, json_object_iter_value(at)));
-    }
-    return err_ok();
 }
 
 static err put_identity(struct exporting *x)
@@ -323,6 +439,7 @@ static err write_export(struct exporting *x, const char *path)
     TRY(session_level(s, &level));
     TRY(put_identity(x));
     TRY(put_records(x));
+    TRY(level >= LEVEL_4 ? search_if_pruned(x) : err_ok());
     TRY(put_each(x, x->tables, put_table));
     TRY(put_each(x, x->accounts, put_account));
     put_directory(x);

@@ -11,14 +11,6 @@
 
 enum { DAY_S = 86400 };
 
-err history_ask(struct session *s, uint64_t before_ns, struct history_reply **ret)
-{
-    struct bytes answer;
-    history_request_encode(&(struct history_request){.before_ns = before_ns}, &s->request);
-    TRY(session_ask(s, METHOD_HISTORY, &answer));
-    return history_reply_decode(answer, &s->arena, ret, &s->why);
-}
-
 static err check_age(struct session *s, int64_t block_s, uint64_t history_days)
 {
     const int64_t now_s = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
@@ -52,7 +44,7 @@ static void print_preview(const struct session *s, const struct history_reply *r
     }
     show_time(to->time_ns, time);
     printf("Pruning deletes the history up to block %" PRIu64 " of %s, permanently:\n"
-           "  blocks    %" PRIu64 "\n  records   %" PRIu64 " (%" PRIu64 " stay)\n"
+           "  blocks    %" PRIu64 "\n  records   %" PRIu64 " (%" PRIu64 " later ones stay)\n"
            "  postings  %" PRIu64 "\n"
            "Balances, rows and timers stay, and saved receipts remain valid.\n",
            to->height, time, to->height - from->height, to->position - from->position,
@@ -67,7 +59,7 @@ err history_prune_args(struct session *s, const char **ret_action, struct buf *a
         return err_fail(&s->why, ERR_INVALID, "give --before DATE, the first day to keep");
     }
     TRY(govern_date(s, "before", false, &before_s));
-    TRY(history_ask(s, before_s > 0 ? (uint64_t)before_s * NS_PER_S : 0, &r));
+    TRY(session_history(s, before_s > 0 ? (uint64_t)before_s * NS_PER_S : 0, &r));
     if (r->history_days == 0) {
         return err_fail(&s->why, ERR_DENIED,
                         "this ledger keeps all history; first vote on the setting history_days, "
@@ -97,6 +89,6 @@ err history_check_vote(struct session *s, uint64_t number)
         return err_ok(); /* the vote reports whatever is wrong with it */
     }
     const int64_t time_s = proposal_number(&shown->proposals[0], "time");
-    TRY(history_ask(s, 0, &history));
+    TRY(session_history(s, 0, &history));
     return check_age(s, time_s, history->history_days);
 }

@@ -5,9 +5,6 @@
 #include "cli/common/session.h"
 #include "proto/service.h"
 
-/* Asks Archive.History; before_ns may be 0. The reply lives in the session's arena. */
-err history_ask(struct session *s, uint64_t before_ns, struct history_reply **ret) ERR_MUST_USE;
-
 /* The arguments of `prune` for the option --before, after showing what it would delete. No action:
  * a dry run. */
 err history_prune_args(struct session *s, const char **ret_action, struct buf *args) ERR_MUST_USE;

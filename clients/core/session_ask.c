@@ -48,3 +48,11 @@ err session_level(struct session *s, uint32_t *ret)
     *ret = r->level == 0 ? 1 : r->level; /* the first release names none */
     return err_ok();
 }
+
+err session_history(struct session *s, uint64_t before_ns, struct history_reply **ret)
+{
+    struct bytes answer;
+    history_request_encode(&(struct history_request){.before_ns = before_ns}, &s->request);
+    TRY(session_ask(s, METHOD_HISTORY, &answer));
+    return history_reply_decode(answer, &s->arena, ret, &s->why);
+}

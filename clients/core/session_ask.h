@@ -49,6 +49,10 @@ bool session_is_not_found(const struct session *s, err e);
 /* The level of the ledger, from 1. */
 err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;
 
+/* Archive.History, which earlier releases lack; before_ns may be 0. The reply is in the arena. */
+struct history_reply;
+err session_history(struct session *s, uint64_t before_ns, struct history_reply **ret) ERR_MUST_USE;
+
 /* Keeps the token of the next page and forgets the answers so far; false: there is none. */
 bool session_next_page(struct session *s, struct bytes token);
 

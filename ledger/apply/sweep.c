@@ -134,8 +134,8 @@ static void visit_account(struct ledger *l, struct bytes key, struct bytes value
     must(account_view(l, key, &account, &why), &why);
     must(posting_head_at(&account, l->history.is.cut.position, &opening, &why), &why);
     const bool dormant = opening.count == account.state.head.count;
-    if (dormant && account.state.balance == 0 && accounts_delete(&l->accounts, key, l->batch)) {
-        opening.count = 0;
+    if (dormant && account.state.balance == 0) {
+        accounts_delete(&l->accounts, key, l->batch);
     }
     if (opening.count != account.opening.count) {
         opening_put(l->batch, l->kv, key, &opening);

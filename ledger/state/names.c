@@ -151,7 +151,7 @@ void names_take(struct ledger *l, const struct rules_program *program, const str
     const struct account_list *touched = &l->accounts.touched;
     for (size_t i = 0; out->posting_count > 0 && i < touched->count; i++) {
         const struct ledger_account *account = touched->items[i];
-        if (account->before->head.count == 0) { /* the block has brought it */
+        if (account_is_new(account)) { /* the block has brought it */
             rules_owners_of_key(program, account_key(account), &to);
         }
     }

@@ -233,13 +233,9 @@ static struct account_state state_of(struct accounts *a, struct bytes key,
 {
     struct errtext why;
     struct account_value v = {0};
-    err e = err_ok();
-    if (a->below != NULL) {
-        e = accounts_read(a->below, key, &v.state, &why);
-    } else if (!a->whole) {
-        e = account_value_load(a, key, &a->value, &v, &why);
-    }
-    if (failed(e) && !err_is(e, ERR_NOT_FOUND)) {
+    const err e = a->below != NULL ? accounts_read(a->below, key, &v.state, &why)
+                                   : account_value_uncached(a, key, &a->value, &v, &why);
+    if (failed(e)) {
         die("state database: %s", why.text);
     }
     *ret_family = v.unit.size == 0 ? NULL : accounts_family(a, key, v.unit);
@@ -254,6 +250,8 @@ static struct ledger_account *account_fetch(struct accounts *a, struct bytes key
     account->used = true;
     account->posted = state_of(a, key, &account->family, &account->since);
     account->balance = account->posted.balance;
+    account->deleted =
+        a->below == NULL && account->family == NULL && account->posted.head.count > 0;
     return account;
 }
 
@@ -389,7 +387,7 @@ static void touch(struct accounts *a, struct ledger_account *account)
         struct account_state *before = arena_new(&a->before, 1, sizeof(*before));
         *before = account->posted;
         account->before = before;
-        if (!account->waiting && before->head.count > 0) { /* a new one is written at once */
+        if (!account->waiting && !account_is_new(account)) { /* a new one is written at once */
             accounts_wait(a, account, a->postings);
         }
     }
@@ -566,7 +564,7 @@ static void take_due(struct accounts *a, struct account_list *ret)
 {
     for (size_t i = 0; i < a->dirty.count; i++) {
         struct ledger_account *account = a->dirty.items[i];
-        if (account->before != NULL && account->before->head.count == 0) {
+        if (account->before != NULL && account_is_new(account)) {
             list_add(ret, account);
         }
     }
@@ -610,17 +608,18 @@ bool accounts_flush(struct accounts *a, uint64_t posting, size_t limit, struct k
     return true;
 }
 
-bool accounts_delete(struct accounts *a, struct bytes key, struct kv_batch *batch)
+void accounts_delete(struct accounts *a, struct bytes key, struct kv_batch *batch)
 {
     struct ledger_account *account = accounts_of(a, key);
     if (account->before != NULL) {
-        return false;
+        return;
     }
-    require(!account->waiting && account->balance == 0 && account->posted.head.count > 0);
-    account->posted = (struct account_state){.balance = 0};
+    require(!account->deleted && !account->waiting && account->balance == 0 &&
+            account->posted.head.count > 0);
+    account->posted = (struct account_state){.head = account->posted.head}; /* as if read again */
+    account->deleted = true;
     account->family->accounts--;
     kv_batch_delete(batch, a->kv, FAMILY_ACCOUNTS, key);
-    return true;
 }
 
 void accounts_settle(struct accounts *a)
@@ -629,12 +628,13 @@ void accounts_settle(struct accounts *a)
     for (size_t i = 0; i < a->dirty.count; i++) {
         struct ledger_account *account = a->dirty.items[i];
         const struct account_state *before = account->before;
+        if (before != NULL) {
+            account->family->accounts += account_is_new(account) ? 1 : 0;
+            account_family_change(account->family, before->balance, account->balance);
+            account->deleted = false;
+        }
         account->dirty = false;
         account->before = NULL;
-        if (before != NULL) {
-            account->family->accounts += before->head.count == 0 ? 1 : 0;
-            account_family_change(account->family, before->balance, account->balance);
-        }
     }
     a->dirty.count = 0;
     arena_reset(&a->before);

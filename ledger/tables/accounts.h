@@ -63,6 +63,7 @@ struct ledger_account {
     bool used;    /* since accounts were last dropped */
     bool waiting; /* to be written */
     bool touched; /* by the record being written */
+    bool deleted; /* by a pruning, and not posted to in a finished block since */
     uint32_t key_size;
     union {
         uint8_t near[ACCOUNT_KEY_NEAR];
@@ -74,6 +75,12 @@ static inline struct bytes account_key(const struct ledger_account *account)
 {
     bool near = account->key_size <= ACCOUNT_KEY_NEAR;
     return bytes_of(near ? account->key.near : account->key.far, account->key_size);
+}
+
+/* Of an account that the block has posted to: whether the database lacked it. */
+static inline bool account_is_new(const struct ledger_account *account)
+{
+    return account->before->head.count == 0 || account->deleted;
 }
 
 struct account_list {
@@ -166,8 +173,8 @@ void accounts_write(struct accounts *a, struct kv_batch *batch);
 bool accounts_flush(struct accounts *a, uint64_t posting, size_t limit, struct kv_batch *batch);
 
 /* After accounts_write: deletes a stored account at zero that does not wait, unless the block has
- * posted to it. Its next posting begins a new chain. */
-bool accounts_delete(struct accounts *a, struct bytes key, struct kv_batch *batch);
+ * posted to it. Its next posting continues the chain from its opening (openings.h). */
+void accounts_delete(struct accounts *a, struct bytes key, struct kv_batch *batch);
 
 /* The batch is committed: reads see the block from now on. Without it nothing else may follow. */
 void accounts_settle(struct accounts *a);
@@ -194,6 +201,11 @@ void account_value_put(const struct ledger_account *account, uint64_t postings, 
 /* The stored account, with views into value (initialised). NOT_FOUND, CORRUPT, IO. */
 err account_value_load(const struct accounts *a, struct bytes key, struct buf *value,
                        struct account_value *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* The same for one that is not in memory. If it is not stored either, it has no unit, and a head
+ * only if it was deleted. CORRUPT, IO. */
+err account_value_uncached(const struct accounts *a, struct bytes key, struct buf *value,
+                           struct account_value *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The family that an account belongs to, new if need be. */
 struct account_family *accounts_family(struct accounts *a, struct bytes key, struct bytes unit);

@@ -4,6 +4,7 @@
 #include "base/require.h"
 #include "ledger/tables/accounts.h"
 #include "ledger/tables/families.h"
+#include "ledger/tables/openings.h"
 #include "ledger/tables/range.h"
 
 /* The rule by which accounts are written belongs to it. */
@@ -60,6 +61,17 @@ err account_value_load(const struct accounts *a, struct bytes key, struct buf *v
                : err_ok();
 }
 
+err account_value_uncached(const struct accounts *a, struct bytes key, struct buf *value,
+                           struct account_value *ret, struct errtext *reterr)
+{
+    const err e = a->whole ? (err){ERR_NOT_FOUND} : account_value_load(a, key, value, ret, reterr);
+    if (!err_is(e, ERR_NOT_FOUND)) {
+        return e;
+    }
+    *ret = (struct account_value){.postings = 0};
+    return a->written_below == 0 ? err_ok() : opening_read(a->kv, key, &ret->state.head, reterr);
+}
+
 err accounts_read(const struct accounts *a, struct bytes key, struct account_state *ret,
                   struct errtext *reterr)
 {
@@ -73,11 +85,9 @@ err accounts_read(const struct accounts *a, struct bytes key, struct account_sta
     struct buf value;
     struct account_value v = {0};
     buf_init(&value, ROW_BYTES_MAX);
-    err e = a->whole ? err_ok() : account_value_load(a, key, &value, &v, reterr);
+    const err e = account_value_uncached(a, key, &value, &v, reterr);
     buf_done(&value);
-    if (failed(e) && !err_is(e, ERR_NOT_FOUND)) {
-        return e;
-    }
+    TRY(e);
     *ret = v.state;
     return err_ok();
 }

@@ -1,16 +1,18 @@
 #include "ledger/tables/openings.h"
 
 #include "base/cursor.h"
-#include "base/limits.h"
+#include "crypto/sha256.h"
 #include "ledger/tables/families.h"
 
 enum { OPENING_VERSION = 1, OPENING_BYTES = 1 + 8 + 32 };
 
 static void key_init(struct buf *key, struct bytes account)
 {
-    buf_init(key, ROW_BYTES_MAX);
+    uint8_t hash[SHA256_SIZE];
+    sha256(account.data, account.size, hash);
+    buf_init(key, sizeof "opening/" + sizeof hash);
     buf_put_text(key, "opening/");
-    buf_put_bytes(key, account);
+    buf_put(key, hash, sizeof hash);
 }
 
 err opening_read(struct kv *kv, struct bytes account, struct account_head *ret,
@@ -46,11 +48,7 @@ void opening_put(struct kv_batch *batch, const struct kv *kv, struct bytes accou
     buf_put_u8(&value, OPENING_VERSION);
     buf_put_u64(&value, head->count);
     buf_put(&value, head->chain, sizeof head->chain);
-    if (head->count == 0) {
-        kv_batch_delete(batch, kv, FAMILY_META, buf_bytes(&key));
-    } else {
-        kv_batch_put(batch, kv, FAMILY_META, buf_bytes(&key), buf_bytes(&value));
-    }
+    kv_batch_put(batch, kv, FAMILY_META, buf_bytes(&key), buf_bytes(&value));
     buf_done(&value);
     buf_done(&key);
 }

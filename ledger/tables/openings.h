@@ -1,6 +1,7 @@
-/* Where the postings of an account begin once the earlier ones were pruned.
+/* Where the postings of an account begin once the earlier ones were pruned. The entry outlives
+ * a deleted account: if its chain began again, a statement would prove that it had no postings.
  *
- * FAMILY_META   "opening/", account key   u8 version, u64 postings, 32 chain */
+ * FAMILY_META   "opening/", SHA-256 of the account key   u8 version, u64 postings, 32 chain */
 #ifndef LEDGER_TABLES_OPENINGS_H
 #define LEDGER_TABLES_OPENINGS_H
 
@@ -11,7 +12,6 @@
 err opening_read(struct kv *kv, struct bytes account, struct account_head *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* A head without postings deletes the entry. */
 void opening_put(struct kv_batch *batch, const struct kv *kv, struct bytes account,
                  const struct account_head *head);
 

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/history.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/level.h"
 #include "ledger/state/tree.h"
@@ -166,7 +167,10 @@ static uint64_t signing_time_s(struct node *n, uint64_t size)
     struct arena a;
     uint64_t ns = clock_wall_ns(&n->clock);
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
-    if (failed(ledger_query_records(n->ledger, &q, &a, &last, &why)) || last.count == 0) {
+    const err e = ledger_query_records(n->ledger, &q, &a, &last, &why);
+    if (err_is(e, ERR_PRUNED)) {
+        ns = ledger_history(n->ledger)->cut.time_ns;
+    } else if (failed(e) || last.count == 0) {
         node_fail(n, "record %llu cannot be read: %s", (unsigned long long)(size - 1), why.text);
     } else if (last.records[0].record.time_ns < ns) {
         ns = last.records[0].record.time_ns;

@@ -247,7 +247,11 @@ void marks_asked(struct node *n, uint64_t from, struct bytes frame)
     if (too_many(n, from) || !may_sign(n, f.size)) {
         return;
     }
-    if (failed(ledger_account_at(n->ledger, f.account, f.size, &w.end, &why))) {
+    const err read = ledger_account_at(n->ledger, f.account, f.size, &w.end, &why);
+    if (err_is(read, ERR_PRUNED)) { /* the other node has not applied the pruning yet */
+        return;
+    }
+    if (failed(read)) {
         node_fail(n, "the postings of an account cannot be read: %s", why.text);
         return;
     }

@@ -76,6 +76,10 @@ class Town:
     def pay(self, debtor, creditor, euros, *options):
         return self.submit("pay", *options, debtor=debtor, creditor=creditor, amount=f"{euros} EUR")
 
+    def import_dues(self):
+        return self.bench.run("request", "import", CLUB, str(self.folder / "dues.csv"),
+                              "--event=pay", "--as", OFFICE).stdout
+
     def key(self, name):
         return f"--key={name}={self.bench.lab.path(name, 'keys', 'governance.key')}"
 
@@ -131,11 +135,18 @@ def first_year(town):
         town.submit("admit", who=who, note="admitted")
     town.pay(MARKED, "ann", 5)
     town.pay("ann", MARKED, 5)
+    town.pay("settled", "ann", 4)
+    town.pay("ann", "settled", 4)
     town.pay("ann", "dormant", 30, "--receipt", str(folder / "first.receipt"))
     town.pay("ann", "bob", 7, "--out", str(folder / "old.request"))
     bench.run("submit", str(folder / "old.request"))
     bench.run("ledger", "get-policy", "--out", str(folder / "first.policy"))
     shutil.copy(bench.lab.profile, bench.lab.path("first-year.json"))
+    (folder / "dues.csv").write_text("debtor;creditor;amount\nann;bob;3 EUR\nbob;ann;3 EUR\n")
+    town.import_dues()
+    bench.run("key", "new", "dormant", "--out", str(folder / "dormant.key"))
+    bench.run("party", "add", "dormant", "--key", str(folder / "dormant.key.pub"), "--as",
+              "ville.officer")
     town.submit("forget", who=MARKED)
     bench.run("party", "close", MARKED, "--as", "ville.officer")
     bench.run("contract", "deploy", f"{harness.ROOT}/contracts/transfer.rules")
@@ -200,7 +211,7 @@ def reads(town, oldest):
           "without a position, a watch begins at the oldest record and says so")
     equal([(p["number"], p["balance"]) for p in bench.lines("statement", "show",
                                                             f"{CLUB}/dues[ann, 1]")],
-          [(5, "-35.00 EUR")], "a statement goes on from its opening balance")
+          [(9, "-35.00 EUR")], "a statement goes on from its opening balance")
     bench.run("ledger", "get-policy", "--out", str(folder / "policy"))
     for who in "ann", "dormant":
         proof = str(folder / f"{who}.statement")
@@ -223,6 +234,40 @@ def reads(town, oldest):
     equal(town.mirror("new.db"), running, "a new mirror agrees with a running one")
     check(len(running[0]) == 3 and MARKED.encode() not in (folder / "running.db").read_bytes(),
           "which has dropped its own history")
+
+
+def settled_account(town):
+    """It was deleted, and is used again."""
+    bench, policy = town.bench, str(town.folder / "policy")
+    account, proof = f"{CLUB}/dues[settled, 1]", str(town.folder / "settled.statement")
+    for numbers in [], [3, 4]:
+        equal([p["number"] for p in bench.lines("statement", "show", account)], numbers,
+              "its postings are numbered on")
+        bench.run("statement", "show", account, "--prove", proof)
+        bench.run("statement", "verify", proof, "--policy", policy)
+        said = bench.run("statement", "verify", proof, "--policy", policy, "--from", town.date(-1),
+                         "--to", town.date(9), code=1)
+        check("NOT PROVED" in said.stdout + said.stderr, "no statement denies its pruned postings")
+        town.pay("settled", "ann", 1)
+        town.pay("ann", "settled", 1)
+
+
+def offices(town):
+    bench, folder = town.bench, town.folder
+    with open(folder / "dues.csv", "a", encoding="utf-8") as file:
+        file.write("ann;bob;6 EUR\nbob;ann;6 EUR\n")
+    check("2 accepted, 0 rejected, 2 already recorded" in town.import_dues(),
+          "of a list that has grown, only the new rows are recorded")
+    bench.run("party", "write-profile", "dormant", "--dir", str(folder / "dormant"))
+    shutil.copy(folder / "dormant.key", folder / "dormant")
+    bench.run("party", "export", "--no-access-log", "--out", str(folder / "export"),
+              profile=str(folder / "dormant/profile.json"))
+    lines = [json.loads(line) for line in (folder / "export").read_text().splitlines()]
+    equal([(line["key"], line.get("balance")) for line in lines
+           if line["type"] in ("row", "account")],
+          [(["dormant"], None), (["dormant", "1"], "30.00 EUR")],
+          "an export has the row and the account whose records are gone")
+    check(any(line.get("what") == "pruned" for line in lines), "and says what it lacks")
 
 
 def nothing_is_left(town):
@@ -271,6 +316,8 @@ def main(bench, _args):
     first_year(town)
     guards(town)
     reads(town, prune(town))
+    settled_account(town)
+    offices(town)
     nothing_is_left(town)
     operations(town)
 

@@ -39,7 +39,7 @@ static void on_message(void *ctx, struct bytes message)
         return;
     }
     r->history->hidden |= reply->contracts_sifted || reply->revision < READ_REVISION_REQUESTS;
-    r->history->erased |= reply->skipped_to > 0;
+    r->history->pruned |= reply->skipped_to > 0;
     for (size_t i = 0; i < reply->entry_count; i++) {
         add_entry(r, &reply->entries[i]);
     }

@@ -14,7 +14,8 @@ struct past_request {
 struct list_history {
     struct map requests; /* request ID to struct past_request, in the import's arena */
     bool hidden;         /* the caller may not read some requests */
-    bool erased;         /* some accepted requests have lost their IDs, or were pruned */
+    bool erased;         /* some accepted requests have lost their IDs */
+    bool pruned;
 };
 
 /* Reads the requests of these parties. Free ret->requests either way. */

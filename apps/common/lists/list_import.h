@@ -26,7 +26,7 @@ struct import_row {
     bool repeats;         /* it equals an earlier row */
     bool replaces;        /* it does not count in addition to an earlier row */
     bool there;           /* already recorded */
-    uint64_t recorded_ns; /* when; 0 if it was compared with the state */
+    uint64_t recorded_ns; /* when; 0 if it was compared with the state, or pruned */
 };
 
 struct list_import {

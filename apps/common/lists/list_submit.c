@@ -77,6 +77,10 @@ static err find_row(struct session *s, struct bytes owner, struct import_row *ro
         request_id(row, q.request_id);
         get_outcome_request_encode(&q, &s->request);
         const err e = session_ask(s, METHOD_GET_OUTCOME, &answer);
+        if (err_is(e, ERR_DENIED) && s->refusal.reason == REASON_PRUNED) {
+            row->there = true; /* its outcome is gone, and it must not count twice */
+            return err_ok();
+        }
         if (err_is(e, ERR_DENIED)) {
             return err_ok(); /* unknown, or unreadable: then the ledger detects the duplicate */
         }
@@ -105,6 +109,18 @@ static void find_row_in(struct list_history *history, struct import_row *row)
     }
 }
 
+/* Whether a row that seems new is dated within the pruned history. */
+static err has_pruned_date(struct list_import *m, bool *ret)
+{
+    struct history_reply *r = NULL;
+    TRY(session_history(m->session, 0, &r));
+    const int64_t last_day = (int64_t)(r->cut.time_ns / NS_PER_S / 86400) + 1; /* in any zone */
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        *ret |= !row->there && row->typed.has_legal && row->typed.legal <= last_day;
+    }
+    return err_ok();
+}
+
 /* The ledger detects a duplicate only among the requests of one party. */
 static err find_rows_of_predecessors(struct list_import *m, struct bytes owner)
 {
@@ -122,18 +138,21 @@ static err find_rows_of_predecessors(struct list_import *m, struct bytes owner)
     }
     map_done(&history.requests);
     TRY(e);
-    if (m->there == m->row_count || (!history.hidden && !history.erased)) {
+    if (m->there == m->row_count || (!history.hidden && !history.erased && !history.pruned)) {
         return err_ok();
+    }
+    if (history.pruned) {
+        TRY(has_pruned_date(m, &history.hidden));
     }
     const char *name = arena_text(&m->arena, before.names[0]);
     if (history.hidden && m->options.batch == NULL) {
         return err_fail(&m->session->why, ERR_INVALID,
                         "has %s already imported this list? This profile cannot read that party's "
-                        "requests; if the rows are new, name the list with --batch",
-                        name);
+                        "requests%s; if the rows are new, name the list with --batch",
+                        name, history.pruned ? ", or they were pruned" : "");
     }
     complain(EXIT_DONE,
-             "warning: some earlier requests are erased or unreadable, so rows that %s "
+             "warning: some earlier requests are erased, pruned or unreadable, so rows that %s "
              "has imported may be recorded again",
              name);
     return err_ok();

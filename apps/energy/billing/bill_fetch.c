@@ -14,6 +14,7 @@ struct fetch {
     const struct bill_tables *books;
     struct map causes; /* by clause: enum bill_cause */
     uint64_t before;   /* a position at which the month had not begun */
+    bool history_checked;
 };
 
 static int32_t day_of(const struct bill_source *s, uint64_t time_ns)
@@ -122,6 +123,21 @@ static err take_posting(struct fetch *f, const struct posting *p, struct bill_mo
     return err_ok();
 }
 
+/* Without all postings of the month, a bill would show a wrong opening balance. */
+static err require_history(struct fetch *f)
+{
+    struct bill_source *s = &f->source;
+    struct history_reply *r = NULL;
+    TRY(session_history(s->session, 0, &r));
+    if (day_of(s, r->cut.time_ns) >= s->month->period) {
+        return err_fail(&s->session->why, ERR_PRUNED,
+                        "the postings of %.7s were pruned; use the bills that were saved then",
+                        s->period);
+    }
+    f->history_checked = true;
+    return err_ok();
+}
+
 static err read_account(struct fetch *f, struct bill_account *a, const char *place)
 {
     struct bill_source *s = &f->source;
@@ -144,6 +160,7 @@ static err read_account(struct fetch *f, struct bill_account *a, const char *pla
             TRY(take_posting(f, &r->postings[i], &last));
         }
         a->balance = r->balance_quanta;
+        TRY(r->pruned_postings == 0 || f->history_checked ? err_ok() : require_history(f));
         more = session_next_page(session, r->next_page_token);
     }
     *last = *last != NULL && (*last)->amount == 0 ? NULL : *last;

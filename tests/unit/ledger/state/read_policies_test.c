@@ -114,7 +114,7 @@ static void test_level_2_rejects_as_before(void **state)
     assert_string_equal(world_text(&w, world_do(&w, &plan).text), "args.policy: not declared");
     assert_string_equal(council_decide(&w, "policy_set", policy_args(1, "x")), "0.1");
     assert_string_equal(change("strict_reads", "true"), "24.1");
-    assert_int_equal(ledger_settings_count(w.ledger), SETTINGS_COUNT - 1);
+    assert_int_equal(ledger_settings_count(w.ledger), 17); /* as 0.2.0 lists them */
 }
 
 static void test_strict_reads_by_vote(void **state)
