@@ -29,12 +29,13 @@ def view_labels(sections):
 
 def check(path):
     source = re.sub(r"//.*", "", path.read_text().split("\ntest ")[0])
+    source = re.sub(r"(?ms)^on forget_.*?^}", "", source)  # no page offers these
     events = {name: re.findall(r"(\w+)\??:", args) for name, args, signer
               in re.findall(r"^on (\w+)\((.*?)\)\s+(?:signed )?by (\w+)", source, re.M | re.S)
               if signer != "clock"}
     declared = {*events, *(f"{name}.{arg}" for name, args in events.items() for arg in args)}
     matched = {name for name, file in FILES.items() if declared >= set(file["match"]["events"])}
-    assert matched - {"bank"} == {path.stem}, (path, matched)
+    assert matched - {"bank", "retention"} == {path.stem}, (path, matched)
     if path.parent.name != "contracts":
         return
     known = {key for name in matched for part in ("labels", "phrases") for key in FILES[name][part]}
