@@ -251,6 +251,7 @@ static bool phase_slice(struct ledger *l, enum history_phase phase)
         [HISTORY_PROPOSALS] = {FAMILY_META, PROPOSAL_PREFIX, OTHERS_SLICE, visit_proposal},
         [HISTORY_GRANTS] = {FAMILY_META, GRANT_PREFIX, OTHERS_SLICE, visit_grant},
         [HISTORY_PARTIES] = {FAMILY_META, CLOSED_PREFIX, PARTIES_SLICE, visit_closed},
+        [HISTORY_NAMES] = {FAMILY_META, NAME_PREFIX, OTHERS_SLICE, name_conceal},
     };
     if (phase == HISTORY_TRUST) {
         return trust_slice(l);

@@ -32,8 +32,9 @@ uint64_t ledger_history_days(const struct ledger *l)
 
 const char *history_phase_name(enum history_phase phase)
 {
-    static const char *const NAMES[] = {"idle",  "trust",     "flush",  "accounts", "requests",
-                                        "voids", "proposals", "grants", "parties",  "delete"};
+    static const char *const NAMES[] = {"idle",     "trust", "flush",     "accounts",
+                                        "requests", "voids", "proposals", "grants",
+                                        "parties",  "names", "delete"};
     static_assert(sizeof NAMES / sizeof *NAMES == HISTORY_DELETE + 1, "each phase has a name");
     require(phase <= HISTORY_DELETE);
     return NAMES[phase];

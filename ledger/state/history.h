@@ -46,6 +46,7 @@ enum history_phase {
     HISTORY_PROPOSALS,
     HISTORY_GRANTS,
     HISTORY_PARTIES,
+    HISTORY_NAMES,
     HISTORY_DELETE,
 }; /* stored */
 

@@ -5,10 +5,9 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "crypto/sha256.h"
 #include "ledger/state/state.h"
 #include "rules/access/owners.h"
-
-#define NAME_PREFIX "name/" /* of FAMILY_META */
 
 enum { NAME_VERSION = 1, KNOWN_MAX = 65536 /* some 10 MB */ };
 
@@ -53,13 +52,35 @@ static void key_put(struct buf *key, struct bytes name)
     buf_put_bytes(key, name);
 }
 
+static void concealed_key_put(const struct ledger *l, struct buf *key, struct bytes name)
+{
+    const struct bytes parts[] = {bytes_of(l->id, sizeof l->id), name};
+    uint8_t hash[SHA256_SIZE];
+    sha256_tagged("concordat/name-owner/v1\n", parts, 2, hash);
+    buf_clear(key);
+    buf_put_text(key, "owner/");
+    buf_put(key, hash, sizeof hash);
+}
+
+/* `key` is scratch space. NOT_FOUND. */
+static err read_entry(const struct ledger *l, struct bytes name, struct buf *key, struct buf *value,
+                      struct errtext *reterr)
+{
+    key_put(key, name);
+    const err e = kv_get(l->kv, FAMILY_META, buf_bytes(key), value, reterr);
+    if (!err_is(e, ERR_NOT_FOUND) || ledger_history(l)->cut.height == 0) {
+        return e;
+    }
+    concealed_key_put(l, key, name);
+    return kv_get(l->kv, FAMILY_META, buf_bytes(key), value, reterr);
+}
+
 /* From the database; "": nobody's. */
 static char *stored_owner(struct ledger *l, struct bytes name)
 {
     struct errtext why = {{0}};
-    key_put(&l->key, name);
     buf_clear(&l->value);
-    err e = kv_get(l->kv, FAMILY_META, buf_bytes(&l->key), &l->value, &why);
+    err e = read_entry(l, name, &l->key, &l->value, &why);
     if (err_is(e, ERR_NOT_FOUND)) {
         return mem_text("");
     }
@@ -92,12 +113,21 @@ err names_reserved(const struct ledger *l, struct bytes name, bool *ret, struct 
     struct buf value;
     buf_init(&key, ROW_BYTES_MAX);
     buf_init(&value, ROW_BYTES_MAX);
-    key_put(&key, name);
-    const err e = kv_get(l->kv, FAMILY_META, buf_bytes(&key), &value, reterr);
+    const err e = read_entry(l, name, &key, &value, reterr);
     buf_done(&value);
     buf_done(&key);
     *ret = !failed(e);
     return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
+/* Under l->key. */
+static void put_entry(struct ledger *l, uint64_t height, const char *institution)
+{
+    buf_clear(&l->value);
+    buf_put_u8(&l->value, NAME_VERSION);
+    buf_put_u64(&l->value, height);
+    buf_put_sized(&l->value, bytes_text(institution));
+    kv_batch_put(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key), buf_bytes(&l->value));
 }
 
 void name_put(struct ledger *l, struct bytes name, const char *institution)
@@ -105,17 +135,30 @@ void name_put(struct ledger *l, struct bytes name, const char *institution)
     require(l != NULL);
     free(map_put(&l->names.known, name, mem_text(institution)));
     key_put(&l->key, name);
-    buf_clear(&l->value);
-    buf_put_u8(&l->value, NAME_VERSION);
-    buf_put_u64(&l->value, l->apply.head.height);
-    buf_put_sized(&l->value, bytes_text(institution));
-    kv_batch_put(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key), buf_bytes(&l->value));
+    put_entry(l, l->apply.head.height, institution);
 }
 
 void name_delete(struct ledger *l, struct bytes name)
 {
     key_put(&l->key, name);
     kv_batch_delete(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key));
+    concealed_key_put(l, &l->key, name);
+    kv_batch_delete(l->batch, l->kv, FAMILY_META, buf_bytes(&l->key));
+}
+
+void name_conceal(struct ledger *l, struct bytes key, struct bytes value)
+{
+    const size_t prefix = sizeof NAME_PREFIX - 1;
+    const struct bytes name = bytes_of(key.data + prefix, key.size - prefix);
+    struct cursor c = cursor_of(value);
+    (void)cursor_u8(&c);
+    const uint64_t height = cursor_u64(&c);
+    if (height <= l->history.is.cut.height) {
+        const char *owner = names_owner(l, name); /* this block may have assigned it anew */
+        kv_batch_delete(l->batch, l->kv, FAMILY_META, key);
+        concealed_key_put(l, &l->key, name);
+        put_entry(l, height, owner);
+    }
 }
 
 /* ---- what an event wrote ---- */

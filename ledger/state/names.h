@@ -10,14 +10,16 @@
  * has it, as at level 1. A majority of institutions can give a name to another one (`name_assign`):
  * then the keys that it had count no more. From level 2 on.
  *
- * Stored in FAMILY_META under "name/", name: u8 version, u64 height, sized institution. Loop
- * only. */
+ * Stored in FAMILY_META under "name/", name: u8 version, u64 height, sized institution. A
+ * pruning moves older entries to "owner/", SHA-256 of the name. Loop only. */
 #ifndef LEDGER_STATE_NAMES_H
 #define LEDGER_STATE_NAMES_H
 
 #include "base/map.h"
 #include "ledger/ledger.h"
 #include "rules/rules.h"
+
+#define NAME_PREFIX "name/" /* of FAMILY_META */
 
 struct names {
     struct map known; /* name to its institution, or to "" if it has none; owned, some of them */
@@ -41,6 +43,9 @@ void name_put(struct ledger *l, struct bytes name, const char *institution);
 
 /* Into the batch. names_forget must follow the commit. */
 void name_delete(struct ledger *l, struct bytes name);
+
+/* For the sweep: stores an entry of the pruned history under the name's hash. Its owner stays. */
+void name_conceal(struct ledger *l, struct bytes key, struct bytes value);
 
 /* Empties the cache. All changes must be committed. */
 void names_forget(struct names *n);

@@ -12,6 +12,7 @@
 #include "council.h"
 #include "ledger/query/history_check.h"
 #include "ledger/state/history.h"
+#include "ledger/state/names.h"
 #include "ledger/state/tree.h"
 #include "ledger/tables/families.h"
 #include "ledger/trust/chain.h"
@@ -367,6 +368,28 @@ static void test_a_closed_party_is_deleted_and_her_name_stays_reserved(void **st
     assert_same_state();
 }
 
+static void test_a_name_without_a_key_is_concealed_and_keeps_its_owner(void **state)
+{
+    bool reserved = false;
+    (void)state;
+    agree("setting_change", period("400"));
+    open_account("zq.payer");
+    const char *owner =
+        arena_text(&w.arena, bytes_text(names_owner(w.ledger, bytes_text("zq.payer"))));
+    assert_string_not_equal(owner, "");
+    const struct ledger_head old = w.head;
+    wait_days(400);
+    open_account("zq.later");
+    assert_int_equal(entries_with(NAME_PREFIX "zq."), 2);
+    prune(old);
+    world_restart(&w);
+    assert_int_equal(entries_with(NAME_PREFIX "zq."), 1);
+    assert_string_equal(names_owner(w.ledger, bytes_text("zq.payer")), owner);
+    assert_false(failed(names_reserved(w.ledger, bytes_text("zq.payer"), &reserved, NULL)));
+    assert_true(reserved);
+    assert_same_state();
+}
+
 static void test_the_chain_of_trust_is_kept(void **state)
 {
     struct buf before;
@@ -481,6 +504,7 @@ int main(void)
         TEST(test_an_old_request_is_not_applied_again),
         TEST(test_reads_are_refused_or_begin_at_the_opening),
         TEST(test_a_closed_party_is_deleted_and_her_name_stays_reserved),
+        TEST(test_a_name_without_a_key_is_concealed_and_keeps_its_owner),
         TEST(test_the_chain_of_trust_is_kept),
         TEST(test_payments_go_on_during_the_sweep),
     };
