@@ -263,6 +263,23 @@ err folder_put(struct folder *f, const char *name, struct bytes content, struct 
     return folder_move(f, temporary, name, reterr);
 }
 
+err folder_remove(struct folder *f, const char *name, struct errtext *reterr)
+{
+    char path[PATH_MAX];
+    require(f->locked);
+    if (is_staged(f)) {
+        return err_fail(reterr, ERR_DENIED, "a job cannot delete files");
+    }
+    if (!folder_name_valid(name)) {
+        return err_fail(reterr, ERR_INVALID, "'%s' cannot name a file in %s", name, f->path);
+    }
+    join(f->path, name, path);
+    if (unlink(path) != 0) {
+        return errno == ENOENT ? err_ok() : io_error("delete", path, reterr);
+    }
+    return dir_sync(dirname(path), reterr);
+}
+
 bool folder_has_staged(const char *staging)
 {
     char journal[PATH_MAX];

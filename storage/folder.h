@@ -50,6 +50,9 @@ void folder_temporary(const struct folder *f, char ret[PATH_MAX]);
 err folder_move(struct folder *f, const char *temporary, const char *name,
                 struct errtext *reterr) ERR_MUST_USE;
 
+/* A file that is not there is fine. DENIED in a job. */
+err folder_remove(struct folder *f, const char *name, struct errtext *reterr) ERR_MUST_USE;
+
 /* Repeats the changes that a job has staged. DENIED if a name lacks `prefix`. */
 err folder_commit(struct folder *f, const char *staging, const char *prefix,
                   struct errtext *reterr) ERR_MUST_USE;

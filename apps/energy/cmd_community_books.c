@@ -173,6 +173,7 @@ static err report(struct bookkeeping *k)
                         day_text(k, k->range.first), day_text(k, k->range.last));
     }
     TRY(books_fetch(&k->law, &query, &k->month, &books));
+    TRY(books_check_range(&k->law, &books, &k->range));
     const struct books_report r = books_report(&books, k->range, k->locale.arena);
     TRY(write_files(k, &r));
     print_report(k, &r, books.today);

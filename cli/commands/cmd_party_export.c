@@ -212,9 +212,8 @@ static err search_family(struct exporting *x, const char *contract, struct bytes
     return err_ok();
 }
 
-static err search_contract(struct exporting *x, const json_t *member)
+static err search_contract(struct exporting *x, const char *contract)
 {
-    const char *contract = json_string_value(json_array_get(member, 0));
     struct law law;
     TRY(law_load_version(x->s, contract, 0, &law));
     const struct rules_facts *facts = rules_program_facts(law.programs[0]);
@@ -230,34 +229,6 @@ static err search_contract(struct exporting *x, const json_t *member)
     }
     law_done(&law);
     return e;
-}
-
-static err list_contracts(struct session *s, json_t *set)
-{
-    struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX};
-    struct list_contracts_reply *r = NULL;
-    buf_clear(&s->token);
-    do {
-        struct bytes answer;
-        q.page_token = buf_bytes(&s->token);
-        list_contracts_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
-        TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
-        for (size_t i = 0; i < r->contract_count; i++) {
-            set_add(set, json_pack("[o]", show_text(r->contracts[i].name)));
-        }
-    } while (session_next_page(s, r->next_page_token));
-    return err_ok();
-}
-
-static err put_each(struct exporting *x, json_t *set,
-                    err (*put)(struct exporting *, const json_t *))
-{
-    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
-        buf_clear(&x->s->token);
-        TRY(put(x, json_object_iter_value(at)));
-    }
-    return err_ok();
 }
 
 static err search_if_pruned(struct exporting *x)
@@ -276,9 +247,11 @@ static err search_if_pruned(struct exporting *x)
                      "Records and postings up to %.10s, which were deleted. Of the rows "
                      "and accounts unchanged since, only those that name you are included.",
                      time));
-    json_t *contracts = json_object();
-    err e = list_contracts(x->s, contracts);
-    e = failed(e) ? e : put_each(x, contracts, search_contract);
+    json_t *contracts = json_array();
+    err e = law_list_names(x->s, contracts);
+    for (size_t i = 0; i < json_array_size(contracts) && !failed(e); i++) {
+        e = search_contract(x, json_string_value(json_array_get(contracts, i)));
+    }
     json_decref(contracts);
     return e;
 }
@@ -349,6 +322,16 @@ static err put_account(struct exporting *x, const json_t *account)
     free(text);
     json_decref(place);
     return e;
+}
+
+static err put_each(struct exporting *x, json_t *set,
+                    err (*put)(struct exporting *, const json_t *))
+{
+    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
+        buf_clear(&x->s->token);
+        TRY(put(x, json_object_iter_value(at)));
+    }
+    return err_ok();
 }
 
 static err put_identity(struct exporting *x)

@@ -9,12 +9,14 @@
 #include "cli/common/show.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
+#include "rules/tools/retention.h"
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",
      "previous version: show the changes, and exit with 1 if a ledger\n"
      "running OLD would not accept the upgrade",
      false},
+    {"retention", NULL, "list the tables that name a party and from which no event removes", false},
     FILE_REGISTRY_OPTION,
     LEDGER_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
@@ -72,6 +74,16 @@ static void print_facts(const struct law_file *t)
     }
 }
 
+static void print_permanent(const struct rules_program *p)
+{
+    for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
+        if (rules_table_is_personal(p, i) && !rules_table_is_removed(p, i)) {
+            show_json_line(
+                json_pack("{so}", "never_removed", show_text(rules_program_table(p, i)->name)));
+        }
+    }
+}
+
 static int check_against(const struct given *g, const struct law_file *new)
 {
     const char *path = given_value(g, "against");
@@ -111,7 +123,11 @@ static int run_check(const struct given *g)
     if (given_has(g, "against")) {
         return law_file_close(&t, check_against(g, &t));
     }
-    print_facts(&t);
+    if (given_has(g, "retention")) {
+        print_permanent(t.program);
+    } else {
+        print_facts(&t);
+    }
     return law_file_close(&t, EXIT_DONE);
 }
 

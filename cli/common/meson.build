@@ -27,7 +27,7 @@ cli_common_dep = declare_dependency(
   link_with: static_library(
     'cli_common',
     files(
-      'alias.c', 'command.c', 'dispatch.c', 'help.c', 'suggestion.c',
+      'alias.c', 'command.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
       'events.c', 'fallback.c', 'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
       'person_profile.c', 'pipeline.c', 'pkcs11_key.c', 'pkcs11_token.c', 'policy_file.c',

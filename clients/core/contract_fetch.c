@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <jansson.h>
+
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -92,6 +94,29 @@ err law_load_version(struct session *s, const char *contract, uint64_t version, 
         law_done(ret);
     }
     return e;
+}
+
+err law_list_names(struct session *s, json_t *names)
+{
+    struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX};
+    struct list_contracts_reply *r = NULL;
+    buf_clear(&s->token);
+    do {
+        struct bytes answer;
+        q.page_token = buf_bytes(&s->token);
+        list_contracts_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
+        TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
+        for (size_t i = 0; i < r->contract_count; i++) { /* by name, then version */
+            json_t *name =
+                json_stringn((const char *)r->contracts[i].name.data, r->contracts[i].name.size);
+            if (!json_equal(name, json_array_get(names, json_array_size(names) - 1))) {
+                json_array_append(names, name);
+            }
+            json_decref(name);
+        }
+    } while (session_next_page(s, r->next_page_token));
+    return err_ok();
 }
 
 void law_done(struct law *law)

@@ -5,6 +5,8 @@
 #include "clients/core/session_ask.h"
 #include "rules/rules.h"
 
+struct json_t;
+
 enum { LAW_VERSIONS_MAX = 64 };
 
 struct law_date {
@@ -39,6 +41,9 @@ err law_load(struct session *s, const char *contract, struct law *ret) ERR_MUST_
 /* Fetches only that version (0: the latest). Later versions are ignored from then on. */
 err law_load_version(struct session *s, const char *contract, uint64_t version,
                      struct law *ret) ERR_MUST_USE;
+
+/* Appends the name of each contract to the array, once. Resets the session's arena. */
+err law_list_names(struct session *s, struct json_t *names) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void law_done(struct law *law);

@@ -32,7 +32,7 @@ SUBFOLDERS = {
     "rules": [".", "model", "syntax", "eval", "typecheck", "access", "explain", "host", "tools"],
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
-    "apps/common": [".", "people", "archive", "directory", "lists", "bank", "letters"],
+    "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "letters"],
     "apps/ballot": ["format", "election", "."],
     "apps/energy": ["meter", "bill", "invoice", "import", "billing", "books", "."],
     "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "."],

@@ -100,6 +100,13 @@ err archive_verify(struct archive *a, json_t **ret) ERR_MUST_USE;
  * NOT_FOUND, CORRUPT. */
 err archive_identify(struct archive *a, struct bytes content, json_t **ret) ERR_MUST_USE;
 
+/* The intact revisions that the issuer and her predecessors archived before that day:
+ * [{kind, number, revision, who, archived, sha256, key, file, sealed}]. */
+err archive_list_before(struct archive *a, int32_t day, json_t **ret) ERR_MUST_USE;
+
+/* Deletes the files of one of those. Needs the folder's lock. IO. */
+err archive_remove(struct archive *a, const json_t *document) ERR_MUST_USE;
+
 /* All revisions addressed to a party, whose right to them the caller has checked:
  * [{kind, number, revision, who, archived, sha256, path}]. CORRUPT, IO. */
 err archive_documents_of(const struct folder *folder, const char *who, json_t **ret,

@@ -18,7 +18,7 @@ struct audit {
     struct archive *archive;
     const struct folder *folder;
     struct errtext *why;
-    const char *wanted; /* a hash or a party */
+    const char *wanted; /* a hash, a party or a day */
     json_t *seals, *results;
     json_int_t documents, unsealed, lost;
 };
@@ -217,6 +217,40 @@ err archive_identify(struct archive *a, struct bytes content, json_t **ret)
     *ret = failed(e) ? NULL : json_incref(json_array_get(audit.results, 0));
     audit_done(&audit);
     return e;
+}
+
+/* ---- archive_list_before ---- */
+
+static err match_age(struct audit *audit, const char *key, const json_t *record)
+{
+    if (record != NULL && is_owned(audit->archive, record) &&
+        archive_record_of_ledger(record, &audit->archive->request.law->session->profile) &&
+        strcmp(archive_record_text(record, "archived"), audit->wanted) < 0) {
+        json_t *found = summary(record);
+        json_object_update_new(found, json_pack("{ss ss sb}", "key", key, "file",
+                                                archive_record_text(record, "file"), "sealed",
+                                                json_object_get(audit->seals, key) != NULL));
+        json_array_append_new(audit->results, found);
+    }
+    return err_ok();
+}
+
+err archive_list_before(struct archive *a, int32_t day, json_t **ret)
+{
+    struct audit audit = audit_of(a);
+    char before[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(day, before);
+    audit.wanted = before;
+    err e = archive_seals_read(a, NULL, audit.seals);
+    e = failed(e) ? e : visit_all(&audit, match_age);
+    *ret = failed(e) ? NULL : json_incref(audit.results);
+    audit_done(&audit);
+    return e;
+}
+
+err archive_remove(struct archive *a, const json_t *document)
+{
+    return archive_record_remove(a->request.folder, document, &a->request.law->session->why);
 }
 
 /* ---- archive_documents_of ---- */

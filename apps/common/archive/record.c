@@ -132,6 +132,17 @@ err archive_record_content(const struct folder *folder, const json_t *record, st
     return err_ok();
 }
 
+err archive_record_remove(struct folder *folder, const json_t *record, struct errtext *reterr)
+{
+    char name[NAME_SIZE];
+    const char *key = archive_record_text(record, "key");
+    TRY(folder_remove(folder, archive_record_text(record, "file"), reterr));
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s.lost", key);
+    TRY(folder_remove(folder, name, reterr));
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
+    return folder_remove(folder, name, reterr);
+}
+
 bool archive_is_written_off(const struct folder *folder, const char *key)
 {
     char name[NAME_SIZE];

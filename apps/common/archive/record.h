@@ -27,6 +27,10 @@ err archive_record_load(const struct folder *folder, const char *key, json_t **r
 err archive_record_content(const struct folder *folder, const json_t *record, struct buf *ret,
                            struct errtext *reterr) ERR_MUST_USE;
 
+/* Needs the lock, and the record's "key" and "file". An interrupted removal can be repeated. IO. */
+err archive_record_remove(struct folder *folder, const json_t *record,
+                          struct errtext *reterr) ERR_MUST_USE;
+
 /* An empty file KEY.lost says that the issuer has accepted the loss. Writing needs the lock. IO. */
 bool archive_is_written_off(const struct folder *folder, const char *key);
 err archive_write_off(struct folder *folder, const char *key, struct errtext *reterr) ERR_MUST_USE;

@@ -5,11 +5,10 @@
 #include "apps/common/archive/record.h"
 #include "base/require.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
 #include "clients/core/rows.h"
-#include "crypto/random.h"
-#include "proto/methods.h"
 
 #define SEALS_CONTRACT "registry.directory"
 #define SEALS_EVENT "seal"
@@ -88,7 +87,6 @@ static struct bytes next_arguments(struct sealing *s)
 
 static err fill_request(struct sealing *s)
 {
-    struct body *body = &s->body;
     arena_reset(&s->arena);
     struct law_event typed = {.action = bytes_text(SEALS_EVENT), .json = next_arguments(s)};
     TRY(law_type_event(&s->directory, &typed, &s->arena));
@@ -97,11 +95,8 @@ static err fill_request(struct sealing *s)
                               .args = typed.args,
                               .has_legal_date = typed.has_legal,
                               .legal_date = typed.legal};
-    *body = (struct body){
-        .events = &s->event, .event_count = 1, .on_behalf = bytes_text(s->archive->request.issuer)};
-    memcpy(body->ledger_id, s->directory.session->profile.ledger_id, sizeof body->ledger_id);
-    random_bytes(body->request_id, sizeof body->request_id);
-    random_bytes(body->salt, sizeof body->salt);
+    s->body =
+        submission_body(s->directory.session, bytes_text(s->archive->request.issuer), &s->event, 1);
     return err_ok();
 }
 
@@ -109,14 +104,7 @@ static err submit(struct sealing *s)
 {
     struct session *session = s->directory.session;
     struct submit_reply *reply = NULL;
-    struct bytes answer = {0};
-    struct buf wire;
-    buf_init_in(&wire, &s->arena, GRPC_MESSAGE_BYTES_MAX);
-    request_sign(&s->body, &s->signers, &wire);
-    submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)},
-                          &session->request);
-    TRY(session_ask_into(session, METHOD_SUBMIT, &s->arena, &answer));
-    TRY(submit_reply_decode(answer, &s->arena, &reply, &session->why));
+    TRY(submission_send(session, &s->body, &s->signers, &s->arena, &reply));
     for (size_t i = 0; i < reply->outcome_count; i++) {
         const struct event_outcome *o = &reply->outcomes[i];
         if (o->end != END_ACCEPTED) {

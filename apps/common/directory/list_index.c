@@ -42,6 +42,7 @@ enum statement {
     GET_SOURCE,
     GET_VERSIONS,
     GET_LISTED,
+    GET_PEOPLE,
     GET_DISCLOSED,
     GET_NAMED,
     COUNT_NAMED,
@@ -68,6 +69,7 @@ static const char *const SQL[STATEMENTS] = {
     [GET_SOURCE] = "SELECT size, modified, sha256, header, people, columns, edition FROM source",
     [GET_VERSIONS] = ("SELECT " ROW_COLUMNS " FROM person WHERE party = ? ORDER BY version DESC"),
     [GET_LISTED] = "SELECT party FROM person WHERE line > 0 ORDER BY line",
+    [GET_PEOPLE] = "SELECT DISTINCT party FROM person ORDER BY party",
     [GET_DISCLOSED] = "SELECT party FROM disclosure WHERE reader IN ('', ?)",
     [GET_NAMED] = ("SELECT party " WORD_BEGINS),
     [COUNT_NAMED] = ("SELECT count(*) FROM (SELECT 1 " WORD_BEGINS " LIMIT 5000)"),
@@ -392,12 +394,23 @@ const struct index_row *index_previous_account(struct index_versions versions,
     return unconfirmed;
 }
 
-void index_each_listed(struct list_index *index, index_visitor *visit, void *context)
+static void visit_parties(struct list_index *index, enum statement which, index_visitor *visit,
+                          void *context)
 {
-    sqlite3_stmt *query = prepare(index, GET_LISTED);
+    sqlite3_stmt *query = prepare(index, which);
     while (next_row(index, query)) {
         visit(context, column_text(query, 0));
     }
+}
+
+void index_each_listed(struct list_index *index, index_visitor *visit, void *context)
+{
+    visit_parties(index, GET_LISTED, visit, context);
+}
+
+void index_each_person(struct list_index *index, index_visitor *visit, void *context)
+{
+    visit_parties(index, GET_PEOPLE, visit, context);
 }
 
 void index_each_disclosed(struct list_index *index, const char *reader, index_visitor *visit,

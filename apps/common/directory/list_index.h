@@ -75,6 +75,9 @@ typedef void index_visitor(void *context, const char *party);
 
 void index_each_listed(struct list_index *index, index_visitor *visit, void *context);
 
+/* Also those who are no longer listed. */
+void index_each_person(struct list_index *index, index_visitor *visit, void *context);
+
 /* Those whose column "visible to" names this reader or everybody. */
 void index_each_disclosed(struct list_index *index, const char *reader, index_visitor *visit,
                           void *context);

@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "cli/common/profile_options.h"
-#include "crypto/random.h"
+#include "cli/common/submission.h"
 #include "proto/methods.h"
 
 err registry_writer_open(struct session *s, const char *signer, struct unsigned_requests *unsent,
@@ -42,13 +42,7 @@ static err submit(struct registry_writer *w, const struct body *body)
 {
     struct session *s = w->law.session;
     struct submit_reply *reply = NULL;
-    struct bytes answer = {0};
-    struct buf wire;
-    buf_init_in(&wire, &w->arena, GRPC_MESSAGE_BYTES_MAX);
-    request_sign(body, &w->signers, &wire);
-    submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)}, &s->request);
-    TRY(session_ask_into(s, METHOD_SUBMIT, &w->arena, &answer));
-    TRY(submit_reply_decode(answer, &w->arena, &reply, &s->why));
+    TRY(submission_send(s, body, &w->signers, &w->arena, &reply));
     return request_accepted(reply) ? err_ok() : rejection(s, reply);
 }
 
@@ -57,13 +51,9 @@ err registry_writer_flush(struct registry_writer *w)
     if (w->fill.events == 0) {
         return err_ok();
     }
-    struct body body = {.on_behalf = bytes_text(w->signer),
-                        .events = w->events,
-                        .event_count = w->fill.events,
-                        .atomic = true};
-    memcpy(body.ledger_id, w->law.session->profile.ledger_id, sizeof body.ledger_id);
-    random_bytes(body.request_id, sizeof body.request_id);
-    random_bytes(body.salt, sizeof body.salt);
+    struct body body =
+        submission_body(w->law.session, bytes_text(w->signer), w->events, w->fill.events);
+    body.atomic = true;
     TRY(w->unsent == NULL ? submit(w, &body) : unsigned_add(w->unsent, &w->law, &body));
     w->requests++;
     w->fill = (struct request_fill){0};

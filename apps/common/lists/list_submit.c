@@ -3,9 +3,9 @@
 #include "apps/common/lists/list_import.h"
 #include "base/map.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/cosigners.h"
-#include "crypto/random.h"
 #include "crypto/sha256.h"
 
 /* The rows of one request. */
@@ -184,7 +184,7 @@ static err fill_request(struct list_import *m, struct import_row *rows, size_t c
 {
     struct request_fill fill = {0};
     struct body *body = &ret->body;
-    *body = (struct body){.events = ret->events};
+    *body = submission_body(m->session, bytes_text(""), ret->events, 0);
     arena_reset(&m->session->arena);
     for (; *next < count && body->event_count < most; (*next)++) {
         struct import_row *row = &rows[*next];
@@ -203,9 +203,6 @@ static err fill_request(struct list_import *m, struct import_row *rows, size_t c
         ret->facts[body->event_count] = row->typed.facts;
         ret->events[body->event_count++] = event;
     }
-    memcpy(body->ledger_id, m->session->profile.ledger_id, sizeof body->ledger_id);
-    random_bytes(body->request_id, sizeof body->request_id);
-    random_bytes(body->salt, sizeof body->salt);
     return body->event_count == 0 ? err_ok() : find_owner(m, &body->on_behalf);
 }
 
@@ -245,33 +242,13 @@ static uint32_t dry_run_rows_max(const struct list_import *m)
     return fit < SIMULATE_DETAILS_MAX ? (uint32_t)fit : SIMULATE_DETAILS_MAX;
 }
 
-static err dry_run(struct list_import *m, const struct request *request,
-                   struct simulate_reply **ret)
-{
-    struct session *s = m->session;
-    struct assumed_signer signers[SIGNATURES_MAX] = {{request->body.on_behalf}};
-    struct simulate_request q = {.signers = signers, .signer_count = 1};
-    struct bytes answer = {0};
-    struct buf body;
-    for (; q.signer_count < m->facts->signer_count && q.signer_count < SIGNATURES_MAX;
-         q.signer_count++) {
-        signers[q.signer_count].party = m->facts->signers[q.signer_count];
-    }
-    buf_init_in(&body, &s->arena, GRPC_MESSAGE_BYTES_MAX);
-    body_encode(&request->body, &body);
-    q.body = buf_bytes(&body);
-    simulate_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_SIMULATE, &answer));
-    return simulate_reply_decode(answer, &s->arena, ret, &s->why);
-}
-
 err list_import_effects(struct list_import *m, struct import_row *rows, size_t count, json_t *ret)
 {
     struct request request;
     struct simulate_reply *r = NULL;
     size_t next = 0;
     TRY(fill_request(m, rows, count, &next, dry_run_rows_max(m), &request));
-    TRY(dry_run(m, &request, &r));
+    TRY(submission_try(m->session, &request.body, m->facts, &r));
     for (size_t i = 0; i < r->event_count; i++) {
         const struct simulated *event = &r->events[i];
         if (!event->timer) {
@@ -293,7 +270,7 @@ err list_import_effects(struct list_import *m, struct import_row *rows, size_t c
 static err simulate(struct list_import *m, const struct request *request)
 {
     struct simulate_reply *r = NULL;
-    TRY(dry_run(m, request, &r));
+    TRY(submission_try(m->session, &request->body, m->facts, &r));
     for (size_t i = 0, row = 0; i < r->event_count && row < request->body.event_count; i++) {
         if (!r->events[i].timer) {
             (void)check_outcome(m, request->rows[row++], &r->events[i].outcome);

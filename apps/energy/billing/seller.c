@@ -388,6 +388,17 @@ static err evaluate_closing(struct seller *s, struct law_event *typed, struct ar
     return err_ok();
 }
 
+err seller_check_retained(const struct seller *s)
+{
+    char floor[CIVIL_DATE_TEXT_MAX];
+    if (s->period.first >= s->floors.earliest) {
+        return err_ok();
+    }
+    civil_day_print(s->floors.earliest, floor);
+    return err_fail(&s->law->session->why, ERR_CONFLICT, "%s retains its invoices only from %s",
+                    s->law->name, floor);
+}
+
 err seller_draft(struct seller *s, struct seller_period period, const struct seller_member *member)
 {
     json_t *args = seller_arguments(period, member->party);
@@ -424,6 +435,7 @@ static err draft_members(struct seller *s, struct seller_period period, bool *hi
 /* The period may have been billed in shorter ones; its open months then count singly. */
 static err draft_all(struct seller *s)
 {
+    TRY(seller_check_retained(s));
     const int32_t effective = rules_program_facts(s->source.in_force)->effective;
     bool divided = false;
     bool hidden = false;
@@ -465,7 +477,7 @@ static void find_gaps(const struct seller *s, struct seller_meter *meter)
     const int32_t end = seller_month(s->period, s->period.months);
     const int32_t effective = rules_program_facts(s->source.in_force)->effective;
     for (int32_t day = s->period.first; day < end && day < s->month.today; day++) {
-        if (day >= effective && seller_meter_takes_part(meter, day) &&
+        if (day >= effective && day >= s->floors.latest && seller_meter_takes_part(meter, day) &&
             !meter->whole[day - s->period.first]) {
             add_day(&meter->issues[READING_GAPS], day);
         }
@@ -509,7 +521,7 @@ err seller_read(struct seller *s)
     for (size_t i = 0; i < s->member_count; i++) {
         TRY(read_balance(s, s->members[i]));
     }
-    return draft_all(s);
+    return s->period.first < s->floors.earliest && s->document_count > 0 ? err_ok() : draft_all(s);
 }
 
 bool seller_supports(const struct law *law)
@@ -548,6 +560,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
         ret->month.today = (int32_t)(now.seconds / DAY_S);
     }
     TRY(law_in_force(law, period.first, &ret->source.in_force));
+    TRY(retention_read_floors(law, NULL, &ret->floors));
     TRY(read_rows(ret, "point", NO_DAY, on_point));
     const char *organiser = source_party(&ret->source, "organiser");
     const char *supplier = source_party(&ret->source, "supplier");

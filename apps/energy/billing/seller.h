@@ -5,6 +5,7 @@
 #ifndef APPS_ENERGY_BILLING_SELLER_H
 #define APPS_ENERGY_BILLING_SELLER_H
 
+#include "apps/common/retention/retention.h"
 #include "apps/energy/billing/bill_options.h"
 #include "apps/energy/billing/bill_source.h"
 #include "apps/energy/invoice/invoice.h"
@@ -91,6 +92,7 @@ struct seller {
     /* private */
     struct bill_source source;
     struct seller_period closed[SELLER_MONTHS_MAX]; /* by their first month */
+    struct retention_floors floors;                 /* of the invoices, then of the readings */
     struct map meters, batches;
     struct mirror *mirror;
     bool drafting, reissuing;
@@ -112,6 +114,9 @@ err seller_read_energy(struct seller *s) ERR_MUST_USE;
 
 /* After seller_read_energy. */
 bool seller_meter_takes_part(const struct seller_meter *meter, int32_t day);
+
+/* CONFLICT if the period lies before the invoices' retention floor. */
+err seller_check_retained(const struct seller *s) ERR_MUST_USE;
 
 /* Adds the documents that closing a period would issue to the member, even if it is not over yet.
  * DENIED: the contract would reject it, or data is hidden. */

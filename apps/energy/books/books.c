@@ -147,7 +147,7 @@ static void add_flows(struct books_report *r, struct journal_entries all)
     for (size_t i = 0; i < all.count && all.list[i].day <= r->range.last; i++) {
         const struct journal_entry *entry = &all.list[i];
         const bool in_range = entry->day >= r->range.first;
-        const int64_t received = entry->payment == NULL ? 0 : entry->payment->cents;
+        const int64_t received = entry->received;
         add_flow(&r->bank, in_range, received > 0 ? received : 0, received < 0 ? -received : 0);
         add_flow(&r->vat_due, in_range, entry->tax,
                  entry->role == ROLE_TAX_OFFICE ? entry->owed : 0);

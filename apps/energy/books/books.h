@@ -28,7 +28,8 @@ struct books_party {
 
 struct books {
     int32_t today;
-    bool partial; /* the reader does not see all parties */
+    int32_t floor; /* earlier entries may be forgotten; NO_DAY: none is */
+    bool partial;  /* the reader does not see all parties */
     struct journal_entries entries;
     struct books_party *parties; /* ordered by party */
     size_t party_count;

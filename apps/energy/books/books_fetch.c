@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/common/people/contacts.h"
+#include "apps/common/retention/retention.h"
 #include "apps/energy/billing/payments.h"
 #include "apps/energy/billing/seller.h"
 #include "base/limits.h"
@@ -42,6 +43,7 @@ struct fetch {
     struct revision *first, **end;
     struct journal journal;
     struct journal_adjustment *adjustments;
+    struct journal_carried *carried;
     struct books books;
 };
 
@@ -239,6 +241,37 @@ static void on_reminder(void *ctx, struct table_row *row)
     }
 }
 
+static void add_carried(struct fetch *f, const struct books_party *p, struct journal_carried sums)
+{
+    sums.party = p->party;
+    sums.name = p->name;
+    sums.role = payments_role(&f->roles, p->party);
+    sums.day = f->books.floor - 1;
+    f->carried = source_grow(f->arena, f->carried, f->journal.carried_count, sizeof sums);
+    f->carried[f->journal.carried_count++] = sums;
+    f->journal.carried = f->carried;
+}
+
+static void on_carried_forward(void *ctx, struct table_row *row)
+{
+    const struct books_party *p = party_of(ctx, row);
+    if (p != NULL) {
+        add_carried(ctx, p, (struct journal_carried){.owed = field_money(row, "owed")});
+    }
+}
+
+static void on_forgotten(void *ctx, struct table_row *row)
+{
+    struct fetch *f = ctx;
+    const struct bytes organiser = rules_party_in_role(law_today(f->law), bytes_text("organiser"));
+    const struct books_party *p = party_named(f, arena_text(f->arena, organiser));
+    if (p != NULL) {
+        add_carried(f, p,
+                    (struct journal_carried){.tax = field_money(row, "tax"),
+                                             .received = field_money(row, "received")});
+    }
+}
+
 static err fail_partial(struct fetch *f)
 {
     const struct bytes organiser = rules_party_in_role(law_today(f->law), bytes_text("organiser"));
@@ -263,7 +296,8 @@ static err read_rows(struct fetch *f, const char *table, const char *prefix,
 static bool needs_lines(const struct fetch *f, const struct invoice *in)
 {
     const struct books_range *range = f->query->whole;
-    return range != NULL && in->issued >= range->first && in->issued <= range->last;
+    return range != NULL && in->issued >= range->first && in->issued >= f->books.floor &&
+           in->issued <= range->last;
 }
 
 /* Documents arrive ordered by their period. */
@@ -287,6 +321,13 @@ static err read_tables(struct fetch *f)
                                               f->query->people};
     struct payments payments;
     TRY(payments_read_roles(f->law, &f->roles));
+    struct retention_floors floors;
+    TRY(retention_read_floors(f->law, "invoices", &floors));
+    f->books.floor = floors.earliest;
+    if (f->books.floor != NO_DAY) {
+        TRY(read_rows(f, "carried_forward", NULL, on_carried_forward));
+        TRY(read_rows(f, "forgotten", NULL, on_forgotten));
+    }
     TRY(read_rows(f, "member", NULL, on_member));
     TRY(read_rows(f, "document", NULL, on_document));
     TRY(read_lines(f));
@@ -422,7 +463,7 @@ static err check_totals(struct fetch *f)
     for (size_t i = 0; i < f->books.entries.count; i++) {
         const struct journal_entry *entry = &f->books.entries.list[i];
         vat_due += entry->tax;
-        at_bank -= entry->payment == NULL ? 0 : entry->payment->cents;
+        at_bank -= entry->received;
     }
     for (size_t i = 0; i < f->roles.tax_office.count; i++) {
         const struct books_party *p =
@@ -483,4 +524,18 @@ err books_fetch(struct law *law, const struct books_query *query, struct bill_mo
             return e;
         }
     }
+}
+
+err books_check_range(const struct law *law, const struct books *b, struct books_range *range)
+{
+    char floor[CIVIL_DATE_TEXT_MAX];
+    if (range->first == NO_DAY) {
+        range->first = b->floor;
+    }
+    if (range->first >= b->floor && range->last >= b->floor) {
+        return err_ok();
+    }
+    civil_day_print(b->floor, floor);
+    return err_fail(&law->session->why, ERR_CONFLICT,
+                    "%s retains its books only from %s; begin there", law->name, floor);
 }

@@ -29,4 +29,8 @@ int32_t books_today(const struct law *law);
 err books_fetch(struct law *law, const struct books_query *query, struct bill_month *month,
                 struct books *ret) ERR_MUST_USE;
 
+/* Lets a range without a first day begin at the retention floor. CONFLICT: it begins before. */
+err books_check_range(const struct law *law, const struct books *b,
+                      struct books_range *range) ERR_MUST_USE;
+
 #endif

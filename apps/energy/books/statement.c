@@ -58,8 +58,9 @@ static struct journal_entries without_mistakes(struct journal_entries all, struc
 
 /* Without a period: this year, and back to the oldest debt. */
 static struct statement statement_of(const struct books_party *p, const struct books_range *period,
-                                     int32_t today)
+                                     const struct books *b)
 {
+    const int32_t today = b->today;
     struct statement st = {.party = p, .today = today, .range = {today, today}};
     if (period != NULL) {
         st.range = (struct books_range){period->first, period->last < today ? period->last : today};
@@ -69,6 +70,7 @@ static struct statement statement_of(const struct books_party *p, const struct b
             st.range.first--;
         }
         st.range.first = debt != NO_DAY && debt < st.range.first ? debt : st.range.first;
+        st.range.first = st.range.first < b->floor ? b->floor : st.range.first;
     }
     st.entries = books_select(p->entries, st.range);
     st.opening = books_amount(p->entries, st.range.first - 1, today).owed;
@@ -255,6 +257,7 @@ static err write_selected(struct letters *l, struct bill_month *month)
     }
     TRY(books_fetch(&l->law, &query, month, &b));
     TRY(check_recipients(l, &b));
+    TRY(l->selection == NULL ? err_ok() : books_check_range(&l->law, &b, &period));
     if (period.first > b.today) {
         return err_fail(&l->session.why, ERR_INVALID, "%s has not begun yet", period_name);
     }
@@ -265,7 +268,7 @@ static err write_selected(struct letters *l, struct bill_month *month)
     const int64_t smallest_debt =
         rules_term_number(law_today(&l->law), bytes_text("smallest_debt"), b.today);
     for (const struct books_party *p = b.parties; p < b.parties + b.party_count; p++) {
-        struct statement st = statement_of(p, l->selection == NULL ? NULL : &period, b.today);
+        struct statement st = statement_of(p, l->selection == NULL ? NULL : &period, &b);
         st.entries = without_mistakes(st.entries, &month->arena);
         st.is_reminder = l->overdue;
         const bool pursued = st.request.overdue > 0 && st.request.overdue >= smallest_debt;

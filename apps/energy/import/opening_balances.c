@@ -1,5 +1,6 @@
 #include "apps/energy/import/opening_balances.h"
 
+#include "apps/common/retention/retention.h"
 #include "apps/energy/import/member_list.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
@@ -25,7 +26,7 @@ struct opening {
     struct list_import *import;
     json_t *changes;
     bool remove_missing;
-    int32_t today;
+    int32_t today, floor;
     struct map accounts;
     struct member_account *first, *last;
 };
@@ -166,6 +167,9 @@ static err plan_account(struct opening *o, const struct member_account *account)
                    "amount is what the member owed on that day");
         return err_ok();
     }
+    if (old == NULL && wanted.day < o->floor) { /* it was recorded then, and has been forgotten */
+        return err_ok();
+    }
     if (old != NULL && old->next == NULL && old->day == wanted.day &&
         strcmp(old->amount, wanted.amount) == 0) {
         return err_ok();
@@ -178,6 +182,9 @@ static err plan_accounts(struct opening *o)
     struct list_import *m = o->import;
     const struct table_scan scan = {m->law->programs[0], "adjustment",  NULL,
                                     ROWS_VISIBLE,        on_adjustment, o};
+    struct retention_floors floors;
+    TRY(retention_read_floors(m->law, "invoices", &floors));
+    o->floor = floors.earliest;
     TRY(member_list_today(m, &o->today));
     TRY(member_list_read_all(m, &scan));
     for (size_t i = 0; i < m->row_count - m->derived; i++) {

@@ -163,6 +163,7 @@ static struct journal_entry payment_entry(const struct journal_payment *p)
                                   .day = p->day,
                                   .due = NO_DAY,
                                   .owed = -p->cents,
+                                  .received = p->cents,
                                   .payment = p};
 }
 
@@ -182,12 +183,29 @@ static struct journal_entry adjustment_entry(const struct journal_adjustment *x)
                                   .adjustment = x};
 }
 
+static struct journal_entry carried_entry(const struct journal_carried *c)
+{
+    return (struct journal_entry){.kind = ENTRY_OPENING,
+                                  .role = c->role,
+                                  .party = c->party,
+                                  .name = c->name,
+                                  .reference = "",
+                                  .day = c->day,
+                                  .due = NO_DAY,
+                                  .owed = c->owed,
+                                  .tax = c->tax,
+                                  .received = c->received};
+}
+
 static int rank(const struct journal_entry *entry)
 {
     if (entry->invoice != NULL) {
         return 0;
     }
-    return entry->payment != NULL ? 1 : 2;
+    if (entry->payment != NULL) {
+        return 1;
+    }
+    return entry->adjustment != NULL ? 2 : 3;
 }
 
 static int by_date(const void *left, const void *right)
@@ -208,7 +226,8 @@ static int by_date(const void *left, const void *right)
 
 struct journal_entries journal_entries(const struct journal *j, struct arena *a)
 {
-    const size_t most = j->invoice_count + j->payment_count + j->adjustment_count;
+    const size_t most =
+        j->invoice_count + j->payment_count + j->adjustment_count + j->carried_count;
     struct journal_entries all = {arena_new(a, most + 1, sizeof *all.list), 0};
     for (size_t i = 0; i < j->invoice_count; i++) {
         if (!j->invoices[i].draft) {
@@ -220,6 +239,9 @@ struct journal_entries journal_entries(const struct journal *j, struct arena *a)
     }
     for (size_t i = 0; i < j->adjustment_count; i++) {
         all.list[all.count++] = adjustment_entry(&j->adjustments[i]);
+    }
+    for (size_t i = 0; i < j->carried_count; i++) {
+        all.list[all.count++] = carried_entry(&j->carried[i]);
     }
     qsort(all.list, all.count, sizeof *all.list, by_date);
     return all;

@@ -68,14 +68,25 @@ struct journal_adjustment {
     bool reverse; /* the buyer owes the VAT */
 };
 
+/* The sum of entries that the contract has forgotten. It precedes every range that is reported. */
+struct journal_carried {
+    const char *party, *name;
+    enum journal_role role;
+    int32_t day;
+    int64_t owed, tax, received;
+};
+
 struct journal {
     const struct invoice *invoices; /* drafts are skipped */
     const struct journal_payment *payments;
     const struct journal_adjustment *adjustments;
     size_t invoice_count, payment_count, adjustment_count;
+    const struct journal_carried *carried;
+    size_t carried_count;
 };
 
-/* Amounts are positive if the party owes more. It refers to one item of its journal. */
+/* Amounts are positive if the party owes more. It refers to one item of its journal, unless it
+ * is carried forward. */
 struct journal_entry {
     enum journal_kind kind;
     enum journal_role role;
@@ -84,6 +95,7 @@ struct journal_entry {
     int32_t day, due;      /* due: NO_DAY if at once */
     int64_t owed;
     int64_t net, tax; /* their sum is `owed`; both are 0 for a payment */
+    int64_t received; /* by the bank */
     const struct invoice *invoice;
     const struct journal_payment *payment;
     const struct journal_adjustment *adjustment;

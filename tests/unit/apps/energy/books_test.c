@@ -61,8 +61,9 @@ static struct books books;
 
 static int begin(void **state)
 {
-    const struct journal journal = {INVOICES,        PAYMENTS,        ADJUSTMENTS,
-                                    COUNT(INVOICES), COUNT(PAYMENTS), COUNT(ADJUSTMENTS)};
+    const struct journal journal = {
+        INVOICES,        PAYMENTS,           ADJUSTMENTS, COUNT(INVOICES),
+        COUNT(PAYMENTS), COUNT(ADJUSTMENTS), NULL,        0};
     arena_init(&arena, 1 << 26);
     books = (struct books){.today = TODAY,
                            .entries = journal_entries(&journal, &arena),

@@ -1,0 +1,144 @@
+/* concordat row forget: removes a contract's closed cases from before its retention floor. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+
+#include "apps/common/people/counterparties.h"
+#include "apps/common/retention/forget.h"
+#include "apps/common/retention/retention.h"
+#include "cli/common/profile_options.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
+
+static const struct option OPTIONS[] = {
+    {"as", "PARTY", "signer; default: the profile's party in the contract", false},
+    {"dry-run", NULL, "show what would be removed and what stays; submit nothing", false},
+    {"force", NULL, "go on although a contract that reads this one retains older cases", false},
+    {"holds-checked", NULL, "the unreadable legal holds of such contracts are placed here too",
+     false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+enum { EXAMPLES_SHOWN = 5 };
+
+struct forgetting {
+    const struct given *given;
+    struct session session;
+    struct law law;
+    char signer[NAME_BYTES_MAX + 1];
+    struct signers keys;
+    json_t *tables;
+};
+
+static err find_signer(struct forgetting *f)
+{
+    const struct profile *profile = &f->session.profile;
+    const char *named = given_has(f->given, "as") ? given_value(f->given, "as") : profile->party;
+    json_t *parties = named == NULL ? counterparties_of_header(&f->law) : json_pack("[s]", named);
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(parties); i++) {
+        const char *party = json_string_value(json_array_get(parties, i));
+        if (named != NULL || profile_key_path(profile, party) != NULL) {
+            snprintf(f->signer, sizeof f->signer, "%s", party);
+            count++;
+        }
+    }
+    json_decref(parties);
+    return count == 1 ? err_ok()
+                      : err_fail(&f->session.why, ERR_INVALID, "no signer: give --as PARTY");
+}
+
+static void print_kept(const json_t *group)
+{
+    const json_t *examples = json_object_get(group, "examples");
+    const json_int_t count = json_integer_value(json_object_get(group, "count"));
+    printf("  kept %lld: %s\n", (long long)count,
+           json_string_value(json_object_get(group, "reason")));
+    for (size_t i = 0; i < json_array_size(examples) && i < EXAMPLES_SHOWN; i++) {
+        printf("    %s\n", json_string_value(json_array_get(examples, i)));
+    }
+    if (count > EXAMPLES_SHOWN) {
+        printf("    and %lld more\n", (long long)count - EXAMPLES_SHOWN);
+    }
+}
+
+static void print_report(const struct forgetting *f, bool dry_run)
+{
+    long long total = 0;
+    show_plain_output();
+    printf("%-20s %10s %12s\n", "TABLE", dry_run ? "TO FORGET" : "FORGOTTEN", "NOT EXPIRED");
+    for (size_t i = 0; i < json_array_size(f->tables); i++) {
+        const json_t *table = json_array_get(f->tables, i);
+        const json_t *kept = json_object_get(table, "kept");
+        const long long forgotten = json_integer_value(json_object_get(table, "forgotten"));
+        printf("%-20s %10lld %12lld\n", json_string_value(json_object_get(table, "table")),
+               forgotten, (long long)json_integer_value(json_object_get(table, "retained")));
+        for (size_t k = 0; k < json_array_size(kept); k++) {
+            print_kept(json_array_get(kept, k));
+        }
+        total += forgotten;
+    }
+    printf("\n%s: %lld %s, among the rows that this profile reads\n", f->law.name, total,
+           dry_run ? "would be forgotten" : "forgotten");
+    if (dry_run) {
+        puts("Nothing was submitted. A real run also removes what only waits for other rows.");
+    }
+}
+
+static err forget(struct forgetting *f)
+{
+    const bool dry_run = given_has(f->given, "dry-run");
+    struct retention_floors floors;
+    TRY(law_load(&f->session, f->given->arguments[0], &f->law));
+    TRY(retention_read_floors(&f->law, NULL, &floors));
+    TRY(retention_require_floor(&f->law, floors.latest, false));
+    TRY(find_signer(f));
+    if (!dry_run) {
+        TRY(signers_add_party(&f->keys, &f->session.profile, f->signer, &f->session.why));
+    }
+    const struct reader_check check = {given_has(f->given, "force") ? NO_DAY : floors.latest,
+                                       given_has(f->given, "holds-checked")};
+    TRY(retention_check_readers(&f->law, &check));
+    const struct forget_request request = {.law = &f->law,
+                                           .signer = f->signer,
+                                           .keys = dry_run ? NULL : &f->keys,
+                                           .floor = floors.latest,
+                                           .silent = f->given->json};
+    TRY(forget_expired(&request, f->tables));
+    if (f->given->json) {
+        show_json_line(json_pack("{ss ss sb sO}", "contract", f->law.name, "signer", f->signer,
+                                 "dry_run", dry_run, "tables", f->tables));
+    } else {
+        print_report(f, dry_run);
+    }
+    return err_ok();
+}
+
+static int run(const struct given *g)
+{
+    struct forgetting f = {.given = g};
+    const int code = session_open(g, &f.session);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    f.tables = json_array();
+    const err e = forget(&f);
+    json_decref(f.tables);
+    signers_done(&f.keys);
+    law_done(&f.law);
+    return failed(e) ? session_fail(&f.session, e) : session_close(&f.session, EXIT_DONE);
+}
+
+const struct command ROW_FORGET = {
+    "row forget",
+    "CONTRACT",
+    1,
+    1,
+    "Remove closed cases whose retention period is over\n\n"
+    "The contract decides: a case goes if it lies before the retention floor, is closed,\n"
+    "and has no legal hold. This is irreversible. It is safe to interrupt and run again.",
+    OPTIONS,
+    "  concordat row forget solar.roquefort --dry-run\n"
+    "  concordat row forget care.pgb --as reviewer.jansen\n",
+    run};

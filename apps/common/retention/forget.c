@@ -1,0 +1,304 @@
+#include "apps/common/retention/forget.h"
+
+#include <stdlib.h>
+
+#include "apps/common/retention/retention.h"
+#include "base/progress.h"
+#include "base/require.h"
+#include "cli/common/show.h"
+#include "cli/common/submission.h"
+#include "clients/core/rows.h"
+#include "clients/core/state_cache.h"
+#include "rules/model/civil.h"
+#include "rules/tools/retention.h"
+
+enum {
+    ROUNDS_MAX = 100, /* an event may remove only part of a case, or wait for another one */
+    BATCH_ARENA = 64 << 20,
+};
+
+/* One table in one round. */
+struct pass {
+    const struct forget_request *request;
+    struct session *session;
+    struct rules_forgetter forgetter;
+    const struct rules_table_facts *table;
+    struct progress progress;
+    json_t *previous; /* the arguments of the last row */
+    size_t cases, recent, accepted;
+    json_t *kept; /* reason: {reason, count, examples} */
+    /* The batch. */
+    struct arena arena;
+    struct request_fill fill;
+    struct event events[SIMULATE_DETAILS_MAX];
+    const char *places[SIMULATE_DETAILS_MAX];
+};
+
+static void keep(struct pass *p, const char *place, struct bytes reason)
+{
+    const char *key = arena_text(&p->arena, reason);
+    json_t *group = json_object_get(p->kept, key);
+    if (group == NULL) {
+        group = json_pack("{so si s[]}", "reason", show_text(reason), "count", 0, "examples");
+        json_object_set_new(p->kept, key, group);
+    }
+    json_t *count = json_object_get(group, "count");
+    json_integer_set(count, json_integer_value(count) + 1);
+    if (json_integer_value(count) <= FORGET_EXAMPLES_MAX) {
+        json_array_append_new(json_object_get(group, "examples"), json_string(place));
+    }
+}
+
+/* ---- batches ---- */
+
+static struct body body_of(struct pass *p)
+{
+    return submission_body(p->session, bytes_text(p->request->signer), p->events, p->fill.events);
+}
+
+/* Moves an accepted event to the front of the batch. */
+static void take_outcome(struct pass *p, uint32_t index, const struct event_outcome *o,
+                         uint32_t *accepted)
+{
+    if (o->end != END_ACCEPTED) {
+        keep(p, p->places[index], o->text.size > 0 ? o->text : o->kind);
+        return;
+    }
+    p->events[*accepted] = p->events[index];
+    p->places[(*accepted)++] = p->places[index];
+}
+
+static err try_batch(struct pass *p)
+{
+    const struct body body = body_of(p);
+    struct simulate_reply *r = NULL;
+    uint32_t index = 0;
+    uint32_t accepted = 0;
+    TRY(submission_try(p->session, &body, NULL, &r));
+    for (size_t i = 0; i < r->event_count && index < body.event_count; i++) {
+        if (!r->events[i].timer) {
+            take_outcome(p, index++, &r->events[i].outcome, &accepted);
+        }
+    }
+    if (index < body.event_count) {
+        return err_fail(&p->session->why, ERR_INVALID, "the dry run is incomplete");
+    }
+    p->fill.events = accepted;
+    return err_ok();
+}
+
+static err submit_batch(struct pass *p)
+{
+    const struct body body = body_of(p);
+    struct submit_reply *r = NULL;
+    uint32_t accepted = 0;
+    TRY(submission_send(p->session, &body, p->request->keys, &p->session->arena, &r));
+    for (uint32_t i = 0; i < r->outcome_count && i < body.event_count; i++) {
+        take_outcome(p, i, &r->outcomes[i], &accepted);
+    }
+    p->fill.events = accepted;
+    return err_ok();
+}
+
+static err flush(struct pass *p)
+{
+    arena_reset(&p->session->arena);
+    TRY(p->fill.events == 0 ? err_ok() : try_batch(p));
+    TRY(p->fill.events == 0 || p->request->keys == NULL ? err_ok() : submit_batch(p));
+    p->accepted += p->fill.events;
+    p->fill = (struct request_fill){0};
+    arena_reset(&p->arena);
+    return err_ok();
+}
+
+/* Judged by the bound, because each case is typed only once it has room. */
+static bool is_full(const struct pass *p)
+{
+    struct request_fill next = p->fill;
+    return next.events == SIMULATE_DETAILS_MAX ||
+           (next.events > 0 &&
+            (next.steps + p->forgetter.event->bound.steps > SIMULATE_STEPS_MAX ||
+             !request_fill_add(&next, &p->events[0], &p->forgetter.event->bound)));
+}
+
+/* ---- rows ---- */
+
+/* A row whose dates are all after the floor cannot have expired. A day's margin covers any zone. */
+static bool is_recent(const struct pass *p, const struct table_row *row)
+{
+    const size_t keys = p->table->key_count;
+    char floor[CIVIL_DATE_TEXT_MAX];
+    const size_t size = civil_day_print(p->request->floor, floor);
+    bool dated = false;
+    for (size_t i = 0; i < keys + p->table->field_count; i++) {
+        const struct bytes name =
+            rules_date_column(law_today(p->request->law), p->forgetter.table, i);
+        const json_t *value =
+            i < keys ? json_array_get(row->keys, i)
+                     : json_object_getn(row->fields, (const char *)name.data, name.size);
+        if (name.size > 0 && json_is_string(value)) {
+            if (strncmp(json_string_value(value), floor, size) <= 0) {
+                return false;
+            }
+            dated = true;
+        }
+    }
+    return dated;
+}
+
+static const char *dump(struct pass *p, const json_t *value)
+{
+    char *text = json_dumps(value, JSON_COMPACT);
+    require(text != NULL);
+    const char *copy = arena_text(&p->arena, bytes_text(text));
+    free(text);
+    return copy;
+}
+
+/* The version that governs the case's date must have the event, or it lacks the floor too. */
+static err add_case(struct pass *p, const json_t *keys)
+{
+    json_t *arguments = json_object();
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        json_object_set(arguments, arena_text(&p->arena, p->forgetter.arguments[i]),
+                        json_array_get(keys, i));
+    }
+    const char *place =
+        arena_printf(&p->arena, "%s%s", arena_text(&p->arena, p->table->name), dump(p, keys));
+    struct law_event e = {.action = p->forgetter.event->name,
+                          .json = bytes_text(dump(p, arguments))};
+    json_decref(arguments);
+    const err typed = mirror_type_event(p->request->law, &e, &p->arena);
+    if (failed(typed) && e.program != NULL && !retention_is_supported(e.program)) {
+        keep(p, place,
+             bytes_text("a version without retention governs its date; replace it with "
+                        "`concordat proposal new upgrades --repair`"));
+        return err_ok();
+    }
+    TRY(typed);
+    const uint32_t index = p->fill.events;
+    p->places[index] = place;
+    p->events[index] = (struct event){.contract = bytes_text(p->request->law->name),
+                                      .action = e.action,
+                                      .args = e.args,
+                                      .has_legal_date = e.has_legal,
+                                      .legal_date = e.legal};
+    if (!request_fill_add(&p->fill, &p->events[index], &e.bound)) {
+        keep(p, place, bytes_text("its request was full; run this again"));
+    }
+    return err_ok();
+}
+
+/* Rows that share the event's keys are one case. */
+static err take_row(struct pass *p, const struct table_row *row)
+{
+    json_t *keys = json_array();
+    for (size_t i = 0; i < p->forgetter.event->arg_count; i++) {
+        json_array_append(keys, json_array_get(row->keys, i));
+    }
+    const bool same_case = json_equal(keys, p->previous);
+    json_decref(p->previous);
+    p->previous = keys;
+    if (same_case) {
+        return err_ok();
+    }
+    progress_show(&p->progress, ++p->cases, "");
+    if (is_recent(p, row)) {
+        p->recent++;
+        return err_ok();
+    }
+    TRY(is_full(p) ? flush(p) : err_ok());
+    return add_case(p, keys);
+}
+
+static err run_pass(struct pass *p)
+{
+    const struct rows_query query = {.request = {.contract = bytes_text(p->request->law->name),
+                                                 .place = p->table->name,
+                                                 .page_size = PAGE_SIZE_MAX},
+                                     .view = ROWS_OPTIONAL};
+    struct rows rows;
+    err e = err_ok();
+    rows_open(&rows, p->session, &query);
+    while (!failed(e) && rows_next(&rows)) {
+        e = take_row(p, &rows.row);
+    }
+    const err read = rows_close(&rows);
+    TRY(e);
+    TRY(read);
+    return flush(p);
+}
+
+/* ---- rounds ---- */
+
+/* A case counts as forgotten when a later round no longer finds it. */
+static void report(struct pass *p, json_t *table)
+{
+    json_t *retained = json_object_get(json_object_get(p->kept, FORGET_NOT_EXPIRED), "count");
+    const json_int_t old = (json_int_t)(p->cases - p->recent);
+    json_t *kept = json_array();
+    if (json_object_get(table, "old") == NULL) {
+        json_object_set_new(table, "old", json_integer(old));
+    }
+    const json_int_t gone = json_integer_value(json_object_get(table, "old")) - old;
+    json_object_set_new(table, "forgotten",
+                        json_integer((gone > 0 ? gone : 0) + (json_int_t)p->accepted));
+    json_object_set_new(table, "retained",
+                        json_integer((json_int_t)p->recent + json_integer_value(retained)));
+    json_object_del(p->kept, FORGET_NOT_EXPIRED);
+    for (void *at = json_object_iter(p->kept); at != NULL;
+         at = json_object_iter_next(p->kept, at)) {
+        json_array_append(kept, json_object_iter_value(at));
+    }
+    json_object_set_new(table, "kept", kept);
+}
+
+static err run_round(const struct forget_request *request, json_t *tables, size_t *ret_accepted)
+{
+    const struct rules_program *program = law_today(request->law);
+    size_t count = 0;
+    err e = err_ok();
+    *ret_accepted = 0;
+    for (size_t i = 0; i < rules_program_facts(program)->event_count && !failed(e); i++) {
+        struct pass p = {.request = request, .session = request->law->session};
+        if (!rules_forgetter(program, i, &p.forgetter)) {
+            continue;
+        }
+        p.table = rules_program_table(program, p.forgetter.table);
+        if (count == json_array_size(tables)) {
+            json_array_append_new(tables, json_pack("{so}", "table", show_text(p.table->name)));
+        }
+        json_t *table = json_array_get(tables, count++);
+        p.kept = json_object();
+        arena_init(&p.arena, BATCH_ARENA);
+        progress_begin(&p.progress, json_string_value(json_object_get(table, "table")), 0,
+                       request->silent);
+        e = run_pass(&p);
+        progress_end(&p.progress, p.cases, "");
+        report(&p, table);
+        *ret_accepted += p.accepted;
+        arena_done(&p.arena);
+        json_decref(p.kept);
+        json_decref(p.previous);
+    }
+    return e;
+}
+
+err forget_expired(const struct forget_request *request, json_t *tables)
+{
+    size_t accepted = 0;
+    size_t rounds = 0;
+    require(json_array_size(tables) == 0);
+    do {
+        TRY(run_round(request, tables, &accepted));
+    } while (request->keys != NULL && accepted > 0 && ++rounds < ROUNDS_MAX);
+    for (size_t i = 0; i < json_array_size(tables); i++) {
+        json_object_del(json_array_get(tables, i), "old");
+    }
+    if (rounds == ROUNDS_MAX) {
+        return err_fail(&request->law->session->why, ERR_INVALID,
+                        "%s still accepts events after %d rounds; it is safe to run this again",
+                        request->law->name, ROUNDS_MAX);
+    }
+    return err_ok();
+}

@@ -1,0 +1,208 @@
+#include "apps/common/retention/retention.h"
+
+#include "clients/core/rows.h"
+#include "rules/model/civil.h"
+#include "rules/tools/retention.h"
+
+bool retention_is_supported(const struct rules_program *program)
+{
+    return rules_retention_kinds(program).count > 0;
+}
+
+/* ---- rows ---- */
+
+struct floor_search {
+    const char *kind;
+    struct retention_floors found;
+    uint32_t count;
+};
+
+static void on_floor(void *ctx, struct table_row *row)
+{
+    struct floor_search *search = ctx;
+    struct retention_floors *found = &search->found;
+    const int32_t day = field_day(row, "before");
+    if (search->kind == NULL || strcmp(field_text(row, "kind"), search->kind) == 0) {
+        found->earliest = search->count++ == 0 || day < found->earliest ? day : found->earliest;
+        found->latest = day > found->latest ? day : found->latest;
+    }
+}
+
+err retention_read_floors(const struct law *law, const char *kind, struct retention_floors *ret)
+{
+    const size_t kinds = rules_retention_kinds(law->programs[0]).count;
+    struct floor_search search = {.kind = kind, .found = {NO_DAY, NO_DAY}};
+    const struct table_scan scan = {law->programs[0], RULES_FLOOR_TABLE, NULL,
+                                    ROWS_OPTIONAL,    on_floor,          &search};
+    struct rows rows;
+    TRY(kinds == 0 ? err_ok() : rows_for_each(law->session, &scan, false, &rows));
+    if (kind == NULL && search.count < kinds) {
+        search.found.earliest = NO_DAY;
+    }
+    *ret = search.found;
+    return err_ok();
+}
+
+static void on_hold(void *held, struct table_row *row)
+{
+    const char *who = field_text(row, "who");
+    json_object_set_new(held, who,
+                        json_integer(json_integer_value(json_object_get(held, who)) + 1));
+}
+
+static err read_holds(const struct law *law, json_t *held)
+{
+    const struct table_scan scan = {law->programs[0], "legal_hold", NULL,
+                                    ROWS_OPTIONAL,    on_hold,      held};
+    struct rows rows;
+    return rows_for_each(law->session, &scan, false, &rows);
+}
+
+static void on_hold_count(void *count, struct table_row *row)
+{
+    *(int64_t *)count = field_int(row, "holds");
+}
+
+err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden)
+{
+    const struct table_scan scan = {law->programs[0], "hold_count",  NULL,
+                                    ROWS_OPTIONAL,    on_hold_count, ret_hidden};
+    struct rows rows;
+    *ret_hidden = 0;
+    TRY(rows_for_each(law->session, &scan, false, &rows));
+    TRY(read_holds(law, held));
+    for (void *at = json_object_iter(held); at != NULL; at = json_object_iter_next(held, at)) {
+        *ret_hidden -= json_integer_value(json_object_iter_value(at));
+    }
+    return err_ok();
+}
+
+static void add_texts(json_t *texts, json_t *value)
+{
+    if (json_is_string(value)) {
+        json_object_setn(texts, json_string_value(value), json_string_length(value), json_true());
+    }
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        add_texts(texts, json_array_get(value, i));
+    }
+    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
+        add_texts(texts, json_object_iter_value(at));
+    }
+}
+
+static void on_personal_row(void *texts, struct table_row *row)
+{
+    add_texts(texts, row->json);
+}
+
+err retention_read_texts(const struct law *law, json_t *texts)
+{
+    const struct rules_program *program = law->programs[0];
+    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
+        if (rules_table_is_personal(program, i)) {
+            const char *name =
+                arena_text(&law->session->arena, rules_program_table(program, i)->name);
+            const struct table_scan scan = {program,         name, NULL, ROWS_OPTIONAL,
+                                            on_personal_row, texts};
+            struct rows rows;
+            TRY(rows_for_each(law->session, &scan, false, &rows));
+        }
+    }
+    return err_ok();
+}
+
+err retention_require_floor(const struct law *law, int32_t floor, bool of_all_kinds)
+{
+    struct errtext *why = &law->session->why;
+    if (!retention_is_supported(law_today(law))) {
+        return err_fail(why, ERR_CONFLICT,
+                        "%s has no retention period; for a delivered template, upgrade it with "
+                        "`concordat proposal new upgrades --repair`",
+                        law->name);
+    }
+    if (floor == NO_DAY) {
+        const struct rules_retention_kinds kinds = rules_retention_kinds(law_today(law));
+        const struct bytes kind = kinds.words[of_all_kinds ? kinds.count - 1 : 0];
+        return err_fail(why, ERR_CONFLICT,
+                        "%s retains all %.*s; first raise its floor: `concordat submit %s "
+                        "raise_floor --arg kind=%.*s --arg before=YYYY-MM-DD`",
+                        law->name, (int)kind.size, (const char *)kind.data, law->name,
+                        (int)kind.size, (const char *)kind.data);
+    }
+    return err_ok();
+}
+
+/* ---- the contracts that read it ---- */
+
+static bool reads_from(const struct law *reader, const char *contract)
+{
+    const struct rules_program *program = reader->programs[0];
+    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
+        if (bytes_equal(rules_program_table(program, i)->owner, bytes_text(contract))) {
+            return strcmp(reader->name, contract) != 0;
+        }
+    }
+    return false;
+}
+
+static err check_holds(const struct law *law, const struct law *reader, bool hidden_checked)
+{
+    json_t *here = json_object();
+    json_t *there = json_object();
+    int64_t hidden = 0;
+    err e = read_holds(law, here);
+    e = failed(e) ? e : retention_read_holds(reader, there, &hidden);
+    for (void *at = json_object_iter(there); at != NULL && !failed(e);
+         at = json_object_iter_next(there, at)) {
+        const char *who = json_object_iter_key(at);
+        if (json_object_get(here, who) == NULL) {
+            e = err_fail(&law->session->why, ERR_CONFLICT,
+                         "%s is under a legal hold in %s, which reads %s; place one here too: "
+                         "`concordat submit %s place_hold --arg who=%s`",
+                         who, reader->name, law->name, law->name, who);
+        }
+    }
+    json_decref(here);
+    json_decref(there);
+    if (!failed(e) && hidden > 0 && !hidden_checked) {
+        return err_fail(
+            &law->session->why, ERR_CONFLICT,
+            "%s reads %s, and has legal holds that this profile cannot read (%lld); "
+            "ask its custodians whether each is placed here too, then give --holds-checked",
+            reader->name, law->name, (long long)hidden);
+    }
+    return e;
+}
+
+static err check_reader(const struct law *law, const struct law *reader,
+                        const struct reader_check *check)
+{
+    struct retention_floors floors;
+    char day[CIVIL_DATE_TEXT_MAX];
+    TRY(retention_read_floors(reader, NULL, &floors));
+    if (floors.earliest < check->floor) {
+        civil_day_print(check->floor, day);
+        return err_fail(&law->session->why, ERR_CONFLICT,
+                        "%s reads %s, and retains cases from before %s; first raise its floor that "
+                        "far and forget them, or give --force if it needs no such row",
+                        reader->name, law->name, day);
+    }
+    return check_holds(law, reader, check->hidden_holds_checked);
+}
+
+err retention_check_readers(const struct law *law, const struct reader_check *check)
+{
+    json_t *names = json_array();
+    err e = law_list_names(law->session, names);
+    for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
+        struct law reader;
+        arena_reset(&law->session->arena);
+        e = law_load_version(law->session, json_string_value(json_array_get(names, i)), 0, &reader);
+        if (!failed(e) && reads_from(&reader, law->name)) {
+            e = check_reader(law, &reader, check);
+        }
+        law_done(&reader);
+    }
+    json_decref(names);
+    return e;
+}

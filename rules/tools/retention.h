@@ -1,0 +1,39 @@
+/* What a contract's text says about the end of its data (docs/reference/contracts/retention.md). */
+#ifndef RULES_TOOLS_RETENTION_H
+#define RULES_TOOLS_RETENTION_H
+
+#include "base/limits.h"
+#include "rules/rules.h"
+
+#define RULES_FLOOR_TABLE "retention_floor"
+
+/* The kinds of data that have a floor each. None: the contract has no retention. */
+struct rules_retention_kinds {
+    const struct bytes *words;
+    size_t count;
+};
+
+struct rules_retention_kinds rules_retention_kinds(const struct rules_program *program);
+
+/* An event forget_TABLE, whose arguments are that table's first keys. Views of the program. */
+struct rules_forgetter {
+    const struct rules_event_facts *event;
+    size_t table; /* its index */
+    struct bytes arguments[RULES_KEYS_MAX];
+};
+
+/* False if the event with that index is no such event. */
+bool rules_forgetter(const struct rules_program *program, size_t event,
+                     struct rules_forgetter *ret);
+
+/* The name of a table's key or field if it is a date or a timestamp, or else empty. Keys come
+ * first. */
+struct bytes rules_date_column(const struct rules_program *program, size_t table, size_t column);
+
+/* Whether it is one of the contract's own tables, and a row can name a party. */
+bool rules_table_is_personal(const struct rules_program *program, size_t table);
+
+/* Whether some event has a `remove` for it. */
+bool rules_table_is_removed(const struct rules_program *program, size_t table);
+
+#endif
