@@ -68,6 +68,10 @@ foreach name, call : {
     files('../office/energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
   ],
   'office_tax': [files('../office/tax.py'), ['--years', '1', '--seed', '1']],
+  'office_retention': [
+    files('../office/retention_years.py'), ['--rows-only', '--years', '6', '--quarter-hours', '16'],
+  ],
+  'office_retention_history': [files('../office/retention_years.py'), []],
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],

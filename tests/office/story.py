@@ -129,6 +129,9 @@ def parser(description):
                          help="time for shortening a failing story")
     options.add_argument("--show", action="store_true", help="print the stories and play none")
     options.add_argument("--verbose", action="store_true", help="print each command")
+    options.add_argument("--level", type=int, help="the feature level of real nodes")
+    options.add_argument("--prune", action="store_true",
+                         help="on real nodes, keep only the last 400 to 600 days of history")
     options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
     return options
 

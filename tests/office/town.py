@@ -21,6 +21,8 @@ BUILD = os.environ.get("CONCORDAT_BUILD", os.path.join(harness.ROOT, "build"))
 RENEWAL = datetime.timedelta(450)  # leaves a year of a certificate's 825 days
 RELOADED = "certificate reloaded"
 COMMAND_SECONDS_MAX = 300
+HISTORY_DAYS_MIN = 400
+PRUNING = datetime.timedelta(180)  # how often, with --prune
 
 
 class Role:
@@ -81,6 +83,7 @@ class Town:
         self.bench = harness.Bench(build, folder)
         self.bench.strict_reads = True
         self.today = self.renewed = None
+        self.history_days = self.next_pruning = None
         self.troubled = False
         self.draw = random.Random(0)
         self.seconds = {}  # how long each command took the last time
@@ -99,6 +102,25 @@ class Town:
             self.renew_certificates()
         if self.verbose:
             print(f"==== {day}", flush=True)
+        if self.next_pruning and day >= self.next_pruning:
+            self.propose_pruning()
+            self.next_pruning = day + PRUNING
+
+    def keep_history(self, days):
+        self.history_days = days
+        self.council.run("proposal", "new", "action", "setting_change", "--arg=name=history_days",
+                         f"--arg=value={days}")
+
+    def propose_pruning(self):
+        """All agree, so it takes effect in 14 days. The ledger's time must first reach today."""
+        before = self.today - datetime.timedelta(self.history_days + 1)
+        words = ["history", "prune", f"--before={before}"]
+        harness.wait_for(lambda: self.council.run(*words, "--dry-run", codes=(0, 1)).returncode == 0,
+                         f"history before {before} can be pruned")
+        self.council.run(*words)
+
+    def pruned_records(self):
+        return self.council.lines("history", "show")[0]["oldest_position"]
 
     def renew_certificates(self):
         lab = self.bench.lab
@@ -142,8 +164,14 @@ def founded(day, args, build=BUILD):
     town = Town(folder, build, args.verbose)
     try:
         town.go(day)
+        town.bench.level = 4 if args.prune else args.level or town.bench.level
         town.bench.up(3, election_ms=3000)
+        if args.prune:
+            town.keep_history(HISTORY_DAYS_MIN)
+            town.next_pruning = day + datetime.timedelta(HISTORY_DAYS_MIN) + PRUNING
         yield town
+        if args.prune and not town.pruned_records():
+            raise Failure("history is pruned", "the story is too short for that")
         if findings := town.bench.findings():
             raise Failure("the nodes log no internal error", "\n".join(findings))
     finally:

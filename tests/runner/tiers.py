@@ -66,6 +66,7 @@ FULL_ONLY = [
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "rules_matrix",                           # builds with other compilers
     "office_energy_upgrade",                  # CI runs a story on this release
+    "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "catchup", "years", "persons_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
     "demo",                                   # CI runs its steps in other tests

@@ -320,6 +320,7 @@ void check_durable(struct machine *m, const struct logstore_job *job)
         break;
     case LOGSTORE_INSTALL:
         m->world->counts.installs++;
+        m->world->counts.pruned_installs += model_cut(m->model).height > 0;
         if (m->joins && view_last(&t->durable) == 0) {
             m->world->counts.join_installs++;
         } else {

@@ -8,6 +8,7 @@
 #include "base/require.h"
 #include "proto/record.h"
 #include "tests/sim/product/model.h"
+#include "tests/sim/product/pruning.h"
 #include "tests/sim/product/rpc.h"
 #include "tests/sim/product/signing.h"
 
@@ -42,6 +43,7 @@ struct client {
     uint64_t floor;                /* what the read must see; 0: a local one */
     uint64_t position;             /* of the next record */
     uint8_t digest[32], block[32]; /* of the one before it, and of its block */
+    bool skipped;                  /* that one was pruned before it was seen */
 };
 
 struct client_wait {
@@ -161,7 +163,7 @@ static void submit_over(struct client *c, const struct rpc_result *r)
     bool unknown =
         r->end == RPC_LOST || (r->end == RPC_STATUS && is_reason(r, REASON_UNKNOWN_OUTCOME));
     require(fate->open > 0);
-    if (r->end == RPC_ANSWERED) {
+    if (r->end == RPC_ANSWERED || pruning_hides(w, c->request, r)) {
         fate->maybe = true; /* it may still be on its way a second time, and be void then */
         fate->open--;
         done_with_request(c);
@@ -192,7 +194,7 @@ static void submit_over(struct client *c, const struct rpc_result *r)
 static void outcome_over(struct client *c, const struct rpc_result *r)
 {
     struct fate *fate = model_fate(c->world->model, c->request);
-    if (r->end == RPC_ANSWERED) {
+    if (r->end == RPC_ANSWERED || pruning_hides(c->world, c->request, r)) {
         done_with_request(c);
         return;
     }
@@ -290,14 +292,15 @@ static void take_status(struct client *c, struct bytes message)
 static bool is_replaced(const struct client *c)
 {
     uint8_t now[32];
-    return c->position > 0 && (!model_block_of(c->world->model, c->position - 1, now) ||
-                               memcmp(now, c->block, sizeof now) != 0);
+    return c->position > 0 && !c->skipped &&
+           (!model_block_of(c->world->model, c->position - 1, now) ||
+            memcmp(now, c->block, sizeof now) != 0);
 }
 
 static void watch(struct client *c)
 {
     struct watch_request form = {.from_position = c->position};
-    if (c->world->epoch > 1 && c->position > 0) {
+    if (c->world->epoch > 1 && c->position > 0 && !c->skipped) {
         form.digest = bytes_of(c->digest, sizeof c->digest);
     }
     struct buf message;
@@ -316,6 +319,7 @@ static void take_cursor(struct client *c, const struct watch_entry *entry)
                   why.text);
     }
     memcpy(c->digest, record.digest, sizeof c->digest);
+    c->skipped = false;
 }
 
 static void take_records(struct client *c, struct bytes message)
@@ -410,6 +414,16 @@ static void watch_over(struct client *c, const struct rpc_result *r)
         }
         c->world->counts.replaced++;
         c->position = 0;
+    }
+    if (r->end == RPC_STATUS && is_reason(r, REASON_PRUNED)) {
+        const uint64_t oldest = model_cut(c->world->model).position;
+        if (c->position >= oldest && !machine_is_past(c->at)) {
+            violation(c->world, "a watcher is told that record %llu is pruned, and it is not",
+                      (unsigned long long)c->position);
+        }
+        c->world->counts.pruned_watches++;
+        c->position = oldest;
+        c->skipped = true;
     }
     look_elsewhere(c, r);
 }

@@ -644,7 +644,9 @@ void book_check(const struct council_book *b, bool all, struct machine *m)
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     m->kv_fault = 0;
     check_settings(page, m, &a);
-    check_proposals(b, page, all, m, &a);
+    if (!b->world->options.prune) {
+        check_proposals(b, page, all, m, &a);
+    }
     keyring_check(&b->keys, m);
     m->kv_fault = fault;
     arena_done(&a);

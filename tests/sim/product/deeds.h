@@ -41,6 +41,9 @@ struct raise_deed raise_deed_of(uint64_t number);
 /* Whether it may ever be accepted. */
 bool raise_is_right(struct raise_deed deed);
 
+/* Proposals and votes of pruning.c. The lowest three bits are the institution that signs. */
+#define PRUNING_NUMBERS (RAISE_NUMBERS | UINT64_C(1) << 39)
+
 /* A key of an institution, or of its officer. */
 struct key_name {
     uint32_t institution; /* 0, 1, ... */

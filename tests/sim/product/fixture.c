@@ -444,6 +444,11 @@ static void describe(struct request *r, uint64_t number)
         r->party = council_party(council_deed_of(number));
         return;
     }
+    if (number >= PRUNING_NUMBERS) {
+        r->kind = REQUEST_PRUNING;
+        r->party = key_party((struct key_name){.institution = number & 7});
+        return;
+    }
     if (number >= MEMBER_NUMBERS) {
         r->kind = number >= RAISE_NUMBERS ? REQUEST_RAISE : REQUEST_MEMBER;
         r->party = PARTIES[r->kind];
@@ -570,6 +575,8 @@ static const char *encode_args(struct fixture *f, const struct request *r, struc
     case REQUEST_COUNCIL:
         deed = council_deed_of(number);
         return council_event(deed, f->authorities[deed.key.institution].der, ret);
+    case REQUEST_PRUNING:
+        break;
     }
     require(false);
     return NULL;
@@ -584,20 +591,16 @@ static struct bytes sign_request(struct fixture *f, const struct request *r, str
                : signing_by(&f->arena, keys, count, body);
 }
 
-static struct request *make(struct fixture *f, uint64_t number)
+static void seal(struct fixture *f, struct request *r, const char *action, struct bytes args)
 {
     static const char *const CONTRACTS[] = {"transfer.roquefort", "test.clock"};
-    struct request *r = mem_new(1, sizeof *r);
-    struct buf args;
+    const uint64_t number = request_number(r->id);
     struct buf bytes;
-    describe(r, number);
-    buf_init(&args, ARGS_BYTES_MAX);
     buf_init(&bytes, BODY_BYTES_MAX);
-    const char *action = encode_args(f, r, &args);
     struct event event = {.contract =
                               bytes_text(r->kind <= REQUEST_WAKE ? CONTRACTS[r->kind] : "ledger"),
                           .action = bytes_text(action),
-                          .args = buf_bytes(&args)};
+                          .args = args};
     struct body body = {.not_after_ns = r->not_after_ns,
                         .events = &event,
                         .event_count = 1,
@@ -608,9 +611,28 @@ static struct request *make(struct fixture *f, uint64_t number)
     body_encode(&body, &bytes);
     request_hash(buf_bytes(&bytes), r->hash);
     r->envelope = sign_request(f, r, buf_bytes(&bytes));
-    buf_done(&args);
     buf_done(&bytes);
+}
+
+static struct request *make(struct fixture *f, uint64_t number)
+{
+    struct request *r = mem_new(1, sizeof *r);
+    struct buf args;
+    describe(r, number);
+    buf_init(&args, ARGS_BYTES_MAX);
+    const char *action = encode_args(f, r, &args);
+    seal(f, r, action, buf_bytes(&args));
+    buf_done(&args);
     return r;
+}
+
+void fixture_define(struct fixture *f, uint64_t number, const char *action, struct bytes args)
+{
+    struct request *r = mem_new(1, sizeof *r);
+    describe(r, number);
+    require(r->kind == REQUEST_PRUNING);
+    seal(f, r, action, args);
+    free(map_put(&f->members, bytes_of((const uint8_t *)&number, sizeof number), r));
 }
 
 static const struct request *member_request(struct fixture *f, uint64_t number)

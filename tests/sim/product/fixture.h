@@ -24,7 +24,8 @@ enum request_kind {
     REQUEST_DEPLOY,
     REQUEST_MEMBER,
     REQUEST_RAISE,
-    REQUEST_COUNCIL
+    REQUEST_COUNCIL,
+    REQUEST_PRUNING
 };
 
 /* Request number k of a network: the same in every history. */
@@ -65,6 +66,9 @@ void fixture_certificate_path(const struct fixture *f, uint64_t id, uint32_t ins
 
 /* The request, which the fixture keeps. */
 const struct request *fixture_request(struct fixture *f, uint64_t number);
+
+/* Makes a request among PRUNING_NUMBERS, which differ from one history to the next. */
+void fixture_define(struct fixture *f, uint64_t number, const char *action, struct bytes args);
 
 /* The number in a request id. */
 uint64_t request_number(const uint8_t id[16]);

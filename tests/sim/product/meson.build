@@ -13,7 +13,7 @@ endforeach
 sim_sources = files(
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c',
-  'liveness.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
+  'liveness.c', 'pruning.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
 )
 
 sim_product = executable(
@@ -75,6 +75,14 @@ test(
   'product_council',
   sim_product,
   args: ['--level', '3', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
+  suite: 'sim',
+  timeout: 600,
+)
+
+test(
+  'product_pruning',
+  sim_product,
+  args: ['--prune', '--seed', '2001', '--count', sim_sanitized ? '6' : '30'],
   suite: 'sim',
   timeout: 600,
 )

@@ -22,6 +22,7 @@ struct level {
     struct merkle_hash root; /* of the tree of records */
     int64_t balances[FIXTURE_WALLETS];
     uint32_t ledger_level; /* it judges the next block */
+    struct history_cut cut;
 };
 
 struct slot {                /* of a record */
@@ -116,6 +117,11 @@ uint64_t model_height(const struct model *model)
     return model->level_count - 1;
 }
 
+struct history_cut model_cut(const struct model *model)
+{
+    return model->levels[model->level_count - 1].cut;
+}
+
 uint64_t model_floor(const struct model *model)
 {
     return model->floor;
@@ -188,7 +194,7 @@ static void record(struct model *model, uint64_t number, const struct ledger_app
     }
     bool fine = is_fine(model, r, signers);
     bool either =
-        (r->kind == REQUEST_MEMBER || r->kind == REQUEST_COUNCIL) && outcome->end != LEDGER_FAULT;
+        r->kind >= REQUEST_MEMBER && r->kind != REQUEST_RAISE && outcome->end != LEDGER_FAULT;
     if (!either && outcome->end != (fine ? LEDGER_ACCEPTED : LEDGER_REJECTED)) {
         violation(w, "request %llu ended with outcome %d, clause %.*s", (unsigned long long)number,
                   (int)outcome->end, (int)outcome->clause.size, (const char *)outcome->clause.data);
@@ -286,6 +292,8 @@ static void new_level(struct machine *m, const struct ledger_result *r, uint64_t
     level->raft_index = raft_index;
     level->time_ns = r->head.time_ns;
     level->positions = r->head.position;
+    level->cut = ledger_history(m->ledger)->cut;
+    model->world->counts.prunings += level->cut.height != last->cut.height;
     memcpy(level->digest, r->head.digest, sizeof level->digest);
     memcpy(level->block_hash, r->head.block_hash, sizeof level->block_hash);
     memcpy(&level->root, &r->head.root, sizeof level->root);

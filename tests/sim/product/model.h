@@ -5,6 +5,7 @@
 
 #include "crypto/merkle.h"
 #include "ledger/ledger.h"
+#include "ledger/state/history.h"
 #include "proto/service.h"
 #include "tests/sim/product/fixture.h"
 #include "tests/sim/product/machine.h"
@@ -67,6 +68,9 @@ void model_check_book(struct machine *m);
 
 /* Blocks applied somewhere. */
 uint64_t model_height(const struct model *model);
+
+/* What is pruned somewhere. */
+struct history_cut model_cut(const struct model *model);
 
 /* The greatest height of which a client was told. Reads that begin now must see it. */
 uint64_t model_floor(const struct model *model);

@@ -327,8 +327,11 @@ static void begin(struct machine *desk, void *arg)
     struct beginning *b = arg;
     struct plan *p = b->plan;
     struct recovery_source source;
-    const struct recovery_place place = {
-        .data = b->data, .scratch = desk_folder(p), .trust = b->trust, .silent = true};
+    /* Pruned history cannot be replayed, and the simulation signs no snapshot to start from. */
+    const struct recovery_place place = {.data = b->data,
+                                         .scratch = desk_folder(p),
+                                         .trust = b->trust || p->world->options.prune,
+                                         .silent = true};
     (void)desk;
     recovery_source_open(&source, p->names[p->best], place.scratch, 0, true);
     b->result = source.readable ? recovery_begin(b->document, &source, &place, &b->id, &b->why)

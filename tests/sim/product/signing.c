@@ -137,6 +137,9 @@ uint32_t signing_who(const struct request *r, uint32_t members,
     case REQUEST_MEMBER:
         deed = member_deed_of(number).opener != 0 ? council_deed_of(number) : deed;
         break;
+    case REQUEST_PRUNING:
+        deed = (struct council_deed){.what = COUNCIL_VOTE, .institution = number & 7};
+        break;
     case REQUEST_DEPLOY:
         break;
     }

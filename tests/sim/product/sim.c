@@ -14,6 +14,7 @@
 #include "tests/sim/product/liveness.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
+#include "tests/sim/product/pruning.h"
 #include "tests/sim/product/recover.h"
 #include "tests/sim/product/releases.h"
 #include "tests/sim/product/seeds.h"
@@ -44,6 +45,7 @@ static const char HELP[] =
     "  --burn         twice all machines but one burn; the ledger must go on (with calm)\n"
     "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
     "  --lagging      voters stop or lose their log tails while the others lag\n"
+    "  --prune        history is pruned, at level 4; institutions vote on nothing else\n"
     "  --trace        every step on standard output: the same bytes for the same seed\n"
     "  --minimise     finds fewer steps, nodes and faults with which the seed still fails, and\n"
     "                 prints the command\n"
@@ -81,6 +83,10 @@ static bool is_well(const struct world *w, struct errtext *ret)
         snprintf(ret->text, sizeof ret->text, "an institution waits");
         return false;
     }
+    if (!pruning_is_idle(w)) {
+        snprintf(ret->text, sizeof ret->text, "the pruning has not ended");
+        return false;
+    }
     return check_is_well(w, ret);
 }
 
@@ -115,6 +121,7 @@ static void take_down(struct world *w)
     officer_free(w->officer);
     releases_free(w->releases);
     council_free(w->council);
+    pruning_free(w->pruning);
     recovery_free(w);
     seam_net_free(w);
     checker_free(w->checker);
@@ -170,6 +177,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     w.officer = officer_new(&w, false);
     w.releases = releases_new(&w);
     w.council = council_new(&w);
+    w.pruning = pruning_new(&w);
     w.recovery = recovery_new(&w);
     static const uint64_t PACES_MS[] = {20, 100, 500, 2000};
     w.pace_ms = PACES_MS[draw_below(&w.random, 4)];
@@ -282,12 +290,14 @@ static bool take_flag(struct run *run, const char *name)
     bool is_slow = strcmp(name, "--slow-leader") == 0;
     bool is_clock = strcmp(name, "--wrong-clock") == 0;
     bool is_burn = strcmp(name, "--burn") == 0;
+    bool is_prune = strcmp(name, "--prune") == 0;
+    run->options.prune = run->options.prune || is_prune;
     run->options.burn = run->options.burn || is_burn;
     run->options.wrong_clock = run->options.wrong_clock || is_clock;
     run->options.trace = run->options.trace || is_trace;
     run->minimise = run->minimise || is_minimise;
     run->options.slow_leader = run->options.slow_leader || is_slow;
-    return is_trace || is_minimise || is_slow || is_clock || is_burn;
+    return is_trace || is_minimise || is_slow || is_clock || is_burn || is_prune;
 }
 
 static void take_option(struct run *run, const char *name, const char *value)
@@ -332,6 +342,10 @@ static void parse(int argc, char **argv, struct run *run)
     if (o->nodes != 0 && o->nodes != 3 && o->nodes != 5 && o->nodes != 7) {
         fprintf(stderr, "sim: --nodes is 3, 5 or 7\n");
         exit(2);
+    }
+    if (o->prune) {
+        run->options.level = LEVEL_4;
+        run->options.off |= faults_parse("council,keys,join");
     }
     if (o->level < 1 || o->level > LEVEL_KNOWN) {
         fprintf(stderr, "sim: --level is 1 to %d\n", LEVEL_KNOWN);

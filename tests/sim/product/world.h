@@ -19,6 +19,7 @@
  *     keyring.c    who has which key     signing.c    who signs with which
  *     keepers.c    keys, and who joins    polls.c      votes on nodes
  *     roster.c     which nodes take part   liveness.c  hung disks and slow links
+ *     pruning.c    history is pruned
  *
  * A *machine* is what a node runs on: its disks and clocks outlive the *process* (struct node). A
  * *step* is one event: a turn of a node's loop, a frame that arrives, a write that is done, ... */
@@ -91,6 +92,7 @@ struct options {
     bool burn;        /* the same */
     bool liveness;    /* liveness.h */
     bool lagging;     /* the same */
+    bool prune;       /* pruning.h */
     bool expected;    /* a violation is what is looked for */
     uint64_t first;   /* seed of the first history of this run */
 };
@@ -111,6 +113,7 @@ struct fixture;
 struct happening;
 struct sim_council;
 struct sim_officer;
+struct sim_pruning;
 struct sim_releases;
 struct sim_recovery;
 
@@ -215,6 +218,10 @@ struct sim_recovery;
     X(committed, "answers COMMITTED")                                                              \
     X(rejected, "... with outcome rejected")                                                       \
     X(refused, "answers REFUSED")                                                                  \
+    X(prunings, "prunings of history")                                                             \
+    X(pruned_installs, "checkpoints installed after one")                                          \
+    X(pruned_answers, "pruned requests refused")                                                   \
+    X(pruned_watches, "watches told of a pruning")                                                 \
     X(unknown, "answers UNKNOWN")                                                                  \
     X(reads, "linearizable reads")                                                                 \
     X(local_reads, "local reads")                                                                  \
@@ -247,6 +254,7 @@ struct world {
     struct sim_releases *releases;
     struct sim_recovery *recovery;
     struct sim_council *council;
+    struct sim_pruning *pruning;
     struct past { /* an epoch that has ended, by number - 1 */
         struct machine *machines[SIM_NODES_MAX];
         uint32_t nodes;
