@@ -77,15 +77,18 @@ void account_leaf(struct bytes account, const struct account_head *head, const u
 }
 
 void account_mark_put(const uint8_t ledger_id[32], uint64_t size, struct bytes account,
-                      const struct account_head *head, struct buf *ret)
+                      const struct account_head *head, const int64_t *balance, struct buf *ret)
 {
     require(ledger_id != NULL);
-    buf_put_text(ret, ACCOUNT_MARK_TAG);
+    buf_put_text(ret, balance == NULL ? ACCOUNT_MARK_TAG : ACCOUNT_BALANCE_MARK_TAG);
     buf_put(ret, ledger_id, 32);
     buf_put_u64(ret, size);
     buf_put_sized(ret, account);
     buf_put_u64(ret, head->count);
     buf_put(ret, head->chain, sizeof head->chain);
+    if (balance != NULL) {
+        buf_put_u64(ret, (uint64_t)*balance);
+    }
 }
 
 /* A component of an account that is a plain text: printable ASCII up to 00 00. */

@@ -6,7 +6,8 @@
  *             from version 2 of records on with a salt of its own behind that:
  *             SHA-256("concordat/leaf/v1\n" || the record's seal || account); statements show it
  *   end mark  "concordat/account/v1\n" || ledger_id || u64 tree size || sized account || u64 n ||
- *             head_n: what nodes sign to say that nothing followed before that size
+ *             head_n: what nodes sign to say that nothing followed before that size. Version 2
+ *             has "v2" in the tag and ends with i64 balance, which no retained posting shows
  *
  * Any thread. */
 #ifndef CRYPTO_ACCOUNT_H
@@ -17,6 +18,7 @@
 
 #define ACCOUNT_POSTING_TAG "concordat/posting/v1\n"
 #define ACCOUNT_MARK_TAG "concordat/account/v1\n"
+#define ACCOUNT_BALANCE_MARK_TAG "concordat/account/v2\n"
 
 /* One posting, as the account sees it. */
 struct account_posting {
@@ -50,9 +52,9 @@ void account_salt_begin(const uint8_t seal[32], struct bytes account, struct sha
 void account_leaf_begin(struct bytes account, const struct account_head *head, const uint8_t *salt,
                         struct sha256 *ret);
 
-/* Appends the bytes that an end mark's signature is over. */
+/* Appends the bytes that an end mark's signature is over; with a balance, of version 2. */
 void account_mark_put(const uint8_t ledger_id[32], uint64_t size, struct bytes account,
-                      const struct account_head *head, struct buf *ret);
+                      const struct account_head *head, const int64_t *balance, struct buf *ret);
 
 /* Appends "contract/family[key,key]" for people; keys that are no plain text as hexadecimal
  * digits, and so the whole of what is no account. Up to three times as long as the account. */

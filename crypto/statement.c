@@ -6,6 +6,7 @@
 
 static const char FAMILY[] = "concordat/statement/v"; /* and the version */
 static const char FIRST[] = "concordat/statement/v1";
+static const char FIRST_WITH_BALANCE[] = "concordat/statement/v2";
 
 enum { MARK_RAW_SIZE = NOTE_KEY_ID_SIZE + SIGN_SIGNATURE_SIZE };
 
@@ -17,14 +18,18 @@ static void put_line(const char *word, const void *data, size_t size, struct buf
     lines_put_base64(bytes_of(data, size), ret);
 }
 
-void statement_put_head(struct bytes account, const struct account_head *before, struct buf *ret)
+void statement_put_head(struct bytes account, const struct account_head *before,
+                        const int64_t *balance, struct buf *ret)
 {
     require(account.size > 0 && account.size <= STATEMENT_ACCOUNT_BYTES_MAX);
     require(before->count <= INT64_MAX);
-    buf_printf(ret, "%s\n", FIRST);
+    buf_printf(ret, "%s\n", balance == NULL ? FIRST : FIRST_WITH_BALANCE);
     put_line("account", account.data, account.size, ret);
     buf_printf(ret, "before %llu ", (unsigned long long)before->count);
     lines_put_base64(bytes_of(before->chain, sizeof before->chain), ret);
+    if (balance != NULL) {
+        buf_printf(ret, "balance %lld\n", (long long)*balance);
+    }
 }
 
 void statement_put_entry(const struct statement_entry *e, struct buf *ret)
@@ -212,7 +217,8 @@ err statement_open(struct bytes wire, struct arena *a, struct statement_reader *
         return err_fail(reterr, ERR_INVALID, "this is no statement: the first line is not %s",
                         FIRST);
     }
-    if (!bytes_equal(line, bytes_text(FIRST))) {
+    ret->has_balance = bytes_equal(line, bytes_text(FIRST_WITH_BALANCE));
+    if (!ret->has_balance && !bytes_equal(line, bytes_text(FIRST))) {
         return err_fail(
             reterr, ERR_UNSUPPORTED,
             "this statement was written by a newer release, which can check it: the first "
@@ -228,6 +234,10 @@ err statement_open(struct bytes wire, struct arena *a, struct statement_reader *
         return bad(ret, reterr, "a line 'before COUNT HASH' must stand here");
     }
     memcpy(ret_before->chain, chain.bytes, sizeof ret_before->chain);
+    if (ret->has_balance &&
+        (!next_is(ret, "balance", &line) || !read_integer(line, &ret->balance))) {
+        return bad(ret, reterr, "a line 'balance QUANTA' must stand here");
+    }
     return err_ok();
 }
 

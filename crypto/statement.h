@@ -15,6 +15,9 @@
  *                                     an empty line
  *     checkpoint                      a signed note (crypto/note.h, crypto/checkpoint.h)
  *
+ * Version 2 is for an account whose postings were all pruned. It has the line `balance QUANTA` in
+ * place of the records, and its end marks sign that balance.
+ *
  * There is one way to write a statement, and no byte in it that is not proved: numbers that follow
  * from others (of a posting, of a position, the count of an accounts_root) do not stand in it.
  * This file knows the form; verify/statement.h what it proves. */
@@ -57,8 +60,9 @@ struct statement_mark {
 
 /* ---- writing: the pieces in this order; any thread ---- */
 
-/* Everything before the first record. */
-void statement_put_head(struct bytes account, const struct account_head *before, struct buf *ret);
+/* Everything before the first record; with a balance, of version 2. */
+void statement_put_head(struct bytes account, const struct account_head *before,
+                        const int64_t *balance, struct buf *ret);
 
 /* One record; at least one posting, in the order of the chain. */
 void statement_put_entry(const struct statement_entry *e, struct buf *ret);
@@ -86,6 +90,8 @@ struct statement_reader {
     struct bytes rest; /* lines not read yet */
     size_t line;       /* number of the last one read */
     struct bytes note; /* the checkpoint with its signatures */
+    bool has_balance;  /* version 2 */
+    int64_t balance;
 };
 
 /* Opens a text of at most STATEMENT_BYTES_MAX and reads up to the first record; account is in the

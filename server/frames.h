@@ -45,6 +45,7 @@ enum frame_type {
     FRAME_COPY = 31,        /* u8 version, 16 run: the receiver's, whose disk is an old copy */
     FRAME_CHECK = 32,       /* u8 version, u8 flags: of `found check`; nodes pass over it */
     FRAME_MARKER = 33,      /* u8 version: to the leader, for a checkpoint (checkpoint/purge.h) */
+    FRAME_BALANCE_ASK = 34, /* as MARK_ASK, for a mark that also signs the balance */
 
     FRAME_ATTESTATION_ASK = 40, /* u8 version, what the sender lacks (heads/attest.h) */
     FRAME_ATTESTATION = 41,     /* u8 version, a signed note */

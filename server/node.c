@@ -101,7 +101,8 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
         lies_root_told(n, from, bytes);
         break;
     case FRAME_MARK_ASK:
-        marks_asked(n, from, bytes);
+    case FRAME_BALANCE_ASK:
+        marks_asked(n, from, bytes, type == FRAME_BALANCE_ASK);
         break;
     case FRAME_MARK_IS:
         marks_told(n, from, bytes);

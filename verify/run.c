@@ -504,7 +504,7 @@ static void say_statement(struct run *r, const struct verify_statement *s, struc
 {
     struct report *o = &r->report;
     report_number(o, "postings", "postings", (int64_t)l->shown);
-    if (s->has_opening) { /* an end without any record tells no balance */
+    if (s->has_opening) { /* version 1 without any record tells no balance */
         report_number(o, "before them", "opening_quanta", l->opening);
         report_number(o, "after them", "closing_quanta", l->closing);
     }

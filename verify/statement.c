@@ -8,6 +8,7 @@ struct walk {
     struct verify_statement *s;
     struct account_head head;  /* as it follows from the postings so far */
     struct checkpoint claimed; /* the signatures are checked last */
+    const int64_t *balance;    /* that the end marks must sign, or NULL */
     struct errtext *why;
 };
 
@@ -56,6 +57,9 @@ static err add_entry(struct walk *w, const struct statement_entry *e)
     struct record r;
     struct merkle_hash hash;
     TRY(record_decode(e->record, &r, w->why));
+    if (w->balance != NULL) {
+        return denied(w, &r, "a statement that states its balance has no records");
+    }
     if (s->records > 0 && r.position <= s->last.position) {
         return denied(w, &r, "it stands twice, or out of order");
     }
@@ -106,7 +110,7 @@ static err check_marks(struct walk *w, const struct statement_end *end)
     struct buf message;
     err e = err_ok();
     buf_init(&message, STATEMENT_ACCOUNT_BYTES_MAX + 256);
-    account_mark_put(end->ledger_id, size, s->account, &w->head, &message);
+    account_mark_put(end->ledger_id, size, s->account, &w->head, w->balance, &message);
     require(!message.overflow);
     for (size_t i = 0; i < end->mark_count && !failed(e); i++) {
         const struct statement_mark *m = &end->marks[i];
@@ -157,7 +161,11 @@ err verify_statement(const struct verify_trust *t, struct bytes wire,
     TRY(statement_open(wire, a, &r, &ret->account, &w.head, reterr));
     TRY(verify_claimed(r.note, &w.claimed, reterr));
     ret->before = w.head.count;
-    ret->has_opening = w.head.count == 0;
+    ret->has_opening = w.head.count == 0 || r.has_balance;
+    if (r.has_balance) {
+        w.balance = &r.balance;
+        ret->opening = ret->closing = r.balance;
+    }
     if (w.head.count == 0 && !zeros(w.head.chain)) {
         return err_fail(reterr, ERR_DENIED, "an account without postings has no chain");
     }

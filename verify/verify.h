@@ -87,7 +87,7 @@ struct verify_statement {
     uint64_t before;             /* postings before the first listed */
     uint64_t records, postings;  /* listed */
     struct record first, last;   /* without contract; of no meaning without records */
-    bool has_opening;            /* the balances are known: there are postings, or none at all */
+    bool has_opening;            /* the balances are known, from postings or from the marks */
     int64_t opening, closing;    /* balance before the first and after the last posting */
     bool ended;                  /* end marks: nothing followed up to the head's size */
     struct policy_voices enders; /* who says so */

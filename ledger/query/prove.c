@@ -15,8 +15,25 @@ struct prover {
     struct errtext *reterr;
 };
 
+/* That posting may be the last pruned one, so the balance is taken from what followed. */
+static err balance_after(struct account_view *account, uint64_t number, int64_t *ret,
+                         struct errtext *reterr)
+{
+    struct buf value;
+    struct posting_value next = {0};
+    if (number == account->state.head.count) {
+        *ret = account->state.balance;
+        return err_ok();
+    }
+    buf_init(&value, ROW_BYTES_MAX);
+    const err e = posting_load(account, number + 1, &value, &next, reterr);
+    buf_done(&value);
+    *ret = next.balance - next.quanta;
+    return e;
+}
+
 err ledger_account_at(const struct ledger *l, struct bytes account, uint64_t size,
-                      struct account_head *ret, struct errtext *reterr)
+                      struct account_head *ret, int64_t *ret_balance, struct errtext *reterr)
 {
     require(l != NULL);
     require(ret != NULL);
@@ -27,7 +44,8 @@ err ledger_account_at(const struct ledger *l, struct bytes account, uint64_t siz
     }
     TRY(history_check_position(l, size, reterr));
     TRY(account_view(l, account, &view, reterr));
-    return posting_head_at(&view, size, ret, reterr);
+    TRY(posting_head_at(&view, size, ret, reterr));
+    return ret_balance == NULL ? err_ok() : balance_after(&view, ret->count, ret_balance, reterr);
 }
 
 /* ---- one record ---- */
@@ -211,7 +229,9 @@ static err page_find(struct prover *p, struct ledger_account_proof *proof, uint6
     TRY(ledger_query_balance(p->l, &query->place, p->arena, &balance, p->reterr));
     TRY(account_view(p->l, balance.key, &p->account, p->reterr));
     proof->account = balance.key;
-    TRY(ledger_account_at(p->l, balance.key, query->size, &proof->after, p->reterr));
+    TRY(ledger_account_at(p->l, balance.key, query->size, &proof->after, &proof->balance,
+                          p->reterr));
+    proof->dormant = proof->after.count > 0 && proof->after.count == p->account.opening.count;
     TRY(start_of(p, proof->after.count, ret_start));
     if (*ret_start == 0 || *ret_start > proof->after.count + 1) {
         return err_fail(p->reterr, ERR_INVALID, "page token: not one of this list");

@@ -70,9 +70,10 @@ bool ledger_public_reading(const struct ledger *l);
 /* ---- statements that prove themselves (crypto/statement.h) ---- */
 
 /* The account after the records below a size: what an end mark says. An account that was never
- * posted to has count 0. LIMIT: size. Cost: some 30 reads. */
+ * posted to has count 0. ret_balance may be NULL. LIMIT: size. Cost: some 30 reads. */
 err ledger_account_at(const struct ledger *l, struct bytes account, uint64_t size,
-                      struct account_head *ret, struct errtext *reterr) ERR_MUST_USE;
+                      struct account_head *ret, int64_t *ret_balance,
+                      struct errtext *reterr) ERR_MUST_USE;
 
 /* At most, of a page: some 2 MiB. */
 enum { LEDGER_PROVED_RECORDS = 256, LEDGER_PROVED_POSTINGS = 4096 };
@@ -96,6 +97,8 @@ struct ledger_account_proof {
     uint64_t next;             /* go on from this posting; 0: these are the last entries */
     bool closed;               /* the last entry lies behind the range: no end marks are needed */
     struct account_head after; /* below size: what end marks are to say */
+    bool dormant;              /* it has postings below size, and all of them were pruned */
+    int64_t balance;           /* below size */
     struct account_view *view; /* private */
 };
 

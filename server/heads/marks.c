@@ -69,7 +69,8 @@ static bool may_sign(const struct node *n, uint64_t size)
 static void message_of(const struct node *n, const struct marks_wait *w, struct buf *ret)
 {
     buf_init(ret, STATEMENT_ACCOUNT_BYTES_MAX + 256);
-    account_mark_put(ledger_id(n->ledger), w->size, w->account, &w->end, ret);
+    account_mark_put(ledger_id(n->ledger), w->size, w->account, &w->end,
+                     w->signs_balance ? &w->balance : NULL, ret);
     require(!ret->overflow);
 }
 
@@ -131,7 +132,8 @@ static void ask(struct node *n, const struct marks_wait *w)
     size_t count = peer_ids(n->links, ids);
     for (size_t i = 0; i < count; i++) {
         if (!has_given(w, ids[i])) {
-            err e = peer_send(n->links, ids[i], FRAME_MARK_ASK, parts, 2);
+            err e = peer_send(n->links, ids[i],
+                              w->signs_balance ? FRAME_BALANCE_ASK : FRAME_MARK_ASK, parts, 2);
             (void)e; /* a node that is down gives none */
         }
     }
@@ -232,7 +234,7 @@ static bool too_many(struct node *n, uint64_t from)
 }
 
 /* Another node wants to know how an account stood: what is not known here is not answered. */
-void marks_asked(struct node *n, uint64_t from, struct bytes frame)
+void marks_asked(struct node *n, uint64_t from, struct bytes frame, bool signs_balance)
 {
     struct frame_mark_ask f;
     struct errtext why;
@@ -243,11 +245,12 @@ void marks_asked(struct node *n, uint64_t from, struct bytes frame)
         host_frame_refused(n, from, "a malformed question for an end mark");
         return;
     }
-    struct marks_wait w = {.size = f.size, .account = f.account};
+    struct marks_wait w = {.size = f.size, .account = f.account, .signs_balance = signs_balance};
     if (too_many(n, from) || !may_sign(n, f.size)) {
         return;
     }
-    const err read = ledger_account_at(n->ledger, f.account, f.size, &w.end, &why);
+    const err read = ledger_account_at(n->ledger, f.account, f.size, &w.end,
+                                       signs_balance ? &w.balance : NULL, &why);
     if (err_is(read, ERR_PRUNED)) { /* the other node has not applied the pruning yet */
         return;
     }

@@ -26,6 +26,8 @@ struct marks_wait {
     uint64_t size;
     struct bytes account; /* outlives the wait */
     struct account_head end;
+    bool signs_balance; /* marks of version 2 */
+    int64_t balance;
     bool enough; /* on_done: a quorum of institutions of the policy at that size has signed */
 
     /* private */
@@ -66,8 +68,8 @@ void marks_cancel(struct node *n, struct marks_wait *w);
  * institutions stand in them. Before marks_cancel. */
 uint32_t marks_put(const struct node *n, const struct marks_wait *w, struct buf *ret);
 
-/* Frames MARK_ASK, MARK_IS. */
-void marks_asked(struct node *n, uint64_t from, struct bytes frame);
+/* Frames MARK_ASK or BALANCE_ASK, and MARK_IS. */
+void marks_asked(struct node *n, uint64_t from, struct bytes frame, bool signs_balance);
 void marks_told(struct node *n, uint64_t from, struct bytes frame);
 
 void marks_second(struct node *n);

@@ -164,6 +164,8 @@ static bool prepare_prove_statement(struct node *n, void *request, struct arena 
     w->size = p->size;
     w->account = p->proof.account;
     w->end = p->proof.after;
+    w->signs_balance = p->proof.dormant;
+    w->balance = p->proof.balance;
     p->marks = w;
     return true;
 }
@@ -174,7 +176,8 @@ static err put_page(struct node *n, const struct proving *p, struct page *page, 
 {
     const struct ledger_account_proof *proof = &p->proof;
     if (p->number == 0) {
-        statement_put_head(proof->account, &proof->before, &page->text);
+        statement_put_head(proof->account, &proof->before, proof->dormant ? &proof->balance : NULL,
+                           &page->text);
     }
     for (size_t i = 0; i < proof->count; i++) {
         statement_put_entry(&proof->entries[i], &page->text);

@@ -353,12 +353,16 @@ class Statement:
     def __init__(self, text):
         head, _, self.note = text.partition("\n\n")
         self.lines, self.at = head.split("\n"), 0
-        need(self.take("concordat/statement/v1") == "", "no statement")
+        self.version = self.take("concordat/statement/v")
+        need(self.version in ("1", "2"), "no statement")
         self.account = unbase64(self.take("account "))
         count, chain = self.take("before ").split(" ")
         self.count, self.chain = decimal(count), a_hash(chain)
         need(self.count > 0 or self.chain == bytes(32), "a chain of nothing")
         self.balance = 0 if self.count == 0 else None
+        if self.version == "2":
+            self.balance = decimal(self.take("balance "), True)
+            need(self.next_is("end "), "a balance without end marks")
         self.opening, self.position, self.postings = self.balance, -1, []
         self.first = self.count + 1
 
@@ -417,7 +421,8 @@ class Statement:
             return None
         ledger = a_hash(self.take("end "))
         need(policy.ledger in (None, ledger), "the end marks are of another ledger")
-        message = b"concordat/account/v1\n" + ledger + struct.pack(">Q", size) + self.sized_head()
+        message = (f"concordat/account/v{self.version}\n".encode() + ledger + struct.pack(">Q", size) +
+                   self.sized_head() + (struct.pack(">q", self.balance) if self.version == "2" else b""))
         keys, names = [], []
         while self.next_is("mark "):
             name, blob = self.take("mark ").split(" ")

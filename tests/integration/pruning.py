@@ -198,6 +198,21 @@ def prune(town):
     return town.history()["oldest_position"]
 
 
+def check_opening(bench, folder, who, quanta, forgery):
+    """With the product's verifier, and with the one written from the format's description."""
+    proof, forged = folder / f"{who}.statement", folder / "forged.statement"
+    bench.run("statement", "show", f"{CLUB}/dues[{who}, 1]", "--prove", str(proof))
+    forged.write_text(proof.read_text().replace(*forgery))
+    ours = [bench.cli, "statement", "verify", "--json"]
+    other = [sys.executable, "-B", f"{harness.ROOT}/tests/clients/verify.py", "statement"]
+    for verifier, member in (ours, "opening_quanta"), (other, "opening"):
+        valid, invalid = (subprocess.run([*verifier, path, "--policy", folder / "policy"],
+                                         capture_output=True, check=False)
+                          for path in (proof, forged))
+        equal((valid.returncode, json.loads(valid.stdout)[member], invalid.returncode),
+              (0, quanta, 1), f"{who}'s opening balance is proved, and a changed one is not")
+
+
 def reads(town, oldest):
     bench, folder = town.bench, town.folder
     for command in (("ledger", "watch", "--from", "0"), ("request", "explain", str(oldest - 9)),
@@ -213,11 +228,8 @@ def reads(town, oldest):
                                                             f"{CLUB}/dues[ann, 1]")],
           [(9, "-35.00 EUR")], "a statement goes on from its opening balance")
     bench.run("ledger", "get-policy", "--out", str(folder / "policy"))
-    for who in "ann", "dormant":
-        proof = str(folder / f"{who}.statement")
-        bench.run("statement", "show", f"{CLUB}/dues[{who}, 1]", "--prove", proof)
-        subprocess.run([bench.cli, "statement", "verify", proof, "--policy", folder / "policy"],
-                       check=True)
+    check_opening(bench, folder, "ann", -3700, (" 200 -3500 ", " 100 -3500 "))
+    check_opening(bench, folder, "dormant", 3000, ("balance 3000", "balance 3100"))
     subprocess.run([bench.cli, "receipt", "verify", folder / "first.receipt", "--policy",
                     folder / "first.policy"], check=True)
     check("recorded before" in bench.run("submit", str(folder / "old.request"), code=1).stderr,

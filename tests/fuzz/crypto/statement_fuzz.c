@@ -25,7 +25,7 @@ static void read_statement(struct bytes wire, struct arena *a, struct buf *again
     if (failed(statement_open(wire, a, &r, &account, &before, NULL))) {
         return;
     }
-    statement_put_head(account, &before, again);
+    statement_put_head(account, &before, r.has_balance ? &r.balance : NULL, again);
     while (more) {
         if (failed(statement_next(&r, a, &entry, &more, NULL))) {
             return;

@@ -113,7 +113,7 @@ static size_t make_marks(struct outside *o, const struct ledger_account_proof *p
     static const uint8_t LEDGER_ID[32] = {7};
     struct buf message;
     buf_init(&message, TEXT_MAX);
-    account_mark_put(LEDGER_ID, size, p->account, &p->after, &message);
+    account_mark_put(LEDGER_ID, size, p->account, &p->after, NULL, &message);
     for (int i = 0; i < 2; i++) {
         marks[i].name = bytes_text(o->witnesses[i].name);
         memcpy(marks[i].id, o->witnesses[i].id, NOTE_KEY_ID_SIZE);
@@ -141,7 +141,7 @@ static void write_statement(struct outside *o, const char *place, uint64_t from,
         arena_reset(&o->world.arena);
         assert_false(failed(ledger_prove_account(o->world.ledger, &q, &o->world.arena, &p, NULL)));
         if (q.number == 0) {
-            statement_put_head(p.account, &p.before, ret);
+            statement_put_head(p.account, &p.before, NULL, ret);
         }
         for (size_t i = 0; i < p.count; i++) {
             statement_put_entry(&p.entries[i], ret);

@@ -329,7 +329,7 @@ size_t sample_marks(const struct sample *s, int account, const struct account_he
 {
     struct buf message;
     buf_init(&message, SAMPLE_TEXT_MAX);
-    account_mark_put(s->ledger_id, SAMPLE_SIZE, s->accounts[account].name, head, &message);
+    account_mark_put(s->ledger_id, SAMPLE_SIZE, s->accounts[account].name, head, NULL, &message);
     for (size_t i = 0; i < by->count; i++) {
         int n = by->nodes[i];
         ret[i].name = bytes_text(s->witnesses[n].name);
@@ -350,7 +350,7 @@ void sample_statement(const struct sample *s, const struct sample_range *range, 
     const struct account_head before = sample_before(s, range->account, range->first);
     const struct account_head end = sample_before(s, range->account, range->last + 1);
     struct statement_mark marks[STATEMENT_MARKS_MAX];
-    statement_put_head(a->name, &before, ret);
+    statement_put_head(a->name, &before, NULL, ret);
     for (size_t i = 0; i < a->count; i++) {
         size_t position = a->postings[i].position;
         bool again = i > 0 && a->postings[i - 1].position == position;

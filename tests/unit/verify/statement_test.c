@@ -67,7 +67,7 @@ static err check(const struct parts *p, struct verify_statement *ret, struct err
     struct arena a;
     buf_init(&b, SAMPLE_TEXT_MAX);
     arena_init(&a, 1 << 20);
-    statement_put_head(sample.accounts[SAMPLE_A].name, &p->before, &b);
+    statement_put_head(sample.accounts[SAMPLE_A].name, &p->before, NULL, &b);
     for (size_t i = 0; i < p->entry_count; i++) {
         statement_put_entry(&p->entries[i], &b);
     }

@@ -218,12 +218,12 @@ static void an_account_at_every_size(void **state)
             }
             at++;
         }
-        assert_false(failed(ledger_account_at(w->ledger, p.account, size, &is, &why)));
+        assert_false(failed(ledger_account_at(w->ledger, p.account, size, &is, NULL, &why)));
         assert_int_equal(is.count, want.count);
         assert_memory_equal(is.chain, want.chain, 32);
     }
-    assert_int_equal(ledger_account_at(w->ledger, p.account, 34, &is, &why).code, ERR_LIMIT);
-    assert_false(failed(ledger_account_at(w->ledger, bytes_text("never"), 33, &is, &why)));
+    assert_int_equal(ledger_account_at(w->ledger, p.account, 34, &is, NULL, &why).code, ERR_LIMIT);
+    assert_false(failed(ledger_account_at(w->ledger, bytes_text("never"), 33, &is, NULL, &why)));
     assert_int_equal(is.count, 0);
 }
 
