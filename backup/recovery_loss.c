@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "ledger/state/history.h"
 #include "ledger/state/stored.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
@@ -13,7 +14,7 @@ struct losses {
     void (*on_loss)(void *ctx, const struct recovery_loss *loss);
 };
 
-/* The first answer that a ledger has for a request; NULL: none. */
+/* The first answer that a ledger has for a request; NULL: none. PRUNED: it had one. */
 static err answer_of(struct losses *l, const struct recovery_source *s, const struct envelope *v,
                      const struct ledger_answer **ret, struct errtext *reterr)
 {
@@ -35,14 +36,16 @@ static err envelope_weigh(struct losses *l, const struct block *b, struct bytes 
     if (failed(envelope_decode(wire, &l->answers, &v, NULL))) {
         return err_ok(); /* void everywhere */
     }
-    TRY(answer_of(l, l->from, v, &had, reterr));
+    const err first = answer_of(l, l->from, v, &had, reterr);
+    TRY(err_is(first, ERR_PRUNED) ? err_ok() : first);
     if (had == NULL || had->height != b->height || had->outcome_count == 0) {
         return err_ok(); /* a copy, or void */
     }
-    TRY(answer_of(l, l->to, v, &has, reterr));
-    if (has != NULL) {
+    const err kept = answer_of(l, l->to, v, &has, reterr);
+    if (has != NULL || err_is(kept, ERR_PRUNED)) {
         return err_ok();
     }
+    TRY(kept);
     struct recovery_loss loss = {
         .party = v->body.on_behalf,
         .height = b->height,
@@ -79,6 +82,12 @@ err recovery_loss_each(const struct recovery_source *from, const struct recovery
     uint64_t height = 0;
     struct buf wire;
     TRY(recovery_source_fork(from, to, &height, reterr));
+    if (height < ledger_history(from->ledger)->cut.height) {
+        return err_fail(
+            reterr, ERR_PRUNED,
+            "%s ends before the history that %s retains, so its losses cannot be listed", to->name,
+            from->name);
+    }
     arena_init(&l.blocks, BLOCK_ARENA_MAX);
     arena_init(&l.answers, LEDGER_QUERY_ARENA_MAX + ENVELOPE_ARENA_MAX);
     buf_init(&wire, STORED_BLOCK_BYTES_MAX);

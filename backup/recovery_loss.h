@@ -14,7 +14,7 @@ struct recovery_loss {
 };
 
 /* Calls on_loss for each request that `from` has recorded and `to` has not, in order. IO, CORRUPT.
- * Cost: reads the blocks in which they differ. */
+ * PRUNED: `to` ends below the cut of `from`. Cost: reads the blocks in which they differ. */
 err recovery_loss_each(const struct recovery_source *from, const struct recovery_source *to,
                        void *ctx, void (*on_loss)(void *ctx, const struct recovery_loss *loss),
                        struct errtext *reterr) ERR_MUST_USE;

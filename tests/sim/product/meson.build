@@ -79,6 +79,14 @@ test(
   timeout: 600,
 )
 
+# An old source was compared with one that had pruned more.
+test(
+  'product_pruning_recovery',
+  sim_product,
+  args: ['--prune', '--seed', '9100365'],
+  suite: 'sim',
+)
+
 test(
   'product_pruning',
   sim_product,

@@ -1,4 +1,5 @@
 #include "tests/sim/product/officer.h"
+#include "tests/sim/product/pruning.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -514,7 +515,7 @@ static void on_end(void *ctx, const struct rpc_result *r)
     o->call = NULL;
     require(fate->open > 0);
     fate->open--;
-    if (r->end == RPC_ANSWERED) {
+    if (r->end == RPC_ANSWERED || pruning_hides(w, o->request, r)) {
         fate->maybe = true; /* as in client.c */
         done(o, false);
         return;

@@ -261,6 +261,16 @@ void pruning_free(struct sim_pruning *p)
     free(p);
 }
 
+/* Clocks do not heal, and no timer fires while most of them are behind the ledger's time. */
+static bool are_timers_stalled(const struct world *w, uint64_t time_ns)
+{
+    uint32_t behind = 0;
+    for (uint32_t i = 0; i < w->nodes; i++) {
+        behind += machine_wall_ns(w->machines[i]) < time_ns;
+    }
+    return behind > w->nodes / 2;
+}
+
 bool pruning_is_idle(const struct world *w)
 {
     bool idle = w->pruning == NULL || w->pruning->call == NULL;
@@ -268,7 +278,8 @@ bool pruning_is_idle(const struct world *w)
         const struct machine *m = w->machines[i];
         idle = idle && (!m->up || m->ledger == NULL ||
                         ledger_head(m->ledger).height < model_height(w->model) ||
-                        ledger_history(m->ledger)->phase == HISTORY_IDLE);
+                        ledger_history(m->ledger)->phase == HISTORY_IDLE ||
+                        are_timers_stalled(w, ledger_head(m->ledger).time_ns));
     }
     return idle;
 }

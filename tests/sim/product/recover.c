@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "cli/recovery/recovery_begin.h"
+#include "ledger/state/history.h"
 #include "proto/genesis.h"
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/fixture.h"
@@ -412,10 +413,14 @@ static void list_lost(struct machine *desk, void *arg)
     const char *scratch = desk_folder(p);
     recovery_source_open(&late, p->late, scratch, 0, true);
     recovery_source_open(&taken, p->names[p->best], scratch, 1, true);
-    if (!late.readable || failed(recovery_loss_each(&late, &taken, list, on_loss, &why))) {
+    const err e =
+        late.readable ? recovery_loss_each(&late, &taken, list, on_loss, &why) : late.failure;
+    const bool too_old =
+        err_is(e, ERR_PRUNED) && taken.head.height < ledger_history(late.ledger)->cut.height;
+    if (!late.readable || (failed(e) && !too_old)) {
         violation(desk->world, "what is lost cannot be listed: %s%s", late.why.text, why.text);
     }
-    for (uint64_t i = 0; i < late.applied; i++) {
+    for (uint64_t i = 0; i < late.applied && !too_old; i++) {
         uint64_t number = 0;
         bool is = model_request_at(list->past, i, &number);
         const struct request *r = is ? fixture_request(desk->world->fixture, number) : NULL;
