@@ -303,6 +303,10 @@ static err read_seller(struct billing *b, struct law *law, struct seller *seller
 {
     TRY(seller_open(law, b->period, &b->options, seller));
     TRY(seller_read(seller));
+    if (failed(seller_check_retained(seller))) {
+        complain(EXIT_DONE, "warning: %s; only held and unpaid ones remain of this period",
+                 law->session->why.text);
+    }
     return read_payments(b, law, seller->period);
 }
 

@@ -45,6 +45,13 @@ def check_guards(office):
     equal((tables["document"]["forgotten"], tables["document"]["kept"][0]["reason"],
            office.ledger_size()), (3, "under a legal hold", size),
           "a preview counts, says what stays, and submits nothing")
+    check("under a legal hold" in manager.run("directory", "forget", HELD, "--contract", ENERGY,
+                                              "--force", codes=(1,)).stderr,
+          "a held person is not erased from the people list")
+    office.tell(cases.MANAGER, ENERGY, "place_hold", who="mistyped")
+    warnings = manager.run("row", "forget", ENERGY, "--dry-run").stderr
+    check("mistyped is under" in warnings and HELD not in warnings, "a mistyped hold is noticed")
+    office.tell(cases.MANAGER, ENERGY, "lift_hold", who="mistyped")
     office.tell(cases.OFFICE, CARE, "place_hold", who="only.in.care")
     for party, contract, words in ((cases.OFFICE, cases.DOCUMENTS, "only.in.care is under a legal"),
                                    (cases.COURT, cases.MANDATES, "cannot read (2)")):
@@ -89,7 +96,7 @@ def check_nothing_is_left(office):
     office.follow_with_mirror()
     # Copies of RocksDB's MANIFEST, in snapshots and backups, go when later ones replace them.
     for _ in range(2):
-        office.go(place.today + timedelta(40))
+        office.go(place.today + timedelta(300))
         place.propose_pruning()
         office.go(place.today + timedelta(15))
         measure(office, None)

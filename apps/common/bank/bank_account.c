@@ -5,6 +5,7 @@
 #include "apps/common/bank/bank_origins.h"
 #include "apps/common/bank/bank_returns.h"
 #include "apps/common/people/counterparties.h"
+#include "apps/common/retention/retention.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -45,12 +46,27 @@ static void append_bookings(struct bank_bookings *all, struct bank_tables *from,
     }
 }
 
+static err add_forgotten(struct bank_tables *b, void *account, const json_t *key, const json_t *row)
+{
+    int64_t cents = 0;
+    (void)b;
+    (void)key;
+    if (bank_tables_cents(json_object_get(row, "received"), &cents)) {
+        ((struct bank_account *)account)->forgotten_cents += cents;
+    }
+    return err_ok();
+}
+
 err bank_account_read_bookings(struct bank_account *a)
 {
     a->bookings.count = 0;
+    a->forgotten_cents = 0;
     for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_tables_read_bookings(b)));
+        if (retention_is_supported(b->schema.program)) {
+            TRY(forward(a, i, bank_tables_each_row(b, "forgotten", add_forgotten, a)));
+        }
         bank_origins_mark(a, b, b->law.name);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
     }

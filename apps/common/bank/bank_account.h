@@ -16,6 +16,7 @@ struct bank_account {
     size_t count;
 
     struct bank_bookings bookings;  /* of all these contracts */
+    int64_t forgotten_cents;        /* the sum of those that retention has removed */
     struct bank_bookings elsewhere; /* of the signer's other contracts */
     json_t *others;                 /* the names of those */
     struct bank_documents outside;  /* their recoveries */

@@ -7,6 +7,7 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
+#include "apps/common/retention/retention.h"
 #include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {
@@ -64,6 +65,7 @@ static err erase(struct directory_command *c, struct erasure *x)
     TRY(directory_command_check_party(c, x->who));
     TRY(directory_command_owner(c, x->owner));
     TRY(list_check_owner(&c->law, x->owner));
+    TRY(retention_check_not_held(&c->law, x->who));
     const err owed = given_has(c->given, "force") ? err_ok() : open_amounts_check(&c->law, x->who);
     if (err_is(owed, ERR_CONFLICT)) {
         return err_wrapf(&c->session.why, owed,

@@ -82,8 +82,32 @@ static void print_report(const struct forgetting *f, bool dry_run)
     printf("\n%s: %lld %s, among the rows that this profile reads\n", f->law.name, total,
            dry_run ? "would be forgotten" : "forgotten");
     if (dry_run) {
-        puts("Nothing was submitted. A real run also removes what only waits for other rows.");
+        puts("Nothing was submitted. Where rows depend on each other, a real run may differ.");
     }
+}
+
+/* A mistyped name protects nobody. */
+static err warn_of_unmatched_holds(const struct law *law)
+{
+    json_t *held = json_object();
+    json_t *texts = json_object();
+    int64_t hidden = 0;
+    err e = retention_read_holds(law, held, &hidden);
+    if (!failed(e) && json_object_size(held) > 0) {
+        e = retention_read_texts(law, texts);
+    }
+    for (void *at = json_object_iter(held); at != NULL && !failed(e);
+         at = json_object_iter_next(held, at)) {
+        if (json_object_get(texts, json_object_iter_key(at)) == NULL) {
+            complain(EXIT_DONE,
+                     "warning: %s is under a legal hold, but in no row that this profile reads; "
+                     "check the name",
+                     json_object_iter_key(at));
+        }
+    }
+    json_decref(held);
+    json_decref(texts);
+    return e;
 }
 
 static err forget(struct forgetting *f)
@@ -100,6 +124,7 @@ static err forget(struct forgetting *f)
     const struct reader_check check = {given_has(f->given, "force") ? NO_DAY : floors.latest,
                                        given_has(f->given, "holds-checked")};
     TRY(retention_check_readers(&f->law, &check));
+    TRY(dry_run ? warn_of_unmatched_holds(&f->law) : err_ok());
     const struct forget_request request = {.law = &f->law,
                                            .signer = f->signer,
                                            .keys = dry_run ? NULL : &f->keys,

@@ -79,7 +79,9 @@ err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidde
 
 static void add_texts(json_t *texts, json_t *value)
 {
-    if (json_is_string(value)) {
+    int32_t day = 0;
+    if (json_is_string(value) &&
+        civil_day_parse(bytes_text(json_string_value(value)), &day) != NUM_OK) {
         json_object_setn(texts, json_string_value(value), json_string_length(value), json_true());
     }
     for (size_t i = 0; i < json_array_size(value); i++) {
@@ -99,9 +101,9 @@ err retention_read_texts(const struct law *law, json_t *texts)
 {
     const struct rules_program *program = law->programs[0];
     for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
-        if (rules_table_is_personal(program, i)) {
-            const char *name =
-                arena_text(&law->session->arena, rules_program_table(program, i)->name);
+        const struct bytes table = rules_program_table(program, i)->name;
+        if (rules_table_is_personal(program, i) && !bytes_equal(table, bytes_text("legal_hold"))) {
+            const char *name = arena_text(&law->session->arena, table);
             const struct table_scan scan = {program,         name, NULL, ROWS_OPTIONAL,
                                             on_personal_row, texts};
             struct rows rows;
@@ -109,6 +111,18 @@ err retention_read_texts(const struct law *law, json_t *texts)
         }
     }
     return err_ok();
+}
+
+err retention_check_not_held(const struct law *law, const char *party)
+{
+    json_t *held = json_object();
+    const err e = retention_is_supported(law->programs[0]) ? read_holds(law, held) : err_ok();
+    const bool is_held = json_object_get(held, party) != NULL;
+    json_decref(held);
+    TRY(e);
+    return is_held ? err_fail(&law->session->why, ERR_CONFLICT, "%s is under a legal hold in %s",
+                              party, law->name)
+                   : err_ok();
 }
 
 err retention_require_floor(const struct law *law, int32_t floor, bool of_all_kinds)

@@ -23,7 +23,11 @@ err retention_read_floors(const struct law *law, const char *kind,
  * read. */
 err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden) ERR_MUST_USE;
 
-/* Adds each text in the readable rows of tables that name people as a key of the object. */
+/* CONFLICT if the profile reads a legal hold on that person. */
+err retention_check_not_held(const struct law *law, const char *party) ERR_MUST_USE;
+
+/* Adds each text in the readable rows of tables that name people as a key of the object, apart from
+ * dates and legal holds. */
 err retention_read_texts(const struct law *law, json_t *texts) ERR_MUST_USE;
 
 /* CONFLICT, with the remedy, if the contract has no retention or the floor is NO_DAY. */

@@ -2,6 +2,7 @@
  * list may bring in a name that is used elsewhere only after the manager has confirmed it. */
 #include <string.h>
 
+#include "apps/common/retention/retention.h"
 #include "apps/energy/import/member_list.h"
 #include "proto/methods.h"
 #include "proto/persons.h"
@@ -54,6 +55,8 @@ static err check_batch(struct list_import *m, struct batch *b)
 {
     struct check_names_reply *r = NULL;
     struct bytes answer = {NULL, 0};
+    struct retention_floors floors;
+    TRY(retention_read_floors(m->law, NULL, &floors));
     TRY(ask(m, b, &answer));
     TRY(check_names_reply_decode(answer, &m->session->arena, &r, &m->session->why));
     for (size_t i = 0, next = 0; i < b->count && next < r->taken_count; i++) {
@@ -69,8 +72,11 @@ static err check_batch(struct list_import *m, struct batch *b)
             json_array_append_new(m->taken, json_string(name));
             complain(EXIT_REFUSED,
                      "%s:%llu: the name %s is already in use outside %s; choose another name, or "
-                     "confirm with --same-person %s",
-                     m->path, (unsigned long long)b->lines[i], name, m->law->name, name);
+                     "confirm with --same-person %s%s",
+                     m->path, (unsigned long long)b->lines[i], name, m->law->name, name,
+                     floors.earliest == NO_DAY
+                         ? ""
+                         : ". If `row forget` has removed this member, delete her line");
         }
     }
     b->count = 0;

@@ -226,6 +226,7 @@ class Office:
         manager.run("directory", "store", ENERGY, "people.csv", "--register", "--remove-missing")
         manager.run("community", "close", ENERGY, f"{year}-02")
         manager.run("invoice", "write", ENERGY, f"{year}-02", "--out", self.town.folder / "sent")
+        manager.run("letter", "write", "statement", ENERGY, "--out", self.town.folder / "sent")
         for who in listed[1:]:
             [account] = manager.lines("account", "show", f"{ENERGY}/wallet[{who}]")
             owes = account["amount"].startswith("-")
@@ -250,7 +251,19 @@ class Office:
                              in self.role(reader).lines("account", "list", f"{contract}/{family}")
                              if not account["amount"].startswith("0.00 ")}
         manager.run("directory", "verify", ENERGY, codes=(0,))
-        return {"books": books, "claims": claims, "balances": balances}
+        return {"books": books, "claims": claims, "balances": balances,
+                "bank": [self.booked_balance(name) for name in (ENERGY, CARE, RECOVERY, TAX)]}
+
+    def booked_balance(self, contract):
+        """What `bank import` compares with the bank's closing balance."""
+        role = self.role(MANAGER if contract == ENERGY else PAYER)
+        (role.home / "bank.csv").write_text(
+            f"date;amount;name;text;balance\n{self.town.today};0.01;Nobody;Test;0.01\n")
+        (role.home / "own.csv").write_text(
+            f"party,name,iban\n{PAYER},Payer,{play_bank.iban('AT', 99)}\n")
+        [report] = role.lines("bank", "import", contract, "bank.csv", "--dry-run",
+                              *["--people=own.csv"] * (contract != ENERGY), codes=(1,))
+        return report["ledger"]["balance"]
 
     # ---- retention ----
 
