@@ -19,6 +19,9 @@ FIRST_YEAR = 2027
 HISTORY_DAYS = 730
 STEADY_YEAR = 9  # the first whose yearly run removes as much as a year adds
 PERMANENT = {"tree", "requests", "heads", "meta"}
+# Each year leaves the account of its tax revenue, and rows for number series, batch ids and closed
+# months. They name no resident.
+YEARLY = {"accounts": 1, "rows": 5}
 RENEWAL_OF_AUTHORITIES = 8  # they last ten years
 
 Year = collections.namedtuple("Year", "amounts entries data_bytes backup_bytes")
@@ -144,7 +147,7 @@ def compare_growth(pruned, twin):
         check(ours < theirs / 10, f"{what} grow by {ours}, and the twin's by {theirs}")
     for family, gain in gains.items():
         theirs = twin[-1].entries[family] - twin[STEADY_YEAR - 1].entries[family]
-        check(family in PERMANENT or gain <= theirs / 100,
+        check(family in PERMANENT or gain <= YEARLY.get(family, 0) * (len(pruned) - STEADY_YEAR),
               f"{family} gains {gain} entries, and the twin's {theirs}")
 
 

@@ -114,10 +114,9 @@ class Town:
     def propose_pruning(self):
         """All agree, so it takes effect in 14 days. The ledger's time must first reach today."""
         before = self.today - datetime.timedelta(self.history_days + 1)
-        words = ["history", "prune", f"--before={before}"]
-        harness.wait_for(lambda: self.council.run(*words, "--dry-run", codes=(0, 1)).returncode == 0,
-                         f"history before {before} can be pruned")
-        self.council.run(*words)
+        harness.wait_for(
+            lambda: self.council.run("history", "prune", f"--before={before}", codes=(0, 1)),
+            f"history before {before} can be pruned", lambda run: run.returncode == 0)
 
     def pruned_records(self):
         return self.council.lines("history", "show")[0]["oldest_position"]
