@@ -27,6 +27,12 @@ import python_package  # noqa: E402
 
 MIRROR = """import sys, concordat.mirror
 concordat.mirror.Mirror(concordat.Ledger(sys.argv[1]), sys.argv[2], sys.argv[3]).run()"""
+WEBHOOK = """import sys, concordat.bridge_webhook
+from types import SimpleNamespace as Part
+sender = concordat.bridge_webhook.Sender(
+    concordat.Ledger(sys.argv[1]), Part(state=sys.argv[2], contract=sys.argv[3]),
+    Part(name="hook", events=[], replays=True))
+print(next(sender.open()).position)"""
 OFFICE, CLUB, MARKED = "pmo.roquefort", "club.town", "zqmarkedperson"
 CONTRACT = f"""rules 1
 contract {CLUB} version 1 effective 2020-01-01
@@ -224,6 +230,10 @@ def reads(town, oldest):
     watched = bench.run("ledger", "watch", "--contract", CLUB)
     check("were pruned" in watched.stderr and watched.stdout.count(".pay") == 1,
           "without a position, a watch begins at the oldest record and says so")
+    first = subprocess.check_output(
+        [sys.executable, "-B", "-c", WEBHOOK, bench.lab.profile, folder, CLUB],
+        env={**os.environ, "PYTHONPATH": town.library})
+    check(int(first) >= oldest, "so does a new webhook that starts at the beginning")
     equal([(p["number"], p["balance"]) for p in bench.lines("statement", "show",
                                                             f"{CLUB}/dues[ann, 1]")],
           [(9, "-35.00 EUR")], "a statement goes on from its opening balance")

@@ -67,12 +67,14 @@ class Sender:
         """Creates the cursor file on the first run."""
         self.check()
         end = self._ledger.call("Contracts/List", {"page_size": 1}).at.size
-        if not self._webhook.replays and not os.path.exists(self._cursor):
+        is_new = not os.path.exists(self._cursor)
+        if is_new and not self._webhook.replays:
             log.warning("%s has no cursor, so it skips all earlier events; if the state was lost, "
                         "delete %s and set `start: beginning`", self._name, self._cursor)
         return self._ledger.watch(self._contract, ends="accepted", requests=False,
                                   from_position=0 if self._webhook.replays else end,
-                                  checkpoint=self._cursor, checkpoint_every=CURSOR_EVERY)
+                                  checkpoint=self._cursor, checkpoint_every=CURSOR_EVERY,
+                                  skip_pruned=is_new)
 
     def _post(self, key: str, body: bytes) -> tuple[int, str]:
         """The status and Retry-After. It follows no redirect and reads no response body."""

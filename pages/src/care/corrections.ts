@@ -1,5 +1,5 @@
 /** Reports of mistakes and corrections of claims. Earlier versions of the contract have neither. */
-import { Amount, type Ledger } from "concordat";
+import { Amount, type Ledger, Refused } from "concordat";
 import { gather } from "../shell/load";
 import { scheme } from "./contracts";
 import { type Claim, type Entry, type Line, rowsIfDeclared } from "./rows";
@@ -106,12 +106,17 @@ export function unchangedDays({ claim, lines, ground, cutsHours, kinds }: Known)
 
 /**
  * The kind of care by day. Only the record of the filing has it, and the budget's postings of that
- * day lead to the record. Empty if the filing took nothing from this budget.
+ * day lead to the record. Empty if the filing took nothing from this budget, or was pruned.
  */
 export async function kindsFiled(claim: Claim, ledger: Ledger): Promise<Map<string, string>> {
   const day = claim.filed ?? claim.decided;
   const days = { since: day, until: day };
-  const postings = await gather(ledger.statement(scheme().care, "held", [claim.budget], days));
+  const postings = await gather(
+    ledger.statement(scheme().care, "held", [claim.budget], days),
+  ).catch((error: unknown) => {
+    if (error instanceof Refused && error.reason === "PRUNED") return [];
+    throw error;
+  });
   const accounts = [[scheme().care, "held", claim.budget] as const];
   for (const { position, amount } of postings) {
     if (amount.count <= 0n) continue;
