@@ -261,14 +261,15 @@ void pruning_free(struct sim_pruning *p)
     free(p);
 }
 
-/* Clocks do not heal, and no timer fires while most of them are behind the ledger's time. */
+/* Clocks do not heal. Timers wait until those of a running majority pass the ledger's time. */
 static bool are_timers_stalled(const struct world *w, uint64_t time_ns)
 {
-    uint32_t behind = 0;
+    uint32_t ahead = 0;
     for (uint32_t i = 0; i < w->nodes; i++) {
-        behind += machine_wall_ns(w->machines[i]) < time_ns;
+        struct machine *m = w->machines[i];
+        ahead += m->up && !m->dead && machine_wall_ns(m) >= time_ns;
     }
-    return behind > w->nodes / 2;
+    return ahead <= w->nodes / 2;
 }
 
 bool pruning_is_idle(const struct world *w)
