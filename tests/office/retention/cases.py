@@ -286,7 +286,8 @@ class Office:
             (MANAGER, ENERGY, "bank_entry"), (MANAGER, "registry.directory", "issued"))
             for row in self.rows(reader, contract, table) if who in json.dumps(row)]
         issued = self.role(MANAGER).home / "directory" / ENERGY / "issued"
-        return found + sorted(path.name for path in issued.glob("*.json") if who in path.read_text())
+        return found + sorted(path.name
+                              for path in issued.glob("*.json") if who in path.read_text())
 
     def raise_floors(self, floor):
         for contract, (_, _, signers) in CONTRACTS.items():
@@ -297,7 +298,8 @@ class Office:
     def forget(self):
         for contract, party in RUNS:
             self.role(party).run("row", "forget", contract,
-                                 *["--holds-checked"] * (party in (COURT, AUDITOR, REVIEWER, PAYER)))
+                                 *["--holds-checked"] * (party in (COURT, AUDITOR, REVIEWER,
+                                                                   PAYER)))
         self.role(MANAGER).run("directory", "prune", ENERGY)
 
     def close_forgotten_parties(self):
@@ -317,12 +319,14 @@ class Office:
                       ("community", "report", ENERGY, self.first_year),
                       ("invoice", "write", ENERGY, f"{self.first_year}-03")):
             refused = manager.run(*words, codes=(1,))
-            harness.check("retains its" in refused.stderr, f"`{' '.join(words[:2])}` names the floor")
+            harness.check("retains its" in refused.stderr,
+                          f"`{' '.join(words[:2])}` names the floor")
 
     def follow_with_mirror(self):
         folder = self.town.folder / "mirror"
         folder.mkdir(exist_ok=True)
-        subprocess.run([sys.executable, "-B", "-c", MIRROR, self.role(MANAGER).home / "profile.json",
+        subprocess.run([sys.executable, "-B", "-c", MIRROR,
+                        self.role(MANAGER).home / "profile.json",
                         folder / "energy.db", ENERGY], check=True,
                        env={**os.environ, "PYTHONPATH": self.library})
 
