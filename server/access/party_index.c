@@ -519,7 +519,8 @@ bool party_index_keep_pace(struct node *n)
         return false;
     }
     const uint64_t added = index->size - before;
-    index->owed -= added < index->owed ? added : index->owed;
+    /* A step that loads stored rows adds no record. The next block must not wait for all rows. */
+    index->owed = added == 0 || added >= index->owed ? 0 : index->owed - added;
     return true;
 }
 
