@@ -46,17 +46,6 @@ static void append_bookings(struct bank_bookings *all, struct bank_tables *from,
     }
 }
 
-static err add_forgotten(struct bank_tables *b, void *account, const json_t *key, const json_t *row)
-{
-    int64_t cents = 0;
-    (void)b;
-    (void)key;
-    if (bank_tables_cents(json_object_get(row, "received"), &cents)) {
-        ((struct bank_account *)account)->forgotten_cents += cents;
-    }
-    return err_ok();
-}
-
 err bank_account_read_bookings(struct bank_account *a)
 {
     a->bookings.count = 0;
@@ -64,9 +53,7 @@ err bank_account_read_bookings(struct bank_account *a)
     for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_tables_read_bookings(b)));
-        if (retention_is_supported(b->schema.program)) {
-            TRY(forward(a, i, bank_tables_each_row(b, "forgotten", add_forgotten, a)));
-        }
+        TRY(forward(a, i, retention_add_forgotten(&b->law, &a->forgotten_cents)));
         bank_origins_mark(a, b, b->law.name);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
     }

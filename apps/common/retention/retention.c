@@ -43,6 +43,21 @@ err retention_read_floors(const struct law *law, const char *kind, struct retent
     return err_ok();
 }
 
+static void on_forgotten(void *cents, struct table_row *row)
+{
+    *(int64_t *)cents += field_money(row, "received");
+}
+
+err retention_add_forgotten(const struct law *law, int64_t *cents)
+{
+    const struct table_scan scan = {law->programs[0], "forgotten",  NULL,
+                                    ROWS_OPTIONAL,    on_forgotten, cents};
+    struct rows rows;
+    return retention_is_supported(law->programs[0])
+               ? rows_for_each(law->session, &scan, false, &rows)
+               : err_ok();
+}
+
 static void on_hold(void *held, struct table_row *row)
 {
     const char *who = field_text(row, "who");

@@ -19,6 +19,9 @@ struct retention_floors {
 err retention_read_floors(const struct law *law, const char *kind,
                           struct retention_floors *ret) ERR_MUST_USE;
 
+/* Adds the sum of the forgotten bank entries, if the profile reads it. */
+err retention_add_forgotten(const struct law *law, int64_t *cents) ERR_MUST_USE;
+
 /* Adds each held person as a key of the empty object, and counts the holds that the profile cannot
  * read. */
 err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden) ERR_MUST_USE;
