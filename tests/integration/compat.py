@@ -91,7 +91,7 @@ def proofs(bench):
         check(code == 0, f"{name}: {said}")
     for what, name in (("receipt", "pay.receipt"), ("statement", "lea.statement")):
         with open(os.path.join(folder, "later"), "w", encoding="utf-8") as f:
-            f.write(read(os.path.join(folder, name)).replace("v1\n", "v2\n", 1))
+            f.write(read(os.path.join(folder, name)).replace("v1\n", "v9\n", 1))
         code, said = verify(what, "later")
         check(code != 0 and "by a newer release" in said, f"{name} of a later kind: {said}")
 

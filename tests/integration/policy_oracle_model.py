@@ -63,6 +63,7 @@ def care_office(w, _t, _h):
     yield "table cap past_cap holiday seat, emit cap_corrected", EVERYBODY
     yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(w.serves)
     yield "table excuse", anyone(w.serves)
+    yield "table retention_floor hold_count", EVERYBODY
 
 
 def care_recovery(w, t, _h):
@@ -73,6 +74,7 @@ def care_recovery(w, t, _h):
     yield ("table struck, emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated),
            anyone(w.serves))
     yield "table free overdrawn revision", anyone(w.serves)
+    yield "table retention_floor hold_count forgotten", EVERYBODY
 
 
 def ballot(_w, _t, _h):
@@ -110,12 +112,13 @@ def care(w, t, h):
            anyone(w.serves))
     yield ("table monthly timesheet",
            to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder, w.mandated))
-    yield ("table budget monthly week daily draft draft_line, argument correct_claim",
+    yield ("table budget monthly week daily former_claims draft draft_line, argument correct_claim",
            anyone(w.serves))
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield "account expense", to(h.office), to(h.city)
     yield "table credit", to(h.payer)
     yield "table payout", EVERYBODY
+    yield "table retention_floor hold_count forgotten", EVERYBODY
 
 
 def certificates(_w, t, h):
@@ -135,6 +138,8 @@ def community(_w, t, h):
            to(lambda x: t["point"]["made", x.meter].owner))
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
     yield "table vat_paid, account vat_due", to(h.tax_office)
+    yield "table retention_floor hold_count", EVERYBODY
+    yield "table interval", to(h.organiser)
 
 
 def directory(_w, t, h):
@@ -156,6 +161,7 @@ def documents(w, t, _h):
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
     yield "table document act", to(lambda x: w.successor("documents", t["document"][x.id, x.no]))
     yield "emit changed expired", to(lambda x: x.issuer)
+    yield "table retention_floor hold_count", EVERYBODY
 
 
 def local(_w, t, h):
@@ -165,7 +171,7 @@ def local(_w, t, h):
     yield "table volume alarm redeemed, emit volume_alarm", to(h.board), to(h.audit)
 
 
-def mandates(w, t, _h):
+def mandates(w, t, h):
     def successor(x):
         return w.successor("mandates", t["attestation"][x.id, ])
 
@@ -177,6 +183,8 @@ def mandates(w, t, _h):
            to(lambda x: t["attestation"][x.id, ].agent),
            to(lambda x: t["attestation"][x.id, ].issuer), to(successor))
     yield "table attestation", to(lambda x: successor(x) and t["successor"][x.type, x.issuer].who)
+    yield "table retention_floor hold_count", EVERYBODY
+    yield "table consent identity", to(h.court)
 
 
 def market(_w, t, h):
@@ -228,6 +236,8 @@ def tax(_w, t, h):
     yield "table bank_entry bank_asked", to(lambda x: t["bill"][x.who, ].payer)
     yield f"table payment dunning deferred, emit {notices}", to(h.office), to(h.collector)
     yield "table bank_asked, account office_money", to(h.office)
+    yield "table retention_floor hold_count forgotten", EVERYBODY
+    yield "table bank_item bank_entry", to(h.office)
 
 
 def transfer(_w, _t, _h):
