@@ -154,7 +154,7 @@ void name_conceal(struct ledger *l, struct bytes key, struct bytes value)
     (void)cursor_u8(&c);
     const uint64_t height = cursor_u64(&c);
     if (height <= l->history.is.cut.height) {
-        const char *owner = names_owner(l, name); /* this block may have assigned it anew */
+        const char *owner = names_owner(l, name); /* this block may have reassigned it */
         kv_batch_delete(l->batch, l->kv, FAMILY_META, key);
         concealed_key_put(l, &l->key, name);
         put_entry(l, height, owner);
