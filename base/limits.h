@@ -216,6 +216,7 @@ enum {
     BLOCK_EVENTS_WANTED = 1024,       /* likewise: what a block changes goes into the state in one
                                        piece, some 10 us an event, and heartbeats wait so long */
     BLOCKS_PROPOSED_MAX = 4,          /* proposed and not applied here: more adds only latency */
+    SEQUENCE_REQUESTS_MAX = 256,      /* of SubmitSequence: half a block, so others still fit */
     COMMIT_TELL_MS = 2,               /* a commit waits for the next block to take it along: one
                                        whole millisecond at least, enough for a client nearby */
     APPLY_STEP_EVENTS = 1,            /* between two looks at the clock: an event may take 40 ms */
@@ -416,6 +417,7 @@ enum {
     RULES_ARENA_MAX = 64 << 20,    /* as section 12.2 counts it */
     RULES_ARENA_RESERVE = 8 << 20, /* taken before evaluation, which then asks for nothing */
     RULES_COMPILE_ARENA_MAX = 256 << 20, /* a text of the greatest size has under 262,144 tokens */
+    COMPACT_PAGES_BYTES = 16 << 20,   /* of a program, can be evicted: four times a community's */
 };
 /* What rules_apply may take from its arena: section 12.2 counts 16 bytes a scalar, memory holds 32,
  * and effects exist once as structures and once as bytes. */
