@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "base/arena_trim.h"
+#include "base/arena_pages.h"
 #include "base/mem.h"
 #include "base/require.h"
 
@@ -17,6 +17,7 @@ enum { ARENA_ALIGN = 16, ARENA_CHUNK_MIN = 992, ARENA_CHUNK_MAX = 1 << 20 };
 struct arena_chunk {
     struct arena_chunk *next;
     size_t at, capacity;
+    bool mapped; /* by arena_reserve_pages */
     _Alignas(ARENA_ALIGN) uint8_t data[];
 };
 
@@ -32,11 +33,20 @@ void arena_init(struct arena *a, size_t size_max)
     *a = (struct arena){NULL, 0, size_max};
 }
 
+static void free_chunk(struct arena_chunk *c)
+{
+    if (c->mapped) {
+        (void)munmap(c, sizeof *c + c->capacity);
+    } else {
+        free(c);
+    }
+}
+
 static void free_chunks(struct arena_chunk *c)
 {
     while (c != NULL) {
         struct arena_chunk *next = c->next;
-        free(c);
+        free_chunk(c);
         c = next;
     }
 }
@@ -60,7 +70,7 @@ void arena_reset(struct arena *a)
     while (c != NULL) {
         struct arena_chunk *next = c->next;
         if (c != largest) {
-            free(c);
+            free_chunk(c);
         }
         c = next;
     }
@@ -72,15 +82,54 @@ void arena_reset(struct arena *a)
     a->used = 0;
 }
 
-void arena_trim(struct arena *a)
+static size_t whole_pages(size_t size)
 {
     const size_t page = (size_t)sysconf(_SC_PAGESIZE);
-    for (struct arena_chunk *c = a->chunks; c != NULL; c = c->next) {
-        const size_t from = c->at + (page - (uintptr_t)(c->data + c->at) % page) % page;
-        if (from + page <= c->capacity) {
-            (void)madvise(c->data + from, (c->capacity - from) / page * page, MADV_DONTNEED);
-        }
+    return (size + page - 1) / page * page;
+}
+
+void arena_reserve_pages(struct arena *a, size_t size)
+{
+    require(a->chunks == NULL);
+    size = whole_pages(sizeof(struct arena_chunk) + size);
+    struct arena_chunk *c =
+        mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (c != MAP_FAILED) {
+        *c = (struct arena_chunk){.capacity = size - sizeof *c, .mapped = true};
+        a->chunks = c;
     }
+}
+
+/* It is the oldest. NULL: there is none. */
+static struct arena_chunk *mapped_chunk(const struct arena *a)
+{
+    struct arena_chunk *c = a->chunks;
+    while (c != NULL && !c->mapped) {
+        c = c->next;
+    }
+    return c;
+}
+
+void arena_freeze(struct arena *a)
+{
+    struct arena_chunk *c = mapped_chunk(a);
+    if (c == NULL) {
+        return;
+    }
+    const size_t reserved = sizeof *c + c->capacity;
+    const size_t used = whole_pages(sizeof *c + c->at);
+    if (used < reserved) {
+        (void)munmap((uint8_t *)c + used, reserved - used);
+    }
+    c->at = c->capacity = used - sizeof *c;
+    a->size_max = a->used;
+    (void)mprotect(c, used, PROT_READ);
+}
+
+struct bytes arena_frozen_pages(const struct arena *a)
+{
+    const struct arena_chunk *c = a->used == a->size_max ? mapped_chunk(a) : NULL;
+    return c == NULL ? bytes_of(NULL, 0) : bytes_of(c, sizeof *c + c->capacity);
 }
 
 /* Chunks double in size so that a large arena needs few of them. */
@@ -94,9 +143,7 @@ static struct arena_chunk *add_chunk(struct arena *a, size_t need)
         capacity = need;
     }
     struct arena_chunk *c = mem_resize(NULL, sizeof *c + capacity, 1);
-    c->next = a->chunks;
-    c->at = 0;
-    c->capacity = capacity;
+    *c = (struct arena_chunk){.next = a->chunks, .capacity = capacity};
     a->chunks = c;
     return c;
 }

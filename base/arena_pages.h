@@ -1,11 +1,18 @@
-/* For arenas that live long and no longer grow. */
-#ifndef BASE_ARENA_TRIM_H
-#define BASE_ARENA_TRIM_H
+/* For arenas that are filled once and then live long. */
+#ifndef BASE_ARENA_PAGES_H
+#define BASE_ARENA_PAGES_H
 
 #include "base/arena.h"
 
-/* Returns the unused pages at the end of each chunk to the kernel: they are resident if malloc has
- * recycled them. The arena stays usable. */
-void arena_trim(struct arena *a);
+/* Gives an empty arena `size` bytes in pages of its own, which take memory only once written. What
+ * does not fit comes from the heap as usual. */
+void arena_reserve_pages(struct arena *a, size_t size);
+
+/* Returns the unused pages to the kernel and makes the others read-only. Afterwards the arena can
+ * only be read and freed. */
+void arena_freeze(struct arena *a);
+
+/* The read-only pages of a frozen arena. Empty for any other. */
+struct bytes arena_frozen_pages(const struct arena *a);
 
 #endif

@@ -82,6 +82,7 @@ struct ledger_options {
     bool keep_traces; /* also of accepted events; those of rejections and faults are kept anyway */
     uint64_t accounts_lag; /* 0: ACCOUNTS_LAG_MAX, as every node needs it; tests lower it */
     size_t accounts_bytes; /* of those in memory; 0: ACCOUNTS_CACHE_BYTES_MAX */
+    struct spill *spill;   /* evicts compiled contracts, and outlives the ledger; NULL: none is */
     uint32_t level_known;  /* 0: all that this build knows; tests lower it */
 };
 

@@ -3,6 +3,7 @@
 #define PROTO_METHODS_H
 
 #define METHOD_SUBMIT "/concordat.v1.Ledger/Submit"
+#define METHOD_SUBMIT_SEQUENCE "/concordat.v1.Ledger/SubmitSequence"
 #define METHOD_GET_OUTCOME "/concordat.v1.Ledger/GetOutcome"
 #define METHOD_GET_RECEIPT "/concordat.v1.Ledger/GetReceipt"
 #define METHOD_GET_CONSISTENCY "/concordat.v1.Ledger/GetConsistency"

@@ -89,6 +89,7 @@ static const struct shape_field FIELDS_rows_request[] = {
     F_VALUE(rows_request, through_place),
     F_VALUE(rows_request, before_place),
     F_LIST(rows_request, where, where_count, &SHAPE_condition),
+    F_VALUE(rows_request, sum),
 };
 SHAPE_DEFINE(rows_request, concordat__v1__rows_request__descriptor);
 
@@ -106,9 +107,15 @@ static SHAPE_DEFINE(row, concordat__v1__row__descriptor);
 static const struct shape_field FIELDS_rows_reply[] = {
     F_INNER(rows_reply, at, &SHAPE_at),   F_LIST(rows_reply, rows, row_count, &SHAPE_row),
     F_VALUE(rows_reply, next_page_token), F_VALUE(rows_reply, revision),
-    F_VALUE(rows_reply, sifted),
+    F_VALUE(rows_reply, sifted),          F_VALUE(rows_reply, sum),
+    F_VALUE(rows_reply, sum_rows),
 };
 SHAPE_DEFINE(rows_reply, concordat__v1__rows_reply__descriptor);
+
+static const struct shape_field FIELDS_rows_batch_reply[] = {
+    F_LIST(rows_batch_reply, replies, reply_count, &SHAPE_rows_reply),
+};
+SHAPE_DEFINE(rows_batch_reply, concordat__v1__rows_batch_reply__descriptor);
 
 static const struct shape_field FIELDS_statement_request[] = {
     F_INNER(statement_request, account, &SHAPE_account),

@@ -10,7 +10,7 @@ enum {
     READ_REVISION_FILTERS = 1,  /* keys, ranges and the lists of a watch */
     READ_REVISION_SIFTED = 2,   /* every partial view is marked; digests and chunks in watches */
     READ_REVISION_REQUESTS = 3, /* requests and named effects in watches */
-    READ_REVISION_WHERE = 4,    /* conditions on rows */
+    READ_REVISION_WHERE = 4,    /* conditions on rows, and sums */
     READ_REVISION = READ_REVISION_WHERE,
 };
 
@@ -92,6 +92,7 @@ struct rows_request {
     struct bytes from_place, through_place, before_place;
     struct condition *where;
     size_t where_count;
+    struct bytes sum;
 };
 
 struct rows_batch_request {
@@ -111,6 +112,13 @@ struct rows_reply {
     struct bytes next_page_token;
     uint32_t revision;
     bool sifted;
+    int64_t sum;
+    uint64_t sum_rows;
+};
+
+struct rows_batch_reply {
+    struct rows_reply *replies;
+    size_t reply_count;
 };
 
 struct statement_request {

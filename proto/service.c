@@ -57,6 +57,16 @@ static const struct shape_field FIELDS_submit_reply[] = {
 };
 SHAPE(submit_reply, concordat__v1__submit_reply__descriptor);
 
+static const struct shape_field FIELDS_submit_sequence_request[] = {
+    F_ITEMS(submit_sequence_request, envelopes, envelope_count),
+};
+SHAPE(submit_sequence_request, concordat__v1__submit_sequence_request__descriptor);
+
+static const struct shape_field FIELDS_submit_sequence_reply[] = {
+    F_LIST(submit_sequence_reply, replies, reply_count, &SHAPE_submit_reply),
+};
+SHAPE(submit_sequence_reply, concordat__v1__submit_sequence_reply__descriptor);
+
 static const struct shape_field FIELDS_get_outcome_request[] = {
     F_VALUE(get_outcome_request, party),
     F_EXACT(get_outcome_request, request_id),
@@ -168,9 +178,9 @@ SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
 
 extern const struct shape SHAPE_balance_request, SHAPE_balance_reply, SHAPE_balances_request,
     SHAPE_accounts_request, SHAPE_accounts_reply, SHAPE_balances_reply, SHAPE_rows_request,
-    SHAPE_rows_batch_request, SHAPE_rows_reply, SHAPE_statement_request, SHAPE_statement_reply,
-    SHAPE_prove_statement_request, SHAPE_prove_statement_reply, SHAPE_trial_balance_request,
-    SHAPE_trial_balance_reply;
+    SHAPE_rows_batch_request, SHAPE_rows_batch_reply, SHAPE_rows_reply, SHAPE_statement_request,
+    SHAPE_statement_reply, SHAPE_prove_statement_request, SHAPE_prove_statement_reply,
+    SHAPE_trial_balance_request, SHAPE_trial_balance_reply;
 
 /* ---- contracts.proto ---- */
 

@@ -55,6 +55,16 @@ struct submit_reply {
     struct bytes receipt;
 };
 
+struct submit_sequence_request {
+    struct bytes *envelopes;
+    size_t envelope_count;
+};
+
+struct submit_sequence_reply {
+    struct submit_reply *replies;
+    size_t reply_count;
+};
+
 struct get_outcome_request {
     struct bytes party;
     uint8_t request_id[16]; /* must be there */
@@ -575,6 +585,8 @@ struct health_check_response {
 #define SERVICE_MESSAGES(X)                                                                        \
     X(submit_request)                                                                              \
     X(submit_reply)                                                                                \
+    X(submit_sequence_request)                                                                     \
+    X(submit_sequence_reply)                                                                       \
     X(get_outcome_request)                                                                         \
     X(watch_request)                                                                               \
     X(watch_reply)                                                                                 \
@@ -582,6 +594,7 @@ struct health_check_response {
     X(balance_reply)                                                                               \
     X(rows_request)                                                                                \
     X(rows_batch_request)                                                                          \
+    X(rows_batch_reply)                                                                            \
     X(rows_reply)                                                                                  \
     X(statement_request)                                                                           \
     X(get_receipt_request)                                                                         \

@@ -107,7 +107,7 @@ static void text_copy(const void *from, void *to)
 static err bytes_copy(const struct copier *copier, const struct shape_field *f,
                       const ProtobufCBinaryData *from, void *to)
 {
-    if (f->kind == SHAPE_VALUE) {
+    if (f->kind == SHAPE_VALUE || f->kind == SHAPE_ITEMS) {
         require(f->size == sizeof(struct bytes));
         struct bytes view = from->len == 0 ? bytes_of("", 0) : bytes_of(from->data, from->len);
         memcpy(to, &view, sizeof(view));
@@ -184,7 +184,9 @@ static err list_copy(const struct copier *copier, const ProtobufCFieldDescriptor
 static err items_copy(const struct copier *copier, const ProtobufCFieldDescriptor *d,
                       const struct shape_field *f, const uint8_t *from, uint8_t *to)
 {
-    const size_t step = d->type == PROTOBUF_C_TYPE_STRING ? sizeof(char *) : sizeof(int);
+    const size_t step = d->type == PROTOBUF_C_TYPE_STRING  ? sizeof(char *)
+                        : d->type == PROTOBUF_C_TYPE_BYTES ? sizeof(ProtobufCBinaryData)
+                                                           : sizeof(int);
     size_t count;
     memcpy(&count, from + d->quantifier_offset, sizeof(count));
     if (count == 0) {

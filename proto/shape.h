@@ -22,7 +22,7 @@ enum shape_kind {
     SHAPE_FIXED,  /* bytes of one size (uint8_t[size]); absent reads as zeros */
     SHAPE_EXACT,  /* the same, but absent is an error */
     SHAPE_LIST,   /* messages: pointer at offset, size_t count at aux */
-    SHAPE_ITEMS,  /* texts (struct bytes) or enums: pointer at offset, size_t count at aux */
+    SHAPE_ITEMS,  /* struct bytes or enums: pointer at offset, size_t count at aux */
     SHAPE_OPTION, /* a scalar in a one-member oneof: bool at aux says that it is there */
 };
 

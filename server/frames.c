@@ -20,6 +20,25 @@ bool frame_forward_read(struct bytes frame, struct frame_forward *ret)
     return true;
 }
 
+bool frame_forward_sequence_read(struct bytes frame, struct frame_forward_sequence *ret)
+{
+    struct cursor c = cursor_of(frame);
+    struct frame_forward_sequence f = {.count = 0};
+    do {
+        struct frame_forward *request = &f.requests[f.count++];
+        request->token = cursor_u64(&c);
+        request->envelope = cursor_sized(&c, BLOCK_BYTES_MAX);
+        if (request->envelope.size == 0) {
+            return false;
+        }
+    } while (cursor_left(&c) > 0 && f.count < SEQUENCE_REQUESTS_MAX);
+    if (!cursor_done(&c)) {
+        return false;
+    }
+    *ret = f;
+    return true;
+}
+
 bool frame_refused_read(struct bytes frame, struct frame_refused *ret)
 {
     struct cursor c = cursor_of(frame);

@@ -46,6 +46,7 @@ enum frame_type {
     FRAME_CHECK = 32,       /* u8 version, u8 flags: of `found check`; nodes pass over it */
     FRAME_MARKER = 33,      /* u8 version: to the leader, for a checkpoint (checkpoint/purge.h) */
     FRAME_BALANCE_ASK = 34, /* as MARK_ASK, for a mark that also signs the balance */
+    FRAME_FORWARD_SEQUENCE = 35, /* u64 token and sized envelope, repeated (request/sequence.h) */
 
     FRAME_ATTESTATION_ASK = 40, /* u8 version, what the sender lacks (heads/attest.h) */
     FRAME_ATTESTATION = 41,     /* u8 version, a signed note */
@@ -59,6 +60,12 @@ struct frame_forward {
     struct bytes envelope; /* at least one byte; not looked into */
 };
 bool frame_forward_read(struct bytes frame, struct frame_forward *ret);
+
+struct frame_forward_sequence {
+    size_t count; /* at least 1 */
+    struct frame_forward requests[SEQUENCE_REQUESTS_MAX];
+};
+bool frame_forward_sequence_read(struct bytes frame, struct frame_forward_sequence *ret);
 
 struct frame_refused {
     uint64_t token;

@@ -29,7 +29,7 @@ server_lib = static_library(
     'monitor/addresses.c', 'monitor/mesh.c', 'monitor/progress.c', 'monitor/systemd.c',
     'request/abandoned.c', 'request/apply.c', 'request/builder.c', 'request/deferred_refusals.c',
     'request/inflight.c', 'request/outcome.c', 'request/queue.c', 'request/submit.c',
-    'request/person_quota.c', 'request/verify.c',
+    'request/person_quota.c', 'request/sequence.c', 'request/verify.c',
     'service/answers.c', 'service/archive.c', 'service/backtest.c', 'service/balances.c',
     'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/health.c',
     'service/history.c',

@@ -34,6 +34,7 @@
 #include "server/parts.h"
 #include "server/reload.h"
 #include "server/request/apply.h"
+#include "server/request/sequence.h"
 #include "server/request/submit.h"
 #include "server/resume.h"
 #include "server/service/charter.h"
@@ -46,6 +47,7 @@
 #include "server/services.h"
 #include "server/state_open.h"
 #include "storage/dir.h"
+#include "storage/spill.h"
 
 enum {
     GENESIS_ARENA = 8 << 20,
@@ -129,6 +131,9 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
         break;
     case FRAME_FORWARD:
         submit_forwarded(n, from, bytes);
+        break;
+    case FRAME_FORWARD_SEQUENCE:
+        sequence_forwarded(n, from, bytes);
         break;
     case FRAME_REFUSED:
         submit_refused(n, from, bytes);
@@ -229,6 +234,14 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
     }
 }
 
+static void warn_if_not_evicted(struct node *n)
+{
+    struct errtext why;
+    if (failed(spill_check(n->spill, &why))) {
+        log_warn("compiled contracts exceed their share of memory_mib: %s", why.text);
+    }
+}
+
 static void each_second(struct loop_timer *timer)
 {
     struct node *n = timer->ctx;
@@ -269,6 +282,7 @@ static void each_second(struct loop_timer *timer)
     marks_second(n);
     if (n->ledger != NULL) {
         ledger_caches_trim(n->ledger);
+        warn_if_not_evicted(n);
     }
     loop_post(n->loop, &n->pump_task); /* a timer of a contract may be due */
 }
@@ -514,6 +528,7 @@ void node_close(struct node *n)
         loop_timer_stop(n->loop, &n->drain_timer);
         loop_timer_stop(n->loop, &n->fail_timer);
         loop_timer_stop(n->loop, &n->apply_timer);
+        loop_timer_stop(n->loop, &n->yield.wake);
         loop_timer_stop(n->loop, &n->lane.timer);
         repair_done(n);
         layout_done(n);
@@ -552,6 +567,7 @@ void node_close(struct node *n)
     loop_free(n->loop);
     metrics_done(n);
     sights_done(&n->sights);
+    spill_free(n->spill);
     party_index_close(n);
     sessions_done(&n->sessions);
     free((void *)(uintptr_t)n->genesis.data);

@@ -123,14 +123,23 @@ struct node {
     struct consensus_next applying; /* index 0: nothing is out */
     bool applying_begun;
 
+    struct spill *spill; /* evicts compiled contracts and read policies */
+
     /* checkpoint.c */
     struct checkpoints checkpoints;
 
     /* submit.c */
     struct inflight_table inflight;
+    struct sequence *sequences; /* sequence.c: the calls that wait */
     struct person_quotas quotas;
     struct block_queue queue; /* QUEUED */
     struct loop_task pump_task;
+    struct timer_yield {      /* builder.c; by the loop's clock */
+        uint64_t request_ns;  /* the last block with a request was proposed */
+        uint64_t proposed_ns; /* the last block was */
+        uint64_t resume_ns;   /* not 0: a block of timers alone waits until then */
+        struct loop_timer wake;
+    } yield;
     bool proposing;   /* inside consensus_submit: signatures are verified already */
     struct buf block; /* encoding of the block under way */
     struct tail {     /* the last block of the log, as far as this leader made it */

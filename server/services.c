@@ -12,6 +12,7 @@
 #include "server/heads/attest.h"
 #include "server/parts.h"
 #include "server/request/outcome.h"
+#include "server/request/sequence.h"
 #include "server/request/submit.h"
 #include "server/service/decide.h"
 #include "server/service/health.h"
@@ -27,6 +28,7 @@ static const struct grpc_method METHODS[] = {
      .kind = GRPC_UNARY,
      .on_message = submit_call,
      .on_cancel = submit_cancel},
+    {.path = METHOD_SUBMIT_SEQUENCE, .kind = GRPC_UNARY, .on_message = sequence_call},
     {.path = METHOD_GET_OUTCOME,
      .kind = GRPC_UNARY,
      .on_message = outcome_call,

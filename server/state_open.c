@@ -7,20 +7,27 @@
 #include "server/monitor/disk_probe.h"
 #include "server/parts.h"
 #include "storage/dir.h"
+#include "storage/spill.h"
+
+enum { CONTRACTS_MEMORY_DIVISOR = 8 };
 
 err node_open_state(struct node *n, struct errtext *reterr)
 {
     char path[4096];
     struct kv_options kv = {.layout = n->layout.founded};
     struct ledger_options options = {0};
+    const uint32_t mib = n->config.memory_mib != 0 ? n->config.memory_mib : memory_allowed_mib();
     sights_done(&n->sights);
     party_index_close(n);
     snprintf(path, sizeof path, "%s/state", n->config.data);
     TRY(dir_make(path, reterr));
     ledger_kv_families(&kv);
     random_bytes(&kv.turn, sizeof kv.turn);
-    memory_share(n->config.memory_mib != 0 ? n->config.memory_mib : memory_allowed_mib(), &kv,
-                 &options);
+    memory_share(mib, &kv, &options);
+    if (n->spill == NULL) {
+        n->spill = spill_new(n->config.data, ((size_t)mib << 20) / CONTRACTS_MEMORY_DIVISOR);
+    }
+    options.spill = n->spill;
     TRY(kv_open(path, &kv, &n->kv, reterr));
     random_bytes(options.map_seed, sizeof options.map_seed);
     err e = ledger_open(n->kv, n->genesis, &options, &n->ledger, reterr);

@@ -277,7 +277,7 @@ err ledger_open(struct kv *kv, struct bytes genesis, const struct ledger_options
     prepare(l, kv);
     err e = genesis_read(l, genesis, reterr);
     if (!failed(e)) {
-        contracts_init(&l->contracts, kv, &l->measures, &l->levels);
+        contracts_init(&l->contracts, kv, &l->measures, &l->levels, options->spill);
         e = open_state(l, genesis, reterr);
     }
     if (failed(e)) {

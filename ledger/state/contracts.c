@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/arena_pages.h"
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -15,11 +16,11 @@
 enum { CONTRACT_VALUE_VERSION = 1 };
 
 void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
-                    const struct levels *levels)
+                    const struct levels *levels, struct spill *spill)
 {
     require(c != NULL);
     require(measures != NULL);
-    *c = (struct contracts){.kv = kv, .measures = measures, .levels = levels};
+    *c = (struct contracts){.kv = kv, .measures = measures, .levels = levels, .spill = spill};
 }
 
 /* For a contract of a block of that height. */
@@ -29,10 +30,17 @@ static struct rules_env env_at(const struct contracts *c, uint64_t height)
                               level_of_language(c->levels, height)};
 }
 
+static struct spill_region *make_evictable(const struct contracts *c, struct bytes pages)
+{
+    return c->spill == NULL ? NULL : spill_add(c->spill, pages);
+}
+
 static void program_drop(struct contract_entry *entry)
 {
     rules_program_free((struct rules_program *)(uintptr_t)entry->is.program);
     entry->is.program = NULL;
+    spill_remove(entry->program_pages);
+    entry->program_pages = NULL;
 }
 
 /* Accepts NULL. */
@@ -49,8 +57,11 @@ static const struct ledger_contract *compiled(const struct contracts *c,
         const err e = rules_compile_compact(&env, entry->is.text, &program, &diag);
         require(!failed(e)); /* it compiled when it was inserted */
         entry->is.program = program;
+        entry->program_pages = make_evictable(c, rules_program_pages(program));
         entry->compilations++;
     }
+    spill_touch(entry->text_pages);
+    spill_touch(entry->program_pages);
     entry->used = true;
     return &entry->is;
 }
@@ -79,6 +90,8 @@ void contracts_done(struct contracts *c)
     require(c != NULL);
     for (size_t i = 0; i < c->count; i++) {
         program_drop(&c->list[i]);
+        arena_done(&c->list[i].text_arena);
+        spill_remove(c->list[i].text_pages);
         arena_done(&c->list[i].arena);
     }
     free(c->list);
@@ -237,7 +250,10 @@ static struct contract_entry entry_of(const struct rules_program *program, uint6
     keep_roles(&e, program);
     e.is.name = arena_copy(&e.arena, facts->contract);
     e.is.title = arena_copy(&e.arena, facts->title);
-    e.is.text = arena_copy(&e.arena, facts->text);
+    arena_init(&e.text_arena, RULES_COMPILE_ARENA_MAX);
+    arena_reserve_pages(&e.text_arena, facts->text.size + ARENA_SLACK);
+    e.is.text = arena_copy(&e.text_arena, facts->text);
+    arena_freeze(&e.text_arena);
     memcpy(e.is.text_hash, facts->text_hash, sizeof(e.is.text_hash));
     memcpy(e.is.code_hash, facts->code_hash, sizeof(e.is.code_hash));
     return e;
@@ -247,7 +263,8 @@ static struct contract_entry entry_of(const struct rules_program *program, uint6
 static const struct ledger_contract *insert(struct contracts *c, struct rules_program *program,
                                             uint64_t height)
 {
-    const struct contract_entry entry = entry_of(program, height);
+    struct contract_entry entry = entry_of(program, height);
+    entry.text_pages = make_evictable(c, arena_frozen_pages(&entry.text_arena));
     rules_program_free(program);
     if (c->count == c->capacity) {
         c->capacity = c->capacity * 2 + 16;

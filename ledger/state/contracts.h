@@ -1,6 +1,7 @@
 /* Contracts by name, version and legal date. A version counts from the block after the one that
  * deployed it. It is compiled when it is first looked up; superseded versions that are no longer
- * used give their programs up again. */
+ * used give their programs up again. Programs and texts beyond the memory budget are evicted
+ * (storage/spill.h), which their users cannot notice. */
 #ifndef LEDGER_CONTRACTS_H
 #define LEDGER_CONTRACTS_H
 
@@ -9,6 +10,7 @@
 #include "ledger/state/measures.h"
 #include "rules/rules.h"
 #include "storage/kv.h"
+#include "storage/spill.h"
 
 /* The reserved contract of governance, whose actions are in ledger/state/govern.h. */
 #define GOVERNANCE_CONTRACT "ledger"
@@ -26,7 +28,9 @@ struct contract_entry {
     struct contract_names events, uses;
     struct contract_names roles, holders; /* of the header's parties, in the same order */
     uint64_t replaces;
-    struct arena arena;    /* of all but the program */
+    struct arena arena; /* of all but the program and the text */
+    struct arena text_arena;
+    struct spill_region *program_pages, *text_pages; /* owned, or NULL */
     bool used;             /* since the last sweep */
     uint32_t compilations; /* what refers to the program is invalid once this has changed */
 };
@@ -44,12 +48,13 @@ struct contracts {
     struct kv *kv;                   /* not owned, as the next two */
     const struct measures *measures; /* each is compiled with those before its block, */
     const struct levels *levels;     /* by the level that judges that block */
+    struct spill *spill;             /* not owned; may be NULL */
     struct contract_entry *list;     /* owned; by name, then version */
     size_t count, capacity, trims;
 };
 
 void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
-                    const struct levels *levels);
+                    const struct levels *levels, struct spill *spill);
 
 /* Frees the programs; accepts an all-zero struct. */
 void contracts_done(struct contracts *c);

@@ -39,6 +39,11 @@ uint32_t rules_policy_language(struct bytes text);
 err rules_policy_compile(const struct rules_program *program, struct bytes text,
                          struct rules_policy **ret, struct rules_diag *reterr) ERR_MUST_USE;
 
+/* The same in read-only pages of its own, which a host can evict. They may be empty. */
+err rules_policy_compile_compact(const struct rules_program *program, struct bytes text,
+                                 struct rules_policy **ret, struct rules_diag *reterr) ERR_MUST_USE;
+struct bytes rules_policy_pages(const struct rules_policy *policy);
+
 /* Accepts NULL. */
 void rules_policy_free(struct rules_policy *policy);
 

@@ -2,6 +2,7 @@
  * contract, so the contract's parser and type checker handle its expressions and definitions. */
 #include <string.h>
 
+#include "base/arena_pages.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -485,8 +486,8 @@ static struct rules_policy *compile_policy(struct compile *c, const struct rules
     return policy;
 }
 
-err rules_policy_compile(const struct rules_program *program, struct bytes text,
-                         struct rules_policy **ret, struct rules_diag *reterr)
+static err compile(const struct rules_program *program, struct bytes text, bool compact,
+                   struct rules_policy **ret, struct rules_diag *reterr)
 {
     require(program != NULL);
     require(reterr != NULL);
@@ -495,6 +496,9 @@ err rules_policy_compile(const struct rules_program *program, struct bytes text,
     copy->tokens = NULL;
     copy->token_count = copy->test_count = copy->facts.test_count = 0;
     arena_init(&copy->arena, RULES_COMPILE_ARENA_MAX);
+    if (compact) {
+        arena_reserve_pages(&copy->arena, COMPACT_PAGES_BYTES);
+    }
     struct arena *scratch = arena_new(&copy->arena, 1, sizeof *scratch);
     arena_init(scratch, (size_t)3 * RULES_COMPILE_ARENA_MAX); /* the tokens of both, and slots */
     memset(reterr, 0, sizeof *reterr);
@@ -512,6 +516,25 @@ err rules_policy_compile(const struct rules_program *program, struct bytes text,
     arena_done(scratch);
     rules_program_free(copy);
     return e;
+}
+
+err rules_policy_compile(const struct rules_program *program, struct bytes text,
+                         struct rules_policy **ret, struct rules_diag *reterr)
+{
+    return compile(program, text, false, ret, reterr);
+}
+
+err rules_policy_compile_compact(const struct rules_program *program, struct bytes text,
+                                 struct rules_policy **ret, struct rules_diag *reterr)
+{
+    TRY(compile(program, text, true, ret, reterr));
+    arena_freeze(&(*ret)->program->arena);
+    return err_ok();
+}
+
+struct bytes rules_policy_pages(const struct rules_policy *policy)
+{
+    return arena_frozen_pages(&policy->program->arena);
 }
 
 void rules_policy_free(struct rules_policy *policy)

@@ -9,4 +9,7 @@
 err rules_compile_compact(const struct rules_env *env, struct bytes text,
                           struct rules_program **ret, struct rules_diag *reterr) ERR_MUST_USE;
 
+/* The read-only pages that hold a compact program, and nothing else. May be empty. */
+struct bytes rules_program_pages(const struct rules_program *p);
+
 #endif

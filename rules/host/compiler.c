@@ -1,7 +1,7 @@
 /* The compiler driver: runs the lexer, the parser and the type checker. */
 #include <string.h>
 
-#include "base/arena_trim.h"
+#include "base/arena_pages.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -38,6 +38,9 @@ static err compile(const struct rules_env *env, struct bytes text, bool compact,
     require(reterr != NULL);
     struct rules_program *p = mem_new(1, sizeof *p);
     arena_init(&p->arena, RULES_COMPILE_ARENA_MAX);
+    if (compact) {
+        arena_reserve_pages(&p->arena, COMPACT_PAGES_BYTES);
+    }
     p->env = *env;
     memset(reterr, 0, sizeof *reterr);
     /* in the arena, not in this frame: what changes after setjmp must be in memory */
@@ -75,6 +78,11 @@ err rules_compile_compact(const struct rules_env *env, struct bytes text,
     if (failed(e)) {
         return rules_compile(env, text, ret, reterr);
     }
-    arena_trim(&(*ret)->arena);
+    arena_freeze(&(*ret)->arena);
     return e;
+}
+
+struct bytes rules_program_pages(const struct rules_program *p)
+{
+    return arena_frozen_pages(&p->arena);
 }

@@ -82,6 +82,23 @@ static err compile_condition(struct row_condition *c, const struct rules_program
                        reterr);
 }
 
+static err check_sum(const struct row_filter *f, const struct table *t, struct errtext *reterr)
+{
+    const uint32_t index = find_field(t->row, f->sum);
+    const struct type *type =
+        index < t->key_count || index == t->row->field_count ? NULL : t->row->fields[index].type;
+    if (type == NULL || (type->kind != TYPE_AMOUNT && type->kind != TYPE_INT)) {
+        return err_fail(reterr, ERR_INVALID, "sum: name an amount or integer field of '%.*s'",
+                        BYTES_ARG(t->name));
+    }
+    for (const struct row_condition *c = f->conditions; c < f->conditions + f->count; c++) {
+        if (t->row->fields[find_field(t->row, c->field)].type->kind != TYPE_DATE) {
+            return err_fail(reterr, ERR_INVALID, "sum: its conditions can only test dates");
+        }
+    }
+    return err_ok();
+}
+
 err row_filter_compile(struct row_filter *f, const struct rules_program *program, size_t table,
                        struct arena *a, struct errtext *reterr)
 {
@@ -94,7 +111,7 @@ err row_filter_compile(struct row_filter *f, const struct rules_program *program
             return err_wrapf(reterr, e, "where '%.*s'", size, (const char *)c->field.data);
         }
     }
-    return err_ok();
+    return f->sum.size == 0 ? err_ok() : check_sum(f, program->tables[table], reterr);
 }
 
 static bool compares(const struct row_condition *c, const struct type *t, struct value v)
@@ -160,4 +177,26 @@ bool row_filter_holds(const struct row_filter *f, const struct rules_program *pr
     }
     arena_done(&a);
     return holds;
+}
+
+err row_filter_add(const struct row_filter *f, const struct rules_program *program, size_t table,
+                   struct bytes row, int64_t *total, struct errtext *reterr)
+{
+    require(table < program->table_count);
+    const struct type *t = program->tables[table]->row;
+    const uint32_t index = find_field(t, f->sum);
+    struct cursor fields = cursor_of(row);
+    struct arena a;
+    arena_init(&a, (size_t)RULES_APPLY_ARENA_MAX);
+    struct value *values = arena_new(&a, t->field_count, sizeof *values);
+    const bool sound = canon_read_row(&fields, t, t, &a, values);
+    const int128 value =
+        sound && index < t->field_count && values[index].present ? values[index].as.number : 0;
+    arena_done(&a);
+    if (!sound) {
+        return err_fail(reterr, ERR_CORRUPT, "a stored row does not decode");
+    }
+    return __builtin_add_overflow(*total, value, total)
+               ? err_fail(reterr, ERR_INVALID, "sum: the total exceeds 64 bits")
+               : err_ok();
 }

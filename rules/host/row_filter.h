@@ -33,6 +33,7 @@ struct row_condition {
 struct row_filter {
     struct row_condition conditions[ROW_CONDITIONS_MAX];
     size_t count;
+    struct bytes sum; /* a field to add up, or empty. Conditions must then be on dates */
 };
 
 /* Reads the texts as values of their fields, into the arena. They stay valid for later versions of
@@ -43,5 +44,9 @@ err row_filter_compile(struct row_filter *f, const struct rules_program *program
 /* True for a row that does not decode, so that printing it reports the damage. */
 bool row_filter_holds(const struct row_filter *f, const struct rules_program *program, size_t table,
                       struct bytes key, struct bytes row);
+
+/* Adds the row's value of the field f->sum, if it has one. CORRUPT; INVALID: overflow. */
+err row_filter_add(const struct row_filter *f, const struct rules_program *program, size_t table,
+                   struct bytes row, int64_t *total, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

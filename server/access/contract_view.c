@@ -24,8 +24,9 @@ struct cached_rights {
     uint32_t level;                     /* of the ledger; 0: nothing is loaded */
     uint32_t compilation;               /* of the program that the policy refers to */
     struct rules_rights rights;
-    struct arena arena;          /* of the rights */
-    struct rules_policy *policy; /* owned; NULL: none, or it does not compile */
+    struct arena arena;                /* of the rights */
+    struct rules_policy *policy;       /* owned; NULL: none, or it does not compile */
+    struct spill_region *policy_pages; /* owned, or NULL */
 };
 
 static void cached_free(struct cached_rights *cached)
@@ -34,6 +35,7 @@ static void cached_free(struct cached_rights *cached)
         struct cached_rights *next = cached->next;
         arena_done(&cached->arena);
         rules_policy_free(cached->policy);
+        spill_remove(cached->policy_pages);
         free(cached);
         cached = next;
     }
@@ -72,7 +74,7 @@ static struct rules_rights load_rights(const struct ledger *l, const struct ledg
                  (const char *)c->name.data);
         stored.text = bytes_text(""); /* as on a node of release 0.3 */
     } else if (stored.text.size > 0 &&
-               failed(rules_policy_compile(c->program, stored.text, ret_policy, &diag))) {
+               failed(rules_policy_compile_compact(c->program, stored.text, ret_policy, &diag))) {
         log_warn("the read policy of %.*s adds no readers%s until it is replaced: line %u: %s",
                  (int)c->name.size, (const char *)c->name.data,
                  rules_policy_language(stored.text) >= RULES_POLICY_REMOVING
@@ -120,6 +122,7 @@ static void cached_load(struct cached_rights *cached, const struct ledger *l,
     struct arena *a = &cached->arena;
     struct rules_policy *pending_policy = NULL;
     rules_policy_free(cached->policy);
+    spill_remove(cached->policy_pages);
     arena_reset(a);
     cached->level = ledger_level(l);
     cached->rights = load_rights(l, in_force, a, &cached->policy, &cached->revision);
@@ -173,7 +176,10 @@ static const struct cached_rights *rights_of(struct node *n, const struct contra
     if (!is_current(cached, n->ledger, in_force)) {
         cached->compilation = in_force->compilations;
         cached_load(cached, n->ledger, c, newest);
+        cached->policy_pages =
+            cached->policy == NULL ? NULL : spill_add(n->spill, rules_policy_pages(cached->policy));
     }
+    spill_touch(cached->policy_pages);
     return cached;
 }
 

@@ -85,7 +85,8 @@
       "scrubbing")                                                                                 \
     X(scrub_rate_mib, U32, OPTIONAL, 1, 4096, "", "read rate of a scrub in MiB per second")        \
     X(memory_mib, U32, OPTIONAL, MEMORY_MIB_MIN, 1 << 20, "512",                                   \
-      "memory budget in MiB, which sizes caches and buffers; if left out, the limit of the "       \
+      "memory budget in MiB, which sizes caches and buffers, and of which compiled contracts get " \
+      "an eighth; if left out, the limit of the "                                                  \
       "container or service, at most 512. With 256 and 1.2 million accounts a node uses 145 MiB, " \
       "and up to 250 more while a million accounts change within two million postings")            \
     X(checkpoint_bytes, U64, OPTIONAL, 64 << 10, UINT64_C(1) << 40, "",                            \

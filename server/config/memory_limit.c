@@ -39,7 +39,7 @@ static uint32_t least_of(const char *root, char *group, const char *file)
 uint32_t memory_allowed_mib(void)
 {
     char line[2048];
-    uint32_t least = UINT32_MAX;
+    uint32_t least = MEMORY_MIB;
     FILE *f = fopen("/proc/self/cgroup", "r");
     while (f != NULL && fgets(line, sizeof line, f) != NULL) {
         uint32_t limit = UINT32_MAX;

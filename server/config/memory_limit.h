@@ -8,7 +8,7 @@
 #include "ledger/ledger.h"
 #include "storage/kv.h"
 
-/* The least limit of the control groups that this process is in, in MiB; UINT32_MAX: none. */
+/* The least limit of the control groups that this process is in, in MiB; at most MEMORY_MIB. */
 uint32_t memory_allowed_mib(void);
 
 /* Sets the sizes for a process of so many MiB; from MEMORY_MIB on they are the usual ones. */

@@ -14,6 +14,10 @@
 #include "server/request/apply.h"
 #include "server/request/submit.h"
 
+enum { YIELD_FACTOR = 4 }; /* times as long as the last block took */
+#define YIELD_MAX_NS (UINT64_C(100) * NS_PER_MS)
+#define YIELD_AFTER_REQUEST_NS (UINT64_C(500) * NS_PER_MS)
+
 /* The next request that no due timer delays. A party whose first request is delayed loses its
  * turn, so its requests stay in order. */
 static struct inflight *next_ready(struct node *n, const struct timer_backlog *backlog,
@@ -76,6 +80,37 @@ static bool timer_due(struct node *n)
     struct refusal no;
     uint64_t next = ledger_timer_next_ns(n->ledger);
     return n->chain.count == 0 && !disk_refuses(n, true, &no) && next <= clocks_leader(n);
+}
+
+static void on_yielded(struct loop_timer *timer)
+{
+    struct node *n = timer->ctx;
+    loop_post(n->loop, &n->pump_task);
+}
+
+void builder_init(struct node *n)
+{
+    loop_task_init(&n->pump_task, builder_pump, n);
+    loop_timer_init(&n->yield.wake, on_yielded, n);
+}
+
+/* While requests keep coming, a backlog of timers leaves the nodes idle for most of the time, so
+ * that the next request seldom waits behind a block of timers. Its own block fires timers too. */
+static bool timers_yield(struct node *n)
+{
+    struct timer_yield *y = &n->yield;
+    const uint64_t now_ns = loop_now_ns(n->loop);
+    if (y->request_ns == 0 || now_ns - y->request_ns > YIELD_AFTER_REQUEST_NS) {
+        return false;
+    }
+    if (y->resume_ns == 0) {
+        const uint64_t pause_ns = YIELD_FACTOR * (now_ns - y->proposed_ns);
+        y->resume_ns = now_ns + (pause_ns < YIELD_MAX_NS ? pause_ns : YIELD_MAX_NS);
+    }
+    if (now_ns < y->resume_ns) {
+        loop_timer_start(n->loop, &y->wake, y->resume_ns - now_ns, 0);
+    }
+    return now_ns < y->resume_ns;
 }
 
 /* What the next block builds on; remembered while this node goes on leading, so that a block is
@@ -218,10 +253,16 @@ void builder_pump(struct loop_task *task)
         n->purge.marker_wanted = false; /* who needs one asks until it has come */
         struct inflight *first = empty ? NULL : take_for_block(n, &backlog, &count);
         timer_backlog_done(&backlog);
+        if (behind && !empty && count == 0 && timers_yield(n)) {
+            return;
+        }
         if (propose(n, stamp, first, count, &at) != CONSENSUS_OK) {
             queue_return(&n->queue, first);
             return; /* Role, transfer or window: each of them posts this task when it changes. */
         }
         note_proposed(n, first, at.term);
+        n->yield.proposed_ns = loop_now_ns(n->loop);
+        n->yield.request_ns = count > 0 ? n->yield.proposed_ns : n->yield.request_ns;
+        n->yield.resume_ns = 0;
     }
 }

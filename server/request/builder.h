@@ -6,6 +6,10 @@
 
 #include "net/loop.h"
 
+struct node;
+
+void builder_init(struct node *n);
+
 /* Of the node's pump_task; posted when anything changes that it waits for. */
 void builder_pump(struct loop_task *task);
 

@@ -27,6 +27,8 @@ struct waiter {
     bool cosigned;             /* the client wants the receipt */
     bool match_events;         /* as in SubmitRequest */
     struct grpc_call_ref call; /* peer == 0 */
+    struct sequence *sequence; /* not NULL: the call is SubmitSequence, */
+    size_t index;              /* and this is the request's place in it */
     uint64_t peer, token;      /* peer != 0: node id and its token */
 };
 

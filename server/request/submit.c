@@ -20,6 +20,7 @@
 #include "server/members/levels.h"
 #include "server/parts.h"
 #include "server/request/builder.h"
+#include "server/request/sequence.h"
 #include "server/request/submit.h"
 #include "server/service/answers.h"
 #include "server/service/receipts.h"
@@ -29,6 +30,10 @@
 static void answer_call(struct node *n, const struct waiter *w, const struct ledger_request_id *id,
                         const struct ledger_answer *a, bool duplicate)
 {
+    if (w->sequence != NULL) {
+        sequence_settle(n, w, a, duplicate);
+        return;
+    }
     struct grpc_call *call = grpc_server_find(n->grpc, w->call);
     if (call == NULL) {
         return;
@@ -68,6 +73,10 @@ void submit_refuse_waiter(struct node *n, const struct waiter *w, const struct r
 {
     if (w->peer != 0) {
         refuse_peer(n, w->peer, w->token, r);
+        return;
+    }
+    if (w->sequence != NULL) {
+        sequence_settle(n, w, NULL, false);
         return;
     }
     struct grpc_call *call = grpc_server_find(n->grpc, w->call);
@@ -138,27 +147,28 @@ struct request_check {
     struct inflight *request;
 };
 
+bool submit_verified(struct node *n, struct inflight *r, bool valid)
+{
+    struct refusal no;
+    require(r->state == INFLIGHT_VERIFYING);
+    if (!valid) {
+        no = refusal_of(REASON_BAD_SIGNATURE, "a signature does not verify");
+    } else if (n->role != CONSENSUS_LEADER) {
+        no = refusal_of(REASON_NO_LEADER, "this node lost leadership; retry");
+    } else if (person_quota_charge(n, r, &no)) {
+        enqueue(n, r);
+        return true;
+    }
+    submit_refuse(n, r, &no);
+    return false;
+}
+
 static void request_checked(struct verify_job *job)
 {
     struct request_check *check = job->ctx;
-    struct node *n = check->node;
-    struct inflight *r = check->request;
-    bool valid = job->items[0].valid;
-    struct refusal over_quota;
+    (void)submit_verified(check->node, check->request, job->items[0].valid);
     free(check);
     verify_job_free(job);
-    require(r->state == INFLIGHT_VERIFYING);
-    if (!valid) {
-        struct refusal no = refusal_of(REASON_BAD_SIGNATURE, "a signature does not verify");
-        submit_refuse(n, r, &no);
-    } else if (n->role != CONSENSUS_LEADER) {
-        struct refusal no = refusal_of(REASON_NO_LEADER, "this node lost leadership; retry");
-        submit_refuse(n, r, &no);
-    } else if (!person_quota_charge(n, r, &over_quota)) {
-        submit_refuse(n, r, &over_quota);
-    } else {
-        enqueue(n, r);
-    }
 }
 
 static bool start_check(struct node *n, struct inflight *r, const struct ledger_admission *a)
@@ -246,6 +256,32 @@ static bool has_share(const struct node *n, const struct inflight_new *new, stru
     return true;
 }
 
+struct inflight *submit_track(struct node *n, const struct ledger_admission *a,
+                              struct bytes envelope, struct waiter w, struct refusal *ret)
+{
+    char room[INFLIGHT_SOURCE_NAME_MAX];
+    struct inflight_new new = {
+        .source = source_of(n, w, room),
+        .governance = is_governance(a),
+        .decree = a->decree,
+        .party = a->on_behalf,
+        .envelope = envelope,
+        .request_id = a->request_id,
+        .request_hash = a->request_hash,
+        .cost = a->cost,
+        .state = n->role == CONSENSUS_LEADER ? INFLIGHT_VERIFYING : INFLIGHT_FORWARDED,
+        .now_ns = loop_now_ns(n->loop),
+    };
+    if (!has_share(n, &new, ret)) {
+        return NULL;
+    }
+    struct inflight *r = inflight_add(&n->inflight, &new);
+    if (r == NULL) {
+        *ret = refusal_of(REASON_BUSY, "%zu requests are waiting already", n->inflight.count);
+    }
+    return r;
+}
+
 /* A request that was admitted: to the workers when this node leads, else to the leader. */
 static bool take_on(struct node *n, const struct ledger_admission *a, struct bytes envelope,
                     struct waiter w, struct refusal *ret)
@@ -259,25 +295,8 @@ static bool take_on(struct node *n, const struct ledger_admission *a, struct byt
         *ret = refusal_of(REASON_NO_LEADER, "there is no leader at present; try again");
         return false;
     }
-    char room[INFLIGHT_SOURCE_NAME_MAX];
-    struct inflight_new new = {
-        .source = source_of(n, w, room),
-        .governance = is_governance(a),
-        .decree = a->decree,
-        .party = a->on_behalf,
-        .envelope = envelope,
-        .request_id = a->request_id,
-        .request_hash = a->request_hash,
-        .cost = a->cost,
-        .state = leads ? INFLIGHT_VERIFYING : INFLIGHT_FORWARDED,
-        .now_ns = loop_now_ns(n->loop),
-    };
-    if (!has_share(n, &new, ret)) {
-        return false;
-    }
-    struct inflight *r = inflight_add(&n->inflight, &new);
+    struct inflight *r = submit_track(n, a, envelope, w, ret);
     if (r == NULL) {
-        *ret = refusal_of(REASON_BUSY, "%zu requests are waiting already", n->inflight.count);
         return false;
     }
     bool taken = leads ? start_check(n, r, a) : forward(n, r, leader);
@@ -628,7 +647,7 @@ void submit_init(struct node *n)
     n->inflight.token_last = random_u64() >> 1;
     queue_init(&n->queue, seeds[1], seeds[0]);
     person_quotas_init(&n->quotas, seeds[0], seeds[1]);
-    loop_task_init(&n->pump_task, builder_pump, n);
+    builder_init(n);
     buf_init(&n->block, BLOCK_BYTES_MAX);
 }
 
@@ -636,6 +655,7 @@ void submit_done(struct node *n)
 {
     queue_done(&n->queue);
     inflight_done(&n->inflight);
+    sequences_done(n);
     person_quotas_done(&n->quotas);
     buf_done(&n->block);
 }

@@ -19,6 +19,12 @@ void submit_refused(struct node *n, uint64_t from, struct bytes frame);
  * state which may be behind is kept back (deferred_refusals.h) unless the state is known to be
  * `whole`. */
 void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool whole);
+/* Adds an admitted request to the table, within the share of the waiter's client or node, as
+ * VERIFYING on the leader and otherwise as FORWARDED. NULL: why not. */
+struct inflight *submit_track(struct node *n, const struct ledger_admission *a,
+                              struct bytes envelope, struct waiter w, struct refusal *ret);
+/* The verdict on its signatures is in. True: it is queued; false: it was refused. */
+bool submit_verified(struct node *n, struct inflight *r, bool valid);
 /* Refuses one waiter whose request is in no table. */
 void submit_refuse_waiter(struct node *n, const struct waiter *w, const struct refusal *r);
 /* Ends a request with a refusal, or with UNKNOWN, for everybody who waits. */

@@ -11,7 +11,14 @@ err row_search_take(struct row_search *s, const struct rows_request *q, struct l
     if (q->where_count > ROW_CONDITIONS_MAX) {
         return err_fail(reterr, ERR_INVALID, "where: at most %d conditions", ROW_CONDITIONS_MAX);
     }
-    *s = (struct row_search){.filter.count = q->where_count, .place = place};
+    const bool narrowed = q->key_count + q->from_place.size + q->through_place.size +
+                                  q->before_place.size + q->page_token.size >
+                              0 ||
+                          (q->place.size > 0 && memchr(q->place.data, '[', q->place.size) != NULL);
+    if (q->sum.size > 0 && narrowed) {
+        return err_fail(reterr, ERR_INVALID, "sum: name a table without keys, range or token");
+    }
+    *s = (struct row_search){.filter = {.count = q->where_count, .sum = q->sum}, .place = place};
     for (size_t i = 0; i < q->where_count; i++) {
         const struct condition *c = &q->where[i];
         s->filter.conditions[i] = (struct row_condition){.field = c->field,
@@ -22,11 +29,16 @@ err row_search_take(struct row_search *s, const struct rows_request *q, struct l
     return err_ok();
 }
 
+bool row_search_is_used(const struct row_search *s)
+{
+    return s->filter.count > 0 || s->filter.sum.size > 0;
+}
+
 err row_search_resume(struct row_search *s, const struct ledger *l, struct errtext *reterr)
 {
     struct ledger_contract contract;
     struct buf prefix;
-    if (s->filter.count == 0) {
+    if (!row_search_is_used(s)) {
         return err_ok();
     }
     if (!ledger_contract_find(l, s->place.contract, 0, &contract)) {
@@ -63,7 +75,7 @@ err row_search_begin(struct row_search *s, const struct ledger *l, struct arena 
                      struct errtext *reterr)
 {
     TRY(row_search_resume(s, l, reterr));
-    if (s->filter.count == 0) {
+    if (!row_search_is_used(s)) {
         return err_ok();
     }
     TRY(row_filter_compile(&s->filter, s->program, s->table, a, reterr));

@@ -16,9 +16,12 @@ struct row_search {
     size_t table;
 };
 
-/* Takes views of the request. INVALID: too many conditions. */
+/* Takes views of the request. INVALID: too many conditions, or a sum over some keys. */
 err row_search_take(struct row_search *s, const struct rows_request *q, struct ledger_place place,
                     struct errtext *reterr) ERR_MUST_USE;
+
+/* Whether the request has conditions or a sum. */
+bool row_search_is_used(const struct row_search *s);
 
 /* Checks the conditions against the contract. NOT_FOUND, INVALID. */
 err row_search_begin(struct row_search *s, const struct ledger *l, struct arena *a,

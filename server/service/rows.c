@@ -61,7 +61,7 @@ static void permit(const struct sight *who, void *request, struct refusal *no)
 /* Whether the page is a plain range of the table. */
 static bool takes_all(const struct rows_reading *r)
 {
-    return r->whole && r->search.filter.count == 0;
+    return r->whole && !row_search_is_used(&r->search);
 }
 
 static err sieve_fill(struct node *n, struct rows_reading *r, struct bytes from,
@@ -89,6 +89,7 @@ static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
     return sieve_fill(n, r, r->query.token, reterr);
 }
 
+/* One piece: until the sieve is empty, or PIECE_ROWS were printed or had their rights checked. */
 static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *ret_more,
                 struct errtext *reterr)
 {
@@ -97,7 +98,7 @@ static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *r
     struct bytes row;
     bool left;
     TRY(row_search_resume(&r->search, n->ledger, reterr));
-    for (size_t i = 0; i < PIECE_ROWS; i++) {
+    for (size_t costly = 0; costly < PIECE_ROWS; costly += !r->whole) {
         if (!ledger_rows_seek(&r->rows, name, &key, &row)) {
             *ret_more = r->rows.token.size > 0;
             return *ret_more ? sieve_fill(n, r, r->rows.token, reterr) : err_ok();
@@ -107,6 +108,14 @@ static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *r
             r->rows.count++;
             continue;
         }
+        if (r->search.filter.sum.size > 0) {
+            TRY(row_filter_add(&r->search.filter, r->search.program, r->search.table, row,
+                               &r->reply.sum, reterr));
+            r->reply.sum_rows++;
+            r->rows.count++;
+            continue;
+        }
+        costly += r->whole;
         const size_t at = r->rows.count;
         TRY(ledger_query_rows_more(n->ledger, &r->query, 1, &r->sieve, &r->rows, &left, reterr));
         if (r->rows.count == at) {

@@ -78,17 +78,27 @@ static void about_heads(struct bytes frame, size_t size)
     }
 }
 
+static void forwards(struct bytes frame)
+{
+    struct frame_forward forward;
+    if (frame_forward_read(frame, &forward)) {
+        require(forward.envelope.size == frame.size - 8);
+    }
+    struct frame_forward_sequence sequence;
+    if (frame_forward_sequence_read(frame, &sequence)) {
+        const struct bytes last = sequence.requests[sequence.count - 1].envelope;
+        require(last.size > 0 && last.data + last.size == frame.data + frame.size);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct bytes frame = bytes_of(data, size);
-    struct frame_forward forward;
     struct frame_refused refused;
     struct frame_ready ready;
     struct frame_gossip gossip;
     uint64_t token = 0;
-    if (frame_forward_read(frame, &forward)) {
-        require(forward.envelope.size == size - 8);
-    }
+    forwards(frame);
     if (frame_refused_read(frame, &refused)) {
         require(refused.reason != REASON_NONE);
         require(utf8_valid(refused.text));

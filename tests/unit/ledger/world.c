@@ -142,7 +142,8 @@ static void open_at(struct world *w)
     struct kv_options options = {0};
     ledger_kv_families(&options);
     must(kv_open(w->dir, &options, &w->kv, &why), &why);
-    struct ledger_options lo = {.map_seed = {1, 2}, .accounts_lag = w->accounts_lag};
+    struct ledger_options lo = {
+        .map_seed = {1, 2}, .accounts_lag = w->accounts_lag, .spill = w->spill};
     must(ledger_open(w->kv, buf_bytes(&w->genesis), &lo, &w->ledger, &why), &why);
     w->head = ledger_head(w->ledger);
     w->raft_index = ledger_applied_index(w->ledger);

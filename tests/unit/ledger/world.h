@@ -42,6 +42,7 @@ struct world {
     uint64_t raft_index, time_ns;
     struct ledger_head head; /* after the last block that was made */
     uint64_t accounts_lag;   /* from the next opening on; 0: as in a node */
+    struct spill *spill;
 };
 
 /* Makes the genesis with those contract texts (names of files below tests/unit/ledger or the

@@ -7,7 +7,7 @@
 #include "proto/shape.h"
 #include "proto/wire.h"
 
-enum { MESSAGES = 62, PARENTS_MAX = 8 };
+enum { MESSAGES = 65, PARENTS_MAX = 8 };
 
 /* ---- shapes against descriptors ---- */
 
@@ -46,7 +46,7 @@ static void field_compare(const ProtobufCFieldDescriptor *d, const struct shape_
         assert_int_equal(d->type, PROTOBUF_C_TYPE_BYTES);
     } else {
         assert_true(!repeated || d->type == PROTOBUF_C_TYPE_STRING ||
-                    d->type == PROTOBUF_C_TYPE_ENUM);
+                    d->type == PROTOBUF_C_TYPE_BYTES || d->type == PROTOBUF_C_TYPE_ENUM);
         assert_int_equal(f->size, scalar_size(d));
     }
 }

@@ -14,6 +14,7 @@
 
 #include "council.h"
 #include "ledger/state/state.h"
+#include "rules/host/compact.h"
 
 static struct world w;
 
@@ -251,6 +252,52 @@ static void test_superseded_programs_are_dropped(void **state)
     assert_int_equal(rules_program_facts(found.program)->version, 1);
 }
 
+static void restart_with(struct spill *spill)
+{
+    w.spill = spill;
+    world_restart(&w);
+}
+
+static void test_evicted_programs_stay_usable(void **state)
+{
+    (void)state;
+    struct spill *spill = spill_new(w.dir, 1);
+    struct ledger_contract versions[3];
+    restart_with(spill);
+    assert_string_equal(wake_beside(1), "");
+    for (uint64_t i = 0; i < 3; i++) {
+        assert_string_equal(decide("contract_deploy", council_contract(&w, i + 1)), "");
+        assert_true(ledger_contract_find(w.ledger, bytes_text("test.tiny"), i + 1, &versions[i]));
+        assert_int_equal(spill_resident_bytes(spill),
+                         rules_program_pages(versions[i].program).size);
+    }
+    for (size_t i = 0; i < 3; i++) {
+        const struct rules_facts *facts = rules_program_facts(versions[i].program);
+        assert_int_equal(facts->version, i + 1);
+        assert_true(bytes_equal(facts->text, versions[i].text));
+    }
+    w.time_ns += UINT64_C(1000000000000);
+    assert_int_equal(world_apply(&w, NULL, 0)->timers, 1);
+    assert_int_equal(w.ledger->contracts.list[0].compilations, 1); /* the clock */
+    restart_with(NULL);
+    assert_int_equal(spill_resident_bytes(spill), 0);
+    spill_free(spill);
+}
+
+static void test_programs_stay_in_memory_without_a_file(void **state)
+{
+    (void)state;
+    struct spill *spill = spill_new("/dev/null/none", 1);
+    struct ledger_contract clock;
+    restart_with(spill);
+    assert_string_equal(wake_beside(1), "");
+    assert_true(ledger_contract_find(w.ledger, w.ledger->contracts.list[0].is.name, 0, &clock));
+    assert_true(err_is(spill_check(spill, NULL), ERR_IO));
+    assert_true(spill_resident_bytes(spill) > rules_program_pages(clock.program).size);
+    restart_with(NULL);
+    spill_free(spill);
+}
+
 static void test_used_contracts_are_compiled_at_the_start(void **state)
 {
     (void)state;
@@ -270,6 +317,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_the_cache_is_bounded, up, down),
         cmocka_unit_test_setup_teardown(test_remedies_begin_at_level_3, up, down),
         cmocka_unit_test_setup_teardown(test_used_contracts_are_compiled_at_the_start, up, down),
+        cmocka_unit_test_setup_teardown(test_evicted_programs_stay_usable, up, down),
+        cmocka_unit_test_setup_teardown(test_programs_stay_in_memory_without_a_file, up, down),
         cmocka_unit_test_setup_teardown(test_officers_have_room, up, down),
         cmocka_unit_test_setup_teardown(test_timers, up, down),
         cmocka_unit_test_setup_teardown(test_contract_versions, up, down),
