@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "cli/common/events.h"
+#include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
 #include "cli/common/request_list.h"
@@ -109,35 +110,25 @@ static err restore_recorded(struct session *s, struct bytes previous, const stru
     return err_ok();
 }
 
-static err send_envelope(struct session *s, struct bytes envelope, const struct body *body,
-                         int *code)
+static err explain_timeout(struct session *s, const struct body *body, err e)
 {
-    struct submit_request q = {.envelope = envelope, .match_events = true};
-    struct bytes previous = {0};
-    const char *save = given_value(s->given, "out");
-    struct submit_reply *r;
-    struct bytes answer;
+    char id[2 * REQUEST_ID_SIZE + 1];
+    if (!err_is(e, ERR_TIMEOUT)) {
+        return e;
+    }
+    const struct errtext last = s->why;
+    hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
+    return err_fail(&s->why, ERR_TIMEOUT,
+                    "it is not known what became of the request; ask `concordat request show %.*s "
+                    "%s` (%.200s)",
+                    (int)body->on_behalf.size, (const char *)body->on_behalf.data, id, last.text);
+}
+
+static void report(struct session *s, const struct body *body, const struct submit_reply *r,
+                   int *code)
+{
     char id[2 * REQUEST_ID_SIZE + 1];
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
-    if (save != NULL) {
-        TRY(save_request(s, envelope, &previous));
-    }
-    submit_request_encode(&q, &s->request);
-    err e = session_ask(s, METHOD_SUBMIT, &answer);
-    if (err_is(e, ERR_TIMEOUT)) {
-        struct errtext last = s->why;
-        return err_fail(
-            &s->why, ERR_TIMEOUT,
-            "it is not known what became of the request; ask `concordat request show %.*s "
-            "%s` (%.200s)",
-            (int)body->on_behalf.size, (const char *)body->on_behalf.data, id, last.text);
-    }
-    TRY(e);
-    TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
-    if (save != NULL && !is_recorded_as(envelope, r)) {
-        TRY(restore_recorded(s, previous, r));
-    }
-    TRY(keep_receipt(s, envelope, r));
     if (s->given->json) {
         json_t *j = show_reply_json(r);
         json_object_set_new(j, "party", show_text(body->on_behalf));
@@ -150,6 +141,28 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     }
     int outcome = request_code(r);
     *code = outcome > *code ? outcome : *code;
+}
+
+static err send_envelope(struct session *s, struct bytes envelope, const struct body *body,
+                         int *code)
+{
+    struct submit_request q = {.envelope = envelope, .match_events = true};
+    struct bytes previous = {0};
+    const char *save = given_value(s->given, "out");
+    struct submit_reply *r;
+    struct bytes answer;
+    if (save != NULL) {
+        TRY(save_request(s, envelope, &previous));
+    }
+    submit_request_encode(&q, &s->request);
+    err e = session_ask(s, METHOD_SUBMIT, &answer);
+    TRY(explain_timeout(s, body, e));
+    TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
+    if (save != NULL && !is_recorded_as(envelope, r)) {
+        TRY(restore_recorded(s, previous, r));
+    }
+    TRY(keep_receipt(s, envelope, r));
+    report(s, body, r, code);
     arena_reset(&s->arena);
     return err_ok();
 }
@@ -245,27 +258,69 @@ static err submit_events(struct submitting *u)
     return send_all(u);
 }
 
-/* Only checks the signatures, unless `send` is set. */
-static err submit_lines(struct submitting *u, const json_t *lines, bool send)
+/* A line of a list of signed requests. */
+struct listed_request {
+    size_t line;
+    struct body body; /* only its party and id */
+};
+
+static err read_line(struct submitting *u, const json_t *lines, size_t index,
+                     struct bytes *ret_wire, struct envelope **ret)
 {
+    arena_reset(&u->events.arena);
+    err e =
+        request_list_envelope(u->s, json_array_get(lines, index), &u->events.arena, ret_wire, ret);
+    if (!failed(e) && (*ret)->signature_count < (*ret)->body.signer_count) {
+        e = err_fail(&u->s->why, ERR_INVALID,
+                     "it has %u of %u signatures; use `concordat request sign`",
+                     (*ret)->signature_count, (*ret)->body.signer_count);
+    }
+    return failed(e) ? err_wrapf(&u->s->why, e, "the request in line %zu", index + 1) : e;
+}
+
+static void on_listed_reply(void *ctx, void *tag, const struct submit_reply *r)
+{
+    struct submitting *u = ctx;
+    const struct listed_request *request = tag;
+    report(u->s, &request->body, r, &u->code);
+}
+
+static err queue_lines(struct submitting *u, const json_t *lines, struct ordered_submission *queue,
+                       struct arena *a)
+{
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        struct listed_request *request = arena_new(a, 1, sizeof *request);
+        struct envelope *e = NULL;
+        struct bytes wire = {0};
+        TRY(read_line(u, lines, i, &wire, &e));
+        request->line = i + 1;
+        request->body.on_behalf = arena_copy(a, e->body.on_behalf);
+        memcpy(request->body.request_id, e->body.request_id, REQUEST_ID_SIZE);
+        TRY(ordered_submission_add(queue, wire, request));
+    }
+    return ordered_submission_flush(queue);
+}
+
+/* Nothing is sent unless every line has its signatures. */
+static err submit_lines(struct submitting *u, const json_t *lines)
+{
+    struct ordered_submission queue = {.session = u->s, .on_reply = on_listed_reply, .ctx = u};
+    struct arena a;
     for (size_t i = 0; i < json_array_size(lines); i++) {
         struct envelope *e = NULL;
         struct bytes wire = {0};
-        arena_reset(&u->events.arena);
-        err r = request_list_envelope(u->s, json_array_get(lines, i), &u->events.arena, &wire, &e);
-        if (!failed(r) && e->signature_count < e->body.signer_count) {
-            r = err_fail(&u->s->why, ERR_INVALID,
-                         "it has %u of %u signatures; use `concordat request sign`",
-                         e->signature_count, e->body.signer_count);
-        }
-        if (!failed(r) && send) {
-            r = send_envelope(u->s, wire, &e->body, &u->code);
-        }
-        if (failed(r)) {
-            return err_wrapf(&u->s->why, r, "the request in line %zu", i + 1);
-        }
+        TRY(read_line(u, lines, i, &wire, &e));
     }
-    return err_ok();
+    arena_init(&a, SIZE_MAX / 2);
+    err e = queue_lines(u, lines, &queue, &a);
+    const struct listed_request *first = ordered_submission_failed_at(&queue);
+    if (failed(e) && first != NULL) {
+        e = err_wrapf(&u->s->why, explain_timeout(u->s, &first->body, e), "the request in line %zu",
+                      first->line);
+    }
+    ordered_submission_done(&queue);
+    arena_done(&a);
+    return e;
 }
 
 static err submit_list(struct submitting *u, const char *path)
@@ -275,8 +330,7 @@ static err submit_list(struct submitting *u, const char *path)
         return err_fail(&u->s->why, ERR_INVALID, "%s is a list: omit --out and --receipt", path);
     }
     err e = request_list_read(u->s, path, &lines);
-    e = failed(e) ? e : submit_lines(u, lines, false);
-    e = failed(e) ? e : submit_lines(u, lines, true);
+    e = failed(e) ? e : submit_lines(u, lines);
     json_decref(lines);
     return e;
 }

@@ -54,7 +54,7 @@ err cosigners_name(struct session *s, const struct signers *signers,
                    const struct rules_event_facts *const *facts, struct body *body)
 {
     const struct rules_event_facts *first = facts[0];
-    uint32_t level = 0;
+    uint32_t level = s->level_seen;
     for (size_t i = 0; i < signers->count; i++) {
         name_one(body, bytes_text(signers->list[i].party));
     }
@@ -69,10 +69,10 @@ err cosigners_name(struct session *s, const struct signers *signers,
             name_one(body, facts[i]->signers[k]);
         }
     }
-    if (body->signer_count > 1) {
+    if (body->signer_count > 1 && level < LEVEL_2) {
         TRY(session_level(s, &level));
     }
-    if (level < LEVEL_2) {
+    if (body->signer_count <= 1 || level < LEVEL_2) {
         body->signer_count = 0;
         return err_ok();
     }

@@ -46,6 +46,7 @@ err session_level(struct session *s, uint32_t *ret)
     TRY(session_ask(s, METHOD_STATUS, &answer));
     TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
     *ret = r->level == 0 ? 1 : r->level; /* the first release names none */
+    s->level_seen = *ret;
     return err_ok();
 }
 

@@ -31,6 +31,7 @@ struct session {
     struct client_refusal refusal; /* of the last call */
     bool late;                     /* `authority add` has taken an expired node (trust.h) */
     struct session_clock clock;
+    uint32_t level_seen; /* by session_level, or 0; a level never falls */
 };
 
 /* Sends s->request and gives the answer's bytes; clears the request. */

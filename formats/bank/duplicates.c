@@ -92,7 +92,7 @@ static void add_bookings(struct search *s)
 
 static enum start find_start(const struct match *m, const struct camt_statement *s)
 {
-    int64_t before = 0;
+    int64_t before = m->earlier_cents;
     int64_t during = 0;
     if (!s->has_balances) {
         return START_UNKNOWN;

@@ -650,8 +650,8 @@ static bool is_return(const struct match *m, const struct line *l)
 void match_run(struct match *m)
 {
     const struct camt *c = m->camt;
-    struct map *const maps[] = {&m->by_id, &m->by_batch,   &m->by_ref,   &m->movements,
-                                &m->twins, &m->by_payment, &m->credited, &m->reused};
+    struct map *const maps[] = {&m->by_id,      &m->by_batch, &m->by_ref, &m->movements, &m->twins,
+                                &m->by_payment, &m->credited, &m->reused, &m->alike};
     struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
     size_t count = 0;
     arena_init(&m->arena, MATCH_ARENA);
@@ -687,8 +687,8 @@ bool match_explains(const struct match *m, const struct match_booking *b)
 
 void match_done(struct match *m)
 {
-    struct map *const maps[] = {&m->by_id, &m->by_batch,   &m->by_ref,   &m->movements,
-                                &m->twins, &m->by_payment, &m->credited, &m->reused};
+    struct map *const maps[] = {&m->by_id,      &m->by_batch, &m->by_ref, &m->movements, &m->twins,
+                                &m->by_payment, &m->credited, &m->reused, &m->alike};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_done(maps[i]);
     }

@@ -130,10 +130,11 @@ struct match {
     struct match_contract outside; /* only documents, of the other contracts; who: CONTRACT */
     struct match_word *words;
     size_t order_count, booking_count, elsewhere_count, contract_count, word_count;
-    const char *own_hint; /* how to book the office's own money; may be NULL */
-    const char *fee_hint; /* the same for fees */
-    const char *fees;     /* who pays the bank's fees; NULL: they are left */
-    bool skips_fees;      /* they are not the contract's money */
+    int64_t earlier_cents; /* the sum of older bookings that `bookings` leaves out */
+    const char *own_hint;  /* how to book the office's own money; may be NULL */
+    const char *fee_hint;  /* the same for fees */
+    const char *fees;      /* who pays the bank's fees; NULL: they are left */
+    bool skips_fees;       /* they are not the contract's money */
 
     /* Results; owned. */
     struct match_step *steps;
@@ -147,7 +148,8 @@ struct match {
 
     /* Private. */
     struct arena arena;
-    struct map by_id, by_batch, by_ref, movements, twins, by_payment, credited, reused;
+    struct map by_id, by_batch, by_ref, movements, twins, by_payment, credited, reused, alike;
+    size_t alike_count; /* bookings and steps in `alike` */
 };
 
 /* Finds the steps. */

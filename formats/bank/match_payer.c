@@ -316,3 +316,13 @@ struct payer match_payer_now(struct match *m, const struct camt_payment *p)
 {
     return find_payer(m, p, true);
 }
+
+bool match_payer_is_named(struct match *m, const struct camt_payment *p)
+{
+    for (size_t i = 0; i < m->contract_count; i++) {
+        if (by_text(m, &m->contracts[i], p, NULL).evidence != NO_EVIDENCE) {
+            return true;
+        }
+    }
+    return false;
+}

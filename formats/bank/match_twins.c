@@ -48,15 +48,53 @@ static bool may_repeat(const struct match *m, const struct line *l, const struct
            (b->day == l->day || (near && (shifted || v->entry->value_dated)));
 }
 
+/* The bookings of one party and amount, by their place among the ledger's and then the steps'. */
+struct alike {
+    size_t at;
+    struct alike *next, *last; /* `last` is set in the first */
+};
+
+static const struct match_booking *booking_at(const struct match *m, size_t at)
+{
+    return at < m->booking_count ? &m->bookings[at] : &m->steps[at - m->booking_count].booking;
+}
+
+static struct bytes alike_key(struct match *m, const char *who, int64_t cents)
+{
+    return bytes_text(arena_printf(&m->arena, "%lld %s", (long long)cents, who));
+}
+
+/* Only several statements can show one payment twice. */
+static void index_alike(struct match *m)
+{
+    const size_t end = m->booking_count + (m->camt->statement_count > 1 ? m->step_count : 0);
+    for (; m->alike_count < end; m->alike_count++) {
+        const struct match_booking *b = booking_at(m, m->alike_count);
+        const struct bytes key = alike_key(m, b->who, b->cents);
+        struct alike *first = map_get(&m->alike, key);
+        struct alike *added = arena_new(&m->arena, 1, sizeof *added);
+        *added = (struct alike){.at = m->alike_count, .last = added};
+        if (first == NULL) {
+            (void)map_put(&m->alike, key, added);
+        } else {
+            first->last->next = added;
+            first->last = added;
+        }
+    }
+}
+
 const char *match_claim_twin(struct match *m, const struct line *l, const char *who, bool late)
 {
-    const size_t steps = m->camt->statement_count > 1 ? m->step_count : 0;
-    for (size_t at = 0; at < m->booking_count + steps && who != NULL && !l->distinct; at++) {
-        const struct match_booking *b =
-            at < m->booking_count ? &m->bookings[at] : &m->steps[at - m->booking_count].booking;
-        const size_t key[] = {at, l->movement->statement->first};
-        if (b->cents == l->cents && !b->undone && strcmp(b->who, who) == 0 &&
-            may_repeat(m, l, b, late) && map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
+    if (who == NULL || l->distinct) {
+        return NULL;
+    }
+    index_alike(m);
+    for (const struct alike *a = map_get(&m->alike, alike_key(m, who, l->cents)); a != NULL;
+         a = a->next) {
+        const struct match_booking *b = booking_at(m, a->at);
+        const size_t key[] = {a->at, l->movement->statement->first};
+        if (!b->undone && may_repeat(m, l, b, late) &&
+            map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
             return b->ref;
         }
     }

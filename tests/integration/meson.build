@@ -68,6 +68,7 @@ foreach name, call : {
     files('../office/energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
   ],
   'office_tax': [files('../office/tax.py'), ['--years', '1', '--seed', '1']],
+  'office_bank': [files('../office/bank_years.py'), []],
   'office_retention': [
     files('../office/retention_years.py'), ['--rows-only', '--years', '6', '--quarter-hours', '16'],
   ],
@@ -75,6 +76,7 @@ foreach name, call : {
   'seller': [files('seller.py'), []],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'list_import': [files('list_import.py'), []],
+  'list_order': [files('list_order.py'), []],
   'handover': [files('handover.py'), []],
   'pending_versions': [files('pending_versions.py'), []],
   'templates': [files('templates.py'), []],

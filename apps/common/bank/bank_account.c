@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_mentions.h"
 #include "apps/common/bank/bank_origins.h"
 #include "apps/common/bank/bank_returns.h"
 #include "apps/common/people/counterparties.h"
@@ -49,11 +50,12 @@ static void append_bookings(struct bank_bookings *all, struct bank_tables *from,
 err bank_account_read_bookings(struct bank_account *a)
 {
     a->bookings.count = 0;
-    a->forgotten_cents = 0;
+    a->unread_cents = 0;
     for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_tables_read_bookings(b)));
-        TRY(forward(a, i, retention_add_forgotten(&b->law, &a->forgotten_cents)));
+        TRY(forward(a, i, retention_add_forgotten(&b->law, &a->unread_cents)));
+        a->unread_cents += b->window.unread_cents;
         bank_origins_mark(a, b, b->law.name);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
     }
@@ -150,32 +152,105 @@ static void find_offices(struct bank_tables *b, struct match_contract *c)
     c->offices = offices;
 }
 
+static const struct holders *holders_of(const struct bank_account *a, size_t index)
+{
+    const struct bank_tables *b = &a->tables[index];
+    return b->holders.source.found ? &b->holders : &a->tables->holders;
+}
+
+static err read_known(struct bank_account *a, size_t index, bool all)
+{
+    struct bank_tables *b = &a->tables[index];
+    struct match_contract *c = &a->contracts[index];
+    TRY(forward(a, index, bank_tables_read_known(b, holders_of(a, index), all)));
+    c->known = b->known;
+    c->known_count = b->known_count;
+    c->recorded = b->sifted || b->has_closed_table ? NULL : &b->recorded;
+    return err_ok();
+}
+
+static err read_all_known(struct bank_account *a)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        TRY(a->tables[i].knows_all ? err_ok() : read_known(a, i, true));
+    }
+    return err_ok();
+}
+
+static err read_documents(struct bank_account *a, size_t index, bool all)
+{
+    struct bank_documents *documents = &a->documents[index];
+    free(documents->list);
+    TRY(forward(a, index, bank_documents_read(&a->tables[index], all, documents)));
+    a->contracts[index].documents = documents->list;
+    a->contracts[index].document_count = documents->count;
+    return err_ok();
+}
+
 static err read_contract(struct bank_account *a, size_t index)
 {
     struct bank_tables *b = &a->tables[index];
-    const struct holders *holders = b->holders.source.found ? &b->holders : &a->tables->holders;
+    const struct holders *holders = holders_of(a, index);
     if (b->own != NULL && strcmp(b->own->iban, a->tables->own->iban) != 0) {
-        return err_fail(&b->session.why, ERR_INVALID,
+        return err_fail(&a->tables->session.why, ERR_INVALID,
                         "%s has the bank account %s, not %s; import its statements separately",
                         b->law.name, b->own->iban, a->tables->own->iban);
     }
-    TRY(bank_tables_read_orders(b));
-    TRY(bank_tables_read_known_with(b, holders));
-    TRY(bank_documents_read(b, &a->documents[index]));
-    a->contracts[index] =
-        (struct match_contract){.name = b->law.name,
-                                .holders = holders->list,
-                                .holder_count = holders->source.people.count,
-                                .known = b->known,
-                                .known_count = b->known_count,
-                                .documents = a->documents[index].list,
-                                .document_count = a->documents[index].count,
-                                .recorded = b->sifted || b->has_closed_table ? NULL : &b->recorded,
-                                .holders_pay = b->schema.who_is_party};
+    a->contracts[index] = (struct match_contract){.name = b->law.name,
+                                                  .holders = holders->list,
+                                                  .holder_count = holders->source.people.count,
+                                                  .holders_pay = b->schema.who_is_party};
+    TRY(forward(a, index, bank_tables_read_orders(b)));
+    TRY(read_known(a, index, false));
+    TRY(read_documents(a, index, false));
     if (bank_schema_books_own(law_today(&b->law)) && b->schema.who_is_party) {
         find_offices(b, &a->contracts[index]);
     }
     return err_ok();
+}
+
+/* All contracts get the same window, because their bookings are compared with each other. */
+static err set_windows(struct bank_account *a, struct bank_mentions *mentions)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        TRY(forward(a, i, bank_mentions_add_batches(mentions, &a->tables[i])));
+    }
+    const int32_t start = bank_mentions_window_start(mentions);
+    for (size_t i = 0; i < a->count; i++) {
+        struct bank_tables *b = &a->tables[i];
+        TRY(forward(a, i, bank_window_set(b, start)));
+        TRY(forward(a, i, bank_window_read_earlier(b, mentions->refs, mentions->ref_count)));
+    }
+    return err_ok();
+}
+
+/* A transfer may pay an old invoice or a paid bill. Among several contracts, it goes to the one
+ * whose tables name the payer. */
+static err read_what_transfers_need(struct bank_account *a, const struct bank_mentions *mentions)
+{
+    const struct bank_transfers transfers =
+        bank_mentions_transfers(mentions, a->contracts, a->count);
+    if (a->count > 1 && transfers.any) {
+        TRY(read_all_known(a));
+    }
+    for (size_t i = 0; i < a->count && transfers.has_unknown_number; i++) {
+        const struct bank_tables *b = &a->tables[i];
+        if (!b->schema.who_is_party && !b->knows_all) {
+            TRY(read_known(a, i, true));
+        } else if (b->schema.who_is_party && b->window.is_set) {
+            TRY(read_documents(a, i, true));
+        }
+    }
+    return err_ok();
+}
+
+static err read_contracts(struct bank_account *a, struct bank_mentions *mentions)
+{
+    TRY(set_windows(a, mentions));
+    for (size_t i = 0; i < a->count; i++) {
+        TRY(read_contract(a, i));
+    }
+    return read_what_transfers_need(a, mentions);
 }
 
 /* a->count if no contract books the office's own money. */
@@ -205,9 +280,13 @@ static void set_hints(struct bank_account *a, struct match *m)
 err bank_account_read(struct bank_account *a, struct match *m)
 {
     size_t order_count = 0;
+    struct bank_mentions mentions;
     require(a->count > 0 && a->count <= MATCH_CONTRACTS_MAX);
+    bank_mentions_init(&mentions, m, &a->tables->arena);
+    const err e = read_contracts(a, &mentions);
+    bank_mentions_done(&mentions);
+    TRY(e);
     for (size_t i = 0; i < a->count; i++) {
-        TRY(forward(a, i, read_contract(a, i)));
         order_count += a->tables[i].order_count;
     }
     TRY(read_elsewhere(a));
@@ -222,6 +301,7 @@ err bank_account_read(struct bank_account *a, struct match *m)
     }
     m->bookings = a->bookings.list;
     m->booking_count = a->bookings.count;
+    m->earlier_cents = a->unread_cents;
     m->elsewhere = a->elsewhere.list;
     m->elsewhere_count = a->elsewhere.count;
     m->outside.documents = a->outside.list;
@@ -262,11 +342,19 @@ static size_t cut_contract(const struct bank_account *a, const char **who)
     return a->count;
 }
 
+static bool needs_all_known(const struct bank_account *a, const char *who)
+{
+    return !is_purpose(who) && (a->count > 1 || !knows(a->tables, who));
+}
+
 static err resolve(struct bank_account *a, const char **who, bool takes_first)
 {
     struct errtext *why = &a->tables->session.why;
     const char *name = *who;
     const char *found = NULL;
+    if (needs_all_known(a, name)) {
+        TRY(read_all_known(a));
+    }
     const size_t named = cut_contract(a, &name);
     for (size_t i = 0; i < a->count; i++) {
         if ((named < a->count && named != i) || !knows(&a->tables[i], name)) {

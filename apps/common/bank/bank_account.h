@@ -16,7 +16,7 @@ struct bank_account {
     size_t count;
 
     struct bank_bookings bookings;  /* of all these contracts */
-    int64_t forgotten_cents;        /* the sum of those that retention has removed */
+    int64_t unread_cents;           /* of those before the window, or forgotten */
     struct bank_bookings elsewhere; /* of the signer's other contracts */
     json_t *others;                 /* the names of those */
     struct bank_documents outside;  /* their recoveries */
@@ -24,7 +24,8 @@ struct bank_account {
     struct bank_documents documents[MATCH_CONTRACTS_MAX];
 };
 
-/* Reads the ledger and sets the orders, bookings, contracts and hints of `m`. */
+/* Reads what the statements and words of `m` need from the ledger, and sets its orders, bookings,
+ * contracts and hints. */
 err bank_account_read(struct bank_account *a, struct match *m) ERR_MUST_USE;
 
 /* Reads `bookings` again. */

@@ -51,10 +51,10 @@ static err take_recovery(struct bank_tables *b, void *ctx, const json_t *key, co
     return err_ok();
 }
 
-static err read_invoices(struct bank_tables *b, struct bank_documents *all)
+static err read_invoices(struct bank_tables *b, bool old_too, struct bank_documents *all)
 {
     struct bank_invoices invoices;
-    const err e = bank_invoices_read(b, &invoices);
+    const err e = bank_invoices_read(b, old_too, &invoices);
     for (size_t i = 0; i < invoices.count; i++) {
         const struct bank_invoice *one = &invoices.list[i];
         add(all,
@@ -68,12 +68,12 @@ static err read_invoices(struct bank_tables *b, struct bank_documents *all)
     return e;
 }
 
-err bank_documents_read(struct bank_tables *b, struct bank_documents *ret)
+err bank_documents_read(struct bank_tables *b, bool all, struct bank_documents *ret)
 {
     *ret = (struct bank_documents){0};
-    TRY(b->schema.who_is_party ? read_invoices(b, ret) : err_ok());
+    TRY(b->schema.who_is_party ? read_invoices(b, all, ret) : err_ok());
     const err e = b->schema.who_is_party ? bank_tables_each_row(b, "recovery", take_recovery, ret)
-                                         : bank_tables_each_row(b, "bill", take_bill, ret);
+                                         : bank_window_each_unpaid_bill(b, take_bill, ret);
     for (size_t i = 0; i < ret->count && b->sifted; i++) {
         ret->list[i].holder = NULL; /* she may have another bill, which is hidden */
     }
@@ -85,7 +85,8 @@ err bank_documents_add_outside(struct bank_tables *b, const char *contract,
 {
     const size_t first = all->count;
     const char *name = arena_text(&b->arena, bytes_text(contract));
-    const err e = bank_tables_scan(b, contract, "recovery", take_recovery, all);
+    const err e =
+        bank_tables_query(b, bank_tables_rows_of(contract, "recovery"), take_recovery, all);
     for (size_t i = first; i < all->count; i++) {
         all->list[i].who = name;
     }

@@ -10,8 +10,9 @@ struct bank_documents {
     size_t count;
 };
 
-/* Reads those that the profile may see. The caller frees the list either way. */
-err bank_documents_read(struct bank_tables *b, struct bank_documents *ret) ERR_MUST_USE;
+/* Reads those that the profile may see; unless `all`, only the invoices of the window.
+ * The caller frees the list either way. */
+err bank_documents_read(struct bank_tables *b, bool all, struct bank_documents *ret) ERR_MUST_USE;
 
 /* Appends the recoveries of another contract, with its name as their `who`. */
 err bank_documents_add_outside(struct bank_tables *b, const char *contract,

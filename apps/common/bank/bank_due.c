@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/retention/retention.h"
 #include "clients/core/state_cache.h"
 #include "formats/text/name_list.h"
 #include "rules/host/lookup.h"
@@ -68,10 +69,13 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
     if (!b->schema.receives) {
         return err_ok(); /* the account is funded outside the contract */
     }
-    const err e = bank_tables_read_bookings(b);
+    err e = bank_tables_read_bookings(b);
+    e = failed(e) ? e : bank_window_read_earlier(b, NULL, 0);
+    e = failed(e) ? e : retention_add_forgotten(&b->law, &balance);
     if (failed(e)) {
         return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
     }
+    balance += b->window.unread_cents;
     for (size_t i = 0; i < b->booking_count; i++) {
         balance += b->bookings[i].cents;
         has_funding |= !b->bookings[i].undone && strcmp(b->bookings[i].who, "@funding") == 0;

@@ -37,6 +37,10 @@ static err check_names(struct bank_tables *b, const char *option, const struct o
         for (size_t k = 0; k < b->known_count; k++) {
             known |= strcmp(b->known[k], one) == 0;
         }
+        if (!known && !b->knows_all) {
+            TRY(bank_tables_read_known(b, &b->holders, true));
+            return check_names(b, option, names);
+        }
         if (!known) {
             return err_fail(&b->session.why, ERR_INVALID,
                             "--%s %s: neither the list nor the contract knows it", option, one);
@@ -184,6 +188,7 @@ static err find_owed(struct bank_export *x, const struct bank_tables_batch *batc
     struct bank_tables *b = x->tables;
     size_t kept = 0;
     TRY(try_all(x, batch->collects));
+    TRY(bank_history_cover(&x->history, x->owed, x->owed_count, batch->collects));
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
         struct bank_obstacle obstacle;
@@ -397,10 +402,14 @@ static err read_state(struct bank_export *x)
                                             .issuing = x->options->writes};
     TRY(archive_begin(&request, &x->archive));
     x->keeps_plans = x->options->writes && x->archive.as_issuer && archive_lock(&x->archive);
+    const int32_t first = x->options->due < x->options->today ? x->options->due : x->options->today;
+    if (b->schema.who_is_party) { /* orders for bills cannot be looked up by their holder */
+        TRY(bank_window_set(b, first - BANK_WINDOW_DAYS));
+    }
     TRY(bank_history_read(b, &x->archive, &x->history));
     TRY(bank_history_previous_own(&x->history, &x->report->previous_account));
     TRY(bank_plans_read(b, x->options->today, &x->plans));
-    return bank_tables_read_known(b);
+    return bank_tables_read_known(b, &b->holders, false);
 }
 
 static err open_related(struct bank_export *x)
@@ -455,7 +464,7 @@ static err export_all(struct bank_export *x)
     }
     TRY(check_names(b, "except", &x->options->except));
     TRY(check_names(b, "release", &x->options->release));
-    TRY(bank_invoices_read(b, &x->invoices));
+    TRY(bank_invoices_read(b, false, &x->invoices));
     TRY(check_recovery(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);

@@ -13,6 +13,14 @@ struct past_order {
     struct past_order *older;
 };
 
+/* A party's undone bookings. They cancel out, unless an original lies before the window. */
+struct undone_total {
+    int64_t cents;
+    int32_t last_day;
+};
+
+enum { IMPORT_DELAY_DAYS = 62 }; /* by then, an export has seen a return */
+
 static bool is_before(const struct bank_tables_batch *a, const struct bank_tables_batch *b)
 {
     if (a->made_s != b->made_s) {
@@ -35,16 +43,29 @@ static void add_order(struct bank_history *h, const struct bank_tables_batch *ba
     (void)map_put(&h->by_holder, bytes_text(order->holder), newest);
 }
 
-err bank_history_read(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
+static void note_undone(struct bank_history *h, const struct match_booking *k)
+{
+    struct undone_total *total = map_get(&h->undone_by_party, bytes_text(k->who));
+    if (total == NULL) {
+        total = arena_new(&h->tables->arena, 1, sizeof *total);
+        (void)map_put(&h->undone_by_party, bytes_text(k->who), total);
+    }
+    total->cents += k->cents;
+    total->last_day = k->day > total->last_day ? k->day : total->last_day;
+}
+
+static err read_history(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
 {
     *ret = (struct bank_history){.tables = b, .archive = archive};
     map_init(&ret->by_holder, 0, 0);
     TRY(bank_tables_read_orders(b));
     TRY(bank_returns_read(b));
     map_init(&ret->undone, 0, 0);
+    map_init(&ret->undone_by_party, 0, 0);
     for (size_t i = 0; i < b->booking_count; i++) {
         if (b->bookings[i].undone) {
             (void)map_put(&ret->undone, bytes_text(b->bookings[i].ref), &b->bookings[i]);
+            note_undone(ret, &b->bookings[i]);
         }
     }
     ret->file_count = b->batch_count;
@@ -58,6 +79,56 @@ err bank_history_read(struct bank_tables *b, struct archive *archive, struct ban
         }
     }
     return err_ok();
+}
+
+/* An export in the window has considered her earlier orders, unless one came back after it. */
+static bool may_need_older(const struct bank_history *h, const char *who, bool collects)
+{
+    const struct undone_total *undone = map_get(&h->undone_by_party, bytes_text(who));
+    const struct past_order *last = map_get(&h->by_holder, bytes_text(who));
+    while (last != NULL &&
+           (last->batch->collects != collects || last->order->state == MATCH_OPEN)) {
+        last = last->older;
+    }
+    return last == NULL ||
+           (undone != NULL && undone->cents != 0 &&
+            bank_tables_day_ordered(h->tables, last->batch) < undone->last_day + IMPORT_DELAY_DAYS);
+}
+
+static err find_older(struct bank_history *h, const struct match_order *o, bool collects, bool *ret)
+{
+    return *ret || !may_need_older(h, o->holder, collects)
+               ? err_ok()
+               : bank_window_has_earlier_order(h->tables, o->holder, ret);
+}
+
+static err read_without_window(struct bank_history *h)
+{
+    struct bank_tables *b = h->tables;
+    struct archive *archive = h->archive;
+    bank_window_done(&b->window);
+    bank_history_done(h);
+    return read_history(b, archive, h);
+}
+
+err bank_history_cover(struct bank_history *h, const struct match_order *orders, size_t count,
+                       bool collects)
+{
+    bool older = false;
+    for (size_t i = 0; i < count; i++) {
+        TRY(find_older(h, &orders[i], collects, &older));
+    }
+    return older ? read_without_window(h) : err_ok();
+}
+
+err bank_history_read(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
+{
+    TRY(read_history(b, archive, ret));
+    bool older = b->window.unread_part_count > 0 && b->order_count == 0;
+    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
+        TRY(o->state == MATCH_OPEN ? find_older(ret, o, o->cents > 0, &older) : err_ok());
+    }
+    return older ? read_without_window(ret) : err_ok();
 }
 
 static err read_file(struct bank_history *h, const struct bank_tables_batch *batch,
@@ -220,6 +291,7 @@ void bank_history_done(struct bank_history *h)
     }
     free(h->files);
     map_done(&h->undone);
+    map_done(&h->undone_by_party);
     map_done(&h->by_holder);
     *h = (struct bank_history){0};
 }

@@ -11,6 +11,7 @@ struct bank_history {
     size_t file_count;
     struct map by_holder;
     struct map undone; /* bookings, by reference */
+    struct map undone_by_party;
 };
 
 struct bank_past {
@@ -25,7 +26,12 @@ struct bank_past {
 err bank_history_read(struct bank_tables *b, struct archive *archive,
                       struct bank_history *ret) ERR_MUST_USE;
 
-/* Considers the orders before `batch`, which may be only planned. */
+/* If orders before the window matter for these planned ones, reads everything again without it. */
+err bank_history_cover(struct bank_history *h, const struct match_order *orders, size_t count,
+                       bool collects) ERR_MUST_USE;
+
+/* Considers the orders before `batch`, which may be only planned. The holder has an open order, or
+ * is covered. */
 err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
                     const struct bank_tables_batch *batch, struct bank_past *ret) ERR_MUST_USE;
 

@@ -108,7 +108,7 @@ static void post(struct bank_invoices *all, const char *party, struct item item,
     (void)map_put(&all->by_party, bytes_text(party), newest);
 }
 
-err bank_invoices_read(struct bank_tables *b, struct bank_invoices *ret)
+err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *ret)
 {
     const struct rules_program *p = b->schema.program;
     *ret = (struct bank_invoices){0};
@@ -123,8 +123,13 @@ err bank_invoices_read(struct bank_tables *b, struct bank_invoices *ret)
         }
         r.seller_key = bank_schema_key(&b->schema, t->name, "seller");
         r.side_key = bank_schema_key(&b->schema, t->name, "side");
-        const err e = bank_tables_each_row(b, arena_text(&b->arena, t->name),
-                                           is_interface ? take_document : take_invoice, &r);
+        const char *table = arena_text(&b->arena, t->name);
+        const char *date = bank_schema_has_date(&b->schema, table, "issued") ? "issued" : "due";
+        struct rows_request q = bank_tables_rows_of(b->law.name, table);
+        if (!all && bank_schema_has_date(&b->schema, table, date)) {
+            q = bank_window_since(b, q, date);
+        }
+        const err e = bank_tables_query(b, q, is_interface ? take_document : take_invoice, &r);
         if (failed(e) && !session_is_hidden(&b->session, e)) {
             return e;
         }

@@ -19,8 +19,9 @@ struct bank_invoices {
     struct map by_party;
 };
 
-/* Reads those that the profile may see. The caller frees *ret either way. TIMEOUT. */
-err bank_invoices_read(struct bank_tables *b, struct bank_invoices *ret) ERR_MUST_USE;
+/* Reads those that the profile may see: `all`, or those of the window.
+ * The caller frees *ret either way. TIMEOUT. */
+err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *ret) ERR_MUST_USE;
 
 /* Appends to `text` the numbers of the documents, issued by `day`, that an order settles. It ends
  * in "..." if not all fit. `cents` is positive for a direct debit. */

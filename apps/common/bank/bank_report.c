@@ -204,7 +204,7 @@ static json_t *make_report(struct report *u)
     for (size_t i = 0; i < u->of.account->bookings.count; i++) {
         count_booking(u, &u->of.account->bookings.list[i]);
     }
-    u->ledger_balance += u->of.account->forgotten_cents;
+    u->ledger_balance += u->of.account->unread_cents;
     /* If all that was ever booked is the balance, other statements of these days had the rest. */
     int64_t bank = m->in_cents + m->out_cents;
     bool whole = last->has_balances && u->ledger_balance + m->skipped_cents == last->closing;

@@ -129,3 +129,35 @@ size_t bank_schema_key(const struct bank_schema *s, struct bytes table, const ch
     const struct field *key = find_field(t->row->fields, t->key_count, name);
     return key == NULL ? SIZE_MAX : (size_t)(key - t->row->fields);
 }
+
+bool bank_schema_has_bills(const struct bank_schema *s)
+{
+    return !s->who_is_party && program_table(s->program, bytes_text("bill")) != NULL &&
+           program_table(s->program, bytes_text("taxed")) != NULL;
+}
+
+bool bank_schema_is_roster(const struct bank_schema *s, struct bytes table)
+{
+    const struct table *t = program_table(s->program, table);
+    require(t != NULL);
+    return t->key_count == 0 || (t->key_count == 1 && has_kind(t->row->fields, TYPE_PARTY));
+}
+
+struct bytes bank_schema_party_family(const struct bank_schema *s, size_t index)
+{
+    for (size_t i = 0; i < s->program->family_count; i++) {
+        const struct family *f = s->program->families[i];
+        if (f->key_count == 1 && has_kind(f->keys, TYPE_PARTY) && index-- == 0) {
+            return f->name;
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
+bool bank_schema_has_date(const struct bank_schema *s, const char *table, const char *name)
+{
+    const struct table *t = program_table(s->program, bytes_text(table));
+    const struct field *f =
+        t == NULL ? NULL : find_field(t->row->fields, t->row->field_count, name);
+    return has_kind(f, TYPE_DATE) && !f->optional;
+}

@@ -46,4 +46,16 @@ bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size
 /* The position of a key; SIZE_MAX if the table has none of that name. */
 size_t bank_schema_key(const struct bank_schema *s, struct bytes table, const char *name);
 
+/* Whether `who` is a row of the tax table `bill`. */
+bool bank_schema_has_bills(const struct bank_schema *s);
+
+/* Whether the table has at most one row for each party, and so does not grow with time. */
+bool bank_schema_is_roster(const struct bank_schema *s, struct bytes table);
+
+/* The account families whose only key is a party, by index; empty past the last. */
+struct bytes bank_schema_party_family(const struct bank_schema *s, size_t index);
+
+/* Whether every row of the table has that date. */
+bool bank_schema_has_date(const struct bank_schema *s, const char *table, const char *name);
+
 #endif

@@ -3,12 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "apps/common/people/counterparties.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
 #include "cli/common/profile_options.h"
-#include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
 #include "formats/table/decimal.h"
@@ -16,7 +14,7 @@
 #include "rules/model/civil.h"
 
 #define BOOKS_ARENA ((size_t)4 << 30)
-enum { GROWTH = 1024, REQUEST_EVENTS = 500 };
+enum { REQUEST_EVENTS = 500 };
 
 /* ---- texts ---- */
 
@@ -33,11 +31,6 @@ const char *bank_tables_day(struct bank_tables *b, int32_t day)
     return text;
 }
 
-static struct bytes text_in(const json_t *value)
-{
-    return session_text(json_string_value(value));
-}
-
 bool bank_tables_cents(const json_t *value, int64_t *ret)
 {
     const char *text = json_is_string(value) ? json_string_value(value) : "";
@@ -50,291 +43,6 @@ bool bank_tables_cents(const json_t *value, int64_t *ret)
     }
     *ret = d.negative ? -*ret : *ret;
     return true;
-}
-
-static err misfit(struct bank_tables *b, const char *table)
-{
-    return err_fail(
-        &b->session.why, ERR_INVALID,
-        "%s: the table %s has other fields than docs/how-to/use/bank-files.md specifies",
-        b->law.name, table);
-}
-
-/* ---- rows ---- */
-
-static bool has_table(const struct bank_tables *b, const char *name)
-{
-    const struct rules_program *p = b->law.programs[0];
-    for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
-        if (bytes_equal(rules_program_table(p, i)->name, bytes_text(name))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-err bank_tables_scan(struct bank_tables *b, const char *contract, const char *table,
-                     bank_tables_on_row *take, void *ctx)
-{
-    struct rows_query query = {.request = {.contract = bytes_text(contract),
-                                           .place = bytes_text(table),
-                                           .page_size = PAGE_SIZE_MAX},
-                               .view = ROWS_VISIBLE};
-    if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
-        query.view = ROWS_ALL; /* a file or a match from some of the orders would look complete */
-        query.remedy = "use one of the party that signs the bank events, or of its institution";
-    }
-    struct rows rows;
-    err e = err_ok();
-    rows_open(&rows, &b->session, &query);
-    while (!failed(e) && rows_next(&rows)) {
-        e = take(b, ctx, rows.row.keys, rows.row.fields);
-    }
-    TRY(rows_close(&rows));
-    b->sifted = b->sifted || rows.partial;
-    return e;
-}
-
-err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
-                         void *ctx)
-{
-    return has_table(b, table) ? bank_tables_scan(b, b->law.name, table, take, ctx) : err_ok();
-}
-
-static void *grown(void *array, size_t count, size_t size)
-{
-    return count % GROWTH == 0 ? mem_resize(array, count + GROWTH, size) : array;
-}
-
-err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
-                     struct match_order *ret)
-{
-    struct bytes state = text_in(json_object_get(row, "state"));
-    const json_t *holder = json_object_get(row, "holder");
-    const json_t *ref = json_object_get(row, "ref");
-    *ret =
-        (struct match_order){.batch = arena_text(&b->arena, text_in(json_array_get(key, 0))),
-                             .who = arena_text(&b->arena, text_in(json_array_get(key, 1))),
-                             .state = bytes_equal(state, bytes_text("open"))     ? MATCH_OPEN
-                                      : bytes_equal(state, bytes_text("booked")) ? MATCH_BOOKED
-                                                                                 : MATCH_WITHDRAWN,
-                             .ref = arena_text(&b->arena, text_in(ref))};
-    ret->holder = json_is_string(holder) ? arena_text(&b->arena, text_in(holder)) : ret->who;
-    bool fits = state.size > 0 && bank_tables_cents(json_object_get(row, "amount"), &ret->cents);
-    return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
-}
-
-static err take_item(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
-{
-    struct match_order o;
-    TRY(bank_tables_item(b, key, row, &o));
-    b->orders = grown(b->orders, b->order_count, sizeof o);
-    b->orders[b->order_count++] = o;
-    return err_ok();
-}
-
-/* Removes the suffix of a part from the name and returns its number; 0 if there is none. */
-static uint32_t cut_part(char *name)
-{
-    char *mark = strchr(name, '~');
-    if (mark == NULL || strspn(mark + 1, "0123456789") != 4 || mark[5] != '\0') {
-        return 0;
-    }
-    *mark = '\0';
-    return (uint32_t)strtoul(mark + 1, NULL, 10);
-}
-
-/* Both tables come in the order of the batches' names. Rows of a batch are never added or
- * removed, so their numbers stay, even if another part is recorded later. */
-static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
-{
-    size_t *next = ctx;
-    struct civil_time made;
-    const char *part = arena_text(&b->arena, text_in(json_array_get(key, 0)));
-    char *name = arena_text(&b->arena, bytes_text(part));
-    const uint32_t first_no = cut_part(name) * BANK_PART_ORDERS_MAX;
-    struct bank_tables_batch one = {
-        .name = name,
-        .collects = bytes_equal(text_in(json_object_get(row, "way")), bytes_text("collect")),
-        .first = *next};
-    if (!rules_day_parse(text_in(json_object_get(row, "due")), &one.due) ||
-        civil_time_parse(text_in(json_object_get(row, "made")), &made) != NUM_OK) {
-        return misfit(b, "bank_batch");
-    }
-    one.made_s = made.seconds;
-    for (; *next < b->order_count && strcmp(b->orders[*next].batch, part) == 0; (*next)++) {
-        struct match_order *o = &b->orders[*next];
-        o->batch = name;
-        o->part = part;
-        o->no = first_no + (uint32_t)++one.count;
-        o->id = arena_printf(&b->arena, "%s-%u", one.name, o->no);
-        o->due = one.due;
-        o->cents = one.collects ? o->cents : -o->cents;
-    }
-    struct bank_tables_batch *last = b->batch_count == 0 ? NULL : &b->batches[b->batch_count - 1];
-    if (last != NULL && strcmp(last->name, name) == 0 && last->collects == one.collects &&
-        last->due == one.due) {
-        last->count += one.count;
-        return err_ok();
-    }
-    b->batches = grown(b->batches, b->batch_count, sizeof one);
-    b->batches[b->batch_count++] = one;
-    return err_ok();
-}
-
-err bank_tables_read_orders(struct bank_tables *b)
-{
-    size_t next = 0;
-    b->order_count = b->batch_count = 0;
-    TRY(bank_tables_each_row(b, "bank_item", take_item, NULL));
-    TRY(bank_tables_each_row(b, "bank_batch", take_batch, &next));
-    return next == b->order_count ? err_ok()
-                                  : err_fail(&b->session.why, ERR_DENIED,
-                                             "this profile does not see all orders of %s; take "
-                                             "one of the institution that signs them",
-                                             b->law.name);
-}
-
-const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name)
-{
-    for (size_t i = 0; i < b->batch_count; i++) {
-        if (strcmp(b->batches[i].name, name) == 0) {
-            return &b->batches[i];
-        }
-    }
-    return NULL;
-}
-
-int32_t bank_tables_day_ordered(const struct bank_tables *b, const struct bank_tables_batch *batch)
-{
-    require(batch->made_s != BANK_NOT_ORDERED);
-    const struct civil_time made = {.seconds = batch->made_s};
-    int32_t day = 0;
-    return civil_time_day(made, b->session.clock.zone, &day) == NUM_OK ? day : batch->due;
-}
-
-static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
-{
-    struct match_booking one = {.ref = arena_text(&b->arena, text_in(json_array_get(key, 0))),
-                                .who = arena_text(&b->arena, text_in(json_object_get(row, "who"))),
-                                .undone = json_is_true(json_object_get(row, "undone"))};
-    if (!bank_tables_cents(json_object_get(row, "amount"), &one.cents) ||
-        !rules_day_parse(text_in(json_object_get(row, "booked")), &one.day)) {
-        return misfit(b, "bank_entry");
-    }
-    const struct bytes reason = text_in(json_object_get(row, "return_code"));
-    one.return_code = reason.size == 0 ? NULL : arena_text(&b->arena, reason);
-    const char *purpose = json_string_value(json_object_get(row, "purpose"));
-    if (purpose != NULL && bank_schema_books_own(b->schema.program)) {
-        one.who = arena_printf(&b->arena, "@%s", purpose);
-    }
-    b->bookings = grown(b->bookings, b->booking_count, sizeof one);
-    b->bookings[b->booking_count++] = one;
-    return err_ok();
-}
-
-err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract)
-{
-    b->booking_count = 0;
-    return bank_tables_scan(b, contract, "bank_entry", take_booking, NULL);
-}
-
-err bank_tables_read_bookings(struct bank_tables *b)
-{
-    return bank_tables_read_bookings_of(b, b->law.name);
-}
-
-/* ---- who is known ---- */
-
-struct search {
-    struct map found;
-    struct bank_name_columns columns; /* of the table being read */
-};
-
-static void add_known(struct bank_tables *b, struct search *s, struct bytes who)
-{
-    if (who.size > 0 && map_put(&s->found, who, b) == NULL) {
-        b->known = grown(b->known, b->known_count, sizeof *b->known);
-        b->known[b->known_count++] = arena_text(&b->arena, who);
-    }
-}
-
-static void add_recorded(struct bank_tables *b, struct search *s, struct bytes who)
-{
-    map_put(&b->recorded, who, b);
-    add_known(b, s, who);
-}
-
-static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
-{
-    struct search *s = ctx;
-    for (size_t i = 0; i < BANK_NAME_KEYS_MAX; i++) {
-        if (s->columns.keys[i]) {
-            add_recorded(b, s, text_in(json_array_get(key, i)));
-        }
-    }
-    for (size_t i = 0; i < s->columns.field_count; i++) {
-        add_recorded(b, s, text_in(json_object_get(row, s->columns.fields[i])));
-    }
-    return err_ok();
-}
-
-/* Whether the table is searched for names; if so, it sets the columns. */
-static bool find_names(struct bank_tables *b, const struct rules_table_facts *t, struct search *s)
-{
-    return bytes_equal(t->owner, bytes_text(b->law.name)) &&
-           !bytes_equal(t->name, bytes_text("bank_entry")) &&
-           !bytes_equal(t->name, bytes_text("receipt")) &&
-           bank_schema_name_columns(&b->schema, t->name, &b->arena, &s->columns);
-}
-
-/* Those of the people list, and those with a role in the contract. */
-static void add_parties(struct bank_tables *b, const struct holders *holders, struct search *s)
-{
-    for (size_t i = 0; i < holders->source.people.count; i++) {
-        add_known(b, s, bytes_text(holders->list[i].party));
-    }
-    for (size_t i = 0; counterparties_declared(&b->law, i).size > 0; i++) {
-        add_known(b, s, counterparties_declared(&b->law, i));
-    }
-}
-
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-err bank_tables_read_known(struct bank_tables *b)
-{
-    return bank_tables_read_known_with(b, &b->holders);
-}
-
-err bank_tables_read_known_with(struct bank_tables *b, const struct holders *holders)
-{
-    const struct rules_program *p = b->law.programs[0];
-    struct search s;
-    err e = err_ok();
-    map_init(&s.found, 0, 0);
-    b->known_count = 0;
-    if (b->schema.who_is_party) {
-        add_parties(b, holders, &s);
-    }
-    /* Other text keys of a tax contract, such as the taxed object, are not bills. */
-    const bool only_bills =
-        !b->schema.who_is_party && has_table(b, "bill") && has_table(b, "taxed");
-    for (size_t i = 0; i < rules_program_facts(p)->table_count && !failed(e); i++) {
-        const struct rules_table_facts *t = rules_program_table(p, i);
-        if ((!only_bills || bytes_equal(t->name, bytes_text("bill"))) && find_names(b, t, &s)) {
-            e = bank_tables_each_row(b, arena_text(&b->arena, t->name), take_names, &s);
-            b->has_closed_table |= err_is(e, ERR_DENIED);
-            e = err_is(e, ERR_DENIED) ? err_ok() : e; /* closed to who keeps the money */
-        }
-    }
-    if (b->known_count > 1) {
-        qsort(b->known, b->known_count, sizeof *b->known, by_text);
-    }
-    map_done(&s.found);
-    return e;
 }
 
 /* ---- events ---- */
@@ -564,7 +272,7 @@ static err find_own(struct bank_tables *b)
 static err fit(struct bank_tables *b)
 {
     b->schema = bank_schema_of(b->law.programs[0]);
-    if (b->schema.who == NULL || !has_table(b, "bank_entry")) {
+    if (b->schema.who == NULL || !bank_tables_has(b, "bank_entry")) {
         return err_fail(&b->session.why, ERR_INVALID,
                         "%s has no clauses for a bank; add them in its next version (see "
                         "docs/how-to/use/bank-files.md)",
@@ -689,6 +397,7 @@ int bank_tables_close(struct bank_tables *b, err e, int code)
     free(b->orders);
     free(b->bookings);
     free(b->known);
+    bank_window_done(&b->window);
     map_done(&b->recorded);
     folder_close(&b->folder);
     holders_done(&b->holders);

@@ -6,6 +6,7 @@
 
 #include "apps/common/bank/bank_holders.h"
 #include "apps/common/bank/bank_schema.h"
+#include "apps/common/bank/bank_window.h"
 #include "apps/common/directory/folder.h"
 #include "cli/common/law.h"
 #include "cli/common/unsigned.h"
@@ -61,12 +62,14 @@ struct bank_tables {
     struct holders holders;
     const struct sepa_holder *own;
     struct bank_schema schema;
+    struct bank_window window;
     /* The arrays are owned; their texts are in the arena. */
     struct bank_tables_batch *batches;
     struct match_order *orders;
     struct match_booking *bookings;
     const char **known;
     size_t batch_count, order_count, booking_count, known_count;
+    bool knows_all;        /* otherwise `known` has only the current ones */
     bool sifted;           /* `known` may lack names from rows that the profile may not read */
     bool has_closed_table; /* or from a whole table */
     struct map recorded;   /* those of `known` whom the tables name */
@@ -90,24 +93,31 @@ const char *bank_tables_signer(struct bank_tables *b, const char *action);
 /* Frees all; says the failure and returns its exit code, or else the given one. */
 int bank_tables_close(struct bank_tables *b, err e, int code);
 
+bool bank_tables_has(const struct bank_tables *b, const char *table);
+
 /* Calls `take` for every row of a table, if the contract has that table. */
-typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *key,
-                               const json_t *row);
 err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
                          void *ctx) ERR_MUST_USE;
 
-/* The same for a table that another contract has. */
-err bank_tables_scan(struct bank_tables *b, const char *contract, const char *table,
-                     bank_tables_on_row *take, void *ctx) ERR_MUST_USE;
+/* The same for some rows, or for a table that another contract has. */
+struct rows_request bank_tables_rows_of(const char *contract, const char *table);
+err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_tables_on_row *take,
+                      void *ctx) ERR_MUST_USE;
 
-/* Each call reads again. A party is known if the list, the contract or its tables name it. */
+/* Each call reads again, within any window. A batch that is left out has no orders. */
 err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;
-err bank_tables_read_known(struct bank_tables *b) ERR_MUST_USE;
-
-/* The same with another contract's bookings, or with another contract's people list. */
 err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract) ERR_MUST_USE;
-err bank_tables_read_known_with(struct bank_tables *b, const struct holders *holders) ERR_MUST_USE;
+
+/* A party is known if `holders`, the contract or its tables name it. With a window and without
+ * `all`, tables that grow with time are not searched: a party needs an account or a row of its own,
+ * and a bill must be unpaid. */
+err bank_tables_read_known(struct bank_tables *b, const struct holders *holders,
+                           bool all) ERR_MUST_USE;
+
+/* A row of bank_entry. INVALID: it is none. */
+err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *row,
+                        struct match_booking *ret) ERR_MUST_USE;
 
 /* Who, holder and amount, without its sign, of a row of bank_item. INVALID: it is none. */
 err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,

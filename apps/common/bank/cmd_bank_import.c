@@ -73,15 +73,9 @@ static err take_share(struct importing *u, const char *text)
     }
     const char *ref = arena_text(&b->arena, bytes_of(text, (size_t)(equals - text)));
     const char *who = arena_text(&b->arena, bytes_of(equals + 1, (size_t)(colon - equals - 1)));
-    TRY(bank_account_resolve(&u->account, &who));
     struct match_word *w = word_for(&u->match, ref);
     if (w->shares == NULL) {
         w->shares = arena_new(&b->arena, MATCH_SHARES_MAX, sizeof *w->shares);
-    }
-    for (size_t i = 0; i < w->share_count; i++) {
-        if (strcmp(w->shares[i].who, who) == 0) {
-            return err_fail(&b->session.why, ERR_INVALID, "'%s' is given twice", who);
-        }
     }
     if (w->share_count == MATCH_SHARES_MAX) {
         return err_fail(&b->session.why, ERR_INVALID,
@@ -136,11 +130,26 @@ static bool is_order(const struct match *m, const char *name)
     return false;
 }
 
+static err resolve_shares(struct importing *u, struct match_word *w)
+{
+    for (size_t i = 0; i < w->share_count; i++) {
+        TRY(bank_account_resolve(&u->account, &w->shares[i].who));
+        for (size_t k = 0; k < i; k++) {
+            if (strcmp(w->shares[k].who, w->shares[i].who) == 0) {
+                return err_fail(&u->books->session.why, ERR_INVALID, "'%s' is given twice",
+                                w->shares[i].who);
+            }
+        }
+    }
+    return err_ok();
+}
+
 static err resolve_names(struct importing *u)
 {
     struct match *m = &u->match;
     for (size_t i = 0; i < m->word_count; i++) {
         struct match_word *w = &m->words[i];
+        TRY(resolve_shares(u, w));
         if (w->to != NULL && !is_order(m, w->to)) {
             TRY(bank_account_resolve(&u->account, &w->to));
         }
@@ -193,8 +202,8 @@ static err book(struct importing *u)
     struct match *m = &u->match;
     const bool sends = !u->dry || b->settings.writes_unsigned;
     m->camt = &u->camt;
-    TRY(bank_account_read(&u->account, m));
     TRY(take_words(u));
+    TRY(bank_account_read(&u->account, m));
     TRY(resolve_names(u));
     match_run(m);
     TRY(check_words(u));

@@ -13,6 +13,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/name.h"
+#include "base/progress.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/profile_options.h"
@@ -494,9 +495,14 @@ static int invite_all(const struct given *g, const struct people *people)
     err e = check ? err_ok() : open_codes(&m, given_value(g, "out"));
     e = failed(e) ? e
                   : open_letters(&m.session, g->arguments[0], given_value(g, "out"), &m.letters);
-    for (size_t i = 0; i < people->count && !failed(e); i++) {
-        e = invite_person(&m, &people->list[i]);
+    struct progress progress;
+    size_t done = 0;
+    progress_begin(&progress, "people", people->count, g->json);
+    for (; done < people->count && !failed(e); done++) {
+        progress_show(&progress, done, "");
+        e = invite_person(&m, &people->list[done]); /* one at a time: each code is saved at once */
     }
+    progress_end(&progress, done, "");
     e = failed(e) ? e : finish_letters(&m.letters);
     output_free(m.letters.output);
     if (failed(e) && m.invited > 0 && wants_letters(g) && !check) {

@@ -84,6 +84,12 @@ bool list_import_names_meters(const struct law *law);
 void list_import_reject(struct list_import *m, const struct import_row *row, struct bytes clause,
                         struct bytes why);
 
+/* The party that owns the requests: the first of --as, or the event's only signer. */
+err list_import_owner(const struct list_import *m, struct bytes *ret) ERR_MUST_USE;
+
+/* Of the row's next attempt. After list_import_find_recorded. */
+void list_import_request_id(const struct import_row *row, uint8_t ret[REQUEST_ID_SIZE]);
+
 /* Marks the rows that an earlier import has recorded. */
 err list_import_find_recorded(struct list_import *m) ERR_MUST_USE;
 

@@ -14,6 +14,7 @@ struct list_import_options list_import_options_of(const struct given *g)
         .same_people = given_all(g, "same-person"),
         .split = given_has(g, "split"),
         .check = given_has(g, "dry-run"),
+        .quiet = g->json,
         .write_unsigned = given_has(g, "out"),
     };
 }

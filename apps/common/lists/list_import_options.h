@@ -16,6 +16,7 @@ struct list_import_options {
     bool split;                        /* rows that exceed a list argument make several events */
     bool member_dates, member_amounts; /* see struct list_options */
     bool check;
+    bool quiet;          /* no progress */
     bool write_unsigned; /* requests go to a file instead of a node */
 };
 

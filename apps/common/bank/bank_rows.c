@@ -1,0 +1,284 @@
+/* Reads the orders and bookings of bank_tables.h. */
+#include <stdlib.h>
+
+#include "apps/common/bank/bank_tables.h"
+#include "base/limits.h"
+#include "base/mem.h"
+#include "clients/core/rows.h"
+#include "rules/host/lookup.h"
+#include "rules/model/civil.h"
+
+enum { GROWTH = 1024 };
+
+static struct bytes text_in(const json_t *value)
+{
+    return session_text(json_string_value(value));
+}
+
+static err misfit(struct bank_tables *b, const char *table)
+{
+    return err_fail(
+        &b->session.why, ERR_INVALID,
+        "%s: the table %s has other fields than docs/how-to/use/bank-files.md specifies",
+        b->law.name, table);
+}
+
+bool bank_tables_has(const struct bank_tables *b, const char *name)
+{
+    const struct rules_program *p = b->law.programs[0];
+    for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
+        if (bytes_equal(rules_program_table(p, i)->name, bytes_text(name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_tables_on_row *take,
+                      void *ctx)
+{
+    struct rows_query query = {.request = request, .view = ROWS_VISIBLE};
+    query.request.page_size = PAGE_SIZE_MAX;
+    if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
+        query.view = ROWS_ALL; /* a file or a match from some of the orders would look complete */
+        query.remedy = "use one of the party that signs the bank events, or of its institution";
+    }
+    struct rows rows;
+    err e = err_ok();
+    rows_open(&rows, &b->session, &query);
+    while (!failed(e) && rows_next(&rows)) {
+        e = take(b, ctx, rows.row.keys, rows.row.fields);
+    }
+    TRY(rows_close(&rows));
+    b->sifted = b->sifted || rows.partial;
+    return e;
+}
+
+struct rows_request bank_tables_rows_of(const char *contract, const char *table)
+{
+    return (struct rows_request){.contract = bytes_text(contract), .place = bytes_text(table)};
+}
+
+err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
+                         void *ctx)
+{
+    return bank_tables_has(b, table)
+               ? bank_tables_query(b, bank_tables_rows_of(b->law.name, table), take, ctx)
+               : err_ok();
+}
+
+static void *grown(void *array, size_t count, size_t size)
+{
+    return count % GROWTH == 0 ? mem_resize(array, count + GROWTH, size) : array;
+}
+
+err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
+                     struct match_order *ret)
+{
+    struct bytes state = text_in(json_object_get(row, "state"));
+    const json_t *holder = json_object_get(row, "holder");
+    const json_t *ref = json_object_get(row, "ref");
+    *ret =
+        (struct match_order){.batch = arena_text(&b->arena, text_in(json_array_get(key, 0))),
+                             .who = arena_text(&b->arena, text_in(json_array_get(key, 1))),
+                             .state = bytes_equal(state, bytes_text("open"))     ? MATCH_OPEN
+                                      : bytes_equal(state, bytes_text("booked")) ? MATCH_BOOKED
+                                                                                 : MATCH_WITHDRAWN,
+                             .ref = arena_text(&b->arena, text_in(ref))};
+    ret->holder = json_is_string(holder) ? arena_text(&b->arena, text_in(holder)) : ret->who;
+    bool fits = state.size > 0 && bank_tables_cents(json_object_get(row, "amount"), &ret->cents);
+    return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
+}
+
+static err take_item(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct match_order o;
+    TRY(bank_tables_item(b, key, row, &o));
+    b->orders = grown(b->orders, b->order_count, sizeof o);
+    b->orders[b->order_count++] = o;
+    return err_ok();
+}
+
+/* Removes the suffix of a part from the name and returns its number; 0 if there is none. */
+static uint32_t cut_part(char *name)
+{
+    char *mark = strchr(name, '~');
+    if (mark == NULL || strspn(mark + 1, "0123456789") != 4 || mark[5] != '\0') {
+        return 0;
+    }
+    *mark = '\0';
+    return (uint32_t)strtoul(mark + 1, NULL, 10);
+}
+
+struct batch_reader {
+    size_t next;     /* of the orders */
+    struct map open; /* with a window: the names of batches that have an open order */
+};
+
+static err note_if_open(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct batch_reader *r = ctx;
+    if (bytes_equal(text_in(json_object_get(row, "state")), bytes_text("open"))) {
+        char *name = arena_text(&b->arena, text_in(json_array_get(key, 0)));
+        (void)cut_part(name);
+        (void)map_put(&r->open, bytes_text(name), b);
+    }
+    return err_ok();
+}
+
+static err read_part(struct bank_tables *b, const struct batch_reader *r,
+                     const struct bank_tables_batch *batch, const char *part)
+{
+    struct bank_window *w = &b->window;
+    if (batch->due < w->start && map_get(&r->open, bytes_text(batch->name)) == NULL) {
+        w->unread_parts = grown(w->unread_parts, w->unread_part_count, sizeof *w->unread_parts);
+        w->unread_parts[w->unread_part_count++] = part;
+        return err_ok();
+    }
+    const struct bytes key = bytes_text(part);
+    struct rows_request q = bank_tables_rows_of(b->law.name, "bank_item");
+    q.keys = &key;
+    q.key_count = 1;
+    return bank_tables_query(b, q, take_item, NULL);
+}
+
+/* Both tables come in the order of the batches' names. Rows of a batch are never added or
+ * removed, so their numbers stay, even if another part is recorded later. */
+static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct batch_reader *reader = ctx;
+    size_t *next = &reader->next;
+    struct civil_time made;
+    const char *part = arena_text(&b->arena, text_in(json_array_get(key, 0)));
+    char *name = arena_text(&b->arena, bytes_text(part));
+    const uint32_t first_no = cut_part(name) * BANK_PART_ORDERS_MAX;
+    struct bank_tables_batch one = {
+        .name = name,
+        .collects = bytes_equal(text_in(json_object_get(row, "way")), bytes_text("collect")),
+        .first = *next};
+    if (!rules_day_parse(text_in(json_object_get(row, "due")), &one.due) ||
+        civil_time_parse(text_in(json_object_get(row, "made")), &made) != NUM_OK) {
+        return misfit(b, "bank_batch");
+    }
+    one.made_s = made.seconds;
+    if (b->window.is_set) {
+        TRY(read_part(b, reader, &one, part));
+    }
+    for (; *next < b->order_count && strcmp(b->orders[*next].batch, part) == 0; (*next)++) {
+        struct match_order *o = &b->orders[*next];
+        o->batch = name;
+        o->part = part;
+        o->no = first_no + (uint32_t)++one.count;
+        o->id = arena_printf(&b->arena, "%s-%u", one.name, o->no);
+        o->due = one.due;
+        o->cents = one.collects ? o->cents : -o->cents;
+    }
+    struct bank_tables_batch *last = b->batch_count == 0 ? NULL : &b->batches[b->batch_count - 1];
+    if (last != NULL && strcmp(last->name, name) == 0 && last->collects == one.collects &&
+        last->due == one.due) {
+        last->count += one.count;
+        return err_ok();
+    }
+    b->batches = grown(b->batches, b->batch_count, sizeof one);
+    b->batches[b->batch_count++] = one;
+    return err_ok();
+}
+
+err bank_tables_read_orders(struct bank_tables *b)
+{
+    struct batch_reader reader = {.next = 0};
+    const struct rows_request unbooked = bank_window_where(
+        b, bank_tables_rows_of(b->law.name, "bank_item"), "ref", ROW_ABSENT, NULL);
+    b->order_count = b->batch_count = b->window.unread_part_count = 0;
+    map_init(&reader.open, 0, 0);
+    err e = b->window.is_set && bank_tables_has(b, "bank_item")
+                ? bank_tables_query(b, unbooked, note_if_open, &reader)
+                : bank_tables_each_row(b, "bank_item", take_item, NULL);
+    e = failed(e) ? e : bank_tables_each_row(b, "bank_batch", take_batch, &reader);
+    map_done(&reader.open);
+    TRY(e);
+    return reader.next == b->order_count
+               ? err_ok()
+               : err_fail(&b->session.why, ERR_DENIED,
+                          "this profile does not see all orders of %s; take "
+                          "one of the institution that signs them",
+                          b->law.name);
+}
+
+const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name)
+{
+    for (size_t i = 0; i < b->batch_count; i++) {
+        if (strcmp(b->batches[i].name, name) == 0) {
+            return &b->batches[i];
+        }
+    }
+    return NULL;
+}
+
+int32_t bank_tables_day_ordered(const struct bank_tables *b, const struct bank_tables_batch *batch)
+{
+    require(batch->made_s != BANK_NOT_ORDERED);
+    const struct civil_time made = {.seconds = batch->made_s};
+    int32_t day = 0;
+    return civil_time_day(made, b->session.clock.zone, &day) == NUM_OK ? day : batch->due;
+}
+
+err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *row,
+                        struct match_booking *ret)
+{
+    struct match_booking one = {.ref = arena_text(&b->arena, text_in(json_array_get(key, 0))),
+                                .who = arena_text(&b->arena, text_in(json_object_get(row, "who"))),
+                                .undone = json_is_true(json_object_get(row, "undone"))};
+    if (!bank_tables_cents(json_object_get(row, "amount"), &one.cents) ||
+        !rules_day_parse(text_in(json_object_get(row, "booked")), &one.day)) {
+        return misfit(b, "bank_entry");
+    }
+    const struct bytes reason = text_in(json_object_get(row, "return_code"));
+    one.return_code = reason.size == 0 ? NULL : arena_text(&b->arena, reason);
+    const char *purpose = json_string_value(json_object_get(row, "purpose"));
+    if (purpose != NULL && bank_schema_books_own(b->schema.program)) {
+        one.who = arena_printf(&b->arena, "@%s", purpose);
+    }
+    *ret = one;
+    return err_ok();
+}
+
+static void append_booking(struct bank_tables *b, struct match_booking one)
+{
+    b->bookings = grown(b->bookings, b->booking_count, sizeof one);
+    b->bookings[b->booking_count++] = one;
+}
+
+static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct match_booking one;
+    TRY(bank_tables_booking(b, key, row, &one));
+    if (!b->window.is_set || one.day >= b->window.start) { /* an older node does not filter */
+        append_booking(b, one);
+    }
+    return err_ok();
+}
+
+err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract)
+{
+    const struct rows_request all = bank_tables_rows_of(contract, "bank_entry");
+    b->booking_count = 0;
+    return bank_tables_query(b, bank_window_since(b, all, "booked"), take_booking, NULL);
+}
+
+static int by_ref(const void *a, const void *b)
+{
+    return strcmp(((const struct match_booking *)a)->ref, ((const struct match_booking *)b)->ref);
+}
+
+err bank_tables_read_bookings(struct bank_tables *b)
+{
+    TRY(bank_tables_read_bookings_of(b, b->law.name));
+    for (size_t i = 0; i < b->window.namesake_count; i++) {
+        append_booking(b, b->window.namesakes[i]);
+    }
+    if (b->window.namesake_count > 0) {
+        qsort(b->bookings, b->booking_count, sizeof *b->bookings, by_ref);
+    }
+    return err_ok();
+}

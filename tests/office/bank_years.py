@@ -1,0 +1,129 @@
+#!/usr/bin/env python3
+"""Bank commands read fourteen months. What is older must still count: its sum, a reference that the
+bank uses again, an order that comes back, a quoted invoice, a hold and a changed account."""
+import argparse
+from datetime import date, timedelta
+
+import town
+
+import play_bank  # isort: skip (town sets the path)
+
+check, equal = town.harness.check, town.harness.equal
+ENERGY, MANAGER, GRID = "solar.town", "town.office", "town.grid"
+MEMBERS = ("steady", "closed", "dormant", "debtor", "newcomer")
+OWN = play_bank.iban("AT", 99)
+
+
+class Treasurer:
+    def __init__(self, place):
+        self.town, self.me = place, place.enrol(MANAGER, "ville")
+        self.grid, self.bank = place.enrol(GRID, "ville"), play_bank.Bank(OWN, "at")
+        self.ibans = {who: play_bank.iban("AT", n) for n, who in enumerate(MEMBERS)}
+        self.me.run("community", "new", "town", "--dir=.", "--no-key", "--country=AT", "--fee=0",
+                    f"--grid={GRID}", "--effective=2027-01-01", "--shares=ledger", "--price=0.10")
+        place.council.run("proposal", "new", "contract", self.me.home / "town.rules")
+        self.tell("admit", owner="producer", meter="roof", price="0.10 EUR/kWh")
+        for who in MEMBERS:
+            self.tell("admit", owner=who, meter=f"{who}.m", since="2027-01-01")
+
+    def tell(self, event, **args):
+        self.me.run("submit", ENERGY, event, "--as", MANAGER,
+                    *(f"--arg={name}={value}" for name, value in args.items()))
+
+    def go(self, day):
+        self.town.go(day)
+        self.me.wait_for_today(ENERGY)
+
+    def bill(self, month, *members):
+        """10 EUR and VAT each."""
+        self.go((month + timedelta(35)).replace(day=3))
+        used = ",".join(f'{{"meter":"{who}.m","energy":"100 kWh"}}' for who in sorted(members))
+        (self.grid.home / "args.json").write_text(
+            f'{{"start":"{month}T10:00:00Z","made":[{{"meter":"roof","energy":"900 kWh"}}],'
+            f'"used":[{used}]}}')
+        self.grid.run("submit", ENERGY, "metering", "--args=args.json", "--as", GRID)
+        self.me.run("community", "close", ENERGY, f"{month:%Y-%m}")
+
+    def people(self):
+        (self.me.home / "people.csv").write_text(
+            f"party,name,iban,mandate,signed,creditor\n{MANAGER},Town,{OWN},,,{play_bank.CREDITOR}\n"
+            + "".join(f"{who},Name,{iban},{',' if who == 'debtor' else f'M-{who},2026-01-15'},\n"
+                      for who, iban in self.ibans.items()))
+        return "--people=people.csv"
+
+    def export(self):
+        """Returns the debits by member, the causes of those left out, and the file."""
+        due = self.town.today + timedelta(21 - self.town.today.weekday())
+        [report] = self.me.lines("bank", "export", ENERGY, self.people(), "--due", due,
+                                 "--only=collect", "--out=bank", codes=(0, 1))
+        [path] = (self.me.home / batch["file"] for batch in report["batches"])
+        debits = {debit.mandate[2:]: debit for debit in self.bank.take(path)}
+        return debits, {one["who"]: one["cause"] for one in report["left"]}, path.read_text()
+
+    def book(self, *options, codes=(0,)):
+        self.go(self.town.today + timedelta(24))
+        self.bank.write(self.me.home / "statement.xml")
+        return self.again(*options, codes=codes)
+
+    def again(self, *options, codes=(0,)):
+        return self.me.lines("bank", "import", ENERGY, "statement.xml", self.people(), *options,
+                             codes=codes)[0]
+
+
+def first_year(t):
+    t.bill(date(2027, 1, 1), "steady", "closed", "dormant", "debtor")
+    debits, _, _ = t.export()
+    t.bank.give_back(debits["closed"], t.town.today + timedelta(23), "AC04")
+    gift = t.bank.receive(t.town.today + timedelta(23), 500, t.ibans["steady"], "thanks")
+    t.book()
+    for month in date(2027, 9, 1), date(2028, 5, 1):
+        t.bill(month, "steady")
+        t.export()
+        t.book()
+    return debits, gift
+
+
+def two_years_later(t, first_debits, gift):
+    t.bill(date(2029, 1, 1), "steady", "newcomer")
+    debits, left, _ = t.export()
+    equal((sorted(debits), left.get("closed")), (["newcomer", "steady"], "held"),
+          "an account that was closed two years ago is still on hold")
+    day = t.town.today + timedelta(23)
+    t.bank.receive(day, 700, t.ibans["steady"], "thanks").ref = gift.ref
+    report = t.book()
+    equal((report["ledger"]["balance"], len(report["booked"])), (report["bank"]["balance"], 3),
+          "a reference of two years ago is another payment, and the balance has all years")
+    equal((t.again()["booked"], t.again()["there"]), ([], 3), "the same statement books nothing")
+
+    [invoice] = t.me.lines("row", "list", ENERGY, "document[2027-01-01,debtor]")
+    day = t.town.today + timedelta(9)
+    t.bank.receive(day, 1200, play_bank.iban("AT", 77), f"for {invoice['row']['number']}")
+    equal([one["who"] for one in t.book()["booked"]], ["debtor"],
+          "a stranger pays an invoice of two years ago")
+
+    t.bank.give_back(first_debits["steady"], t.town.today + timedelta(9))
+    report = t.book()
+    equal(([(one["what"], one["who"]) for one in report["booked"]], report["ledger"]["balance"]),
+          ([("returned", "steady")], report["bank"]["balance"]), "a debit of then comes back")
+
+    for n, (who, month) in enumerate((("closed", date(2029, 5, 1)), ("dormant", date(2029, 7, 1)))):
+        t.ibans[who] = play_bank.iban("AT", 50 + n)
+        t.bill(month, who)
+        debits, _, text = t.export()
+        check(who in debits and text.count("<AmdmntInd>true") == 1,
+              f"{who}: a new account is announced, although the last debit is two years old")
+        t.book()
+
+
+def main():
+    options = argparse.ArgumentParser(description=__doc__)
+    options.add_argument("--verbose", action="store_true", help="print each command")
+    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
+    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=4))
+    with town.founded(date(2027, 1, 4), args) as place:
+        treasurer = Treasurer(place)
+        two_years_later(treasurer, *first_year(treasurer))
+
+
+if __name__ == "__main__":
+    main()
