@@ -26,6 +26,7 @@ struct directory {
     struct fileops files;
     char dir[4000];
     uint64_t size;        /* records, as the newest head says */
+    uint64_t pruned;      /* blocks */
     struct buf blocks;    /* the file at hand */
     struct cursor block;  /* the next one in it */
     uint64_t height;      /* of that */
@@ -95,7 +96,7 @@ static err blocks_open(struct directory *d, uint64_t height, struct errtext *ret
 static err block_next(struct directory *d, struct bytes *ret, struct errtext *reterr)
 {
     if (d->height == 0 || cursor_left(&d->block) == 0) {
-        TRY(blocks_open(d, d->height == 0 ? 1 : d->height, reterr));
+        TRY(blocks_open(d, d->height == 0 ? d->pruned + 1 : d->height, reterr));
     }
     *ret = cursor_sized(&d->block, STORED_BLOCK_BYTES_MAX);
     d->height++;
@@ -178,6 +179,10 @@ static err directory_block(struct source *s, uint64_t height, struct archived *r
     struct directory *d = directory_of(s);
     arena_reset(&d->arena);
     *ret = (struct archived){0};
+    if (height <= d->pruned) {
+        return err_fail(reterr, ERR_PRUNED, "%s: the blocks up to %llu were pruned", d->dir,
+                        (unsigned long long)d->pruned);
+    }
     do {
         TRY(block_next(d, &ret->block, reterr));
     } while (d->height <= height);
@@ -218,6 +223,17 @@ static err heads_open(struct directory *d, struct errtext *reterr)
     return e;
 }
 
+static err pruned_open(struct directory *d, struct errtext *reterr)
+{
+    struct buf cut;
+    buf_init(&cut, 2 * sizeof(uint64_t));
+    const err e = file_read(d, LAYOUT_PRUNED, cut.size_max, &cut, reterr);
+    struct cursor c = cursor_of(buf_bytes(&cut));
+    d->pruned = failed(e) ? 0 : cursor_u64(&c);
+    buf_done(&cut);
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
 err source_directory(const char *dir, struct source **ret, struct errtext *reterr)
 {
     struct directory *d = mem_new(1, sizeof(*d));
@@ -230,6 +246,7 @@ err source_directory(const char *dir, struct source **ret, struct errtext *reter
     buf_init(&d->heads.wire, HEADS_BYTES_MAX);
     arena_init(&d->arena, CLAIMS_PER_BLOCK_MAX * (sizeof(struct claim) + RECORD_BYTES_MAX + 32));
     err e = heads_open(d, reterr);
+    e = failed(e) ? e : pruned_open(d, reterr);
     if (failed(e)) {
         directory_close(&d->source);
         return e;

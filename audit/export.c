@@ -13,6 +13,7 @@
 #include "crypto/checkpoint.h"
 #include "crypto/note.h"
 #include "crypto/sha256.h"
+#include "ledger/state/history.h"
 #include "ledger/state/tree.h"
 
 enum { PROGRESS_BLOCKS = 256, LEVELS_MAX = 8, PAGE_LEVEL = 1, HEADS_BYTES_MAX = 64 << 20 };
@@ -22,6 +23,7 @@ struct exporting {
     struct sink *sink;
     struct errtext *reterr;
     uint64_t size;           /* records */
+    struct history_cut cut;  /* what lies below it is pruned */
     struct arena arena;      /* of one block, one page of accounts */
     struct arena record;     /* of one record: its effects may be large */
     struct buf line;         /* of a script */
@@ -54,6 +56,19 @@ static err documents_write(struct exporting *x)
     return e;
 }
 
+static err pruned_write(struct exporting *x)
+{
+    struct buf cut;
+    buf_init(&cut, 2 * sizeof(uint64_t));
+    buf_put_u64(&cut, x->cut.height);
+    buf_put_u64(&cut, x->cut.position);
+    const err e = x->cut.height == 0
+                      ? err_ok()
+                      : sink_write(x->sink, LAYOUT_PRUNED, buf_bytes(&cut), x->reterr);
+    buf_done(&cut);
+    return e;
+}
+
 static err contracts_write(struct exporting *x)
 {
     size_t count = 0;
@@ -70,6 +85,24 @@ static err contracts_write(struct exporting *x)
 
 /* ---- the tree ---- */
 
+/* In the bundle that the cut divides, pruned records are empty entries. */
+static err bundle_write(struct exporting *x, const struct ledger_tile *which, struct buf *bundle)
+{
+    char path[LAYOUT_PATH_MAX];
+    const uint64_t first = which->index * LAYOUT_TILE_WIDTH;
+    if (first + which->width <= x->cut.position) {
+        return err_ok();
+    }
+    const uint32_t pruned = first < x->cut.position ? (uint32_t)(x->cut.position - first) : 0;
+    buf_clear(bundle);
+    for (uint32_t i = 0; i < pruned; i++) {
+        buf_put_u16(bundle, 0);
+    }
+    TRY(ledger_tree_entries_from(x->in->ledger, which, pruned, bundle, x->reterr));
+    layout_entries(path, which->index, which->width);
+    return sink_write(x->sink, path, buf_bytes(bundle), x->reterr);
+}
+
 static err tile_write(struct exporting *x, unsigned level, uint64_t index, size_t width)
 {
     char path[LAYOUT_PATH_MAX];
@@ -84,10 +117,7 @@ static err tile_write(struct exporting *x, unsigned level, uint64_t index, size_
         e = sink_write(x->sink, path, buf_bytes(&tile), x->reterr);
     }
     if (!failed(e) && level == 0) {
-        layout_entries(path, index, width);
-        buf_clear(&tile);
-        e = ledger_tree_entries(x->in->ledger, &which, &tile, x->reterr);
-        e = failed(e) ? e : sink_write(x->sink, path, buf_bytes(&tile), x->reterr);
+        e = bundle_write(x, &which, &tile);
     } else if (!failed(e) && level == PAGE_LEVEL) {
         layout_numbered(path, "tree", index);
         script_tile(&x->line, index, buf_bytes(&tile));
@@ -161,8 +191,9 @@ static err decision_write(struct exporting *x, const struct ledger_revealed *r)
 static err blocks_write(struct exporting *x)
 {
     uint64_t last = ledger_head(x->in->ledger).height;
-    uint64_t position = 0;
-    for (uint64_t height = 1; height <= last && x->sink->finding.kind == FINDING_NONE; height++) {
+    uint64_t position = x->cut.position;
+    for (uint64_t height = x->cut.height + 1;
+         height <= last && x->sink->finding.kind == FINDING_NONE; height++) {
         struct ledger_revelation block;
         struct ledger_revealed record;
         bool more = true;
@@ -214,7 +245,7 @@ static err account_write(struct exporting *x, const struct ledger_account_name *
         buf_put_bytes(&x->token, page.token);
         query.token = buf_bytes(&x->token);
     } while (page.token.size > 0);
-    script_account_end(&x->line);
+    script_account_end(&x->line, page.pruned, page.balance.amount);
     return sink_put(x->sink, file, buf_bytes(&x->line), x->reterr);
 }
 
@@ -278,6 +309,8 @@ static const struct {
     {"verify.js", "77bac3aaebcb4332265002cf8d6546a71aef78801baffe03bbad9e39812e9cb0"}, /* 0.1 */
     {"verify.js", "67dad141d4bb8b142d1c369cbc73403ce0743285ed0ac2366392be904b1afb9b"}, /* 0.2 */
     {"verify.js", "04971689f3df62db6f8d4970551247fa94c11940e92dbb455c341df8e764a145"},
+    {"verify.js", "fa4cb4fdd93f5d56697b356723ee564af664101ded7da77cdfdae9b778a46b3b"}, /* 0.3 */
+    {"view.js", "0f538e2b6cbe824fa2bfbc7003ea551da17d3b93ae9977311e270eb666edfb26"},   /* to 0.3 */
 };
 
 static bool is_former(const struct exporting *x, const char *name, const char *path)
@@ -294,12 +327,22 @@ static bool is_former(const struct exporting *x, const char *name, const char *p
 
 static err page_write(struct exporting *x, struct bytes policy)
 {
+    const struct ledger_tile divided = {.index = x->cut.position / LAYOUT_TILE_WIDTH,
+                                        .width = x->cut.position % LAYOUT_TILE_WIDTH};
+    struct buf leaves;
+    arena_reset(&x->arena);
+    buf_init_in(&leaves, &x->arena, (size_t)LAYOUT_TILE_WIDTH * SHA256_SIZE);
+    if (divided.width > 0) {
+        TRY(ledger_tree_tile(x->in->ledger, &divided, &leaves, x->reterr));
+    }
     struct script_facts facts = {
         .origin = ledger_origin(x->in->ledger),
         .ledger_id = ledger_id(x->in->ledger),
         .head = ledger_head(x->in->ledger),
         .checkpoint = x->in->checkpoint,
         .policy = policy,
+        .pruned = x->cut.position,
+        .pruned_leaves = buf_bytes(&leaves),
     };
     script_facts(&x->line, &facts);
     TRY(sink_write(x->sink, "page/facts.js", buf_bytes(&x->line), x->reterr));
@@ -350,6 +393,7 @@ err export_run(const struct export_input *in, struct sink *sink, struct errtext 
     require(sink != NULL);
     struct exporting x = {.in = in, .sink = sink, .reterr = reterr};
     x.size = ledger_head(in->ledger).position;
+    x.cut = ledger_history(in->ledger)->cut;
     arena_init(&x.arena, LEDGER_QUERY_ARENA_MAX);
     arena_init(&x.record, LEDGER_QUERY_ARENA_MAX);
     buf_init(&x.line, SCRIPT_LINE_MAX);
@@ -358,6 +402,7 @@ err export_run(const struct export_input *in, struct sink *sink, struct errtext 
     x.accounts = shards_begin("accounts");
     err e = checkpoint_check(&x);
     e = failed(e) ? e : documents_write(&x);
+    e = failed(e) ? e : pruned_write(&x);
     e = failed(e) ? e : contracts_write(&x);
     e = failed(e) ? e : policy_write(&x);
     e = failed(e) ? e : tiles_write(&x);

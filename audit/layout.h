@@ -17,6 +17,8 @@ enum {
 #define LAYOUT_CHECKPOINT "checkpoint" /* the newest cosigned head */
 #define LAYOUT_HEADS "heads"           /* all that were kept: u32 size and note each, ascending */
 #define LAYOUT_POLICY "policy"
+#define LAYOUT_PRUNED "pruned"     /* if it is: u64 height of the last pruned block, u64 records */
+#define LAYOUT_SNAPSHOT "snapshot" /* of a pruned ledger: where an audit starts */
 
 /* tile/LEVEL/N as c2sp.org/tlog-tiles writes it: N in groups of three digits, all but the last
  * with an x before it; width below 256: a partial tile. */

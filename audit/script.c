@@ -54,6 +54,10 @@ void script_facts(struct buf *ret, const struct script_facts *f)
     literal(ret, f->checkpoint);
     buf_put_text(ret, ",\"policy\":");
     literal(ret, f->policy);
+    if (f->pruned > 0) {
+        buf_printf(ret, ",\"pruned\":%llu,\"leaves\":", (unsigned long long)f->pruned);
+        base64(ret, f->pruned_leaves);
+    }
     buf_put_text(ret, "});\n");
 }
 
@@ -113,7 +117,12 @@ void script_account_position(struct buf *ret, uint64_t position, bool first)
     buf_printf(ret, first ? "%llu" : ",%llu", (unsigned long long)position);
 }
 
-void script_account_end(struct buf *ret)
+void script_account_end(struct buf *ret, uint64_t pruned_postings, struct bytes balance)
 {
-    buf_put_text(ret, "]);\n");
+    buf_put_u8(ret, ']');
+    if (pruned_postings > 0) {
+        buf_printf(ret, ",%llu,", (unsigned long long)pruned_postings);
+        literal(ret, balance);
+    }
+    buf_put_text(ret, ");\n");
 }

@@ -19,6 +19,8 @@ struct script_facts {
     const uint8_t *ledger_id;
     struct ledger_head head;
     struct bytes checkpoint, policy;
+    uint64_t pruned;            /* records */
+    struct bytes pruned_leaves; /* the hashes of those that share a tile with retained ones */
 };
 
 void script_facts(struct buf *ret, const struct script_facts *facts);
@@ -31,6 +33,6 @@ void script_request(struct buf *ret, const struct ledger_revealed *r);
 void script_account_begin(struct buf *ret, const struct ledger_account_name *account,
                           uint8_t shard[32]);
 void script_account_position(struct buf *ret, uint64_t position, bool first);
-void script_account_end(struct buf *ret);
+void script_account_end(struct buf *ret, uint64_t pruned_postings, struct bytes balance);
 
 #endif

@@ -8,6 +8,7 @@
 #include "backup/snapshot_trust.h"
 #include "crypto/snapshot_note.h"
 #include "ledger/query/history_check.h"
+#include "ledger/trust/attestations.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
 #include "storage/logformat.h"
@@ -151,6 +152,35 @@ err signed_snapshot_restore(const struct signed_snapshot_options *o, struct find
         return err_ok();
     }
     return failed(e) ? err_fail(reterr, e.code, "%s", why.text) : e;
+}
+
+/* A missing file is left out. */
+static err copy_file(const char *from, const char *to, const char *name, size_t size_max,
+                     struct errtext *reterr)
+{
+    const struct fileops files = fileops_system();
+    struct buf content;
+    buf_init(&content, size_max);
+    err e = read_file(from, name, &content, reterr);
+    e = failed(e) ? e : tree_replace(&files, to, name, buf_bytes(&content), reterr);
+    buf_done(&content);
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}
+
+err signed_snapshot_copy(const char *source, const char *to, struct errtext *reterr)
+{
+    const struct fileops files = fileops_system();
+    char dir[SCRATCH_PATH_SIZE];
+    char state[SCRATCH_PATH_SIZE];
+    char copy[SCRATCH_PATH_SIZE];
+    TRY(locate(source, dir, reterr));
+    TRY(scratch_join(state, dir, "state", reterr));
+    TRY(scratch_join(copy, to, "state", reterr));
+    TRY(dir_make(to, reterr));
+    TRY(copy_file(dir, to, SNAPSHOT_NOTE_FILE, NOTE_BYTES_MAX, reterr));
+    TRY(copy_file(source, to, ATTESTATIONS_FILE, ATTESTATIONS_BYTES_MAX + ARENA_SLACK, reterr));
+    TRY(survivor_copy(state, copy, true, reterr));
+    return tree_sync(&files, copy, reterr);
 }
 
 uint64_t signed_snapshot_base(const char *work)

@@ -25,6 +25,9 @@ bool signed_snapshot_exists(const char *source);
 err signed_snapshot_restore(const struct signed_snapshot_options *o, struct finding *finding,
                             struct errtext *reterr) ERR_MUST_USE;
 
+/* Makes the new directory `to` a source that has only that snapshot. It verifies nothing. */
+err signed_snapshot_copy(const char *source, const char *to, struct errtext *reterr) ERR_MUST_USE;
+
 /* The height of the snapshot that a work directory started from; 0: it started from the genesis. */
 uint64_t signed_snapshot_base(const char *work);
 

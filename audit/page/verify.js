@@ -17,10 +17,13 @@ function D(position, record, seal, end, outcome, effects, party, request) {
   store.decisions.set(position, { position, record: bytesOf64(record), seal: bytesOfHex(seal), end, outcome, effects, party, request });
 }
 function R(id, position) { (store.requests.get(id) ?? store.requests.set(id, []).get(id)).push(position); }
-function A(contract, place, postings, positions) {
+/* `closing`, the balance, is given if postings were pruned. */
+function A(contract, place, postings, positions, pruned = 0, closing = null) {
   const namesake = store.accounts.get(contract + " " + place);
+  const ambiguous = namesake !== undefined && (closing ?? namesake.closing) !== null;
+  postings -= pruned;
   if (namesake) { postings += namesake.postings; positions = positions.concat(namesake.positions).sort((a, b) => a - b); }
-  store.accounts.set(contract + " " + place, { contract, place, postings, positions });
+  store.accounts.set(contract + " " + place, { contract, place, postings, positions, closing, ambiguous });
 }
 
 /* A script of the export, once. */
@@ -168,6 +171,7 @@ async function cosigned(noteText, policyText) {
 
 /* ---- the export ---- */
 
+const firstRecord = () => store.facts.pruned ?? 0;
 /* Proves the head, then every tile of level 1 under it, then the records of the last, partial one. */
 async function proveHead() {
   const head = await cosigned(store.facts.checkpoint, store.facts.policy);
@@ -185,6 +189,7 @@ async function proveHead() {
 async function leavesOf(tile, width) {
   await load("page/decisions/" + tile + ".js");
   return Promise.all(Array.from({ length: width }, (_, i) => {
+    if (tile * TILE + i < firstRecord()) return bytesOf64(store.facts.leaves).slice(32 * i, 32 * i + 32);
     const d = store.decisions.get(tile * TILE + i);
     if (!d) throw new Error("record " + (tile * TILE + i) + " is missing");
     return leafHash(d.record);
@@ -264,12 +269,12 @@ function postingsOn(decision, contract, place) {
 }
 /* The statement from the listed records, with the running balance. Accounts that share a name, as
  * pair["a, b","c"] and pair["a","b, c"] do, keep their own balances, and each says whose it is. */
-async function statementOf(contract, place, positions) {
+async function statementOf(contract, place, positions, opening = 0n) {
   const lines = [], sums = new Map(), last = new Map();
   for (const position of positions) {
     const d = await provedDecision(position);
     for (const p of postingsOn(d, contract, place)) {
-      const [n, decimals, unit] = amountOf(p.amount), sum = (sums.get(p.account) ?? 0n) + p.sign * n;
+      const [n, decimals, unit] = amountOf(p.amount), sum = (sums.get(p.account) ?? opening) + p.sign * n;
       sums.set(p.account, sum);
       lines.push({ ...p, position, fields: d.fields, amount: amountText(p.sign * n, decimals, unit), balance: amountText(sum, decimals, unit) });
     }
@@ -278,12 +283,20 @@ async function statementOf(contract, place, positions) {
     if (sums.size > 1) l.balance = l.account + " " + l.balance;
     last.set(l.account, l.balance);
   }
-  return { lines, balance: [...last.values()].join("; ") };
+  return { lines, balance: [...last.values()].join("; "), total: [...sums.values()].reduce((a, b) => a + b, 0n) };
+}
+/* After a pruning, the opening balance is the export's word. An audit checks it. */
+async function accountStatement({ contract, place, positions, closing, ambiguous }) {
+  if (ambiguous) throw new Error("several accounts have this name, and their first postings are pruned");
+  const listed = [...new Set(positions)], retained = await statementOf(contract, place, listed);
+  if (closing === null) return retained;
+  const [end, decimals, unit] = amountOf(closing), opening = end - retained.total;
+  return { ...await statementOf(contract, place, listed, opening), balance: amountText(end, decimals, unit), opening: amountText(opening, decimals, unit) };
 }
 /* Reads every record of the ledger: which of them post to the account? */
 async function scanFor(contract, place, onProgress) {
   const positions = [];
-  for (let p = 0; p < store.head.size; p++) {
+  for (let p = firstRecord(); p < store.head.size; p++) {
     const tile = Math.floor(p / TILE);
     const d = await provedDecision(p);
     if (postingsOn(d, contract, place).length > 0) positions.push(p);

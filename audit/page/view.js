@@ -7,21 +7,24 @@ const WORDS = {
     origin: "Ledger", id: "Ledger id", size: "Records", signedBy: "Signed by", at: "last at", headOk: "The head is signed by a majority of the institutions.", treeOk: "All records of this export are those under the signed root.",
     position: "Record", time: "Recorded", by: "Signed for (as this export says)", contract: "Contract", decision: "Decision", accepted: "accepted", rejected: "rejected", fault: "fault", why: "Reason", clause: "clause", effects: "Effects",
     recordOk: "The record stands under the signed root.", outcomeOk: "Decision and effects are those that the record commits to.", none: "No such request in this export.", noAccount: "No posting to this account in this export.",
-    amount: "Amount", balance: "Balance", other: "Other account", lines: "postings, each proved; balance", complete: "Is that all? Examine every record", completeOk: "Complete: every record of the ledger was examined, and no other posts to this account.", completeBad: "Not complete: records were left out of the list:", failed: "Not proved:", receiptOk: "The receipt is proved by this export's policy.", legal: "Legal date" },
+    amount: "Amount", balance: "Balance", other: "Other account", lines: "postings, each proved; balance", complete: "Is that all? Examine every record", completeOk: "Complete: every record of the ledger was examined, and no other posts to this account.", completeBad: "Not complete: records were left out of the list:", failed: "Not proved:", receiptOk: "The receipt is proved by this export's policy.", legal: "Legal date",
+    pruned: "Pruned records", opening: "Balance of the pruned postings (as this export says):" },
   fr: { title: "Un registre exporté", intro: "Tout est vérifié dans ce navigateur, à partir des fichiers à côté de cette page : aucun serveur n’est interrogé, aucun n’a besoin d’exister.",
     head: "L’en-tête signé", request: "Trouver une demande", requestLabel: "Numéro de la demande (32 chiffres hexadécimaux)", find: "Chercher", account: "Relevé d’un compte", contractLabel: "Contrat", placeLabel: "Compte, par exemple wallet[c01]", show: "Afficher",
     receipt: "Vérifier un reçu", receiptLabel: "Le texte d’un reçu", check: "Vérifier", outro: "Cette page prouve ce qui a été inscrit, si elle est la vôtre. « concordat audit » recalcule, à partir du même répertoire, à quelle demande répond une inscription et si les contrats ont été appliqués justement : lancez-le sur un export fait par autrui.",
     origin: "Registre", id: "Empreinte du registre", size: "Inscriptions", signedBy: "Signé par", at: "en dernier le", headOk: "L’en-tête est signé par la majorité des institutions.", treeOk: "Toutes les inscriptions de cet export sont celles sous la racine signée.",
     position: "Inscription", time: "Inscrite le", by: "Signée pour (selon cet export)", contract: "Contrat", decision: "Décision", accepted: "acceptée", rejected: "refusée", fault: "défaut", why: "Motif", clause: "clause", effects: "Effets",
     recordOk: "L’inscription est sous la racine signée.", outcomeOk: "Décision et effets sont ceux auxquels l’inscription engage.", none: "Aucune demande de ce numéro dans cet export.", noAccount: "Aucune écriture sur ce compte dans cet export.",
-    amount: "Montant", balance: "Solde", other: "Autre compte", lines: "écritures, chacune prouvée ; solde", complete: "Est-ce tout ? Examiner chaque inscription", completeOk: "Complet : chaque inscription du registre a été examinée, aucune autre ne touche ce compte.", completeBad: "Incomplet : la liste omet les inscriptions", failed: "Non prouvé :", receiptOk: "Le reçu est prouvé selon la politique de cet export.", legal: "Date légale" },
+    amount: "Montant", balance: "Solde", other: "Autre compte", lines: "écritures, chacune prouvée ; solde", complete: "Est-ce tout ? Examiner chaque inscription", completeOk: "Complet : chaque inscription du registre a été examinée, aucune autre ne touche ce compte.", completeBad: "Incomplet : la liste omet les inscriptions", failed: "Non prouvé :", receiptOk: "Le reçu est prouvé selon la politique de cet export.", legal: "Date légale",
+    pruned: "Inscriptions supprimées", opening: "Solde des écritures supprimées (selon cet export) :" },
   nl: { title: "Een geëxporteerd register", intro: "Alles wordt in deze browser gecontroleerd, met de bestanden naast deze pagina: er wordt geen server gevraagd en er hoeft er geen te bestaan.",
     head: "De ondertekende stand", request: "Een verzoek zoeken", requestLabel: "Nummer van het verzoek (32 hexadecimale cijfers)", find: "Zoeken", account: "Overzicht van een rekening", contractLabel: "Contract", placeLabel: "Rekening, zoals wallet[c01]", show: "Tonen",
     receipt: "Een bewijs controleren", receiptLabel: "De tekst van een bewijs", check: "Controleren", outro: "Deze pagina bewijst wat is vastgelegd, als zij van uzelf is. Op welk verzoek een vastlegging antwoordt, en of de contracten juist zijn toegepast, berekent “concordat audit” opnieuw uit dezelfde map: doe dat met een export van een ander.",
     origin: "Register", id: "Kenmerk van het register", size: "Vastleggingen", signedBy: "Ondertekend door", at: "laatst op", headOk: "De stand is ondertekend door een meerderheid van de instellingen.", treeOk: "Alle vastleggingen van deze export staan onder de ondertekende wortel.",
     position: "Vastlegging", time: "Vastgelegd op", by: "Ondertekend voor (volgens deze export)", contract: "Contract", decision: "Besluit", accepted: "aanvaard", rejected: "afgewezen", fault: "fout", why: "Reden", clause: "clausule", effects: "Gevolgen",
     recordOk: "De vastlegging staat onder de ondertekende wortel.", outcomeOk: "Besluit en gevolgen zijn die waartoe de vastlegging verbindt.", none: "Geen verzoek met dit nummer in deze export.", noAccount: "Geen boeking op deze rekening in deze export.",
-    amount: "Bedrag", balance: "Saldo", other: "Andere rekening", lines: "boekingen, elk bewezen; saldo", complete: "Is dat alles? Elke vastlegging onderzoeken", completeOk: "Volledig: elke vastlegging van het register is onderzocht, geen andere boekt op deze rekening.", completeBad: "Onvolledig: de lijst mist de vastleggingen", failed: "Niet bewezen:", receiptOk: "Het bewijs klopt volgens het beleid van deze export.", legal: "Wettelijke datum" },
+    amount: "Bedrag", balance: "Saldo", other: "Andere rekening", lines: "boekingen, elk bewezen; saldo", complete: "Is dat alles? Elke vastlegging onderzoeken", completeOk: "Volledig: elke vastlegging van het register is onderzocht, geen andere boekt op deze rekening.", completeBad: "Onvolledig: de lijst mist de vastleggingen", failed: "Niet bewezen:", receiptOk: "Het bewijs klopt volgens het beleid van deze export.", legal: "Wettelijke datum",
+    pruned: "Verwijderde vastleggingen", opening: "Saldo van de verwijderde boekingen (volgens deze export):" },
 };
 let lang = (navigator.language || "en").slice(0, 2) in WORDS ? navigator.language.slice(0, 2) : "en";
 const word = (name) => WORDS[lang][name];
@@ -44,6 +47,7 @@ async function showing(place, fn) {
 async function showHead() {
   const facts = store.facts;
   at("facts").replaceChildren(...list([[word("origin"), facts.origin], [word("id"), make("dd", facts.ledger, "mono")], [word("size"), String(facts.size)]]).childNodes);
+  if (facts.pruned) at("facts").append(...list([[word("pruned"), String(facts.pruned)]]).childNodes);
   at("head-checks").replaceChildren();
   try {
     const head = store.head ?? await proveHead();
@@ -84,7 +88,7 @@ async function accountView(contract, place) {
   await load("page/accounts/" + hexOf(hash.slice(0, 1)) + ".js");
   const account = store.accounts.get(contract + " " + place);
   if (!account) return [make("p", word("noAccount"), "bad")];
-  const { lines, balance } = await statementOf(contract, place, [...new Set(account.positions)]);
+  const { lines, balance, opening } = await accountStatement(account);
   if (lines.length !== account.postings) throw new Error(account.postings + " postings are announced and " + lines.length + " are proved");
   const table = make("table"), head = table.createTHead().insertRow(), body = table.createTBody();
   for (const [t, cls] of [["position", "n"], ["time", ""], ["clause", ""], ["other", ""], ["amount", "n"], ["balance", "n"]]) head.append(make("th", word(t), cls));
@@ -96,7 +100,7 @@ async function accountView(contract, place) {
   button.id = "complete";
   button.onclick = () => { button.disabled = true; showing(answer, () => completeView(account, contract, place, answer)); };
   answer.id = "complete-result";
-  return [checks(lines.length + " " + word("lines") + " " + balance), table, make("p"), button, answer];
+  return [checks(lines.length + " " + word("lines") + " " + balance), ...opening ? [make("p", word("opening") + " " + opening)] : [], table, make("p"), button, answer];
 }
 async function completeView(account, contract, place, answer) {
   const bar = make("progress");

@@ -9,11 +9,14 @@
 
 #include "audit/export.h"
 #include "audit/heads.h"
+#include "backup/signed_snapshot.h"
 #include "base/hex.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"
 #include "ledger/state/erasures.h"
+#include "ledger/state/history.h"
 #include "storage/dir.h"
+#include "storage/tempdir.h"
 
 static const char *kind_name(const struct replaying *r)
 {
@@ -215,6 +218,27 @@ const struct command AUDIT = {
 
 /* ---- export ---- */
 
+/* A pruned ledger cannot be replayed from its genesis. */
+static err add_snapshot(struct replaying *r, const char *dir)
+{
+    char source[SCRATCH_PATH_SIZE];
+    char copy[SCRATCH_PATH_SIZE];
+    if (ledger_history(replay_ledger(r->replay))->cut.height == 0) {
+        return err_ok();
+    }
+    if (r->kind != REPLAYING_NODE) {
+        TRY(scratch_join(source, r->name, r->kind == REPLAYING_DIRECTORY ? LAYOUT_SNAPSHOT : ".",
+                         &r->why));
+    }
+    if (r->kind == REPLAYING_NODE || !signed_snapshot_exists(source)) {
+        (void)complain(EXIT_DONE, "warning: the source has no signed snapshot, so auditing this "
+                                  "export needs a --from folder; export from a backup instead");
+        return err_ok();
+    }
+    TRY(scratch_join(copy, dir, LAYOUT_SNAPSHOT, &r->why));
+    return signed_snapshot_copy(source, copy, &r->why);
+}
+
 /* Beside the directory while it is written; renamed when it is whole. */
 static err export_write(struct replaying *r, const char *dir, struct sink *sink)
 {
@@ -230,6 +254,7 @@ static err export_write(struct replaying *r, const char *dir, struct sink *sink)
     TRY(dir_remove(part, &r->why));
     TRY(dir_make(part, &r->why));
     TRY(export_through(r, part, false, sink));
+    TRY(add_snapshot(r, part));
     TRY(sink_sync(sink, &r->why));
     if (rename(part, dir) != 0) {
         return err_fail(&r->why, ERR_IO, "%s: cannot be renamed to %s", part, dir);
@@ -291,7 +316,8 @@ const struct command EXPORT = {
     "Export the ledger to a directory that needs no server\n\n"
     "Replays the ledger and writes Merkle tiles, records, blocks, contracts, the\n"
     "policy, cosigned tree heads and index.html. Opened from disk, that page looks up\n"
-    "and verifies requests and accounts. SOURCE is as for `concordat ledger audit`.\n\n"
+    "and verifies requests and accounts. SOURCE is as for `concordat ledger audit`;\n"
+    "once history is pruned, give a backup.\n\n"
     "Warning: the export contains the whole ledger, including personal data.",
     AUDIT_OPTIONS,
     "  concordat ledger export ./export-2026\n"

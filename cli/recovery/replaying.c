@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "audit/heads.h"
+#include "audit/layout.h"
 #include "backup/catalog.h"
 #include "backup/signed_snapshot.h"
 #include "base/hex.h"
@@ -175,20 +176,24 @@ static bool source_is_pruned(const struct replaying *r)
 /* A work directory that has a state resumes from it, which keeps an earlier replay unbroken. */
 static err start_from_snapshot(struct replaying *r, const struct replay_options *replay)
 {
+    char exported[SCRATCH_PATH_SIZE];
+    const bool is_export = r->kind == REPLAYING_DIRECTORY && is_there(r->name, LAYOUT_PRUNED);
     if (is_there(r->work, "state") ||
-        (!given_has(r->given, "from-snapshot") && !source_is_pruned(r))) {
+        (!given_has(r->given, "from-snapshot") && !is_export && !source_is_pruned(r))) {
         return err_ok();
     }
     if (given_has(r->given, "policy") && r->policy.size == 0) {
         return err_fail(&r->why, ERR_INVALID, "%s: the policy file is empty",
                         given_value(r->given, "policy"));
     }
-    if (r->kind != REPLAYING_BACKUP || !signed_snapshot_exists(r->name)) {
+    TRY(is_export ? scratch_join(exported, r->name, LAYOUT_SNAPSHOT, &r->why) : err_ok());
+    const char *source = is_export ? exported : r->name;
+    if ((r->kind != REPLAYING_BACKUP && !is_export) || !signed_snapshot_exists(source)) {
         (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
         return err_ok();
     }
     const struct signed_snapshot_options options = {
-        .source = r->name,
+        .source = source,
         .work = r->work,
         .policy = buf_bytes(&r->policy),
         .ledger_id = replay->has_ledger_id ? replay->ledger_id : NULL,

@@ -74,6 +74,12 @@ err ledger_tree_tile(const struct ledger *l, const struct ledger_tile *which, st
 err ledger_tree_entries(const struct ledger *l, const struct ledger_tile *which, struct buf *ret,
                         struct errtext *reterr)
 {
+    return ledger_tree_entries_from(l, which, 0, ret, reterr);
+}
+
+err ledger_tree_entries_from(const struct ledger *l, const struct ledger_tile *which,
+                             uint32_t skipped, struct buf *ret, struct errtext *reterr)
+{
     require(l != NULL);
     require(ret != NULL);
     TRY(width_check(which, reterr));
@@ -83,16 +89,16 @@ err ledger_tree_entries(const struct ledger *l, const struct ledger_tile *which,
         return err_fail(reterr, ERR_NOT_FOUND, "the tree does not reach to this tile yet");
     }
     uint64_t first = which->index * TILE_WIDTH;
-    TRY(history_check_position(l, first, reterr));
+    TRY(history_check_position(l, first + skipped, reterr));
     struct buf lower;
     buf_init(&lower, sizeof(uint64_t));
-    buf_put_u64(&lower, first);
+    buf_put_u64(&lower, first + skipped);
     struct kv_range range = {.family = FAMILY_RECORDS, .lower = buf_bytes(&lower)};
     struct kv_iter *it = kv_iter_open(l->kv, &range);
     buf_done(&lower);
     struct bytes key;
     struct bytes value;
-    uint32_t count = 0;
+    uint32_t count = skipped;
     err e = err_ok();
     while (!failed(e) && count < which->width && kv_iter_next(it, &key, &value)) {
         struct ledger_record record;

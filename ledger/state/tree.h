@@ -46,6 +46,11 @@ err ledger_tree_tile(const struct ledger *l, const struct ledger_tile *which, st
 err ledger_tree_entries(const struct ledger *l, const struct ledger_tile *which, struct buf *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 
+/* The same without the first `skipped` records of the tile. */
+err ledger_tree_entries_from(const struct ledger *l, const struct ledger_tile *which,
+                             uint32_t skipped, struct buf *ret,
+                             struct errtext *reterr) ERR_MUST_USE;
+
 /* Records of the blocks up to a height, so the tree's size after it. NOT_FOUND: no such block yet.
  * Cost: a binary search, some 25 reads. */
 err ledger_size_at(const struct ledger *l, uint64_t height, uint64_t *ret_size,

@@ -13,6 +13,7 @@ import subprocess
 import sys
 import time
 
+import audit
 import backup
 import decades
 import erasure
@@ -307,6 +308,23 @@ def nothing_is_left(town):
         bench.wait_well()
 
 
+def export(town, source, name):
+    bench, folder = town.bench, str(town.folder / name)
+    bench.run("ledger", "export", folder, source)
+    equal(holders(folder), [], "an export does not name her")
+    told, _ = audit.audit(bench, folder)
+    check(told["ok"] and told["snapshot_height"] > 0, "it is audited from its own signed snapshot")
+    account, balance = town.balances()[0][:2]
+    seen = audit.page(folder, f"#account={CLUB}/dues[ann, 1]&complete")
+    check("Not proved" not in seen and "Balance of the pruned postings" in seen
+          and f"balance {balance.replace('-', '−')}" in seen and "Complete: every record" in seen,
+          f"its page proves the retained postings of {account}, which end at {balance}")
+    shard, = (path for path in pathlib.Path(folder, "page/accounts").iterdir()
+              if '"dues[ann, 1]"' in path.read_text())
+    shard.write_text(shard.read_text().replace(balance, "1.00 EUR"))
+    check(not audit.audit(bench, folder, code=1)[0]["ok"], "an audit finds a changed balance")
+
+
 def operations(town):
     bench, folder = town.bench, town.folder
     machine = members.Machine(bench, "ville", "second")
@@ -318,6 +336,7 @@ def operations(town):
     source = backup.take(bench, "ville", str(folder / "backups"))["backup"]
     check(backup.verify(bench, source)["snapshot_height"] > 0, "a backup is verified by signatures")
     equal(len(list(folder.glob("backups/*/backup.json"))), 2, "earlier backups stay")
+    export(town, source, "exported")
     stop(bench, *bench.nodes, how=signal.SIGTERM)
     epoch = recover.Epoch(bench, 2, source)
     epoch.propose()
@@ -330,6 +349,7 @@ def operations(town):
     source = backup.take(bench, "ville", str(folder / "recovered"))["backup"]
     check(backup.verify(bench, source)["snapshot_height"] > 0,
           "the chain of trust leads through a recovery that a rotated key has signed")
+    export(town, source, "exported-after-recovery")
 
 
 def main(bench, _args):

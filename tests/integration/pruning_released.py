@@ -88,6 +88,8 @@ def verify(fixture, before):
     bench.wait_level()
     taken = backup.take(bench, bench.nodes[0], bench.lab.path("backups"))["backup"]
     check(backup.verify(bench, taken)["snapshot_height"] > 0, "a backup is verified")
+    bench.run("ledger", "export", bench.lab.path("exported"), taken)
+    check(bench.json("ledger", "audit", bench.lab.path("exported"))["ok"], "and so is its export")
 
 
 def main(bench, args):
