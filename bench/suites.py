@@ -69,7 +69,7 @@ class Transfers:
                   "in_flight": options.get("in_flight", 1),
                   "events_a_request": result["events_a_request"],
                   "accounts": options["accounts"], "keys": options.get("keys", 1),
-                  "records_before": size_before,
+                  "records_before": size_before, "filled": getattr(self.bench, "filled", 0),
                   "rate_per_s": round(result["events"] / (result["measured_ns"] / 1e9), 1)}
         for key in TIMES:
             figure[key + "_ms"] = round(result[key + "_ns"] / 1e6, 3)
@@ -112,6 +112,7 @@ class Transfers:
                      for name in self.bench.nodes]
         while not self.args.fresh and not all(map(glob.glob, manifests)):
             fill(self, check_state(self.bench) + 200000, self.args.batch_accounts)
+            self.bench.filled = check_state(self.bench)
         return self
 
 

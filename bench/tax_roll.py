@@ -20,10 +20,12 @@ from typing import Any, NamedTuple
 import case_reads
 import harness  # type: ignore[import]
 import play_bank  # type: ignore[import]
+from facts import Trouble
 
 CONTRACT, OFFICE, ZONE = "tax.town", "pmo.roquefort", "Europe/Paris"
 RATE_PPM, ALLOWANCE_CENTS = 1375, 2500000
 LETTERS_PER_FILE = 1000
+GROWTH_MAX = 1.2  # of the CPU per row, from one roll to the next
 ACCOUNT = play_bank.iban("FR", 0)
 
 
@@ -59,7 +61,7 @@ class Office:
         self.new_year, self.due = today.replace(month=1, day=1), today + datetime.timedelta(50)
         self.people = f"--people={self.folder}/people.csv"
         self.bank = play_bank.Bank(ACCOUNT, "at")
-        self.figures: list[dict[str, object]] = []
+        self.figures: list[dict[str, Any]] = []
 
     def run(self, *arguments: object) -> Any:
         return self.bench.json(*map(str, arguments), profile=self.bench.role(OFFICE), timeout=3600)
@@ -150,12 +152,14 @@ class Office:
 
 
 def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
+    offices = []
     for index, rows in enumerate(args.rolls):
         bench = harness.Bench(args.build, f"{outer.folder}/tax-{index}")
         bench.level, bench.strict_reads = max(args.level, 3), True
         try:
             bench.up(args.nodes, args.election_ms)
             office = Office(bench, rows)
+            offices.append(office)
             office.deploy()
             office.write_lists()
             for step in office.assess, office.notify, office.collect, office.book:
@@ -163,3 +167,16 @@ def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object
                 yield office.figures[-1]
         finally:
             bench.down()
+    for small, large in zip(offices, offices[1:]):
+        yield from compare(small, large)
+
+
+def compare(small: Office, large: Office) -> Iterator[dict[str, object]]:
+    rows = len(large.bills) / len(small.bills)
+    ratios = {first["what"]: round(second["cpu_s"] / first["cpu_s"], 1)
+              for first, second in zip(small.figures, large.figures)}
+    for what, ratio in ratios.items():
+        yield {"figure": f"tax, {rows:g} times the rows", "what": what, "ratio": ratio,
+               "summary": f"{ratio} times the CPU"}
+    if rows > 1 and max(ratios.values()) > GROWTH_MAX * rows:
+        raise Trouble(f"{rows:g} times the rows take {max(ratios.values())} times the CPU")

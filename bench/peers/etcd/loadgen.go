@@ -34,6 +34,7 @@ var (
 	clients   = flag.Int("clients", 1, "concurrent clients")
 	puts      = flag.Int("puts", 1, "puts per transaction")
 	duration  = flag.Duration("duration", 10*time.Second, "measured time")
+	fill      = flag.Int("fill", -1, "only write this many puts, and measure nothing")
 )
 
 func must(err error) {
@@ -109,6 +110,14 @@ func drive(client *clientv3.Client, seed int64, start, end time.Time) (latencies
 func main() {
 	flag.Parse()
 	leader := findLeader()
+	if *fill >= 0 {
+		client, bytes := connect(leader), make([]byte, valueSize)
+		rand.Read(bytes)
+		for done := 0; done < *fill; done += *puts {
+			must(request(client, rand.Intn(keySpace), string(bytes)))
+		}
+		return
+	}
 	start := time.Now().Add(warmup)
 	results := make(chan []float64)
 	for i := 0; i < *clients; i++ {

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Measures three etcd nodes with mutual TLS and fsync. Each round gets a new cluster.
 set -euo pipefail
-out=$(realpath "${1:?usage: run.sh OUT.jsonl [ROUNDS [SECONDS]]}") rounds=${2:-3} seconds=${3:-8}
+out=$(realpath "${1:?usage: run.sh OUT.jsonl [ROUNDS [SECONDS [TRANSFERS]]]}")
+rounds=${2:-3} seconds=${3:-30} transfers=${4:-0}
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d "$out.XXXXXX")
 endpoints=https://127.0.0.1:12379,https://127.0.0.1:22379,https://127.0.0.1:32379
@@ -18,6 +19,7 @@ start() {
             --{,peer-}{cert-file=server.crt,key-file=server.key} \
             --{,peer-}{trusted-ca-file=ca.crt,client-cert-auth} \
             --max-txn-ops 4096 --quota-backend-bytes $((8 << 30)) \
+            --auto-compaction-mode periodic --auto-compaction-retention 30s \
             --logger zap --log-level error >"n$i.log" 2>&1 &
         pids+=($!)
     done
@@ -51,16 +53,14 @@ if [ -d $GOPATH/src/go.etcd.io/etcd/client/v3 ]; then # etcd 3.5 moved its clien
 fi
 go build -o loadgen loadgen.go
 
-: >"$out"
+printf '{"version": "%s"}\n' "$(etcd --version | sed -n 1p)" >"$out"
 for _ in $(seq "$rounds"); do
     start
+    ./loadgen "${client[@]}" -workload txn -puts 1000 -fill $((transfers * 5 / 2))
     load -workload put -clients 1
     load -workload put -clients 64
     load -workload lread-leader -clients 64
-    for puts in 128 1000; do
-        for clients in 4 16; do
-            load -workload txn -puts $puts -clients $clients
-        done
-    done
+    load -workload txn -puts 128 -clients 16
+    load -workload txn -puts 1000 -clients 4
     stop
 done

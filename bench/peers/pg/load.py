@@ -1,7 +1,9 @@
-"""load.py SECONDS DATA_DIR...: one round of transfers on the server of the PG* variables."""
+"""load.py SECONDS FILL DATA_DIR...: FILL transfers, then one measured round, on the server of the
+PG* variables. Its standbys listen on the following ports."""
 import contextlib
 import ctypes
 import json
+import math
 import os
 import random
 import re
@@ -59,12 +61,12 @@ def random_batch(accounts: range) -> list[bytes]:
     return [*numbers, binary_array(BYTEA_OID, [b"\xab" * 192] * BATCH)]
 
 
-def send_batches(seconds: int, batches: list[list[bytes]]) -> int:
+def send_batches(seconds: float, batches: list[list[bytes]], most: float = math.inf) -> int:
     connection = libpq.PQconnectdb(b"")
     check(connection, libpq.PQprepare(connection, b"batch", BATCHED, 4, None))
     texts, ints = ctypes.c_char_p * 4, ctypes.c_int * 4
     count, end = 0, time.monotonic() + seconds
-    while time.monotonic() < end:
+    while time.monotonic() < end and count * BATCH < most:
         arrays = batches[count % len(batches)]
         check(connection, libpq.PQexecPrepared(connection, b"batch", 4, texts(*arrays),
                                                ints(*map(len, arrays)), ints(1, 1, 1, 1), 0))
@@ -103,14 +105,33 @@ def server_cpu(directories: list[str]) -> float:
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
+def sql(command: str, port: int) -> str:
+    return subprocess.check_output(["psql", "-XAtq", f"-p{port}", "-c", command], text=True).strip()
+
+
+def finish_background_work(servers: int) -> None:
+    """Otherwise vacuum and checkpoints, which come minutes apart, would be in no figure."""
+    primary = int(os.environ["PGPORT"])
+    sql("VACUUM", primary)
+    sql("CHECKPOINT", primary)
+    written = sql("SELECT pg_current_wal_flush_lsn()", primary)
+    for port in range(primary + 1, primary + servers):
+        while sql(f"SELECT pg_last_wal_replay_lsn() >= '{written}'", port) != "t":
+            time.sleep(0.2)
+        sql("CHECKPOINT", port)
+
+
 def main() -> None:
-    seconds, directories = int(sys.argv[1]), sys.argv[2:]
+    seconds, fill, directories = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:]
+    send_batches(math.inf, [random_batch(range(ACCOUNTS)) for _ in range(200)], fill)
+    finish_background_work(len(directories))
     workloads: list[tuple[str, int, Callable[[int, int], tuple[int, float]]]] = [
         ("xfer-func", 64, single), ("batch1000", 1, batched), ("batch1000", 4, batched)]
     for label, clients, run in workloads:
         before = server_cpu(directories)
         count, rate = run(clients, seconds)
-        time.sleep(0.7)  # until the backends have exited and the standby has replayed
+        finish_background_work(len(directories))
+        time.sleep(0.7)  # until the backends have exited
         cpu = server_cpu(directories) - before
         print(json.dumps({"label": label, "clients": clients, "sync_commit": "on", "items_s": rate,
                           "srv_cpu_per_1000items": 1000 * cpu / count}), flush=True)

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Measures a PostgreSQL primary and a synchronous standby with mutual TLS and fsync.
+# Measures a PostgreSQL primary and two standbys with quorum commit, mutual TLS and fsync.
+# The server is that of the first pg_config in PATH.
 set -euo pipefail
-out=$(realpath "${1:?usage: run.sh OUT.jsonl [ROUNDS [SECONDS]]}") rounds=${2:-3} seconds=${3:-8}
+out=$(realpath "${1:?usage: run.sh OUT.jsonl [ROUNDS [SECONDS [TRANSFERS]]]}")
+rounds=${2:-3} seconds=${3:-30} transfers=${4:-0}
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d "$out.XXXXXX")
 PATH=$(pg_config --bindir):$PATH
 owner=() # PostgreSQL refuses to run as root
 
 stop() {
-    for data in standby primary; do
+    for data in standby1 standby2 primary; do
         [ ! -e $data/postmaster.pid ] || "${owner[@]}" pg_ctl -s -D $data -m immediate stop
     done
     rm -rf "$work"
@@ -22,7 +24,7 @@ cd "$work"
 trap stop EXIT
 "$here/../certs.sh" .
 if [ "$(id -u)" = 0 ]; then
-    owner=(runuser -u postgres --)
+    owner=(runuser -u postgres -- env "PATH=$PATH")
     chown -R postgres .
 fi
 export PGHOST=127.0.0.1 PGPORT=25432 PGUSER=client PGDATABASE=postgres PGSSLMODE=verify-full
@@ -38,20 +40,23 @@ ssl_cert_file = '$work/server.crt'
 ssl_key_file = '$work/server.key'
 ssl_ca_file = '$work/ca.crt'
 ssl_min_protocol_version = 'TLSv1.3'
-synchronous_standby_names = '*'
+synchronous_standby_names = 'ANY 1 (*)'
 shared_buffers = 2GB
 max_wal_size = 16GB
 wal_keep_size = 2GB
 checkpoint_timeout = 15min
 CONF
 start primary $PGPORT
-"${owner[@]}" pg_basebackup -D standby --write-recovery-conf --checkpoint fast
-start standby $((PGPORT + 1))
-timeout 120 psql -Xq -v ON_ERROR_STOP=1 -f "$here/schema.sql" # commits wait for the standby
+for i in 1 2; do
+    "${owner[@]}" pg_basebackup -D standby$i --write-recovery-conf --checkpoint fast
+    start standby$i $((PGPORT + i))
+done
+timeout 120 psql -Xq -v ON_ERROR_STOP=1 -f "$here/schema.sql" # commits wait for a standby
 
-: >"$out"
+printf '{"version": "%s"}\n' "$(postgres --version)" >"$out"
 for _ in $(seq "$rounds"); do
-    python3 "$here/load.py" "$seconds" primary standby | tee -a "$out"
+    python3 "$here/load.py" "$seconds" "$transfers" primary standby1 standby2 | tee -a "$out"
+    transfers=0
 done
 if [ "$(psql -XAtc 'SELECT sum(balance) FROM accounts')" != 0 ]; then
     echo "pg: the balances do not sum to zero" >&2
