@@ -103,6 +103,9 @@ void spill_touch(struct spill_region *r)
         return;
     }
     struct spill *s = r->owner;
+    if (r->resident && s->resident_bytes <= s->budget / 2) {
+        return; /* the order matters only near the budget, and this runs for every event */
+    }
     leave_memory(r);
     TAILQ_INSERT_TAIL(&s->resident, r, link);
     s->resident_bytes += r->pages.size;

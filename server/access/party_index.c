@@ -154,7 +154,10 @@ struct recent_term {
     struct occurrence last;
 };
 
+#define STEP_NS_MAX (UINT64_C(50) * NS_PER_MS)
+
 struct adding {
+    uint64_t began_ns;
     struct node *node;
     struct kv_batch *batch;
     struct origin_cursor origins;
@@ -370,6 +373,12 @@ static void put_occurrences(struct adding *x)
     }
 }
 
+/* Each record may need another contract compiled or paged in. */
+static bool has_time(const struct adding *x)
+{
+    return clock_monotonic_ns(&x->node->clock) - x->began_ns < STEP_NS_MAX;
+}
+
 static err add_records(struct adding *x, struct arena *a, struct errtext *reterr)
 {
     struct node *n = x->node;
@@ -380,7 +389,7 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
     TRY(ledger_query_records(n->ledger, &query, a, &found, reterr));
     size_t bytes = 0;
     uint32_t i = 0;
-    for (; i < found.count && bytes < STEP_BYTES; i++) {
+    for (; i < found.count && bytes < STEP_BYTES && (i == 0 || has_time(x)); i++) {
         TRY(add_record(x, &found.records[i], reterr));
         bytes += found.records[i].effects_json.size;
     }
@@ -433,7 +442,7 @@ static err add_stored_rows(struct adding *x, struct errtext *reterr)
     err e = err_ok();
     buf_clear(next);
     for (size_t count = 0, bytes = 0; !failed(e) && kv_iter_next(it, &key, &row); count++) {
-        if (count == STEP_RECORDS || bytes >= STEP_BYTES) {
+        if (count == STEP_RECORDS || bytes >= STEP_BYTES || (count > 0 && !has_time(x))) {
             buf_put_bytes(next, key);
             break;
         }
@@ -461,6 +470,7 @@ static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
 {
     struct arena entries;
     struct adding x = {.node = n, .batch = kv_batch_new(), .entries = {.arena = &entries}};
+    x.began_ns = clock_monotonic_ns(&n->clock);
     arena_init(&entries, SIZE_MAX / 2); /* bounded by the step, as the batch is */
     x.recent = arena_new(a, RECENT_TERMS, sizeof *x.recent);
     buf_init(&x.occurrences, LEDGER_QUERY_ARENA_MAX);
