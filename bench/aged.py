@@ -1,7 +1,8 @@
-"""A month's work in the first year and in the last, on one ledger that keeps everything.
+"""A month's work in the first year and in the last, of two ledgers that keep everything.
 
 Every month is worked in full, with each role's own key: the grid operator's file, the close, the
 bank files, the statement, care claims and currency payments. Amounts are checked each month.
+The measured months of the two ledgers take turns, because a machine's speed drifts.
 """
 import argparse
 import calendar
@@ -25,7 +26,7 @@ import play_bank  # type: ignore[import]
 from facts import Trouble
 
 FIRST_YEAR, RATIO_MAX = 2027, 1.5
-MEASURED_MONTHS = (9, 10, 11)  # of each year; the figure is their median
+MEASURED_MONTHS = range(7, 12)  # the figure is their median
 ENERGY, MANAGER, MONEY = "solar.aged", "aged.office", "money.cigalon"
 CLIENTS, PAYMENTS = 3, 200
 COLUMNS = ("time", "meter", "consumption", "production", "allocation")
@@ -44,7 +45,8 @@ class Decade:
         self.manager = self.office.role(MANAGER)
         self.bank = play_bank.Bank(ACCOUNT, "at")
         self.returned: dict[str, int] = {}  # cents by IBAN, which the next debit includes
-        self.cpu: dict[tuple[int, str], list[float]] = defaultdict(list)
+        self.cpu: dict[str, list[float]] = defaultdict(list)  # by step, for each month
+        self.month = datetime.date(FIRST_YEAR, 1, 1)  # the next to be worked
         self.found_community()
         self.found_currency()
 
@@ -55,11 +57,13 @@ class Decade:
             case_reads.cpu_ns(bench.lab.pid(node)) for node in bench.nodes) / 1e9
 
     @contextlib.contextmanager
-    def step(self, month: datetime.date, what: str) -> Iterator[None]:
+    def step(self, what: str) -> Iterator[None]:
         before = self.cpu_s()
         yield
-        if month.month in MEASURED_MONTHS:
-            self.cpu[month.year, what].append(self.cpu_s() - before)
+        self.cpu[what].append(self.cpu_s() - before)
+
+    def figure(self, what: str) -> float:
+        return round(statistics.median(self.cpu[what][-len(MEASURED_MONTHS):]), 3)
 
     # ---- energy ----
 
@@ -96,18 +100,18 @@ class Decade:
 
     def bill(self, month: datetime.date) -> dict[int, int]:
         invoices = self.write_readings(month)
-        with self.step(month, "import the readings"):
+        with self.step("import the readings"):
             self.manager.run("import", "readings", "month.csv", "--contract", ENERGY, "--unit=Wh",
                              "--points=members.csv", "--as", MANAGER, "--stamped=start", "--json",
                              *(f"--column={name}={name}" for name in COLUMNS))
-        with self.step(month, "close the month"):
+        with self.step("close the month"):
             self.manager.run("community", "close", ENERGY, f"{month:%Y-%m}", "--json")
         return invoices
 
     def collect(self, month: datetime.date, invoices: dict[int, int]) -> None:
         """One debit comes back each month."""
         due = business_day(self.town.today + datetime.timedelta(15))
-        with self.step(month, "export the bank files"):
+        with self.step("export the bank files"):
             [report] = self.manager.lines("bank", "export", ENERGY, "--people=members.csv", "--due",
                                           due, "--out=bank", codes=(0, 1))
         orders = [order for batch in report["batches"]
@@ -125,9 +129,9 @@ class Decade:
                 self.bank.receive(due, invoices[n], play_bank.iban("AT", n),
                                   f"Invoice {row['row']['number']}")
 
-    def book(self, month: datetime.date) -> None:
+    def book(self) -> None:
         self.bank.write(str(self.manager.home / "statement.xml"))
-        with self.step(month, "book the statement"):
+        with self.step("book the statement"):
             [report] = self.manager.lines("bank", "import", ENERGY, "statement.xml",
                                           "--people=members.csv")
         expect("the ledger's balance", report["ledger"]["balance"], report["bank"]["balance"])
@@ -152,7 +156,7 @@ class Decade:
         lines = [{"day": month.replace(day=n + 1), "minutes": 60, "rate": "20 EUR/h",
                   "care": "care"}
                  for n in range(days)]
-        with self.step(month, f"{CLIENTS} care claims"):
+        with self.step(f"{CLIENTS} care claims"):
             for who in (f"client{n}" for n in range(CLIENTS)):
                 self.office.tell(who, self.cases.CARE, "submit", budget_id=f"B{month.year}-{who}",
                                  agreement_id=f"A{month.year}-{who}", no=month.month, attempt=1,
@@ -167,20 +171,22 @@ class Decade:
             self.office.tell("association.board", MONEY, "admit", who=who, kind=kind)
         self.office.tell("bank.cooperative", MONEY, "buy", ref="1", who="resident", paid="2000 EUR")
 
-    def pay(self, month: datetime.date) -> None:
+    def pay(self) -> None:
         payment = ("pay", {"to_who": "bakery", "coins": "0.01 CIG", "memo": "bread"})
-        with self.step(month, f"{PAYMENTS} currency payments"):
+        with self.step(f"{PAYMENTS} currency payments"):
             self.office.send("resident", MONEY, [payment] * PAYMENTS)
 
-    def work(self, month: datetime.date) -> None:
+    def work_a_month(self) -> None:
+        month, self.month = self.month, next_month(self.month)
+        os.environ["CLOCK"] = str(self.town.folder / "clock")  # for its commands
         if month.month == 1:
             self.open_budgets(month.year)
         self.office.go(next_month(month).replace(day=3))
         self.collect(month, self.bill(month))
         self.claim(month)
         self.office.go(next_month(month).replace(day=27))
-        self.book(month)
-        self.pay(month)
+        self.book()
+        self.pay()
 
 
 def next_month(month: datetime.date) -> datetime.date:
@@ -191,20 +197,26 @@ def business_day(day: datetime.date) -> datetime.date:
     return day + datetime.timedelta(7 - day.weekday() if day.weekday() > 4 else 0)
 
 
-def live(args: argparse.Namespace) -> dict[tuple[int, str], list[float]]:
+def live(args: argparse.Namespace) -> tuple[Decade, Decade]:
+    """Returns the young ledger and the old one."""
     sys.path.append(os.path.join(harness.ROOT, "tests", "office"))
     towns, cases = map(importlib.import_module, ("town", "retention.cases"))
     settings = argparse.Namespace(verbose=False, prune=False, level=4, keep=args.keep)
-    month = datetime.date(FIRST_YEAR, 1, 1)
-    last = datetime.date(FIRST_YEAR + args.years - 1, MEASURED_MONTHS[-1], 1)
-    with towns.founded(month, settings, args.build) as town:
-        decade = Decade(town, cases, args.households)
-        while month <= last:
-            if month.month == 1:
-                args.progress(f"year {month.year - FIRST_YEAR + 1} of {args.years}")
-            decade.work(month)
-            month = next_month(month)
-    return decade.cpu
+    with contextlib.ExitStack() as running:
+        def grow(years: int) -> Decade:
+            town = towns.founded(datetime.date(FIRST_YEAR, 1, 1), settings, args.build)
+            ledger = Decade(running.enter_context(town), cases, args.households)
+            while ledger.month < datetime.date(FIRST_YEAR + years - 1, MEASURED_MONTHS[0], 1):
+                if ledger.month.month == 1:
+                    args.progress(f"year {ledger.month.year - FIRST_YEAR + 1} of {years}")
+                ledger.work_a_month()
+            return ledger
+
+        old, young = grow(args.years), grow(1)
+        for _ in MEASURED_MONTHS:
+            young.work_a_month()
+            old.work_a_month()
+    return young, old
 
 
 def suite_aged(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
@@ -212,12 +224,13 @@ def suite_aged(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, objec
     with mock.patch.dict(os.environ, CONCORDAT_BUILD=args.build), \
             mock.patch("tempfile.tempdir", outer.folder), \
             contextlib.redirect_stdout(io.StringIO()):
-        cpu = live(args)
+        young, old = live(args)
     ratios = []
-    for what in (what for year, what in cpu if year == FIRST_YEAR):
-        years = [round(statistics.median(cpu[FIRST_YEAR + n, what]), 3) for n in range(args.years)]
-        ratios.append(round(years[-1] / years[0], 2))
-        yield {"figure": "aged", "what": what, "cpu_s_by_year": years, "ratio": ratios[-1],
-               "summary": f"{years[0]:.2f} s of CPU, then {years[-1]:.2f}: {ratios[-1]} times"}
+    for what in young.cpu:
+        first, last = young.figure(what), old.figure(what)
+        ratios.append(round(last / first, 2))
+        yield {"figure": "aged", "what": what, "first_cpu_s": first, "last_cpu_s": last,
+               "ratio": ratios[-1],
+               "summary": f"{first:.2f} s of CPU, then {last:.2f}: {ratios[-1]} times"}
     if max(ratios) > RATIO_MAX:
         raise Trouble(f"a step takes {max(ratios)} times the CPU of its first year")

@@ -1,9 +1,9 @@
 """CPU that a node spends on one person's care case as the number of other cases grows."""
 import argparse
-import glob
+import ctypes
 import os
+import time
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import harness  # type: ignore[import]
@@ -12,8 +12,11 @@ LOADS = 300
 
 
 def cpu_ns(pid: int) -> int:
-    return sum(int(Path(path).read_text(encoding="ascii").split()[0])
-               for path in glob.glob(f"/proc/{pid}/task/*/schedstat"))
+    """Of all the process's threads, also those that have ended."""
+    clock = ctypes.c_int()
+    if error := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
+        raise OSError(error, os.strerror(error))
+    return time.clock_gettime_ns(clock.value)
 
 
 def measure(bench: Any, cases: int) -> Iterator[dict[str, object]]:

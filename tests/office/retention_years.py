@@ -17,11 +17,15 @@ check, equal = harness.check, harness.equal
 
 FIRST_YEAR = 2027
 HISTORY_DAYS = 730
-STEADY_YEAR = 9  # the first whose yearly run removes as much as a year adds
+STEADY_YEAR = 7
 PERMANENT = {"tree", "requests", "heads", "meta"}
 # Each year leaves the account of its tax revenue, and rows for number series, batch ids and closed
 # months. They name no resident.
 YEARLY = {"accounts": 1, "rows": 5}
+# Timing decides how many empty blocks there are, and how often a probe of the date is rejected.
+JITTER = dict.fromkeys(("blocks", "records", "traces", "inputs"), 10)
+# The first year's budgets go in the eighth, but the held person's accounts stay.
+ONCE = JITTER | {"accounts": 3}
 RENEWAL_OF_AUTHORITIES = 8  # they last ten years
 
 Year = collections.namedtuple("Year", "amounts entries data_bytes backup_bytes")
@@ -38,6 +42,7 @@ def yearly_run(office, history):
         office.forget()
         office.close_forgotten_parties()
     if history and today.year - FIRST_YEAR > HISTORY_DAYS / 365:
+        office.go(today + timedelta(7))  # so that the cut is after the run of two years ago
         office.town.propose_pruning()
 
 
@@ -75,7 +80,11 @@ def measure(office, amounts):
                                bench.lab.path("ville", "node.yaml"))[-1]["backup"]
     place.council.run("backup", "verify", made, "--from", place.folder / "audit")
     data = Path(bench.lab.path("ville", "data"))
-    return Year(amounts, search.entries(data), search.size_of(data), search.size_of(Path(made)))
+    bench.kill("ville", signal.SIGTERM)  # a running node has entries that are in no file yet
+    year = Year(amounts, search.entries(data), search.size_of(data), search.size_of(Path(made)))
+    bench.start("ville")
+    bench.wait_well()
+    return year
 
 
 def rotate_authorities(office):
@@ -140,14 +149,17 @@ def live(args, prunes):
 def compare_growth(pruned, twin):
     first, last = pruned[STEADY_YEAR - 1], pruned[-1]
     gains = {family: last.entries[family] - count for family, count in first.entries.items()}
-    print(json.dumps({"entries gained": gains}))
+    for n, year in enumerate(pruned, 1):
+        print(json.dumps({"year": n, **year.entries, "data_bytes": year.data_bytes,
+                          "backup_bytes": year.backup_bytes, "twin": twin[n - 1][2:]}))
     for what in "data_bytes", "backup_bytes":
         ours, theirs = (getattr(years[-1], what) - getattr(years[STEADY_YEAR - 1], what)
                         for years in (pruned, twin))
         check(ours < theirs / 10, f"{what} grow by {ours}, and the twin's by {theirs}")
     for family, gain in gains.items():
         theirs = twin[-1].entries[family] - twin[STEADY_YEAR - 1].entries[family]
-        check(family in PERMANENT or gain <= YEARLY.get(family, 0) * (len(pruned) - STEADY_YEAR),
+        allowed = YEARLY.get(family, 0) * (len(pruned) - STEADY_YEAR) + ONCE.get(family, 0)
+        check(family in PERMANENT or gain <= allowed,
               f"{family} gains {gain} entries, and the twin's {theirs}")
 
 

@@ -69,8 +69,8 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
     if (!b->schema.receives) {
         return err_ok(); /* the account is funded outside the contract */
     }
-    err e = bank_tables_read_bookings(b);
-    e = failed(e) ? e : bank_window_read_earlier(b, NULL, 0);
+    /* The history has read the window's bookings. */
+    err e = b->window.is_set ? bank_window_read_earlier(b, NULL, 0) : bank_tables_read_bookings(b);
     e = failed(e) ? e : retention_add_forgotten(&b->law, &balance);
     if (failed(e)) {
         return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */

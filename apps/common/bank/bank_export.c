@@ -183,12 +183,23 @@ static err try_all(struct bank_export *x, bool collects)
     return e;
 }
 
+/* Who cannot get an order, such as a member without a mandate, needs no history. */
+static err cover_history(struct bank_export *x, const struct bank_tables_batch *batch)
+{
+    for (const struct match_order *o = x->owed; o < x->owed + x->owed_count; o++) {
+        if (bank_obstacle_to_order(x->tables, batch, o).cause == NULL) {
+            TRY(bank_history_cover(&x->history, o->holder, batch->collects));
+        }
+    }
+    return err_ok();
+}
+
 static err find_owed(struct bank_export *x, const struct bank_tables_batch *batch)
 {
     struct bank_tables *b = x->tables;
     size_t kept = 0;
     TRY(try_all(x, batch->collects));
-    TRY(bank_history_cover(&x->history, x->owed, x->owed_count, batch->collects));
+    TRY(cover_history(x, batch));
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
         struct bank_obstacle obstacle;
@@ -356,8 +367,7 @@ static err order_all(struct bank_export *x)
     if (count == 0 || x->options->dry) {
         return err_ok();
     }
-    bank_history_done(&x->history);
-    return bank_history_read(b, &x->archive, &x->history);
+    return bank_history_read_new_orders(&x->history);
 }
 
 /* ---- the run ---- */

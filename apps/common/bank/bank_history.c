@@ -54,7 +54,8 @@ static void note_undone(struct bank_history *h, const struct match_booking *k)
     total->last_day = k->day > total->last_day ? k->day : total->last_day;
 }
 
-static err read_history(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
+/* After the bookings. */
+static err read_orders(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
 {
     *ret = (struct bank_history){.tables = b, .archive = archive};
     map_init(&ret->by_holder, 0, 0);
@@ -95,40 +96,46 @@ static bool may_need_older(const struct bank_history *h, const char *who, bool c
             bank_tables_day_ordered(h->tables, last->batch) < undone->last_day + IMPORT_DELAY_DAYS);
 }
 
-static err find_older(struct bank_history *h, const struct match_order *o, bool collects, bool *ret)
-{
-    return *ret || !may_need_older(h, o->holder, collects)
-               ? err_ok()
-               : bank_window_has_earlier_order(h->tables, o->holder, ret);
-}
-
 static err read_without_window(struct bank_history *h)
 {
     struct bank_tables *b = h->tables;
     struct archive *archive = h->archive;
     bank_window_done(&b->window);
     bank_history_done(h);
-    return read_history(b, archive, h);
+    return bank_history_read(b, archive, h);
 }
 
-err bank_history_cover(struct bank_history *h, const struct match_order *orders, size_t count,
-                       bool collects)
+err bank_history_cover(struct bank_history *h, const char *holder, bool collects)
 {
     bool older = false;
-    for (size_t i = 0; i < count; i++) {
-        TRY(find_older(h, &orders[i], collects, &older));
+    if (h->tables->window.unread_part_count > 0 && may_need_older(h, holder, collects)) {
+        TRY(bank_window_has_earlier_order(h->tables, holder, &older));
     }
     return older ? read_without_window(h) : err_ok();
 }
 
 err bank_history_read(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
 {
-    TRY(read_history(b, archive, ret));
-    bool older = b->window.unread_part_count > 0 && b->order_count == 0;
-    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
-        TRY(o->state == MATCH_OPEN ? find_older(ret, o, o->cents > 0, &older) : err_ok());
+    *ret = (struct bank_history){.tables = b, .archive = archive};
+    const err e = bank_tables_read_bookings(b);
+    TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* another party may book the statements */
+    TRY(read_orders(b, archive, ret));
+    if (b->window.unread_part_count > 0 && b->order_count == 0) {
+        return read_without_window(ret);
     }
-    return older ? read_without_window(ret) : err_ok();
+    for (size_t i = 0; i < b->order_count && b->window.is_set; i++) {
+        const struct match_order o = b->orders[i];
+        TRY(o.state == MATCH_OPEN ? bank_history_cover(ret, o.holder, o.cents > 0) : err_ok());
+    }
+    return err_ok();
+}
+
+err bank_history_read_new_orders(struct bank_history *h)
+{
+    struct bank_tables *b = h->tables;
+    struct archive *archive = h->archive;
+    bank_history_done(h);
+    return read_orders(b, archive, h);
 }
 
 static err read_file(struct bank_history *h, const struct bank_tables_batch *batch,

@@ -26,9 +26,11 @@ struct bank_past {
 err bank_history_read(struct bank_tables *b, struct archive *archive,
                       struct bank_history *ret) ERR_MUST_USE;
 
-/* If orders before the window matter for these planned ones, reads everything again without it. */
-err bank_history_cover(struct bank_history *h, const struct match_order *orders, size_t count,
-                       bool collects) ERR_MUST_USE;
+/* After the caller has recorded orders for covered holders. */
+err bank_history_read_new_orders(struct bank_history *h) ERR_MUST_USE;
+
+/* If orders before the window matter for her next one, reads everything again without it. */
+err bank_history_cover(struct bank_history *h, const char *holder, bool collects) ERR_MUST_USE;
 
 /* Considers the orders before `batch`, which may be only planned. The holder has an open order, or
  * is covered. */

@@ -36,8 +36,7 @@ static err read_stored(struct bank_tables *b, struct match_order *o)
 err bank_returns_read(struct bank_tables *b)
 {
     struct map by_ref;
-    err e = bank_tables_read_bookings(b);
-    e = err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
+    err e = err_ok();
     map_init(&by_ref, 0, 0);
     for (size_t i = 0; i < b->booking_count; i++) {
         map_put(&by_ref, bytes_text(b->bookings[i].ref), &b->bookings[i]);

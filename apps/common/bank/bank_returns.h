@@ -5,7 +5,7 @@
 
 #include "apps/common/bank/bank_tables.h"
 
-/* Reads the bookings, and sets `return_code` of the orders that bank_tables_read_orders read. */
+/* Sets `return_code` of the orders, once they and the bookings are read. */
 err bank_returns_read(struct bank_tables *b) ERR_MUST_USE;
 
 /* Keeps the order's code in the directory, unless the contract has it or will record it. Call it

@@ -110,27 +110,20 @@ static uint32_t cut_part(char *name)
     return (uint32_t)strtoul(mark + 1, NULL, 10);
 }
 
-struct batch_reader {
-    size_t next;     /* of the orders */
-    struct map open; /* with a window: the names of batches that have an open order */
-};
-
 static err note_if_open(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    struct batch_reader *r = ctx;
     if (bytes_equal(text_in(json_object_get(row, "state")), bytes_text("open"))) {
         char *name = arena_text(&b->arena, text_in(json_array_get(key, 0)));
         (void)cut_part(name);
-        (void)map_put(&r->open, bytes_text(name), b);
+        (void)map_put(&b->window.open_batches, bytes_text(name), b);
     }
     return err_ok();
 }
 
-static err read_part(struct bank_tables *b, const struct batch_reader *r,
-                     const struct bank_tables_batch *batch, const char *part)
+static err read_part(struct bank_tables *b, const struct bank_tables_batch *batch, const char *part)
 {
     struct bank_window *w = &b->window;
-    if (batch->due < w->start && map_get(&r->open, bytes_text(batch->name)) == NULL) {
+    if (batch->due < w->start && map_get(&w->open_batches, bytes_text(batch->name)) == NULL) {
         w->unread_parts = grown(w->unread_parts, w->unread_part_count, sizeof *w->unread_parts);
         w->unread_parts[w->unread_part_count++] = part;
         return err_ok();
@@ -146,8 +139,7 @@ static err read_part(struct bank_tables *b, const struct batch_reader *r,
  * removed, so their numbers stay, even if another part is recorded later. */
 static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    struct batch_reader *reader = ctx;
-    size_t *next = &reader->next;
+    size_t *next = ctx;
     struct civil_time made;
     const char *part = arena_text(&b->arena, text_in(json_array_get(key, 0)));
     char *name = arena_text(&b->arena, bytes_text(part));
@@ -162,7 +154,7 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
     }
     one.made_s = made.seconds;
     if (b->window.is_set) {
-        TRY(read_part(b, reader, &one, part));
+        TRY(read_part(b, &one, part));
     }
     for (; *next < b->order_count && strcmp(b->orders[*next].batch, part) == 0; (*next)++) {
         struct match_order *o = &b->orders[*next];
@@ -184,25 +176,30 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
     return err_ok();
 }
 
+static err find_open_batches(struct bank_tables *b)
+{
+    const struct rows_request items = bank_tables_rows_of(b->law.name, "bank_item");
+    if (b->window.knows_open_batches || !bank_tables_has(b, "bank_item")) {
+        return err_ok();
+    }
+    b->window.knows_open_batches = true;
+    map_init(&b->window.open_batches, 0, 0);
+    return bank_tables_query(b, bank_window_where(b, items, "ref", ROW_ABSENT, NULL), note_if_open,
+                             NULL);
+}
+
 err bank_tables_read_orders(struct bank_tables *b)
 {
-    struct batch_reader reader = {.next = 0};
-    const struct rows_request unbooked = bank_window_where(
-        b, bank_tables_rows_of(b->law.name, "bank_item"), "ref", ROW_ABSENT, NULL);
+    size_t next = 0;
     b->order_count = b->batch_count = b->window.unread_part_count = 0;
-    map_init(&reader.open, 0, 0);
-    err e = b->window.is_set && bank_tables_has(b, "bank_item")
-                ? bank_tables_query(b, unbooked, note_if_open, &reader)
-                : bank_tables_each_row(b, "bank_item", take_item, NULL);
-    e = failed(e) ? e : bank_tables_each_row(b, "bank_batch", take_batch, &reader);
-    map_done(&reader.open);
-    TRY(e);
-    return reader.next == b->order_count
-               ? err_ok()
-               : err_fail(&b->session.why, ERR_DENIED,
-                          "this profile does not see all orders of %s; take "
-                          "one of the institution that signs them",
-                          b->law.name);
+    TRY(b->window.is_set ? find_open_batches(b)
+                         : bank_tables_each_row(b, "bank_item", take_item, NULL));
+    TRY(bank_tables_each_row(b, "bank_batch", take_batch, &next));
+    return next == b->order_count ? err_ok()
+                                  : err_fail(&b->session.why, ERR_DENIED,
+                                             "this profile does not see all orders of %s; take "
+                                             "one of the institution that signs them",
+                                             b->law.name);
 }
 
 const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name)

@@ -102,6 +102,12 @@ static err read_sum(struct bank_tables *b, uint64_t *ret_rows)
         return err_fail(&s->why, ERR_TIMEOUT,
                         "a node of an earlier release has taken over; run the command again");
     }
+    if (r->sifted) {
+        return err_fail(&s->why, ERR_DENIED,
+                        "this profile may read only some rows of %s/bank_entry; use one of the "
+                        "party that signs the bank events, or of its institution",
+                        b->law.name);
+    }
     b->window.unread_cents = r->sum;
     *ret_rows = r->sum_rows;
     return err_ok();
@@ -207,5 +213,6 @@ void bank_window_done(struct bank_window *w)
 {
     free((void *)w->unread_parts);
     free(w->namesakes);
+    map_done(&w->open_batches);
     *w = (struct bank_window){0};
 }

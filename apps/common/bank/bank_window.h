@@ -21,6 +21,8 @@ enum { BANK_WINDOW_DAYS = 430 }; /* a direct debit can be refunded for 13 months
 struct bank_window {
     bool is_set; /* otherwise everything is read */
     int32_t start;
+    struct map open_batches; /* by name; read once, as an old batch gets no new order */
+    bool knows_open_batches;
     const char **unread_parts; /* owned: the keys of bank_batch whose orders were left out */
     size_t unread_part_count;
     /* Of bookings before the window; see bank_window_read_earlier. */

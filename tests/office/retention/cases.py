@@ -175,7 +175,7 @@ class Office:
                   kind="informal", rate="20 EUR/h", functions=["care"], top_up=False, since=since,
                   until=until)
         self.tell(CITY, CARE, "grant", once=True, id=f"B-{who}", holder=who, law="Wmo", since=since,
-                  before=date(year + 1, 1, 1), amount="900 EUR", any_period=False, short="full",
+                  before=until, amount="900 EUR", any_period=False, short="full",
                   late="hold", hours="cut")
         self.tell(CITY, REGISTERS, "doubt", holder=who, since=until, until=until)
         self.tell(AUDITOR, REGISTERS, "draw", agreement=f"A-{who}", no=2)
@@ -303,8 +303,7 @@ class Office:
         self.role(MANAGER).run("directory", "prune", ENERGY)
 
     def close_forgotten_parties(self):
-        """Their budgets have gone a year after the rest."""
-        for who in self.people.get(self.town.today.year - YEARS_KEPT - 2, []):
+        for who in self.people.get(self.town.today.year - YEARS_KEPT - 1, []):
             if who != HELD:
                 self.town.council.run("party", "close", who, "--as", "ville.officer")
 
