@@ -269,14 +269,34 @@ static void report_members(const struct list_import *m, json_t *names,
     }
 }
 
+/* The findings name only the first and last line of each reason. */
+static json_t *rejected_lines(const struct list_import *m)
+{
+    json_t *lines = json_array();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (row->rejected) {
+            json_array_append_new(lines, json_integer((json_int_t)row->at.line));
+        }
+    }
+    return lines;
+}
+
 static void report_list(const struct list_import *m, bool check)
 {
+    if (m->rejected > 2 && !m->session->given->json) {
+        json_t *lines = rejected_lines(m);
+        char *text = json_dumps(lines, 0);
+        fprintf(stderr, "rejected lines: %.*s\n", (int)strlen(text) - 2, text + 1);
+        free(text);
+        json_decref(lines);
+    }
     if (m->session->given->json) {
-        show_json_line(json_pack("{sI sI sI sI sO sO* sO* so}", "events", (json_int_t)m->row_count,
-                                 "skipped", (json_int_t)m->there, "accepted",
-                                 (json_int_t)m->accepted, "rejected", (json_int_t)m->rejected,
-                                 "taken", m->taken, "preview", check ? m->events : NULL, "mapping",
-                                 m->mapping, "skipped_rows", skipped_json(m)));
+        show_json_line(json_pack(
+            "{sI sI sI sI sO sO* sO* so so*}", "events", (json_int_t)m->row_count, "skipped",
+            (json_int_t)m->there, "accepted", (json_int_t)m->accepted, "rejected",
+            (json_int_t)m->rejected, "taken", m->taken, "preview", check ? m->events : NULL,
+            "mapping", m->mapping, "skipped_rows", skipped_json(m), "rejected_lines",
+            m->rejected > 0 ? rejected_lines(m) : NULL));
         return;
     }
     show_plain_output();

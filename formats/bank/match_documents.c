@@ -135,6 +135,16 @@ struct named match_documents_find(const struct match_contract *c, const struct c
     return all;
 }
 
+void match_documents_blank(const struct match_contract *c, const struct camt_payment *p, char *copy)
+{
+    for (const char *at = p->text; *at != '\0' && c->document_count > 0;) {
+        const char *start = at;
+        if (find_next(&c->by_number, &at, p->cents).who != NULL) {
+            memset(copy + (start - p->text), ' ', (size_t)(at - start));
+        }
+    }
+}
+
 const char *match_documents_outside(const struct match *m, const struct camt_payment *p)
 {
     const char *contract = match_documents_find(&m->outside, p).who;

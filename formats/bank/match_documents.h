@@ -19,6 +19,10 @@ void match_documents_index(struct match_contract *c, struct arena *a);
  * spelling that could be something else, such as a date, also needs the document's amount. */
 struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p);
 
+/* Overwrites those numbers with spaces in a copy of the payment's text. */
+void match_documents_blank(const struct match_contract *c, const struct camt_payment *p,
+                           char *copy);
+
 /* The contract outside this import whose document the payment quotes, or NULL. */
 const char *match_documents_outside(const struct match *m, const struct camt_payment *p);
 

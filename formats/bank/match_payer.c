@@ -163,22 +163,31 @@ static const struct named *find_reference(const struct match_contract *c, const 
     return found;
 }
 
+/* Advances *at past a word, or past a reference in groups. NULL: it names nobody. */
+static const struct named *next_name(const struct match_contract *c, const char **at,
+                                     struct bytes *ret_word)
+{
+    char folded[NAME_SIZE];
+    struct bytes word = bytes_of(*at, strcspn(*at, " ,;()\"'"));
+    *at += word.size;
+    while (word.size > 0 && !isalnum(word.data[word.size - 1])) {
+        word.size--;
+    }
+    *ret_word = word;
+    const struct named *n = map_get(&c->by_name, small(word, folded));
+    return n == NULL && starts_reference((const char *)word.data)
+               ? find_reference(c, (const char *)word.data, at)
+               : n;
+}
+
 static struct named named_in_text(const struct match_contract *c, const struct camt_payment *p)
 {
     struct named found = {0};
-    char folded[NAME_SIZE];
     for (const char *at = p->text; *at != '\0'; at += *at != '\0') {
-        struct bytes word = bytes_of(at, strcspn(at, " ,;()\"'"));
-        at += word.size;
-        while (word.size > 0 && !isalnum(word.data[word.size - 1])) {
-            word.size--;
-        }
-        const struct named *n = map_get(&c->by_name, small(word, folded));
-        if (n == NULL && starts_reference((const char *)word.data)) {
-            n = find_reference(c, (const char *)word.data, &at);
-            if (n == NULL && !c->holders_pay) {
-                break; /* it is mistyped, and its groups may be the number of another bill */
-            }
+        struct bytes word;
+        const struct named *n = next_name(c, &at, &word);
+        if (n == NULL && starts_reference((const char *)word.data) && !c->holders_pay) {
+            break; /* it is mistyped, and its groups may be the number of another bill */
         }
         bool alone = word.data == (const uint8_t *)p->text && *at == '\0';
         if (n != NULL && (alone || is_telling(word) || has_account(c, n->who, p->iban))) {
@@ -317,12 +326,24 @@ struct payer match_payer_now(struct match *m, const struct camt_payment *p)
     return find_payer(m, p, true);
 }
 
-bool match_payer_is_named(struct match *m, const struct camt_payment *p)
+static void blank_names(const struct match_contract *c, const struct camt_payment *p, char *copy)
 {
-    for (size_t i = 0; i < m->contract_count; i++) {
-        if (by_text(m, &m->contracts[i], p, NULL).evidence != NO_EVIDENCE) {
-            return true;
+    for (const char *at = p->text; *at != '\0'; at += *at != '\0') {
+        const char *start = at;
+        struct bytes word;
+        if (next_name(c, &at, &word) != NULL) {
+            memset(copy + (start - p->text), ' ', (size_t)(at - start));
         }
     }
-    return false;
+}
+
+bool match_payer_has_unknown_number(const struct match *m, const struct camt_payment *p)
+{
+    char rest[sizeof p->text];
+    memcpy(rest, p->text, sizeof rest);
+    for (size_t i = 0; i < m->contract_count; i++) {
+        blank_names(&m->contracts[i], p, rest);
+        match_documents_blank(&m->contracts[i], p, rest);
+    }
+    return strpbrk(rest, "0123456789") != NULL;
 }

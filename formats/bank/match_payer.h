@@ -25,7 +25,7 @@ struct payer match_payer(struct match *m, const struct camt_payment *p);
  * the result changes over time and cannot identify an entry. */
 struct payer match_payer_now(struct match *m, const struct camt_payment *p);
 
-/* Whether the payment's text names a party or quotes a document of any contract. */
-bool match_payer_is_named(struct match *m, const struct camt_payment *p);
+/* Whether the payment's text has a digit outside the names and numbers that the contracts know. */
+bool match_payer_has_unknown_number(const struct match *m, const struct camt_payment *p);
 
 #endif

@@ -80,7 +80,7 @@ def imports(office):
     check("gap.csv:201" in bench.run(*words, code=1).stderr, "a rejection names its own line")
     equal(office.last("gap"), 399, "and the rows after it are recorded")
     first = office.size()
-    bench.run(*words, code=1)
+    equal(bench.json(*words, code=1)["rejected_lines"], [201], "so does the report")
     equal(office.size() - first, 1, "a second run sends only the rejected row")
 
     signed, first = str(office.folder / "signed.jsonl"), office.size()

@@ -101,6 +101,19 @@ def two_years_later(t, first_debits, gift):
     equal([one["who"] for one in t.book()["booked"]], ["debtor"],
           "a stranger pays an invoice of two years ago")
 
+    [recent] = t.me.lines("row", "list", ENERGY, "document[2029-01-01,newcomer]")
+    both = f"{recent['row']['number']} {invoice['row']['number']}"
+    (t.me.home / "both.csv").write_text(f"date;amount;text\n{t.town.today};24.00;{both}\n")
+    [report] = t.me.lines("bank", "import", ENERGY, "both.csv", t.people(), "--dry-run",
+                          "--column=text=text", codes=(1,))
+    check("names several" in report["left"][0]["why"], "an old invoice counts beside a recent one")
+
+    (t.me.home / "back.csv").write_text(
+        f"date;amount;iban;type\n{t.town.today};-12.00;{t.ibans['dormant']};return\n")
+    [report] = t.me.lines("bank", "import", ENERGY, "back.csv", t.people(), "--dry-run")
+    equal([one["who"] for one in report["booked"]], ["dormant"],
+          "an unnamed return finds its order")
+
     t.bank.give_back(first_debits["steady"], t.town.today + timedelta(9))
     report = t.book()
     equal(([(one["what"], one["who"]) for one in report["booked"]], report["ledger"]["balance"]),

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "formats/bank/match_payer.h"
+#include "formats/bank/returns.h"
 #include "rules/host/lookup.h"
 
 enum { EARLY_DAYS = 31 }; /* a bank may book a batch before its due date */
@@ -96,7 +97,9 @@ int32_t bank_mentions_window_start(const struct bank_mentions *mentions)
         first = earlier(first, c->entries[i].day);
     }
     for (size_t i = 0; i < c->payment_count; i++) {
-        due = earlier(due, earliest_due(mentions, &c->payments[i]));
+        const int32_t named = earliest_due(mentions, &c->payments[i]);
+        const bool any_order = named == INT32_MAX && return_is_claimed(&c->payments[i]);
+        due = earlier(due, any_order ? 0 : named);
     }
     for (size_t i = 0; i < m->word_count; i++) {
         due = earlier(due, due_of(mentions, session_text(m->words[i].to)));
@@ -126,8 +129,7 @@ struct bank_transfers bank_mentions_transfers(const struct bank_mentions *mentio
             match_payer_index(&trial);
         }
         found.any = true;
-        found.has_unknown_number =
-            strpbrk(p->text, "0123456789") != NULL && !match_payer_is_named(&trial, p);
+        found.has_unknown_number = match_payer_has_unknown_number(&trial, p);
     }
     if (found.any) {
         match_payer_done(&trial);

@@ -17,13 +17,14 @@ void bank_mentions_init(struct bank_mentions *ret, const struct match *m, struct
 
 err bank_mentions_add_batches(struct bank_mentions *mentions, struct bank_tables *b) ERR_MUST_USE;
 
-/* Early enough for the statements' days, and for every batch that they name. */
+/* Early enough for the statements' days, for every batch that they name, and for any order if a
+ * return names none. */
 int32_t bank_mentions_window_start(const struct bank_mentions *mentions);
 
 /* About the credits that are neither an order nor its return. */
 struct bank_transfers {
     bool any;
-    bool has_unknown_number; /* a text has a digit, but names nothing that the contracts know */
+    bool has_unknown_number; /* in a text, which may be of an old invoice or a paid bill */
 };
 struct bank_transfers bank_mentions_transfers(const struct bank_mentions *mentions,
                                               struct match_contract *contracts, size_t count);

@@ -25,6 +25,7 @@ struct import_row {
     uint32_t attempt;     /* earlier requests for it that were rejected */
     bool repeats;         /* it equals an earlier row */
     bool replaces;        /* it does not count in addition to an earlier row */
+    bool rejected;        /* by this import, or its dry run */
     bool there;           /* already recorded */
     uint64_t recorded_ns; /* when; 0 if it was compared with the state, or pruned */
 };

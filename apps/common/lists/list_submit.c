@@ -60,11 +60,12 @@ size_t list_import_request_count(struct list_import *m)
     return count;
 }
 
-static bool check_outcome(struct list_import *m, const struct import_row *row,
+static bool check_outcome(struct list_import *m, struct import_row *row,
                           const struct event_outcome *o)
 {
     if (o->end != END_ACCEPTED) {
         m->rejected++;
+        row->rejected = true;
         list_import_reject(m, row, o->clause, o->text.size > 0 ? o->text : o->kind);
     }
     return o->end == END_ACCEPTED;
