@@ -46,7 +46,8 @@ class Treasurer:
 
     def people(self):
         (self.me.home / "people.csv").write_text(
-            f"party,name,iban,mandate,signed,creditor\n{MANAGER},Town,{OWN},,,{play_bank.CREDITOR}\n"
+            "party,name,iban,mandate,signed,creditor\n"
+            f"{MANAGER},Town,{OWN},,,{play_bank.CREDITOR}\n"
             + "".join(f"{who},Name,{iban},{',' if who == 'debtor' else f'M-{who},2026-01-15'},\n"
                       for who, iban in self.ibans.items()))
         return "--people=people.csv"
