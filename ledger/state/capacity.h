@@ -10,7 +10,7 @@ enum {
     LEVEL_3_PARTIES_MAX = 1 << 24,    /* 3 GB of state; one institution gets half */
     LEVEL_3_OFFICERS_RESERVED = 4096, /* per institution, even if its share is used up */
     LEVEL_3_TIMERS_MAX = 4000000,     /* waiting, per contract; as many failed ones are kept */
-    LEVEL_3_CONTRACTS_MAX = 16384,    /* versions; each takes up to two memory mappings */
+    LEVEL_3_CONTRACTS_MAX = 16384,    /* versions; each takes up to three memory mappings */
 };
 
 enum capacity_kind {

@@ -76,6 +76,7 @@ def requests(town):
     yield call, {"body": own.SerializeToString(), "signers": [{"party": "tom"}]}, "", "---h---"
     yield call, {"envelope": town.envelope(own, "tom")}, "", "---h---"
     yield "Ledger/Submit", {"envelope": town.envelope(own)}, "END_ACCEPTED", "-xxx---"
+    yield "Ledger/SubmitSequence", {"envelopes": [town.envelope(own)]}, "END_ACCEPTED", "-xxx---"
 
 
 def letter(answer, secret):

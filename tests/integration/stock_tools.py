@@ -249,6 +249,7 @@ def cases(tools, request, position, erased):
     proposal = tools.answer("Proposals/List", {})["proposals"][0]["number"]
     return {V1 + name: fields for name, fields in {
         "Ledger/Submit": request, "Ledger/GetOutcome": named,
+        "Ledger/SubmitSequence": {"envelopes": [request["envelope"]]},
         "Ledger/GetReceipt": {"position": position}, "Ledger/GetConsistency": {"oldSize": "1"},
         "Ledger/GetPolicy": {}, "Persons/Keys": {"party": PARTY}, "Persons/Parties": {},
         "Persons/Classify": {"party": PARTY,

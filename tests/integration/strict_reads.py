@@ -115,6 +115,7 @@ def attempts(d, claimed, request_id):
         ("Contracts/Simulate", {"body": own.SerializeToString(), "language": "en",
                                 "now_ns": time.time_ns() + 90 * 86400 * 10**9}),
         ("Ledger/Submit", {"envelope": d.envelope(as_library), "wait": 1}),
+        ("Ledger/SubmitSequence", {"envelopes": [d.envelope(as_library)]}),
         ("Contracts/Explain", {"party": "library", "request_id": as_library.request_id}),
         ("Contracts/Get", {"name": DOCUMENTS}), ("Contracts/Schema", {"contract": DOCUMENTS}),
         ("Archive/Erasure", {"position": claimed}), ("Persons/Keys", {"party": KID}),
