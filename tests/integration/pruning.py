@@ -344,7 +344,8 @@ def operations(town):
     for name in bench.nodes:
         epoch.begin(name)
     epoch.start()
-    town.pay("ann", "bob", 1)
+    # An export ends at the newest cosigned head.
+    town.pay("ann", "bob", 1, "--node=ville", f"--receipt={folder / 'last.receipt'}")
     equal(town.balances()[0][1], "-35.00 EUR", "the ledger is recovered from that backup")
     source = backup.take(bench, "ville", str(folder / "recovered"))["backup"]
     check(backup.verify(bench, source)["snapshot_height"] > 0,
