@@ -7,6 +7,7 @@
 
 #include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export_run.h"
+#include "apps/common/retention/retention.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
@@ -372,6 +373,12 @@ static err order_all(struct bank_export *x)
 
 /* ---- the run ---- */
 
+static bool may_be_forgotten(const char *archived, int32_t floor)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    return floor != NO_DAY && strncmp(archived, day, civil_day_print(floor, day)) < 0;
+}
+
 static err check_recovery(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
@@ -381,14 +388,18 @@ static err check_recovery(struct bank_export *x)
     if (x->report->recovery == NULL || !x->archive.as_issuer) {
         return err_ok();
     }
+    struct retention_floors floors;
     json_t *documents = NULL;
+    TRY(retention_read_floors(&b->law, NULL, &floors));
     TRY(archive_documents_of(&b->folder, b->issuer, &documents, &b->session.why));
     for (size_t i = 0; i < json_array_size(documents); i++) {
         const char *kind = "";
         const char *name = "";
-        if (json_unpack(json_array_get(documents, i), "{s:s,s:s}", "kind", &kind, "number",
-                        &name) == 0 &&
-            strcmp(kind, BANK_FILE_KIND) == 0 && bank_tables_batch(b, name) == NULL) {
+        const char *archived = "";
+        if (json_unpack(json_array_get(documents, i), "{s:s,s:s,s:s}", "kind", &kind, "number",
+                        &name, "archived", &archived) == 0 &&
+            strcmp(kind, BANK_FILE_KIND) == 0 && bank_tables_batch(b, name) == NULL &&
+            !may_be_forgotten(archived, floors.earliest)) {
             json_array_append_new(x->lost, json_string(name));
             complain(EXIT_DONE,
                      "warning: %s was issued, but the ledger has lost its orders; an export with "
