@@ -48,6 +48,7 @@ static struct ledger *shadow_open(const struct ledger *l, uint64_t now_ns)
     rows_init(&s->rows, s->kv, FAMILY_ROWS, seed);
     rows_init(&s->timers, s->kv, FAMILY_TIMERS, seed);
     s->timers.cached = false;
+    s->rows.ahead.enabled = s->timers.ahead.enabled = true;
     s->rows.hints = l->rows.hints;
     s->timers.hints = l->timers.hints;
     buf_init(&s->key, ROW_BYTES_MAX);

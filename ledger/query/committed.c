@@ -106,6 +106,7 @@ const struct rules_store *ledger_committed_store(struct ledger_committed *c)
         c->rows.cache_bytes + c->rows.arena.used > CACHE_BYTES_MAX) {
         rows_done(&c->rows);
         rows_init(&c->rows, l->kv, FAMILY_ROWS, l->options.map_seed);
+        c->rows.ahead.enabled = true;
         c->height = l->head.height;
     }
     return &c->store;

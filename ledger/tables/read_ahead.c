@@ -1,5 +1,6 @@
 #include "ledger/tables/read_ahead.h"
 
+#include "base/require.h"
 #include "ledger/tables/range.h"
 #include "storage/kv_peek.h"
 
@@ -7,6 +8,7 @@ enum {
     PAIRS_MIN = 4, /* of a window: little is wasted if reads are scattered */
     PAIRS_MAX = 64,
     GROWTH = 4,
+    MISSES_PER_PROBE = 16,
     PAIR_BYTES_MAX = 2048,    /* a larger pair ends a window */
     KEPT_BYTES_MAX = 2 << 20, /* then no more windows are read */
 };
@@ -20,7 +22,7 @@ struct ahead_window {
     struct pair *pairs;
     size_t count, capacity;
     struct bytes end; /* exclusive; empty: the end of the family */
-    bool used_up;     /* a scan has reached its last pair */
+    bool used_up;     /* a scan has reached its last pair, or a lookup its last quarter */
 };
 
 void read_ahead_init(struct read_ahead *r, struct kv *kv, size_t family)
@@ -36,8 +38,10 @@ void read_ahead_done(struct read_ahead *r)
 
 void read_ahead_clear(struct read_ahead *r)
 {
+    require(r->open_scans == 0);
     arena_reset(&r->arena);
     r->windows = (struct tree){.arena = &r->arena};
+    r->misses = 0;
 }
 
 /* The last window that begins at or before the key, or NULL. */
@@ -64,17 +68,6 @@ static size_t lower_bound(const struct ahead_window *w, struct bytes key)
         }
     }
     return low;
-}
-
-bool read_ahead_get(const struct read_ahead *r, struct bytes key, const struct bytes **ret)
-{
-    const struct ahead_window *w = nearest(r, key);
-    if (!reaches(w, key)) {
-        return false;
-    }
-    const size_t at = lower_bound(w, key);
-    *ret = at < w->count && bytes_equal(w->pairs[at].key, key) ? &w->pairs[at].value : NULL;
-    return true;
 }
 
 static bool keep_pair(void *ctx, struct bytes key, struct bytes value)
@@ -116,8 +109,38 @@ static struct ahead_window *window_at(struct read_ahead *r, struct bytes key)
     return kept;
 }
 
+/* A window costs more than a lookup, so scattered lookups only try one now and then. */
+static bool is_worth_a_window(struct read_ahead *r, const struct ahead_window *before)
+{
+    return (before != NULL && before->used_up) || ++r->misses % MISSES_PER_PROBE == 0;
+}
+
+bool read_ahead_get(struct read_ahead *r, struct bytes key, const struct bytes **ret)
+{
+    if (r->arena.used > KEPT_BYTES_MAX / 2 && r->open_scans == 0) {
+        read_ahead_clear(r); /* a large block has moved on from these */
+    }
+    struct ahead_window *w = nearest(r, key);
+    if (!reaches(w, key)) {
+        w = is_worth_a_window(r, w) ? window_at(r, key) : NULL;
+    }
+    if (w == NULL) {
+        return false;
+    }
+    const size_t at = lower_bound(w, key);
+    w->used_up |= at >= w->count * 3 / 4;
+    *ret = at < w->count && bytes_equal(w->pairs[at].key, key) ? &w->pairs[at].value : NULL;
+    return true;
+}
+
+static bool has_begun(const struct ahead_scan *s)
+{
+    return s->window != NULL || s->rest != NULL;
+}
+
 bool ahead_scan_next(struct ahead_scan *s, struct bytes *ret_key, struct bytes *ret_value)
 {
+    s->source->open_scans += !has_begun(s);
     while (s->rest == NULL && (s->window == NULL || s->at == s->window->count)) {
         if (s->window != NULL && s->window->end.size == 0) {
             return false;
@@ -142,6 +165,7 @@ bool ahead_scan_next(struct ahead_scan *s, struct bytes *ret_key, struct bytes *
 
 void ahead_scan_close(struct ahead_scan *s)
 {
+    s->source->open_scans -= has_begun(s);
     if (s->rest != NULL) {
         range_close(s->rest);
     }

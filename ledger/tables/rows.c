@@ -124,7 +124,9 @@ static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_ro
     }
     const struct bytes *ahead = NULL;
     if (read_ahead_get(&r->ahead, key, &ahead)) {
-        *ret_row = ahead != NULL ? *ahead : bytes_of(NULL, 0);
+        buf_clear(&r->got); /* a copy, because the next lookup may drop the window */
+        buf_put_bytes(&r->got, ahead != NULL ? *ahead : bytes_of(NULL, 0));
+        *ret_row = ahead != NULL ? buf_bytes(&r->got) : bytes_of(NULL, 0);
         return ahead != NULL;
     }
     struct errtext why;

@@ -1,8 +1,8 @@
 /* The rows of all contracts: a block's own changes (an ordered overlay) over a cache of whole rows
  * over the database. Serves rules' store. A database that cannot answer stops the process.
  *
- *   get        overlay, then cache, then database (kept in the cache, absence too); not where
- *              the last count has found nothing, as under each new quarter-hour
+ *   get        overlay, cache, read_ahead.h, then database (kept in the cache, absence too);
+ *              not where the last count has found nothing, as under each new quarter-hour
  *   seek       overlay, and database, whose answer is kept until the block ends
  *   scan       database in key order from its first key (scan_hints.h), merged with the overlay
  *   count      kept per first key once asked for, since a full scan at every new row would make a

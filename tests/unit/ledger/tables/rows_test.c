@@ -141,6 +141,13 @@ static void crowd(struct rows *r, uint32_t count)
     }
 }
 
+static void remove_folder(const char *dir)
+{
+    char command[64];
+    (void)snprintf(command, sizeof(command), "rm -rf %s", dir);
+    assert_int_equal(system(command), 0);
+}
+
 static void rows_answer_like_a_model(void **state)
 {
     char dir[] = "/tmp/concordat-rows-XXXXXX";
@@ -193,9 +200,65 @@ static void rows_answer_like_a_model(void **state)
     rows_done(&r);
     kv_batch_free(batch);
     kv_close(kv);
-    char command[64];
-    (void)snprintf(command, sizeof(command), "rm -rf %s", dir);
-    assert_int_equal(system(command), 0);
+    remove_folder(dir);
+}
+
+static struct bytes numbered(uint8_t table, uint32_t n, uint8_t key[5])
+{
+    const uint8_t bytes[] = {table, (uint8_t)(n >> 24), (uint8_t)(n >> 16), (uint8_t)(n >> 8),
+                             (uint8_t)n};
+    memcpy(key, bytes, sizeof bytes);
+    return bytes_of(key, sizeof bytes);
+}
+
+static void check_numbered(struct rows *r, uint8_t table, uint32_t n)
+{
+    uint8_t key[5];
+    struct bytes row;
+    assert_int_equal(rows_get(r, numbered(table, n, key), &row), n % 3 != 0);
+    assert_true(n % 3 == 0 || bytes_equal(row, bytes_of(&n, sizeof n)));
+}
+
+static bool check_other_table(void *to, struct bytes key, struct bytes row)
+{
+    uint32_t n = 0;
+    memcpy(&n, row.data, sizeof n);
+    check_numbered(to, 'b', n);
+    assert_true(bytes_equal(key, numbered('a', n, (uint8_t[5]){0})));
+    return true;
+}
+
+/* More than the windows hold at once, and also while a scan has one open. */
+static void ascending_lookups_use_windows(void **state)
+{
+    char dir[] = "/tmp/concordat-rows-XXXXXX";
+    assert_non_null(mkdtemp(dir));
+    struct kv_options options = {0};
+    ledger_kv_families(&options);
+    struct kv *kv = NULL;
+    struct errtext why;
+    assert_false(failed(kv_open(dir, &options, &kv, &why)));
+    struct kv_batch *batch = kv_batch_new();
+    for (uint32_t n = 0; n < 2 * CROWD; n++) {
+        for (uint8_t table = 'a'; table <= 'b' && n % 3 != 0; table++) {
+            kv_batch_put(batch, kv, FAMILY_ROWS, numbered(table, n, (uint8_t[5]){0}),
+                         bytes_of(&n, sizeof n));
+        }
+    }
+    assert_false(failed(kv_commit(kv, batch, false, &why)));
+    struct rows r;
+    rows_init(&r, kv, FAMILY_ROWS, (const uint64_t[2]){3, 4});
+    r.ahead.enabled = true;
+    for (uint32_t n = 0; n < 2 * CROWD; n++) {
+        check_numbered(&r, 'a', n);
+        check_numbered(&r, 'b', n);
+    }
+    assert_in_range(r.cache.count, 1, CROWD / 20); /* it has those that went to the database */
+    rows_scan(&r, bytes_text("a"), &r, check_other_table);
+    rows_done(&r);
+    kv_batch_free(batch);
+    kv_close(kv);
+    remove_folder(dir);
 }
 
 int main(void)
@@ -203,6 +266,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_answer_like_a_model),
         cmocka_unit_test_prestate(rows_answer_like_a_model, &(bool){true}),
+        cmocka_unit_test(ascending_lookups_use_windows),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
