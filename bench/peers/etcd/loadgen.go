@@ -14,6 +14,7 @@ import (
 	"os"
 	"sort"
 	"strings"
+	"sync"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/clientv3"
@@ -107,15 +108,27 @@ func drive(client *clientv3.Client, seed int64, start, end time.Time) (latencies
 	return latencies
 }
 
+func fillWith(leader string, count int) {
+	var group sync.WaitGroup
+	for i := 0; i < *clients; i++ {
+		group.Add(1)
+		go func() {
+			defer group.Done()
+			client, bytes := connect(leader), make([]byte, valueSize)
+			rand.Read(bytes)
+			for done := 0; done < count / *clients; done += *puts {
+				must(request(client, rand.Intn(keySpace), string(bytes)))
+			}
+		}()
+	}
+	group.Wait()
+}
+
 func main() {
 	flag.Parse()
 	leader := findLeader()
 	if *fill >= 0 {
-		client, bytes := connect(leader), make([]byte, valueSize)
-		rand.Read(bytes)
-		for done := 0; done < *fill; done += *puts {
-			must(request(client, rand.Intn(keySpace), string(bytes)))
-		}
+		fillWith(leader, *fill)
 		return
 	}
 	start := time.Now().Add(warmup)

@@ -56,7 +56,7 @@ go build -o loadgen loadgen.go
 printf '{"version": "%s"}\n' "$(etcd --version | sed -n 1p)" >"$out"
 for _ in $(seq "$rounds"); do
     start
-    ./loadgen "${client[@]}" -workload txn -puts 1000 -fill $((transfers * 5 / 2))
+    ./loadgen "${client[@]}" -workload txn -puts 1000 -clients 4 -fill $((transfers * 5 / 2))
     load -workload put -clients 1
     load -workload put -clients 64
     load -workload lread-leader -clients 64
