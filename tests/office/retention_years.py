@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""Twelve equal years of care, energy and tax, with two years of history and three of rows, beside a
-twin ledger that keeps everything. Both must give the same amounts, and only the twin may grow."""
+"""Twelve equal years of care and energy, with two years of history and three of rows, beside a twin
+ledger that keeps everything. Both must give the same amounts, and only the twin may grow.
+
+Taxes are assessed in the first year, or with --rows-only in each: a year's revenue stays."""
 import argparse
 import collections
 import json
@@ -19,13 +21,6 @@ FIRST_YEAR = 2027
 HISTORY_DAYS = 730
 STEADY_YEAR = 7
 PERMANENT = {"tree", "requests", "heads", "meta"}
-# Each year leaves the account of its tax revenue, and rows for number series, batch ids and closed
-# months. They name no resident.
-YEARLY = {"accounts": 1, "rows": 5}
-# Timing decides how many empty blocks there are, and how often a probe of the date is rejected.
-JITTER = dict.fromkeys(("blocks", "records", "traces", "inputs"), 10)
-# The first year's budgets go in the eighth, but the held person's accounts stay.
-ONCE = JITTER | {"accounts": 3}
 RENEWAL_OF_AUTHORITIES = 8  # they last ten years
 
 Year = collections.namedtuple("Year", "amounts entries data_bytes backup_bytes")
@@ -51,7 +46,7 @@ def check_guards(office):
     [preview] = manager.lines("row", "forget", ENERGY, "--dry-run")
     tables = {table["table"]: table for table in preview["tables"]}
     equal((tables["document"]["forgotten"], tables["document"]["kept"][0]["reason"],
-           office.ledger_size()), (3, "under a legal hold", size),
+           office.ledger_size()), (4, "under a legal hold", size),
           "a preview counts, says what stays, and submits nothing")
     check("under a legal hold" in manager.run("directory", "forget", HELD, "--contract", ENERGY,
                                               "--force", codes=(1,)).stderr,
@@ -119,7 +114,7 @@ def check_nothing_is_left(office):
 def live(args, prunes):
     years = []
     with town.founded(date(FIRST_YEAR, 1, 4), args) as place:
-        office = cases.Office(place)
+        office = cases.Office(place, taxes_yearly=not args.history)
         if prunes and args.history:
             place.keep_history(HISTORY_DAYS)
         for n in range(args.years):
@@ -158,8 +153,7 @@ def compare_growth(pruned, twin):
         check(ours < theirs / 10, f"{what} grow by {ours}, and the twin's by {theirs}")
     for family, gain in gains.items():
         theirs = twin[-1].entries[family] - twin[STEADY_YEAR - 1].entries[family]
-        allowed = YEARLY.get(family, 0) * (len(pruned) - STEADY_YEAR) + ONCE.get(family, 0)
-        check(family in PERMANENT or gain <= allowed,
+        check(family in PERMANENT or gain <= 0,
               f"{family} gains {gain} entries, and the twin's {theirs}")
 
 

@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import sys
+import time
 from datetime import date
 
 import harness
@@ -15,6 +16,7 @@ sys.path.append(os.path.join(harness.ROOT, "tests", "clients"))
 import python_package  # noqa: E402
 
 YEARS_KEPT = 3
+HEARTBEATS_S = 1
 MANDATES, DOCUMENTS, REGISTERS = "town.mandates", "town.documents", "town.registers"
 CARE, RECOVERY, TAX, ENERGY = "town.care", "town.recovery", "town.tax", "solar.town"
 OFFICE, CITY, COURT, AUDITOR, PAYER = "care.office", "city", "court", "auditor", "payer"
@@ -52,7 +54,8 @@ def digest(text):
 
 
 class Office:
-    def __init__(self, town):
+    def __init__(self, town, taxes_yearly):
+        self.taxes_yearly = taxes_yearly  # otherwise only in the first year
         self.town, self.roles, self.first_year = town, {}, town.today.year
         self.people = {}  # by the year in which they came
         self.sent = []    # the first year's events that count only once
@@ -75,9 +78,8 @@ class Office:
 
     def go(self, day):
         self.town.go(day)
-        harness.wait_for(lambda: self.role(PAYER).lines(
-            "submit", CARE, "bank_withdraw", "--as", PAYER, "--arg=batch=none", "--arg=who=none",
-            codes=(1,))[0]["time"] >= str(day), "the ledger's day")
+        time.sleep(HEARTBEATS_S)  # each probe is a record, and equal years need equally many
+        self.role(PAYER).wait_for_today(CARE)
 
     def ledger_size(self):
         [history] = self.town.council.lines("history", "show")
@@ -138,16 +140,20 @@ class Office:
         """Returns its amounts."""
         year = self.town.today.year
         first = year == self.first_year
-        people = self.people[year] = [MARKED, HELD] if first else [f"a{year}", f"b{year}"]
+        # The held person comes on top of the two whom each year brings and a later one forgets.
+        people = self.people[year] = [*([MARKED, HELD] if first else [f"a{year}"]), f"b{year}"]
+        taxed = people if first or self.taxes_yearly else []
         self.go(date(year, 2, 1))
         for who in people:
             self.begin_care(who, year)
             self.tell(MANAGER, ENERGY, "admit", owner=who, meter=f"{who}.m", since=f"{year}-02-01")
+        for who in taxed:
             self.tell(TREASURY, TAX, "assess", once=True, id=f"T-{who}", payer=who, kind="land",
                       base_day=f"{year}-01-01", base="9000 EUR")
         self.go(date(year, 3, 2))
         for who in people:
             self.claim(who, year)
+        for who in taxed:
             self.tell([TREASURY, AUDITOR], TAX, "relieve", id=f"T-{who}", amount="10 EUR",
                       reason=f"{who} is old")
             self.book(TAX, "bank_received", f"T-{who}", "80 EUR")
@@ -193,7 +199,7 @@ class Office:
     def pay_caregiver(self, year):
         self.tell(PAYER, CARE, "bank_order", batch=f"P{year}", way="pay", due=self.town.today,
                   whom=[CAREGIVER])
-        self.book(CARE, "bank_paid", CAREGIVER, "360 EUR", batch=f"P{year}")
+        self.book(CARE, "bank_paid", CAREGIVER, f"{180 * len(self.people[year])} EUR", batch=f"P{year}")
 
     def correct_and_recover(self, who):
         claim = f"A-{who}/1/1"
@@ -309,8 +315,9 @@ class Office:
 
     def repeat_first_year(self):
         """Under new request ids. Only the held person can still sign, and only she is named."""
+        closed = set(self.people[self.first_year]) - {HELD}
         for signer, contract, event, args in self.sent:
-            if MARKED not in json.dumps(args, default=str):
+            if not any(f'{who}"' in json.dumps(args, default=str) for who in closed):
                 self.send(signer, contract, [(event, args)], codes=(1,))
         self.send(GRID, ENERGY, self.readings([], self.first_year, 1), codes=(1,))
         manager = self.role(MANAGER)
