@@ -50,19 +50,20 @@ static const struct country {
     const char *code, *zone, *vat;
     const char *invoice_prefix, *credit_prefix;
     const char *header, *seller_headings, *rows; /* of the member list */
+    const char *language_option;
 } COUNTRIES[] = {
     {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
      "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
-     ";VAT rate;Email", "organiser\r\nsupplier\r\n"},
+     ";VAT rate;Email", "organiser\r\nsupplier\r\n", ""},
     {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
      "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
-     ";Steuersatz;E-Mail", "Gemeinschaft\r\nAbnehmer\r\n"},
+     ";Steuersatz;E-Mail", "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
     {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
      "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
-     ";Taux de TVA;Courriel", "PMO\r\nAcheteur\r\n"},
+     ";Taux de TVA;Courriel", "PMO\r\nAcheteur\r\n", " --lang fr"},
 };
 
 struct question {
@@ -317,8 +318,10 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  concordat party add %s --key %s.key.pub --as OFFICER\n", s->manager, s->manager);
     }
-    printf("  concordat proposal new contract %s.rules\n\nFill in %s. After the vote:\n", s->name,
-           list);
+    printf("  concordat proposal new contract %s.rules\n", s->name);
+    printf("Ask it whether the ledger has registry.directory, which --register needs.\n\n");
+    printf("Fill in %s.%s\nAfter the vote:\n", list,
+           s->sells ? " To pay VAT, add a row with the number `tax office`." : "");
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
@@ -334,7 +337,8 @@ static void print_next_steps(struct setup *s)
         printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract,
                s->manager);
     }
-    printf("  concordat invoice write %s YYYY-MM --people %s --out bills\n", contract, list);
+    printf("  concordat invoice write %s YYYY-MM --people %s --out bills%s\n", contract, list,
+           s->country->language_option);
     printf("  concordat bank export %s --people %s --due DATE --out bank\n", contract, list);
 }
 

@@ -170,6 +170,9 @@ static void report_text(const struct import *im, double seconds)
         printf("%zu of the accepted are corrections\n", c->corrected);
     }
     print_reasons(&im->refused, "times");
+    if (given_has(im->session->given, "dry-run")) {
+        puts("dry run: nothing was submitted");
+    }
 }
 
 /* What people look at before anything is sent. */

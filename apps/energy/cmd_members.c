@@ -10,6 +10,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/energy/import/billed_months.h"
 #include "apps/energy/import/member_changes.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
@@ -252,6 +253,7 @@ static void report_members(const struct list_import *m, json_t *names,
     json_t *changes = json_object_get(names, "changes");
     if (!m->session->given->json) {
         member_changes_print(changes);
+        billed_months_print(m->law, changes);
     }
     if (m->session->given->json) {
         show_json_line(json_pack(

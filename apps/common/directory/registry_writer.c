@@ -16,7 +16,8 @@ err registry_writer_open(struct session *s, const char *signer, struct unsigned_
     if (session_is_not_found(s, e)) {
         return err_fail(&s->why, ERR_DENIED,
                         "this ledger cannot register lists; its institutions must first deploy "
-                        "the template `directory` as " REGISTRY_CONTRACT);
+                        "the template `directory` as " REGISTRY_CONTRACT
+                        ". Until then, store the list without --register");
     }
     TRY(e);
     return unsent != NULL ? err_ok()
