@@ -52,19 +52,28 @@ class Office:
         return int(self.bench.lines("row", "list", CONTRACT, f"queue[{name}]")[0]["row"]["last"])
 
     def interrupt(self, name, node, trouble):
-        """Causes trouble whenever a further fifth is recorded, until the import has ended well."""
+        """On a busy machine an import may end before the trouble begins; then another is tried."""
+        check(any(self.trouble_import(f"{name}{n}", node, trouble) for n in range(5)),
+              f"{name}: the import was still running")
+
+    def trouble_import(self, name, node, trouble):
+        """Causes trouble whenever a further fifth is recorded, until the import has ended well.
+        Returns whether the trouble came in the import's first half."""
         first, words = self.size(), self.words(name, range(1, ROWS + 1))
+        in_time = False
         for fifth in 1, 2, 3:
             command = subprocess.Popen(
                 [self.bench.cli, *words, *node, "--profile", self.bench.lab.profile],
                 stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
             while self.size() - first < fifth * ROWS // 5 and command.poll() is None:
                 pass
+            in_time |= self.size() - first < ROWS // 2
             trouble(command)
             command.wait(120)
         self.bench.run(*words)
         equal((self.size() - first, self.last(name)), (ROWS, ROWS),
               f"{name}: each row is recorded once, in order")
+        return in_time
 
 
 def imports(office):
