@@ -3,7 +3,8 @@
  * A seek in RocksDB costs as much as twenty steps, and a batch or a backlog of timers often scans
  * neighbouring prefixes: the instalments of one bill after another. So a scan copies a window of a
  * few pairs beyond its prefix, and a larger one if the preceding window was used to its end.
- * Lookups of neighbouring keys do the same. A window holds every stored pair of its range, so it changes the cost of a read, never its result.
+ * Lookups of neighbouring keys do the same. A window holds every stored pair of its range, so it
+ * changes the cost of a read, never its result.
  * A database that cannot answer stops the process. */
 #ifndef LEDGER_TABLES_READ_AHEAD_H
 #define LEDGER_TABLES_READ_AHEAD_H
