@@ -175,10 +175,18 @@ async function firstMonth(bram, mother) {
   await home(bram);
   await bram.sees("care:choice.why.days");
   await bram.press(bram.locator("h3 a"));
-  await bram.press(box(bram, dayOf(month, 18)));
   await handOver(bram);
   await home(mother);
   await mother.press("care.check");
+  await mother.sees(euros(180));
+  await home(bram);
+  await bram.press("care.hours.for");
+  await bram.choose("care.period", month);
+  await bram.press(box(bram, dayOf(month, 18)));
+  await handOver(bram);
+  await mother.press("care.sign.submit"); // on the page that shows the earlier hours
+  await mother.sees("care.changed");
+  await mother.press("care.changed.show");
   await mother.sees(euros(120));
   await approve(mother);
   stage.ok("ticked days survive Back and a reload; they are sent back, corrected and approved");

@@ -25,12 +25,19 @@ import { Approved, Signing } from "./signing";
 
 type Props = Omit<ComponentProps<typeof Signing>, "event" | "parts"> & {
   of: Engagement;
-  sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines">;
+  sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines" | "revision">;
 };
 
-/** `splits`: the contract takes a claim for each of two budgets in one period. */
-function ByBudget({ of, sheet, splits, ...signing }: Props & { splits: boolean }) {
-  const { from, before, handed_over } = sheet;
+interface Abilities {
+  /** The contract takes a claim for each of two budgets in one period. */
+  splits: boolean;
+  /** It rejects a claim if the caregiver has changed her hours since this page read them. */
+  checksRevision: boolean;
+}
+
+function ByBudget({ of, sheet, splits, checksRevision, ...signing }: Props & Abilities) {
+  const { from, before, handed_over, revision } = sheet;
+  const seen = checksRevision && revision ? { seen_revision: revision } : {};
   const current = of.budgets.filter((budget) => overlap(budget, sheet));
   const budgets = current.length > 0 ? current : of.budgets;
   const usual = budgets.find(({ id }) => id === of.claims.at(-1)?.budget) ?? budgets[0];
@@ -44,7 +51,7 @@ function ByBudget({ of, sheet, splits, ...signing }: Props & { splits: boolean }
   const parts = filings.map(({ id, name, lines }, index) => {
     const ids = { agreement_id: of.terms.id, budget_id: id, ...numbers[index] };
     const days = daysAsArguments(lines, splits);
-    return { name, args: { ...ids, since: from, before, handed_over, ...days } };
+    return { name, args: { ...ids, since: from, before, handed_over, ...days, ...seen } };
   });
   return (
     <>
@@ -63,11 +70,11 @@ function ByBudget({ of, sheet, splits, ...signing }: Props & { splits: boolean }
 }
 
 export function ClaimSigning(props: Props) {
-  return (
-    <Asked ask={() => takes("submit", "other_care", props.sheet.from)}>
-      {(splits) => <ByBudget {...props} splits={splits} />}
-    </Asked>
-  );
+  const ask = async (): Promise<Abilities> => ({
+    splits: await takes("submit", "other_care", props.sheet.from),
+    checksRevision: await takes("submit", "seen_revision", props.sheet.from),
+  });
+  return <Asked ask={ask}>{(abilities) => <ByBudget {...props} {...abilities} />}</Asked>;
 }
 
 function Check({ of, from }: { of: Engagement; from: string }) {

@@ -76,7 +76,11 @@ function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: Steps
           ]}
         />
       ) : (
-        <ClaimSigning {...common} of={of} sheet={{ ...span, handed_over: received, lines }} />
+        <ClaimSigning
+          {...common}
+          of={of}
+          sheet={{ ...span, handed_over: received, lines, revision: sheet?.revision }}
+        />
       )}
     </>
   );
@@ -93,7 +97,14 @@ function Months(props: Props & { from: string | undefined }) {
     if (hasReviewed.current) box.current?.focus();
   }, [lines]);
   const span = open.find((it) => it.from === from) ?? open[0];
-  if (span === undefined) return <p>{t("care.hours.none")}</p>;
+  if (span === undefined) {
+    const mayBeWrong = props.isCaregiver && props.of.claims.length > 0;
+    return (
+      <p>
+        {t("care.hours.none")} {mayBeWrong && t("care.can.tell")}
+      </p>
+    );
+  }
   function choose(day: string): void {
     // The address keeps the month for a reload, without moving the focus as a navigation would.
     history.replaceState(null, "", href("care", "hours", terms.id, day));

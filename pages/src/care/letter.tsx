@@ -243,6 +243,9 @@ async function letterOf(standing: Standing, id: string) {
       {budget().length > 0 && <Facts items={budget()} />}
       <h2>{t("care.letter.can")}</h2>
       {mayAct && <Remedies {...found} {...{ standing, later }} handedOver={sheet?.handed_over} />}
+      {!mayAct && claim.caregiver === visit().party && standing.corrects && isDecided(claim) && (
+        <p>{t("care.can.tell")}</p>
+      )}
       {standing.officerOf && standing.corrects && isDecided(claim) && (
         <div class="buttons">
           <Go

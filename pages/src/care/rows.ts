@@ -90,6 +90,7 @@ export interface Timesheet {
   lines: Entry[];
   returned?: string;
   claim?: string;
+  revision?: bigint | undefined;
 }
 
 export interface Budget {

@@ -107,10 +107,24 @@ function Filed({ told }: { told: Told }) {
   );
 }
 
+const isChanged = ({ end, text }: Told) => end === "rejected" && /^CHANGED /.test(text);
+
+function Changed({ dry }: Told) {
+  return (
+    <Notice tone="warn" focus={!dry}>
+      <p>{t("care.changed")}</p>
+      <button type="button" class="primary" onClick={() => location.reload()}>
+        {t("care.changed.show")}
+      </button>
+    </Notice>
+  );
+}
+
 function Result({ all, parts, heading }: { all: Told[]; parts: Part[]; heading: string }) {
   const worst = worstOf(all);
   if (worst === undefined) return null;
   if (isRepeat(worst)) return <Repeat told={worst} />;
+  if (isChanged(worst)) return <Changed {...worst} />;
   const shown = worst.end === "accepted" ? all : [worst];
   return (
     <Notice
@@ -179,7 +193,7 @@ export function Signing(props: Props) {
         told && (told.end !== "accepted" || each.every((one) => toneOf(one) === "bad")) ? (
           <>
             <Result all={each} parts={parts} heading={t("care.forecast.refused")} />
-            {!isRepeat(told) && <div class="buttons">{others(true)}</div>}
+            {!isRepeat(told) && !isChanged(told) && <div class="buttons">{others(true)}</div>}
             {told.end === "accepted" && (
               <details>
                 <summary>{t("care.anyway")}</summary>
