@@ -21,6 +21,8 @@ FIRST_YEAR = 2027
 HISTORY_DAYS = 730
 STEADY_YEAR = 7
 PERMANENT = {"tree", "requests", "heads", "meta"}
+# These vary by a few entries, with the calendar, elections and the rotation of the authorities.
+VARYING = {"blocks", "records"}
 RENEWAL_OF_AUTHORITIES = 8  # they last ten years
 
 Year = collections.namedtuple("Year", "amounts entries data_bytes backup_bytes")
@@ -142,8 +144,6 @@ def live(args, prunes):
 
 
 def compare_growth(pruned, twin):
-    first, last = pruned[STEADY_YEAR - 1], pruned[-1]
-    gains = {family: last.entries[family] - count for family, count in first.entries.items()}
     for n, year in enumerate(pruned, 1):
         print(json.dumps({"year": n, **year.entries, "data_bytes": year.data_bytes,
                           "backup_bytes": year.backup_bytes, "twin": twin[n - 1][2:]}))
@@ -151,10 +151,13 @@ def compare_growth(pruned, twin):
         ours, theirs = (getattr(years[-1], what) - getattr(years[STEADY_YEAR - 1], what)
                         for years in (pruned, twin))
         check(ours < theirs / 10, f"{what} grow by {ours}, and the twin's by {theirs}")
-    for family, gain in gains.items():
-        theirs = twin[-1].entries[family] - twin[STEADY_YEAR - 1].entries[family]
-        check(family in PERMANENT or gain <= 0,
-              f"{family} gains {gain} entries, and the twin's {theirs}")
+    for family in sorted(pruned[-1].entries.keys() - PERMANENT):
+        counts = [year.entries[family] for year in pruned[STEADY_YEAR - 1:]]
+        half = len(counts) // 2
+        gains = (min(counts[half:]) > max(counts[:half]) if family in VARYING
+                 else max(counts) > counts[0])
+        check(not gains, f"{family} does not grow: {counts}; the twin has "
+                         f"{twin[-1].entries[family]}")
 
 
 def main():
@@ -162,7 +165,7 @@ def main():
     options.add_argument("--years", type=int, default=12)
     options.add_argument("--rows-only", dest="history", action="store_false",
                          help="prune no history; six years are then enough")
-    options.add_argument("--quarter-hours", type=int, default=960, help="read in a year")
+    options.add_argument("--quarter-hours", type=int, default=1440, help="read in a year")
     options.add_argument("--verbose", action="store_true", help="print each command")
     options.add_argument("--keep", action="store_true", help="leave the ledgers and the files")
     args = options.parse_args(namespace=argparse.Namespace(prune=False, level=4))
