@@ -11,10 +11,11 @@ from harness import check, equal, wait_for
 
 CONTRACT, OFFICE, ROWS = "town.queue", "queue.office", 3000
 # A row that comes early, late or twice is rejected, and a rejection is a record too.
+# The zone is the ledger's, whose day a request without a legal date gets.
 SOURCE = f"""rules 1
 contract {CONTRACT} version 1 effective 2020-01-01
 table queue [name: string(20), who: party] {{ last: int, since: date }}
-on append(name: string(20), no: int) signed by anyone as who dated day(now, "UTC") {{
+on append(name: string(20), no: int) signed by anyone as who dated day(now, "Europe/Paris") {{
   clause 1 "Numbers follow each other"
   require no == (has(queue[name, who]) ? queue[name, who].last : 0) + 1
       else "out of order"
