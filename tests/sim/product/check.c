@@ -577,6 +577,7 @@ void check_gone(struct machine *m)
 void check_state_opened(struct machine *m)
 {
     watched_of(m)->height = 0; /* it may be that of a checkpoint */
+    m->applied_superseded = false;
 }
 
 void check_sums(struct machine *m)
@@ -625,6 +626,10 @@ void check_applied(struct machine *m, const struct ledger_result *result)
     trace(m->world, "%llu applied height %llu (entry %llu): %zu requests",
           (unsigned long long)m->id, (unsigned long long)height, (unsigned long long)index,
           result->applied_count);
+    if (m->tail_lost_until != 0 && index > check_common(m)) {
+        m->applied_superseded = true; /* server/resume.c notices it by the root, and rolls back */
+        return;
+    }
     model_applied(m, result, index);
     if (m->joins && !m->joined && height == model_height(m->world->model)) {
         m->joined = true;

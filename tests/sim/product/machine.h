@@ -63,6 +63,7 @@ struct machine {
     bool rotten;              /* bits were flipped */
     uint64_t tail_lost_until; /* tails.h: the committed entry that it must regain; 0: none */
     bool was_incomplete;      /* its log has lost its tail at some time */
+    bool applied_superseded;  /* its state has an entry that the lost tail had replaced */
     bool ruined;              /* it will not come back */
     bool wiped;               /* it came back under its old number, and its disk had forgotten */
     bool gone;                /* its node was removed, and it has stopped for that */

@@ -87,6 +87,14 @@ test(
   suite: 'sim',
 )
 
+# A lost log tail brings back a superseded entry, which the node applies and then rolls back.
+test(
+  'product_superseded_tail',
+  sim_product,
+  args: ['--prune', '--seed', '9401918'],
+  suite: 'sim',
+)
+
 test(
   'product_pruning',
   sim_product,

@@ -164,6 +164,10 @@ uint32_t tails_lost(const struct world *w)
 
 void tails_turn(struct machine *m)
 {
+    if (m->applied_superseded) {
+        violation(m->world, "node %llu runs with an entry that was never committed",
+                  (unsigned long long)m->id);
+    }
     if (m->tail_lost_until != 0 && !m->node->lost_tail && check_common(m) >= m->tail_lost_until) {
         m->tail_lost_until = 0;
         m->world->counts.tails_restored++;
