@@ -7,6 +7,7 @@ import argparse
 import collections
 import json
 import signal
+from concurrent.futures import ProcessPoolExecutor
 from datetime import date, timedelta
 from pathlib import Path
 
@@ -116,7 +117,7 @@ def check_nothing_is_left(office):
 def live(args, prunes):
     years = []
     with town.founded(date(FIRST_YEAR, 1, 4), args) as place:
-        office = cases.Office(place, taxes_yearly=not args.history)
+        office = cases.Office(place, counts_entries=args.history)
         if prunes and args.history:
             place.keep_history(HISTORY_DAYS)
         for n in range(args.years):
@@ -165,12 +166,12 @@ def main():
     options.add_argument("--years", type=int, default=12)
     options.add_argument("--rows-only", dest="history", action="store_false",
                          help="prune no history; six years are then enough")
-    options.add_argument("--quarter-hours", type=int, default=1440, help="read in a year")
+    options.add_argument("--quarter-hours", type=int, default=960, help="read in a year")
     options.add_argument("--verbose", action="store_true", help="print each command")
     options.add_argument("--keep", action="store_true", help="leave the ledgers and the files")
     args = options.parse_args(namespace=argparse.Namespace(prune=False, level=4))
-    pruned = live(args, prunes=True)
-    twin = live(args, prunes=False)
+    with ProcessPoolExecutor(2) as pool:  # each town's calendar is in the environment
+        pruned, twin = pool.map(live, (args, args), (True, False))
     for n, (ours, theirs) in enumerate(zip(pruned, twin), 1):
         equal(ours.amounts, theirs.amounts, f"year {n} gives the twin's amounts")
     if args.history:

@@ -23,7 +23,7 @@ OFFICE, CITY, COURT, AUDITOR, PAYER = "care.office", "city", "court", "auditor",
 MANAGER, GRID, TREASURY = "town.office", "town.grid", "treasury"
 REVIEWER, SECOND_REVIEWER, CAREGIVER = "reviewer.1", "reviewer.2", "caregiver"
 MARKED, HELD = "zqmarkedperson", "zqheldperson"
-NEIGHBORS = 20  # meters of one member, who stays
+NEIGHBORS = 27  # meters of one member, who stays; the community then has 30
 USES = {"registry.mandates": MANDATES, "care.office": REGISTERS}
 FUNDERS = {"office": OFFICE, "city": CITY}
 # Each template, its settings, and who raises its floor.
@@ -54,8 +54,8 @@ def digest(text):
 
 
 class Office:
-    def __init__(self, town, taxes_yearly):
-        self.taxes_yearly = taxes_yearly  # otherwise only in the first year
+    def __init__(self, town, counts_entries=False):
+        self.counts_entries = counts_entries  # then only the first year has taxes
         self.town, self.roles, self.first_year = town, {}, town.today.year
         self.people = {}  # by the year in which they came
         self.sent = []    # the first year's events that count only once
@@ -78,7 +78,8 @@ class Office:
 
     def go(self, day):
         self.town.go(day)
-        time.sleep(HEARTBEATS_S)  # each probe is a record, and equal years need equally many
+        if self.counts_entries:
+            time.sleep(HEARTBEATS_S)  # each probe is a record, and equal years need equally many
         self.role(PAYER).wait_for_today(CARE)
 
     def ledger_size(self):
@@ -142,7 +143,7 @@ class Office:
         first = year == self.first_year
         # The held person comes on top of the two whom each year brings and a later one forgets.
         people = self.people[year] = [*([MARKED, HELD] if first else [f"a{year}"]), f"b{year}"]
-        taxed = people if first or self.taxes_yearly else []
+        taxed = people if first or not self.counts_entries else []
         self.go(date(year, 2, 1))
         for who in people:
             self.begin_care(who, year)
