@@ -200,7 +200,8 @@ class Office:
     def pay_caregiver(self, year):
         self.tell(PAYER, CARE, "bank_order", batch=f"P{year}", way="pay", due=self.town.today,
                   whom=[CAREGIVER])
-        self.book(CARE, "bank_paid", CAREGIVER, f"{180 * len(self.people[year])} EUR", batch=f"P{year}")
+        owed = f"{180 * len(self.people[year])} EUR"
+        self.book(CARE, "bank_paid", CAREGIVER, owed, batch=f"P{year}")
 
     def correct_and_recover(self, who):
         claim = f"A-{who}/1/1"
