@@ -20,10 +20,10 @@ start() {
             --{,peer-}{trusted-ca-file=ca.crt,client-cert-auth} \
             --max-txn-ops 4096 --quota-backend-bytes $((8 << 30)) \
             --auto-compaction-mode periodic --auto-compaction-retention 30s \
-            --logger zap --log-level error >"n$i.log" 2>&1 &
+            --logger zap --log-level error "$@" >"n$i.log" 2>&1 &
         pids+=($!)
     done
-    for _ in {1..20}; do
+    for _ in {1..120}; do
         ETCDCTL_API=3 etcdctl "${client[@]}" endpoint health >health.log 2>&1 && return
         sleep 0.5
     done
@@ -55,8 +55,13 @@ go build -o loadgen loadgen.go
 
 printf '{"version": "%s"}\n' "$(etcd --version | sed -n 1p)" >"$out"
 for _ in $(seq "$rounds"); do
-    start
+    # By default a node keeps 100,000 log entries in memory, which would be the whole fill.
+    start --snapshot-count 1000
     ./loadgen "${client[@]}" -workload txn -puts 1000 -clients 4 -fill $((transfers * 5 / 2))
+    kill -KILL "${pids[@]}"
+    wait 2>/dev/null
+    pids=()
+    start
     load -workload put -clients 1
     load -workload put -clients 64
     load -workload lread-leader -clients 64
