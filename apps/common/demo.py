@@ -25,8 +25,8 @@ LAST_SAFE_TIME = datetime.time(23, 59, 45)
 PUBLIC_PARTIES = ",".join(f"{institution}.{service}" for service in ("box", "checker")
                           for institution in ("ville", "energie", "social"))
 # Passkeys stay optional, so that a visitor can also use the roles' key files.
-PROTECTIONS = ("--level=4", "--draft", "--invitation-days=30", "--protections",
-               f"--set=service_parties={PUBLIC_PARTIES}", "--set-gateway=require_passkey=false")
+PROTECTIONS = ("--invitation-days=30", "--protections", f"--set=service_parties={PUBLIC_PARTIES}",
+               "--set-gateway=require_passkey=false")
 
 AddOptions = Callable[[argparse.ArgumentParser], None]
 

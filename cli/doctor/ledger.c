@@ -5,7 +5,6 @@
 
 #include "base/clock.h"
 #include "clients/core/addresses.h"
-#include "ledger/state/level.h"
 #include "proto/methods.h"
 #include "proto/service.h"
 
@@ -71,7 +70,7 @@ static void report_status(struct doctor *d, const struct status_reply *r)
                       "propose the setting strict_reads, from feature level 3",
                       "officers read everything at their own node");
     }
-    if (d->level < KEY_PURPOSES_LEVEL && !ledger_level_facts(KEY_PURPOSES_LEVEL)->draft) {
+    if (d->level < KEY_PURPOSES_LEVEL) {
         diagnosis_add(ledger, DIAGNOSIS_OFF, "raise the ledger to feature level 4",
                       "invitations do not expire at feature level %u", d->level);
     }

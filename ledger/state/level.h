@@ -26,9 +26,10 @@
     X(3, "0.3.0", false,                                                                           \
       "read policies and strict reads; higher limits; validated public keys; erasure of several "  \
       "requests by one decision; all IANA time zones")                                             \
-    X(4, "0.4.0", true,                                                                            \
+    X(4, "0.4.0", false,                                                                           \
       "read policies that remove inferred rights; keys with a purpose and an expiry, which their " \
-      "party changes; units of area, volume, distance, heat and power; tests of emitted events")
+      "party changes; pruning, and closing a party; units of area, volume, distance, heat and "    \
+      "power; tests of emitted events")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

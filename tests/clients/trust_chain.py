@@ -191,7 +191,7 @@ def recoveries(ops, clients):
     clients_follow(ops, clients, "after a recovery from an older backup")
 
     if ops.bench.level < 3:
-        wait_for(lambda: ops.run("upgrade", "raise", "--draft", code=(0, 1, 3)),
+        wait_for(lambda: ops.run("upgrade", "raise", code=(0, 1, 3)),
                  "the ledger is at level 3", succeeded)
     ops.backup("level-3")
     ops.rotate_cas("ca3")

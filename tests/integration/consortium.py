@@ -143,7 +143,7 @@ class Consortium:
                      *keys_options(name))
             self.institutions.append(Institution(name, folder, folder / "institution", node))
         self.run("found", "join", *[f"{name}/{name}-founder.json" for name in names],
-                 "--zone", "Europe/Paris", "--level", level, "--draft",
+                 "--zone", "Europe/Paris", "--level", level,
                  "--contract", f"{harness.ROOT}/contracts/transfer.rules")
         for name in names:
             self.run("found", "sign", "genesis.bin", "--dir", name, "--yes")

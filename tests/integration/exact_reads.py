@@ -76,7 +76,6 @@ def below_level_4(bench, template):
     strict = write(bench, "strict.access", "access 2 for version 1\n" + EXACT.splitlines()[1])
     check("needs feature level 4" in bench.run("contract", "policy", "fund", strict, code=1).stderr,
           "and so is such a policy")
-    check("add --draft" in bench.run("upgrade", "raise", code=2).stderr, "level 4 is a draft")
     return strict
 
 
@@ -95,7 +94,7 @@ def main(bench, _options):
         fund.set_policy(strict.read())
     equal(fund.leaks("north", other), everything, "level 3 ignores `only`, as release 0.3 does")
 
-    bench.raise_level("--draft")
+    bench.raise_level()
     equal(fund.leaks("north", other), set(), "level 4 enforces the stored policy")
     render(bench, template)
     bench.run("propose", "policy", "fund", f"{bench.folder}/out.access")

@@ -170,4 +170,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, level=4)
+    harness.main(main, strict_reads=False)

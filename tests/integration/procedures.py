@@ -305,7 +305,7 @@ class Sequence:
     def raise_level(self):
         self.expected.level += 1
         signers = self.majority()
-        self.ledger.decide(signers, "upgrade", "raise", self.expected.level, "--draft")
+        self.ledger.decide(signers, "upgrade", "raise", self.expected.level)
         return f"to {self.expected.level}"
 
     def choose(self):

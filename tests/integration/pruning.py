@@ -366,4 +366,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=4)
+    harness.main(main)

@@ -45,7 +45,7 @@ class Fixture:
     def raise_level(self):
         self.pay()  # waits for a leader
         for level in range(self.bench.json("status", code=(0, 1))["level"] + 1, 5):
-            wait_for(lambda: self.bench.run("upgrade", "raise", str(level), "--draft",
+            wait_for(lambda: self.bench.run("upgrade", "raise", str(level),
                                             code=(0, 1)), f"level {level}",
                      lambda done: done.returncode == 0)
 

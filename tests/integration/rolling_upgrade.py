@@ -78,14 +78,14 @@ def replace_all(bench, old, new):
     return_late(bench, second, new, leader=first)
     upgrade.run_as(bench, last, new, 9)
     return_late(bench, last, old, leader=first)
-    if bench.level < 3:
-        upgrade.check_refused(bench, "does not know level 3", "--draft")
+    upgrade.check_refused(bench, f"does not know level {bench.level + 1}")
     return_late(bench, last, new, leader=first)
     upgrade.check_versions(bench, dict.fromkeys(bench.nodes, now), 0)
 
 
 def main(bench, args):
-    """A rolling upgrade from --release, and the raise to level 3 if it ran at a lower one."""
+    """A rolling upgrade from --release, and the raise to each later level."""
+    newest = bench.level
     commit, bench.level = RELEASES[args.release]
     new, old = bench.build, upgrade.released(commit)
     bench.build = old
@@ -97,13 +97,13 @@ def main(bench, args):
         load = pool.submit(run_load, bench, old, stop)
         try:
             replace_all(bench, old, new)
-            if bench.level < 3:
+            for _ in range(bench.level, newest):
                 bench.raise_level()
         finally:
             stop.set()
             acknowledged = load.result()
     restart.level(bench, 60)
-    equal(bench.json("status")["level"], 3, "all nodes have the same digest, at level 3")
+    equal(bench.json("status")["level"], newest, "all nodes have the same digest and level")
     for acks, count in acknowledged.items():
         restart.check_acknowledged(bench, acks, count)
     bench.run("audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))

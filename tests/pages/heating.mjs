@@ -51,4 +51,4 @@ async function test(stage) {
 }
 
 const managers = [MANAGER, "nord.utility"].map((party) => `--manager=${party}`);
-await play(test, { lab: ["--level=4", "--draft", "--directory", ...managers] });
+await play(test, { lab: ["--directory", ...managers] });

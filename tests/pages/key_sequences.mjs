@@ -202,6 +202,6 @@ await play(
   },
   {
     options: { seed: number(1), count: number(1), steps: number(8) },
-    lab: ["--level=4", "--draft", "--invitation-days=30", "--gateway-host=localhost", "--set=person_quota_mib=8"],
+    lab: ["--invitation-days=30", "--gateway-host=localhost", "--set=person_quota_mib=8"],
   },
 );

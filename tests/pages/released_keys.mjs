@@ -61,7 +61,7 @@ async function upgrade(stage) {
   const current = (text) => text.replace(oldSite, join(PAGES, "served")).replace(old, BUILD);
   await restart(stage, NODES.flatMap((node) => [node, `${node}/gateway`]), (text) => `${current(text)}signed_changes: true\n`);
   for (let { level } = await stage.json("status"); level < 4; level++) {
-    await stage.run("upgrade", "raise", level + 1, ...(level === 3 ? ["--draft"] : []));
+    await stage.run("upgrade", "raise", level + 1);
   }
 }
 

@@ -46,7 +46,7 @@ await play(
   {
     options: { only: { type: "string", multiple: true }, visits: { type: "string", default: "3" } },
     lab: [
-      ...["--level=4", "--draft", "--invitation-days=30", "--set-gateway=signed_changes=true"],
+      ...["--invitation-days=30", "--set-gateway=signed_changes=true"],
       ...["--zone=UTC", "--gateway-host=localhost", ...MANAGERS.map((one) => `--manager=${one}`)],
     ],
   },

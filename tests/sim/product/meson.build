@@ -74,7 +74,7 @@ endforeach
 test(
   'product_council',
   sim_product,
-  args: ['--level', '3', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
+  args: ['--level', '4', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
   suite: 'sim',
   timeout: 600,
 )
@@ -125,7 +125,7 @@ test(
 test(
   'product_liveness',
   sim_product,
-  args: ['--liveness', '--level', '3', '--count', sim_sanitized ? '10' : '100'],
+  args: ['--liveness', '--level', '4', '--count', sim_sanitized ? '10' : '100'],
   suite: 'sim',
   timeout: 300,
 )
@@ -134,7 +134,7 @@ test(
 test(
   'product_lagging',
   sim_product,
-  args: ['--lagging', '--level', '3', '--count', sim_sanitized ? '6' : '40'],
+  args: ['--lagging', '--level', '4', '--count', sim_sanitized ? '6' : '40'],
   suite: 'sim',
   timeout: 300,
 )

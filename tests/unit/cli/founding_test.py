@@ -228,7 +228,7 @@ def shown(folder):
 
 
 def levels(folder):
-    """New ledgers begin at level 3, which is finished: asking for a draft leaves no mark."""
+    """New ledgers begin at level 4, which is finished: asking for a draft leaves no mark."""
     def made(*options, **members):
         with open(f"{folder}/genesis.json", encoding="utf-8") as f:
             spec = json.load(f)
@@ -243,24 +243,22 @@ def levels(folder):
             "energie/governance.key", "--sig", f"{name}.sig", cwd=folder)
 
     check(made("--level", "1") == made(level=1) == (1, False), "level 1 is there for who asks")
-    check(made("--draft") == made(level=3, draft=True) == (3, False), "--draft is passed over")
-    check(made("--level", "4", "--draft") == (4, True), "a draft level marks the ledger")
-    check(made() == (3, False), "a description of the first release founds at level 3")
+    check(made("--draft") == made(level=4, draft=True) == (4, False), "--draft is passed over")
+    check(made("--level", "3") == (3, False), "level 3 is there for founders on release 0.3")
+    check(made() == (4, False), "a description of the first release founds at level 4")
     for options, told in ((["--level", "2"], False), ([], True)):
         said = run("genesis", "create", "--from", "level.json", "--out", "told.bin", *options,
                    cwd=folder)
         check(("level: 1" in said) == told, "the level is explained only when it is the default")
-    check("add --draft" in run("genesis", "create", "--from", "level.json", "--level", "4",
-                               cwd=folder, code=2), "a draft level must be asked for")
     check("1 to 4" in run("genesis", "create", "--from", "level.json", "--level", "5", "--draft",
                           cwd=folder, code=2), "an unknown level")
     sign("level")
     with open(f"{folder}/level.bin", "rb") as f:
-        marked = f.read().replace(b"\2\0\0\0\3\0", b"\2\0\0\0\3\1", 1)  # version, level, draft
+        marked = f.read().replace(b"\2\0\0\0\4\0", b"\2\0\0\0\4\1", 1)  # version, level, draft
     with open(f"{folder}/draft.bin", "wb") as f:
         f.write(marked)
     said = run("found", "show", f"{folder}/draft.bin")
-    check("level 3" in said and "DRAFT" in said, "a document that bears the mark keeps it")
+    check("level 4" in said and "DRAFT" in said, "a document that bears the mark keeps it")
     sign("draft")  # a second ledger with these keys: heads say of which ledger they are
 
 
@@ -288,7 +286,7 @@ def found(folder, secret):
     run(*join, "--level", "1", "--out", "first.bin", cwd=folder)
     out = run(*join, cwd=folder)
     check([json.loads(run("genesis", "show", name, cwd=folder))["level"]
-           for name in ("first.bin", "genesis.bin")] == [1, 3], "level 3, unless it is told")
+           for name in ("first.bin", "genesis.bin")] == [1, 4], "level 4, unless it is told")
     fingerprint = re.search(r"^  ((?:[0-9a-f]{4} ?){8})$", ville, re.M).group(1)
     check(fingerprint in out, "the fingerprint of a file is that of its part of the document")
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
