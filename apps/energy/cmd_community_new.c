@@ -55,15 +55,15 @@ static const struct country {
     {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
      "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
-     ";VAT rate;Email", "organiser\r\nsupplier\r\n", ""},
+     ";VAT rate (%);Email", "organiser\r\nsupplier\r\n", ""},
     {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
      "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
-     ";Steuersatz;E-Mail", "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
+     ";Steuersatz (%);E-Mail", "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
     {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
      "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
-     ";Taux de TVA;Courriel", "PMO\r\nAcheteur\r\n", " --lang fr"},
+     ";Taux de TVA (%);Courriel", "PMO\r\nAcheteur\r\n", " --lang fr"},
 };
 
 struct question {

@@ -123,6 +123,7 @@ def prices(c: Office) -> None:
     text = "Member number;Meter;Price;Price since\n9;AT0009;{};{}\n"
     [change] = c.send(text.format("0.30", ""))
     equal((change["old"], change["new"]), ("0.10000 EUR/kWh", "0.30000 EUR/kWh"), "both prices")
+    equal(len(c.send(text.format("0.25", change["since"]))), 1, "a dated change is shown once")
     for since, cents in ("", 480), ("2023-01-01", 960):
         c.send(text.format("0.20", since))
         equal(c.close("2023-01", "--dry-run")["credited_cents"], cents, f"price since '{since}'")

@@ -66,11 +66,15 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
     if (json_equal(old, value)) {
         return false;
     }
-    json_array_append_new(p->changes, json_pack("{sO sO* ss sO? sO ss}", "meter",
-                                                json_object_get(row->args, "meter"), "number",
-                                                json_object_get(row->extra, "number"), "field",
-                                                price != NULL ? "price" : "vat_rate", "old", old,
-                                                "new", value, "since", since));
+    json_t *change =
+        json_pack("{sO sO* ss sO? sO ss}", "meter", json_object_get(row->args, "meter"), "number",
+                  json_object_get(row->extra, "number"), "field",
+                  price != NULL ? "price" : "vat_rate", "old", old, "new", value, "since", since);
+    /* A row and the correction just before it can both set the same price. */
+    if (!json_equal(change, json_array_get(p->changes, json_array_size(p->changes) - 1))) {
+        json_array_append(p->changes, change);
+    }
+    json_decref(change);
     const char *listed = json_string_value(json_object_get(row->extra, "price_since"));
     if (price != NULL && listed != NULL && strcmp(since, listed) < 0) {
         find_fault(&p->import->findings, &row->at, bytes_text(listed),
