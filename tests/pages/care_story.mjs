@@ -159,6 +159,7 @@ async function firstMonth(bram, mother) {
   for (const leave of [() => bram.goBack(), () => bram.press("shell.back"), () => bram.reload()]) {
     await bram.control("forms.check").click();
     await bram.control("care.sign.hand_over").waitFor();
+    await bram.sees(euros(180));
     await leave();
     await expect(box(bram, dayOf(month, 18))).toBeChecked();
     await bram.sees("care.hours.total", { hours: "9 uur", count: 3 });
@@ -449,6 +450,7 @@ async function corrections(officers, mother) {
   const left = await balanceOf("avail[B-1041]", OFFICE);
   await home(first);
   await first.sees("Dit waren toch twee zaterdagen?");
+  await expect(first.locator("tr").filter({ hasText: "twee zaterdagen" })).toContainText("Zorggroep De Linde");
   await look(first, "35-reports");
   await first.press("care:event.decline_report");
   await first.enter("care:arg.grounds", "Alle zaterdagen kloppen");
@@ -457,6 +459,7 @@ async function corrections(officers, mother) {
   await first.sees("forms.accepted");
   await mother.go("#/");
   await mother.sees("care.news.declined", { period: later });
+  await expect(mother.getByRole("link", { name: mother.t("care.news.declined", { period: later }) })).toContainText("De Linde");
   await home(mother);
   await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
   await mother.sees("Alle zaterdagen kloppen");

@@ -13,7 +13,8 @@ async function loadTasks() {
     AREAS.map((area) => area.tasks?.() ?? []).map(async (some) => Promise.allSettled(await some)),
   );
   const all = parts.flat().flatMap((part) => (part.status === "fulfilled" ? part.value : []));
-  const keyOf = ({ href, title, subject }: Task) => JSON.stringify([href, title, subject]);
+  const keyOf = ({ href, title, subject, row }: Task) =>
+    JSON.stringify([href, title, subject, row]);
   const distinct = [...new Map(all.map((task) => [keyOf(task), task])).values()];
   const moreLast = (a: Task, b: Task) => +!!a.isMore - +!!b.isMore;
   return {

@@ -12,7 +12,7 @@ import { taskRows } from "../view/tasks";
 import { period } from "./durations";
 import { asTimesheet, isClaimed, isPending, periodDue, type SheetRow } from "./engagement";
 import type { Span } from "./months";
-import { type Agreement, type Claim, lastDay, worthOf } from "./rows";
+import { type Agreement, type Claim, lastDay, rowsIfDeclared, worthOf } from "./rows";
 import { type Ranked, rankedSchemes } from "./standing";
 
 const isResident = ({ rank }: Ranked) => rank > 1;
@@ -97,6 +97,12 @@ async function toSend(of: Ranked): Promise<Task[]> {
   return (await Promise.all(tasks)).filter(({ due }) => `${due}` >= standing.today);
 }
 
+/** A holder can have several claims for one month. */
+async function aboutClaim(of: Ranked, id: string, holder?: string): Promise<string> {
+  const [filing] = await rowsIfDeclared<{ caregiver: string }>(of.scheme.care, "filing", [id]);
+  return about(of, holder, filing?.caregiver);
+}
+
 function decisionTitle(claim: Claim): string {
   const named = { period: period(claim.from, claim.before) };
   const refused = claim.claimed.subtract(claim.paid);
@@ -122,7 +128,7 @@ async function decisions(of: Ranked): Promise<Task[]> {
     return {
       href: linkIn(of, "claim", id),
       title,
-      subject: await about(of, holder),
+      subject: await aboutClaim(of, id, holder),
       decided: answered ?? day,
     };
   });
@@ -133,7 +139,7 @@ async function decisions(of: Ranked): Promise<Task[]> {
     .map(async (claim) => ({
       href: linkIn(of, "claim", claim.id),
       title: decisionTitle(claim),
-      subject: await about(of, claim.holder),
+      subject: await aboutClaim(of, claim.id, claim.holder),
       decided: claim.decided,
     }));
   return Promise.all([...news, ...claims]);

@@ -4,7 +4,8 @@ import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import { Choice, Field } from "../shell/controls";
 import { useDraft } from "../shell/drafts";
-import { Card, Notice, Page } from "../shell/layout";
+import * as format from "../shell/format";
+import { Card, Facts, Notice, Page } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { choiceOf, labelOf } from "../values/labels";
@@ -17,7 +18,7 @@ import { HoursForm, type Typed, typedOf } from "./hours-form";
 import type { Period } from "./months";
 import { About } from "./names";
 import { Asked, type Screen } from "./parts";
-import type { Entry } from "./rows";
+import { type Entry, worthOf } from "./rows";
 import { Signing } from "./signing";
 
 interface Props {
@@ -67,6 +68,7 @@ function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: Steps
   return (
     <>
       <Month span={span} entries={lines} />
+      {isCaregiver && <Facts items={[[t("care.claimed"), format.amount(worthOf(lines))]]} />}
       {isCaregiver ? (
         <Signing
           {...common}

@@ -6,6 +6,8 @@ export interface Task {
   title: string;
   /** Whose or which case it is. */
   subject?: string | undefined;
+  /** Tells apart rows that read the same. */
+  row?: string;
   amount?: string | undefined;
   /** A time, or a last day. */
   due?: Date | string | undefined;

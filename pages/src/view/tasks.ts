@@ -16,6 +16,7 @@ import type { DeclaredTask, Section } from "./format";
 import { today } from "./functions";
 import { evaluated } from "./lists";
 import { findRows, type Match, matchOf } from "./matches";
+import { rowKey } from "./route";
 import type { Scope } from "./scope";
 import { Rows, Source } from "./source";
 import { arrayOf, type Fields, isDay } from "./values";
@@ -23,6 +24,7 @@ import { arrayOf, type Fields, isDay } from "./values";
 /** Of one kind of task; the most urgent of these are shown. */
 const CANDIDATES_MAX = 1000;
 const SHOWN_MAX = 5;
+const FACTS_MAX = 3;
 const DECISION_DAYS = 30;
 
 const keysOf = ({ table }: Rows, row: Fields) => table.keys.map(({ name }) => row[name] as Key);
@@ -95,9 +97,10 @@ async function present(section: Section, label: string, { match, due, decided }:
     href: page ?? (button && !another ? button.href : listOf(scope, section)),
     title: (await sentence(scope, label)) ?? heading(contract, "view", section.name),
     subject: facts
-      .slice(0, 2)
+      .slice(0, FACTS_MAX)
       .map(({ text }) => text)
       .join(" · "),
+    row: rowKey(match.row),
     amount: decided ? undefined : await show(scope.source, "", amount),
     due: decided ? undefined : due,
     decided,
