@@ -273,8 +273,8 @@ const struct command KEYGEN_SIGN_REQUEST = {
     1,
     1,
     "Issue a certificate for a signing request (CSR)\n\n"
-    "REQUEST is a PKCS #10 file in PEM format from `keygen --request` or another\n"
-    "tool.",
+    "REQUEST is a PKCS #10 file in PEM format from `node keygen --request` or\n"
+    "another tool.",
     SIGN_REQUEST_OPTIONS,
     "  concordat certificate sign node.csr --institution-dir keys/ville\n"
     "  openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ville \\\n"

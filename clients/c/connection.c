@@ -135,10 +135,11 @@ static err connect_anew(struct connection *c)
 bool connection_renew(struct connection *c, size_t node, struct concordat_error **error)
 {
     if (failed(connect_anew(c))) {
-        return ERROR_SET(error, CONCORDAT_CERTIFICATE_ERROR,
-                         "the profile's \"cert\" and \"key\" must be a pair, as `concordat keygen "
-                         "client` makes them, and \"ca\" must name the authorities' certificates",
-                         "%s: %s", c->s.profile.path, c->s.why.text);
+        return ERROR_SET(
+            error, CONCORDAT_CERTIFICATE_ERROR,
+            "the profile's \"cert\" and \"key\" must be a pair, as `concordat "
+            "certificate new` makes them, and \"ca\" must name the authorities' certificates",
+            "%s: %s", c->s.profile.path, c->s.why.text);
     }
     for (size_t i = 0; i < node; i++) {
         client_rotate(c->s.client);

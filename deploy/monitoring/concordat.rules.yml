@@ -72,42 +72,42 @@ groups:
         labels: {severity: info, step: '180'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 180 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 60"
         for: 0s
         labels: {severity: info, step: '60'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 60 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 30"
         for: 0s
         labels: {severity: warning, step: '30'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 30 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 14"
         for: 0s
         labels: {severity: warning, step: '14'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 14 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 7"
         for: 0s
         labels: {severity: critical, step: '7'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 7 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 0"
         for: 0s
         labels: {severity: critical, step: '0'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has no time left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 180"
         for: 0s

@@ -68,8 +68,8 @@
     X(CERTIFICATE, "certificate-expiring", QUIET,                                                  \
       "the named node's certificate has STEPS left; after it expires, clients refuse the node, "   \
       "but peer links keep working",                                                               \
-      "`concordat node keygen NODE --institution-dir keys/INSTITUTION --dir node --renew`, then "  \
-      "`systemctl reload concordat-node` (or SIGHUP)")                                             \
+      "`concordat-configure --renew`; or by hand `concordat node keygen NODE --institution-dir "   \
+      "keys/INSTITUTION --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)")  \
     X(AUTHORITY, "authority-expiring", QUIET,                                                      \
       "an institution's last registered CA has STEPS left; after it expires, the institution's "   \
       "clients are refused even with unexpired certificates, but peer links keep working",         \
