@@ -116,7 +116,7 @@ static err state_open(struct replay *r, struct bytes genesis, struct finding *fi
         finding_set(finding, FINDING_GENESIS, "%s", reterr->text);
         return err_ok();
     }
-    return e;
+    return err_is(e, ERR_CONFLICT) ? err_wrapf(reterr, e, "%s", path) : e;
 }
 
 err replay_open(const struct replay_options *options, struct source *source, struct replay **ret,

@@ -9,6 +9,7 @@
 #include "apps/common/directory/backup_age.h"
 #include "backup/catalog.h"
 #include "cli/doctor/tool.h"
+#include "cli/genesis/genesis_file.h"
 
 enum { HOUR_S = 3600, BACKUP_HOURS_MAX = 72 };
 
@@ -37,6 +38,17 @@ static void report_backup(struct doctor *d, const struct backup *b)
     }
 }
 
+/* The node reports a genesis that cannot be read. */
+static bool is_of_another_ledger(const struct backup *b, const struct config *c)
+{
+    struct genesis_file own;
+    struct errtext why;
+    const bool differs = !failed(genesis_file_read(c->genesis, &own, &why)) &&
+                         memcmp(own.id, b->ledger_id, sizeof own.id) != 0;
+    genesis_file_done(&own);
+    return differs;
+}
+
 static bool share_file_system(const char *a, const char *b)
 {
     struct stat first;
@@ -61,6 +73,9 @@ void doctor_check_backups(struct doctor *d, const struct config *c)
     }
     if (failed(backup_read(newest, &b, &why))) {
         diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_BACKUP_LOG, "%s", why.text);
+    } else if (is_of_another_ledger(&b, c)) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "give each ledger its own folder of backups",
+                      "%s holds backups of another ledger, %s", c->backups, b.origin);
     } else {
         report_backup(d, &b);
     }

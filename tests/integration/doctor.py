@@ -196,6 +196,9 @@ def stored_data(it):
     with it.edited(it.node, "backups: backups", "backups: unverified"):
         it.bench.run("backup", str(it.home / "unverified"), "--config", str(it.node))
         it.names("backups", "is not verified")
+        [manifest] = it.home.glob("unverified/*/backup.json")
+        manifest.write_text(json.dumps(json.loads(manifest.read_text()) | {"ledger_id": "00" * 32}))
+        it.names("backups", "of another ledger")
     it.names("backups", "4 days old", before=it.shifted(4 * DAY_S))
     marker = it.office.directory / ".backup"
     with it.keeping(marker):
