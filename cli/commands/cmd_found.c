@@ -316,8 +316,8 @@ static err sign_and_keep(const struct given *g, const struct founder *own,
         show_json_line(json_pack("{s:s}", "signature", path));
     } else {
         printf("\nSigned. Send this file to all the others:\n  %s\n"
-               "When theirs have come: concordat founding finish *.sig\n",
-               path);
+               "When theirs have come: concordat founding finish *.sig%s\n",
+               path, given_has(g, "dir") ? arena_printf(a, " --dir %s", own->dir) : "");
     }
     return err_ok();
 }

@@ -130,9 +130,9 @@ const struct command INSTITUTION_ADD = {
     1,
     "Add an institution to the ledger\n\n"
     "From the next block it votes and counts toward every majority, so add its node\n"
-    "immediately (`concordat node add`). The institution runs `concordat institution\n"
-    "keygen` and provides the two public files. `concordat ledger list-settings` shows\n"
-    "how many institutions must approve. Requires feature level 2.",
+    "immediately, as `concordat-configure --join` does. The institution runs `concordat\n"
+    "founding keygen` and provides the two public files. `concordat ledger list-settings`\n"
+    "shows how many institutions must approve. Requires feature level 2.",
     ADD_OPTIONS,
     "  concordat institution add sigra --ca sigra/ca.crt \\\n"
     "      --governance-key sigra/governance.key.pub\n",

@@ -10,6 +10,7 @@ from .errors import Failure, attempt, run
 from .layout import Layout
 
 HEAD_S = 3
+CACHE = "/var/cache/concordat-gateway"
 
 
 def own_folder(path: str, user: str) -> None:
@@ -26,13 +27,18 @@ def as_user(user: str, **variables: str) -> dict[str, Any]:
             "env": {"PATH": os.environ["PATH"], "HOME": pwd.getpwnam(user).pw_dir, **variables}}
 
 
-def prepare_directory(layout: Layout, directory: str, expected: bool) -> list[str]:
-    """Restores an empty directory, or creates its repository. `expected`: there has been one."""
-    user, cache = layout.group("gateway"), layout.named("/var/cache/concordat-gateway")
+def restic_access(layout: Layout) -> tuple[str, dict[str, Any]]:
+    """The repository of the directory's backups, and the options of a process that uses it."""
     lines = Path(layout.path("gateway/backup.env")).read_text(encoding="utf-8")
     variables = dict(word.partition("=")[::2] for word in shlex.split(lines))
-    repository = variables["RESTIC_REPOSITORY"]
-    options = as_user(user, RESTIC_CACHE_DIR=cache, **variables)
+    return variables["RESTIC_REPOSITORY"], as_user(
+        layout.group("gateway"), RESTIC_CACHE_DIR=layout.named(CACHE), **variables)
+
+
+def prepare_directory(layout: Layout, directory: str, expected: bool) -> list[str]:
+    """Restores an empty directory, or creates its repository. `expected`: there has been one."""
+    user, cache = layout.group("gateway"), layout.named(CACHE)
+    repository, options = restic_access(layout)
     for folder in (layout.gateway_state, cache, directory):
         own_folder(folder, user)
     if repository.startswith("/") and os.path.exists(repository):

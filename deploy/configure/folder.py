@@ -16,12 +16,14 @@ FILE_BYTES_MAX = 8 << 20
 
 class Folder:
     def __init__(self, path: Path, program: str, dry_run: bool,
-                 report: Callable[[dict[str, str]], None]) -> None:
+                 report: Callable[[dict[str, str]], None], is_new: bool = False) -> None:
+        """`is_new`: it has only keys so far."""
         self.path, self.program, self.dry_run, self.report = path, program, dry_run, report
         names = sorted(path.glob("*/institution"))
-        if not names or not (path / "profile.json").exists():
+        if not names or not (is_new or (path / "profile.json").exists()):
             raise Failure(f"{path} is not a finished founding folder; name the one of "
-                          "`concordat founding finish`", EXIT_USAGE)
+                          "`concordat founding finish`, or use --join for a running ledger",
+                          EXIT_USAGE)
         self.institution = names[0].read_text(encoding="utf-8").split()[0]
         self.record: dict[str, Any] = self.json(RECORD) if self.has(RECORD) else {}
 
@@ -56,6 +58,23 @@ class Folder:
 
     def concordat(self, *words: object) -> str:
         return run(*self.command(*words))
+
+    def open_proposal(self, topic: str) -> int:
+        """The number of this folder's proposal on a topic, while it is open; else 0."""
+        if not (number := self.record.get(topic)):
+            return 0
+        shown = attempt(*self.command("proposal", "show", number, "--json")).stdout
+        return int(number) if json.loads(shown or "{}").get("state") == "open" else 0
+
+    def submit_proposal(self, topic: str, *words: object) -> int:
+        proposed = json.loads(self.concordat("proposal", "new", *words, "--json"))
+        self.remember(**{topic: proposed["proposal"]["number"]})
+        return int(self.record[topic])
+
+    def propose(self, topic: str, step: str, *words: object) -> int:
+        """Returns the proposal's number; 0 in a dry run. An open proposal is not repeated."""
+        return self.open_proposal(topic) or (
+            self.submit_proposal(topic, *words) if self.step(step) else 0)
 
     @functools.cached_property
     def ca(self) -> Path:

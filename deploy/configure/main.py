@@ -12,12 +12,12 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from . import adopt, changes, checks, credentials, ledger as ledgers, node_keys, remote, server
-from . import settings as settings_file
+from . import adopt, changes, checks, credentials, joining, node_keys, rehearsal, remote, server
+from . import ledger as ledgers, settings as settings_file
 from .errors import EXIT_FAILED, EXIT_USAGE, EXIT_WAITING, Failure
 from .folder import PRIVATE, Folder
 from .layout import SERVICES, Layout
-from .ledger import Ledger
+from .ledger import Ledger, Node
 from .render import Renderer
 from .settings import Settings
 
@@ -34,7 +34,9 @@ examples:
   concordat-configure --dry-run
   concordat-configure founding
   concordat-configure --adopt root@ledger.ville.example
-  concordat-configure --replace-node"""
+  concordat-configure --join received
+  concordat-configure --replace-node
+  concordat-configure trial --remove"""
 GUARDED = ("node/node.yaml", "gateway/gateway.yaml", "mail/mail.yaml", "proxy/apache.conf")
 
 
@@ -50,12 +52,17 @@ def parse_arguments() -> argparse.Namespace:
         help="renew all certificates now; default: 180 days before the first expires")
     add("--replace-node", action="store_true",
         help="the server's disk is lost: propose a new node, and restore the backups")
+    add("--remove", action="store_true",
+        help="delete a test ledger (--trial) from the server, with its data and local backups")
     add("--force", action="store_true",
         help="overwrite files that were changed by hand, change the host of `url`, or restart a "
         "node that the quorum needs")
     add("--wait", metavar="SECONDS", type=int, default=600,
         help="for the other institutions' nodes or votes; default: 600")
     add("--adopt", metavar="SERVER", help="first run: take the settings from a running server")
+    add("--join", metavar="DIR", type=Path,
+        help="first run: for an institution that is added to a running ledger; DIR has the files "
+        "that a member sent")
     add("--instance", metavar="NAME", default="", help="first run: for a host's further ledger")
     add("--offline", action="store_true",
         help="only write the folder's files, without the ledger, a server or checks")
@@ -133,8 +140,45 @@ class Run:
                           "same, stop it and move that folder away", EXIT_USAGE)
         if not (number := node_keys.propose_replacement(folder, ledger)):
             return ledger
+        return self.wait_for_vote(number, lambda one: one.holder(folder, "next"))
+
+    def wait_for_vote(self, number: int, has_passed: Callable[[Ledger], object]) -> Ledger:
         return self.wait(f"the other institutions to run `concordat proposal vote {number} yes`",
-                         lambda one: one.holder(folder, "next"))
+                         has_passed)
+
+    def join_as_standby(self) -> Ledger:
+        folder = self.folder
+        ledger = self.wait(f"the other institutions to add {folder.institution}", lambda _: True)
+        joining.register_people(folder)
+        if not ledger.holder(folder, "node"):
+            if not (number := joining.propose_standby(folder)):
+                return joining.with_own_node(folder, ledger)
+            ledger = self.wait_for_vote(number, lambda one: one.holder(folder, "node"))
+        if not folder.dry_run and not folder.has("node/nodes.txt"):
+            folder.write("node/nodes.txt", folder.concordat("node", "list", "--bootstrap").encode())
+        return ledger
+
+    def join_as_voter(self, own: Node) -> None:
+        folder = self.folder
+        self.wait("this node to join the ledger", lambda _: ledgers.has_joined(folder, own))
+        if not joining.is_voter(folder):
+            self.wait_for_vote(joining.propose_voter(folder), lambda _: joining.is_voter(folder))
+        folder.remember(is_joining=False)
+
+    def remove(self) -> int:
+        folder, settings = self.folder, self.settings
+        profile = folder.json("profile.json")
+        if not profile["origin"].endswith(rehearsal.TRIAL_SUFFIX) or not self.has_server:
+            raise Failure(f"--remove deletes only a test ledger from its server, and "
+                          f"{profile['origin']} is none", EXIT_USAGE)
+        renderer = Renderer(settings, folder, ledgers.last_known(folder, "genesis.bin"))
+        self.output.report_server(self.call(
+            "remove", ledger_id=profile["ledger_id"], installed=folder.record.get("installed", {}),
+            data=self.data(), directory=renderer.directory(), dry_run=folder.dry_run,
+            ledger_backups=settings.backups.ledger))
+        self.output.say("This was a dry run: nothing was changed." if folder.dry_run else
+                        f"{profile['origin']} is removed from the server. Delete {folder.path}.")
+        return 0
 
     def call(self, step: str, **request: Any) -> dict[str, Any]:
         return remote.call(self.settings.server, step, instance=self.settings.instance, **request)
@@ -149,7 +193,7 @@ class Run:
         folder, record = self.folder, self.folder.record
         head_key = folder.read("node/head.key.pub").decode()
         reply = self.call(
-            "install",
+            "install", ledger_id=folder.json("profile.json")["ledger_id"],
             files={name: base64.b64encode(data).decode() for name, data in files.items()},
             installed=record.get("installed", {}), force=self.args.force, dry_run=folder.dry_run,
             data=self.data(), ledger_backups=self.settings.backups.ledger,
@@ -234,7 +278,8 @@ class Run:
         folder, settings = self.folder, self.settings
         if not self.args.offline:
             credentials.renew(folder, self.args.renew)
-        ledger = self.known_ledger()
+        is_joining = folder.record.get("is_joining") and not self.args.offline
+        ledger = self.join_as_standby() if is_joining else self.known_ledger()
         if self.args.replace_node:
             ledger = self.replace_node(ledger)
         node_keys.take_over(folder, ledger)
@@ -247,6 +292,8 @@ class Run:
         if ledger.is_live:
             credentials.retire_registrar(settings, folder, ledger)
         has_changed = self.write(renderer)
+        if is_joining and not folder.dry_run:
+            self.join_as_voter(renderer.own)
         good = True
         if self.has_server and not folder.dry_run:
             good = self.verify(renderer, has_changed)
@@ -266,6 +313,13 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
     if args.dry_run:
         raise Failure(f"{folder.path} has no settings.yaml yet; the first run only writes it, so "
                       "leave out --dry-run", EXIT_USAGE)
+    if args.join:
+        if folder.has("profile.json") and not folder.record.get("is_joining"):
+            raise Failure(f"{folder.path} already has a ledger; leave out --join", EXIT_USAGE)
+        output.say("Confirm the ledger's id with a member by telephone: "
+                   + joining.begin(folder, args.join))
+    elif not args.offline and not ledgers.last_known(folder, "genesis.bin").holder(folder, "node"):
+        ledgers.ask(folder)  # its node was added or replaced after the genesis
     if args.adopt:
         found = remote.call(args.adopt, "collect", instance=args.instance)
         adopt.adopt(folder, args.adopt, args.instance, found)
@@ -279,17 +333,20 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
 def configure(args: argparse.Namespace, output: Output) -> int:
     if not shutil.which(args.program):
         raise Failure(f"{args.program} is not installed; install it, or give --program", EXIT_USAGE)
-    folder = Folder(args.folder, args.program, args.dry_run, output.report)
+    folder = Folder(args.folder, args.program, args.dry_run, output.report, bool(args.join))
     try:
         fcntl.flock(os.open(args.folder, os.O_DIRECTORY), fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         raise Failure(f"another run is using {args.folder}; wait for it") from None
+    if not folder.has("settings.yaml") and args.remove:
+        raise Failure(f"{args.folder} has no settings.yaml, so it has no server", EXIT_USAGE)
     if not folder.has("settings.yaml"):
         return first_run(args, folder, output)
-    if args.adopt or args.instance:
-        raise Failure(f"--adopt and --instance are for the first run; move "
+    if args.adopt or args.join or args.instance:
+        raise Failure(f"--adopt, --join and --instance are for the first run; move "
                       f"{args.folder / 'settings.yaml'} away to start over", EXIT_USAGE)
-    return Run(args, folder, output).run()
+    run = Run(args, folder, output)
+    return run.remove() if args.remove else run.run()
 
 
 def main() -> int:

@@ -1,18 +1,15 @@
 """Replaces the node of a lost machine. New keys wait in `next` until the ledger has them."""
-import json
 import shutil
 
-from .errors import attempt, run
+from .errors import run
 from .folder import Folder
 from .ledger import Ledger
 
 
 def propose_replacement(folder: Folder, ledger: Ledger) -> int:
     """Returns the proposal's number; 0 in a dry run. An open proposal is not repeated."""
-    if number := folder.record.get("replacement"):
-        shown = attempt(*folder.command("proposal", "show", number, "--json")).stdout
-        if json.loads(shown or "{}").get("state") == "open":
-            return int(number)
+    if number := folder.open_proposal("replacement"):
+        return number
     node = ledger.holder(folder, "node") or next(
         one for one in ledger.nodes if one.institution == folder.institution)
     if not folder.step(f"create new keys for the node {node.name}, and propose to replace it"):
@@ -21,13 +18,10 @@ def propose_replacement(folder: Folder, ledger: Ledger) -> int:
     hosts = {address.rpartition(":")[0].strip("[]") for address in (node.client, node.peer)}
     run(folder.program, "node", "keygen", node.name, "--institution-dir", folder.ca, "--dir", keys,
         "--force", *(f"--host={host}" for host in sorted(hosts)))
-    proposed = folder.concordat(
-        "proposal", "new", "node", "replace", node.name, node.name, "--certificate",
-        keys / "node.crt",
+    return folder.submit_proposal(
+        "replacement", "node", "replace", node.name, node.name, "--certificate", keys / "node.crt",
         "--head-key", keys / "head.key.pub", "--peer", node.peer, "--client", node.client,
-        "--note", f"{folder.institution} has a new machine", "--json")
-    folder.remember(replacement=json.loads(proposed)["proposal"]["number"])
-    return int(folder.record["replacement"])
+        "--note", f"{folder.institution} has a new machine")
 
 
 def take_over(folder: Folder, ledger: Ledger) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 from .errors import Failure
 
-PROTOCOL = 1
+PROTOCOL = 2
 AS_ROOT = ('[ "$(id -u)" = 0 ] || set -- sudo -n; exec "$@" concordat-configure --on-server')
 EXIT_SSH, EXIT_NOT_FOUND = 255, 127
 

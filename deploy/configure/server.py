@@ -14,7 +14,7 @@ import time
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from . import backups, changes, checks
+from . import backups, changes, checks, rehearsal
 from .changes import Access, Change
 from .errors import Failure, attempt, run
 from .layout import Layout, is_installed
@@ -28,6 +28,7 @@ CONFIGS = {"node": "node/node.yaml", "gateway": "gateway/gateway.yaml", "mail": 
            "proxy": "proxy/apache.conf"}
 PROGRAMS = {"node": "/usr/bin/concordatd", "gateway": "/usr/bin/concordat-gateway",
             "mail": "/etc/concordat-mail", "proxy": "/usr/sbin/apache2ctl"}
+MAIL_STATE = "/var/lib/concordat-mail"
 APACHE_MODULES = ("ssl", "headers", "rewrite", "proxy_http")
 OIDC_MODULE = "/etc/apache2/mods-available/auth_openidc.load"
 # Files that their readers open at each use, and those that a reload applies. Others restart.
@@ -184,6 +185,7 @@ def install(layout: Layout, request: Request) -> Request:
     refuse_other_institution(layout, request["institution"])
     refuse_missing_mounts(files, request)
     has_data = probe(layout, request)["has_data"]
+    rehearsal.refuse_other_ledger(layout, request["ledger_id"], has_data, request["ledger_backups"])
     if request["expect_data"] and not has_data:
         raise Failure(f"{request['data']} is empty, but this node has run before. If its disk is "
                       "not mounted, mount it. If it is lost, use --replace-node.")
@@ -224,6 +226,33 @@ def install(layout: Layout, request: Request) -> Request:
     for timer, wanted in timers(layout, request).items():
         (run if wanted else attempt)("systemctl", "enable" if wanted else "disable", "--now", timer)
     return reply
+
+
+def remove(layout: Layout, request: Request) -> Request:
+    """The genesis goes last, so that an interrupted run can be repeated."""
+    ledger_id, origin = rehearsal.installed_ledger(layout) or ("", "")
+    if ledger_id != request["ledger_id"] or not origin.endswith(rehearsal.TRIAL_SUFFIX):
+        raise Failure(f"this server runs {origin or 'no ledger'}, and not this folder's test "
+                      "ledger. Nothing was changed.")
+    planned = changes.plan({}, request["installed"], lambda name: Path(layout.path(name)))
+    services = [service for service, config in CONFIGS.items() if config in request["installed"]]
+    jobs = [layout.named(f"concordat-{name}") for name in ("backup", "directory-backup")]
+    units = [*(f"{job}.timer" for job in jobs), *jobs,
+             *(unit_of(layout, service) for service in services if service != "proxy")]
+    for unit in [] if request["dry_run"] else units:
+        attempt("systemctl", "disable", "--now", unit)
+    folders = [request["data"], request["directory"], MAIL_STATE if "mail" in services else ""]
+    paths = rehearsal.stored_files(layout, ledger_id, folders, request["ledger_backups"])
+    if not request["dry_run"]:
+        rehearsal.delete(paths)
+        for change in sorted(planned, key=lambda one: one.name == "node/genesis.bin"):
+            changes.write(change.path, None, access_of(layout, change.name))
+        run("systemctl", "daemon-reload")
+        if "proxy" in services:
+            attempt("systemctl", "try-restart", "apache2")
+    return {"steps": [f"stop {', '.join(units)}", f"delete {len(planned)} installed files",
+                      *(f"delete the data in {folder}"
+                        for folder in dict.fromkeys(path.parent for path in paths))]}
 
 
 def diagnose(layout: Layout) -> Request:
@@ -284,7 +313,8 @@ def serve() -> int:
             raise Failure("the server has another release of concordat-configure; upgrade both")
         with open("/run/concordat-configure.lock", "wb") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            steps = {"probe": probe, "install": install, "verify": verify, "collect": collect}
+            steps = {"probe": probe, "install": install, "verify": verify, "collect": collect,
+                     "remove": remove}
             reply = steps[request["step"]](Layout(request["instance"]), request)
     except Failure as failure:
         reply = {"error": str(failure), "section": failure.section}

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """The template units under a real systemd. Three nodes share one host. concordat-configure installs
-two of them, and adopts the third, which was installed by hand as release 0.3 described."""
+two of them, and adopts the third, which was installed by hand as release 0.3 described.
+A rehearsal on the same server is refused as the real ledger, and removed."""
 import os
 import re
 import shutil
@@ -65,6 +66,39 @@ def shell(machine, commands):
 def configure(machine, name, options=""):
     """The doctor's findings about the test's loopback addresses and neighbours do not count."""
     return shell(machine, f"cd /root/{name}; concordat-configure {options} 2>&1 || [ $? = 1 ]")
+
+
+def rehearse(bench, machine, real, address):
+    """Leaves the instance `care` as it found it."""
+    trial = Consortium(bench.build, Path(bench.folder, "trial"))
+    trial.found(NAMES, bench.level, keys_options=lambda name: ["--trial"])
+    settings = (f"server: local\ninstance: care\nnode: {{metrics: ~}}\nurl: http://{address}\n"
+                f"gateway: {{listen: '{address}', metrics: ~, pages: none,"
+                " desk: /usr/bin/concordat}\n")
+    for name, ledger in ("trial", trial), ("real", real):
+        shutil.copytree(ledger.folder / "care", machine.path(f"root/{name}"))
+        shell(machine, f"concordat-configure /root/{name} --instance care")
+        machine.write(f"root/{name}/settings.yaml", settings)
+    try:
+        for institution in trial.institutions[1:]:
+            trial.start(institution.node)
+        check("is configured" in configure(machine, ".", "trial"), "a rehearsal runs")
+    finally:
+        trial.close()
+    backups = "/var/lib/concordat-backup@care"
+    check("runs another ledger, concordat.example/valley/trial"
+          in configure(machine, ".", "real --force"), "its server is not overwritten")
+    shell(machine, f"cp -a {backups} /var/kept; touch {backups}/notes.txt")
+    files = ("find /etc/concordat* /etc/systemd/system/*.d /var/{lib,cache,backups}/concordat*"
+             " -type f | sort")
+    check(backups in configure(machine, ".", "trial --remove --dry-run")
+          and "node.key" in shell(machine, files), "a dry run only lists what would go")
+    check("is removed" in configure(machine, ".", "trial --remove"), "the rehearsal is removed")
+    equal(shell(machine, files).split(), [f"{backups}/lock", f"{backups}/notes.txt"],
+          "none of its files is left, and others stay")
+    machine.write("root/real/settings.yaml", settings + "backups: {ledger: /var/kept}\n")
+    check("backups of another ledger" in configure(machine, ".", "real"),
+          "its backups never count as those of the real ledger")
 
 
 def follow_guide(machine, ledger, addresses):
@@ -168,6 +202,7 @@ def main(bench, args):
     machine = Machine(os.path.join(bench.folder, "machine-" + uuid.uuid4().hex[:8]))
     try:
         machine.boot(f"--overlay-ro=/usr:{install(bench, machine)}:/usr")
+        rehearse(bench, machine, ledger, addresses["care"])
         follow_guide(machine, ledger, addresses)
         adopt(machine, addresses["gateway"])
         restore_directory(machine)

@@ -2,11 +2,12 @@
 """concordat-configure on a folder without a server; booted_instances.py and
 tests/platforms/go_live.py have servers."""
 import json
+import shutil
 import subprocess
 from pathlib import Path
 
 import harness
-from consortium import PARTY, Consortium, eventually, new_addresses
+from consortium import HOST, ORIGIN, PARTY, Consortium, Institution, Node, eventually, new_addresses
 from harness import check, equal
 
 PROGRAM = Path(harness.ROOT, "deploy/concordat-configure")
@@ -41,10 +42,10 @@ WRONG = [  # what is appended, and what the message says
 
 
 class Operator:
-    def __init__(self, bench, ledger):
+    def __init__(self, bench, ledger, folder=None):
         self.bench, self.ledger = bench, ledger
         self.ville = ledger.institutions[0]
-        self.folder = self.ville.folder
+        self.folder = folder or self.ville.folder
         self.settings = self.folder / "settings.yaml"
         self.right = SETTINGS.format(listen=new_addresses()[0], desk=bench.cli)
         self.path = ":".join(str(Path(bench.build, name).resolve())
@@ -149,6 +150,59 @@ def follow_the_ledger(op):
           "the registrar is revoked and deleted")
 
 
+def join_later(op):
+    """docs/how-to/govern/add-remove-institutions.md"""
+    ledger, members = op.ledger, list(op.ledger.institutions)
+    folder, received = ledger.folder / "sigra", ledger.folder / "received"
+    node = Node("sigra", folder / "node", *new_addresses())
+    ledger.run("founding", "keygen", "sigra", "--origin", ORIGIN, "--host", HOST, "--dir", folder,
+               "--client-port", node.client.split(":")[1], "--peer-port", node.peer.split(":")[1],
+               "--officer", "sam", "--party", "sigra.office", "--no-passphrase")
+    new = Operator(op.bench, ledger, folder)
+    check("--join" in new.run(code=2), "a folder without a profile points to --join")
+    received.mkdir()
+    for name in "node/genesis.bin", "node/genesis.sig", "profile.json":
+        check(f"lacks {Path(name).name}" in new.run("--join", received, code=2), f"{name} is asked for")
+        shutil.copy(op.folder / name, received)
+    check("does not go with" in new.run("--join", received, code=2), "and so are the CAs")
+    for path in op.folder.glob("authorities/*.crt"):
+        shutil.copy(path, received)
+    check(json.loads(op.read("profile.json"))["ledger_id"] in new.run("--join", received),
+          "she is told the ledger's id")
+    check("ville: https://ledger.ville.example" in new.read("settings.yaml"), "and the gateways")
+    new.settings.write_text("server: none\nbackups: none\nnode: {metrics: ~}\n")
+    ledger.decide(members[:2], "institution", "add", "sigra", "--ca", folder / "institution/ca.crt",
+                  "--governance-key", folder / "institution/governance.key.pub")
+    ledger.institutions.append(Institution("sigra", folder, folder / "institution", node))
+    check("as a standby" in new.run("--dry-run"), "a dry run previews")
+
+    def vote_on(step):
+        said = new.run("--wait=3", code=3)
+        check(step in said and step not in new.run("--wait=0", code=3), f"once: propose {step}")
+        for member in members[:2]:
+            eventually(lambda one=member: ledger.run(
+                "proposal", "vote", said.split("proposal vote ")[1].split()[0], "yes",
+                profile=one.profile))
+
+    vote_on("as a standby")
+    check("this node to join" in new.run("--wait=0", code=3), "the node's files are written")
+    written = node.config.read_text()
+    ledger.start(node)
+    node.config.write_text(written)
+    ledger.wait_healthy()
+    vote_on("as a voter")
+    new.run()
+    equal(ledger.wait_healthy()["voters"], 4, "the newcomer's node is a voter")
+    ledger.run("key", "new", "ida", "--out", "ida.key")
+    ledger.run("party", "add", "ida", "--key", "ida.key.pub", "--as", "sigra.sam",
+               profile=folder / "officer.json")
+    ledger.run("key", "list", "sigra.office", profile=folder / "profile.json")
+    for name in "settings.yaml", "configured.json":
+        (folder / name).unlink()
+    check("Review" in new.run(), "a folder whose node is not in the genesis gets first settings")
+    check("only a test ledger" in op.run("--remove", code=2), "a real ledger is never removed")
+
+
 def main(bench, _args):
     """An institution's folder follows its settings and the ledger."""
     ledger = Consortium(bench.build, Path(bench.folder, "ledger"))
@@ -162,7 +216,7 @@ def main(bench, _args):
         check("no records yet" in ledger.run("backup", "verify", "backups"),
               "the first backup of a new ledger is verified")
         op = Operator(bench, ledger)
-        for part in (first_runs, wrong_settings, readers, follow_the_ledger):
+        for part in (first_runs, wrong_settings, readers, follow_the_ledger, join_later):
             part(op)
     finally:
         for process in ledger.processes:

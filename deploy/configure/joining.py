@@ -1,0 +1,105 @@
+"""An institution that is added to a running ledger. Its keys are from `founding keygen`, and its
+node becomes a standby, and then a voter."""
+import json
+from dataclasses import asdict, replace
+from pathlib import Path
+from typing import Any
+
+from . import credentials
+from .errors import EXIT_USAGE, Failure, run
+from .folder import Folder, as_json
+from .ledger import Ledger, Node
+
+GENESIS_FILES = ("genesis.bin", "genesis.sig")
+WHAT_TO_SEND = ("ask a member for profile.json, authorities/*.crt, node/genesis.bin and "
+                "node/genesis.sig from her folder, and save them side by side")
+
+
+def own_part(folder: Folder) -> Any:
+    return folder.json(f"{folder.institution}-founder.json")
+
+
+def own_node(folder: Folder) -> Node:
+    [node] = own_part(folder)["nodes"]
+    return Node(node["name"], folder.institution, node["client"], node["peer"], [node["head_key"]])
+
+
+def with_own_node(folder: Folder, ledger: Ledger) -> Ledger:
+    return replace(ledger, nodes=[*ledger.nodes, own_node(folder)])
+
+
+def read_received(folder: Folder, received: Path) -> tuple[Any, int]:
+    """Returns the member's profile, and the first feature level."""
+    if missing := [name for name in (*GENESIS_FILES, "profile.json")
+                   if not (received / name).is_file()]:
+        raise Failure(f"{received} lacks {', '.join(missing)}; {WHAT_TO_SEND}", EXIT_USAGE)
+    genesis = json.loads(run(folder.program, "genesis", "show", received / "genesis.bin", "--json"))
+    try:
+        profile = json.loads((received / "profile.json").read_bytes())
+        is_complete = profile["ledger_id"] == genesis["ledger_id"] and all(
+            (received / Path(name).name).is_file() for name in profile["ca"])
+    except (ValueError, KeyError, TypeError):
+        is_complete = False
+    if not is_complete:
+        raise Failure(f"{received / 'profile.json'} does not go with the files beside it; "
+                      f"{WHAT_TO_SEND}", EXIT_USAGE)
+    if (origin := own_part(folder)["origin"]) != genesis["origin"]:
+        raise Failure(f"the keys in {folder.path} are for {origin}, but this ledger is "
+                      f"{genesis['origin']}; create new ones with that --origin", EXIT_USAGE)
+    return profile, genesis.get("level", 1)
+
+
+def begin(folder: Folder, received: Path) -> str:
+    """Writes what `founding finish` writes for a founder. Returns the ledger's id."""
+    theirs, level = read_received(folder, received)
+    for name in GENESIS_FILES:
+        folder.write(f"node/{name}", (received / name).read_bytes())
+    authorities = {f"authorities/{Path(name).name}": received / Path(name).name
+                   for name in theirs["ca"]}
+    authorities[f"authorities/{folder.institution}.crt"] = folder.path / "institution/ca.crt"
+    for name, source in authorities.items():
+        folder.write(name, source.read_bytes())
+    part, institution = own_part(folder), folder.institution
+    profile = {
+        **{key: theirs[key] for key in ("origin", "ledger_id", "nodes")}, "ca": list(authorities),
+        "cert": "client/client.crt", "key": "client/client.key",
+        "parties": {one["name"]: f"parties/{one['name']}.key" for one in part.get("parties", [])},
+        "governance": {institution: "institution/governance.key"},
+        "officers": {f"{institution}.{name}": f"institution/officer-{name}.key"
+                     for name in part["institutions"][0].get("officers", {})}}
+    folder.write("officer.json", as_json(
+        profile | {"cert": "officer-tls/officer.crt", "key": "officer-tls/officer.key"}))
+    members = [Node(one["name"], one.get("institution", one["name"]), one["address"], "", [])
+               for one in theirs["nodes"]]
+    folder.remember(is_joining=True, ledger=asdict(with_own_node(folder, Ledger(level, members))))
+    folder.write("profile.json", as_json(profile))
+    return str(theirs["ledger_id"])
+
+
+def propose_standby(folder: Folder) -> int:
+    node = own_node(folder)
+    return folder.propose(
+        "addition", f"propose the node {node.name} as a standby", "node", "add", node.name,
+        "--institution", node.institution, "--peer", node.peer, "--client", node.client,
+        "--certificate", folder.path / "node/node.crt",
+        "--head-key", folder.path / "node/head.key.pub")
+
+
+def propose_voter(folder: Folder) -> int:
+    name = own_node(folder).name
+    return folder.propose("promotion", f"propose the node {name} as a voter",
+                          "node", "promote", name)
+
+
+def is_voter(folder: Folder) -> bool:
+    name, nodes = own_node(folder).name, json.loads(folder.concordat("node", "list", "--json"))
+    return any(node["name"] == name and node["member"] == "voter" for node in nodes["nodes"])
+
+
+def register_people(folder: Folder) -> None:
+    """A founder's officers and parties are in the genesis."""
+    profile = folder.json("profile.json")
+    for officer, key in profile["officers"].items():
+        credentials.register(folder, f"ledger.{officer}", key, folder.institution)
+    for party, key in profile["parties"].items():
+        credentials.register(folder, party, key, folder.institution)
