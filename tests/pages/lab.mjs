@@ -45,20 +45,20 @@ export class Lab {
     this.#folder = resolve(folder ?? join(tmpdir(), "lab"));
   }
 
-  /** With `story`, the lab is that of `deploy/demo STORY`. */
-  async up(options, story, zone) {
+  /** With `story`, the lab is that of `deploy/demo STORY`, in `release` if one is given. */
+  async up(options, { story, zone, release } = {}) {
     if (existsSync(this.path("lab.json"))) return this.#resume();
     const quick = ["--election-ms", "500", "--head-interval-ms", "100"];
     const site = join(PAGES, "served");
     const common = ["--build", BUILD, "--apart", "--gateways", "--pages", site];
     if (story === undefined) await this.#lab("up", ...common, ...quick, ...options);
-    else await this.#runStory(story, ["--pages", site, ...quick, ...options], zone);
+    else await this.#runStory(story, ["--pages", release?.site ?? site, ...quick, ...options], zone, release);
     writeFileSync(this.path("served"), read(join(PAGES, "built")));
   }
 
-  #runStory(name, options, zone) {
-    const program = join(ROOT, "deploy/stories", `${name}.py`);
-    const args = ["--json", "--no-build", "--build", BUILD, "--dir", this.#folder];
+  #runStory(name, options, zone, { source = ROOT, build = BUILD } = {}) {
+    const program = join(source, "deploy/stories", `${name}.py`);
+    const args = ["--json", "--no-build", "--build", build, "--dir", this.#folder];
     args.push(...options.map((option) => `--lab-option=${option}`));
     if (zone) args.push("--zone", zone);
     return execute("/usr/bin/python3", [program, ...args], { env: { TMPDIR: dirname(tmpdir()) } });

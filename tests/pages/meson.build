@@ -26,6 +26,7 @@ foreach name : [
   'sensors',
   'tax',
   'unit',
+  'upgrade_guide',
 ]
   test(
     'pages_' + name,

@@ -174,15 +174,15 @@ class Stage extends Lab {
 
 /**
  * Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`.
- * `story` starts from `deploy/demo STORY` instead of an empty ledger.
+ * `story` starts from `deploy/demo STORY` instead of an empty ledger, with `zone` and in `release`.
  * A test that checks the pages against what an officer reads turns `strictReads` off.
  */
-export async function play(test, { options = {}, lab = [], strictReads = true, story, zone } = {}) {
+export async function play(test, { options = {}, lab = [], strictReads = true, ...start } = {}) {
   const common = { lab: { type: "string" }, shots: { type: "string" } };
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
   let code = 0;
   try {
-    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab, story, zone);
+    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab, start);
     await test(stage);
     stage.check();
   } catch (error) {
