@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """The ledgers that earlier builds have written (tests/compat) are raised to level 4 and pruned.
-Balances and rows stay, nothing pays twice, and old proofs, backups and audits still verify."""
+Balances and rows stay, nothing pays twice, and old proofs, backups and audits still verify.
+Ledgers that those builds have pruned themselves (tests/compat/pruned) go on in the same way."""
 import glob
 import os
 import shutil
+import subprocess
 import time
 
 import backup
@@ -68,6 +70,24 @@ def prune(fixture):
     return before
 
 
+def save_proofs(bench):
+    """For tests/compat/make: what an operator and a member keep of a pruned ledger."""
+    taken = backup.take(bench, bench.nodes[0], bench.lab.path("pruned-backups"))["backup"]
+    bench.run("ledger", "export", bench.lab.path("export"), taken)
+    bench.run("ledger", "get-policy", "--out", bench.lab.path("proofs", "pruned.policy"))
+    bench.run("statement", "transfer.roquefort/wallet[lea]", "--prove",
+              bench.lab.path("proofs", "pruned.statement"))
+
+
+def verify_saved_proofs(bench):
+    check(bench.json("backup", "verify", bench.lab.path("pruned-backups"))["snapshot_height"] > 0,
+          "that build's backup is verified")
+    check(bench.json("ledger", "audit", bench.lab.path("export"))["ok"], "and so is its export")
+    subprocess.run([os.path.join(bench.build, "verify", "concordat-verify"), "statement",
+                    "pruned.statement", "--policy", "pruned.policy"], cwd=bench.lab.path("proofs"),
+                   check=True)
+
+
 def verify(fixture, before):
     bench = fixture.bench
     check("recorded before" in bench.run("submit", bench.lab.path("proofs", "pay.request"),
@@ -93,15 +113,18 @@ def verify(fixture, before):
 
 
 def main(bench, args):
-    paths = sorted(glob.glob(f"{harness.ROOT}/tests/compat/{args.fixture}.tar.xz"))
+    paths = sorted(glob.glob(f"{harness.ROOT}/tests/compat/**/{args.fixture}.tar.xz",
+                             recursive=True))
     check(paths, "there are fixtures")
     if harness.sanitized(bench.build):
         raise harness.Skip("a sanitizer and a clock both want to be loaded first")
     with compat.alone():
         for path in paths:
-            print(f"--- {os.path.basename(path)}", flush=True)
+            print(f"--- {os.path.relpath(path, harness.ROOT)}", flush=True)
             fixture = Fixture(bench, path)
-            verify(fixture, prune(fixture))
+            if "lasting" in fixture.said:
+                verify_saved_proofs(bench)
+            verify(fixture, fixture.said.get("lasting") or prune(fixture))
             bench.down()
             check(not bench.findings(), "no log tells of an internal error")
             if path != paths[-1]:

@@ -26,6 +26,7 @@ SETTINGS = {"mandates": {"parties": AUTHORITIES},
 DEPLOYED = ("mandates", "documents", "solar", "community", "tax")
 LISTS = f"directory/{SOLAR}"
 PEOPLE = f"{LISTS}/{MANAGER}.csv"
+SIGNED = ("--directory", "signed")
 READINGS = ("import", "readings", "portal.csv", "--print")
 STATEMENT = ("bank", "import", SOLAR, "statement.csv", "--people", PEOPLE, "--dry-run")
 
@@ -128,6 +129,23 @@ def create(bench, source):
         save_tables(bench, today)
 
 
+def store_list(bench, school_account, *options):
+    people = ((MANAGER, "Énergie citoyenne", 1), ("c01", "Léa Roux", 2),
+              ("p01", "École", school_account))
+    Path("members.csv").write_text("party;name;street;postcode;city;vat;register;iban\n" + "".join(
+        f"{party};{name};{i} rue Haute;12250;Roquefort;FR0000000000{i};00000000{i};"
+        f"{play_bank.iban('FR', account)}\n" for i, (party, name, account) in enumerate(people, 1)))
+    bench.run("directory", "store", SOLAR, "members.csv", *SIGNED, f"--owner={MANAGER}", *options)
+
+
+def issue(bench):
+    """Since release 0.4: a registered list, an account that waits, and issued documents."""
+    with contextlib.chdir(bench.lab.path("stored")):
+        store_list(bench, 3, "--register")
+        print_invoices(bench)
+        store_list(bench, 4)
+
+
 def record(bench, source):
     """Copies the final ledger, and returns what the release reads from its own files."""
     with contextlib.chdir(bench.lab.path("stored")):
@@ -142,15 +160,34 @@ def record(bench, source):
 
 # ---- with either build ----
 
+def print_invoices(bench):
+    """Returns the hashes of the files, which come from the archive after the first time."""
+    out = Path(bench.folder, "invoices")
+    shutil.rmtree(out, ignore_errors=True)
+    bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict", "--out", out)
+    return {path.name: hashlib.sha256(path.read_bytes()).hexdigest() for path in out.glob("*.pdf")}
+
+
+def read_signed(bench):
+    if not Path("signed").exists():
+        return {}
+    return {"signed list and archive": bench.json("directory", "verify", SOLAR, *SIGNED),
+            "waiting account": bench.lines("directory", "list-waiting", SOLAR, *SIGNED),
+            "issued invoices": print_invoices(bench)}
+
+
 def read(bench):
     with contextlib.chdir(bench.lab.path("stored")):
+        signed = read_signed(bench)
+        statement = (*STATEMENT[:4], *SIGNED, "--dry-run") if signed else STATEMENT
         proposal = bench.json("proposal", "show", Path("proposal").read_text())
         return {
+            **signed,
             "backup list": bench.json("backup", "list", "backups"),
             "people list": bench.json("directory", "names", SOLAR, "--lists", LISTS,
                                       "--reader", MANAGER),
             "meter mapping": bench.run(*READINGS, "--mapping=portal.yaml").stdout,
-            "bank mapping": bench.json(*STATEMENT, "--mapping=bank.yaml")["booked"],
+            "bank mapping": bench.json(*statement, "--mapping=bank.yaml")["booked"],
             "template of a proposal": proposal["difference"]["provenance"],
             "document certificate": json.loads(subprocess.check_output([
                 os.path.join(bench.build, "verify", "concordat-verify"), "document", "permit.txt",
