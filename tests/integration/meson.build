@@ -113,6 +113,7 @@ foreach name, call : {
   'erasure': [files('erasure.py'), []],
   'pruning': [files('pruning.py'), []],
   'pruning_released': [files('pruning_released.py'), ['--fixture', '144274c']],
+  'pruning_released_pruned': [files('pruning_released.py'), ['--fixture', 'pruned/*']],
   'exactly_once': [files('exactly_once.py'), []],
   'exchanged': [files('exchanged.py'), []],
   'expiry': [files('expiry.py'), []],

@@ -142,7 +142,7 @@ def issue(bench):
     """Since release 0.4: a registered list, an account that waits, and issued documents."""
     with contextlib.chdir(bench.lab.path("stored")):
         store_list(bench, 3, "--register")
-        print_invoices(bench)
+        print_invoice(bench)
         store_list(bench, 4)
 
 
@@ -160,12 +160,13 @@ def record(bench, source):
 
 # ---- with either build ----
 
-def print_invoices(bench):
-    """Returns the hashes of the files, which come from the archive after the first time."""
-    out = Path(bench.folder, "invoices")
-    shutil.rmtree(out, ignore_errors=True)
-    bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict", "--out", out)
-    return {path.name: hashlib.sha256(path.read_bytes()).hexdigest() for path in out.glob("*.pdf")}
+def print_invoice(bench):
+    """Returns the hash of the file, which comes from the archive after the first time."""
+    out = Path(bench.folder, "invoice.pdf")
+    bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
+              "--member=c01", "--pdf", out)
+    check(any(Path("signed").rglob("*.pdf")), "the invoice is in the archive")
+    return hashlib.sha256(out.read_bytes()).hexdigest()
 
 
 def read_signed(bench):
@@ -173,7 +174,7 @@ def read_signed(bench):
         return {}
     return {"signed list and archive": bench.json("directory", "verify", SOLAR, *SIGNED),
             "waiting account": bench.lines("directory", "list-waiting", SOLAR, *SIGNED),
-            "issued invoices": print_invoices(bench)}
+            "issued invoice": print_invoice(bench)}
 
 
 def read(bench):
