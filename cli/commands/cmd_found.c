@@ -64,7 +64,8 @@ static int tell_founder(const struct given *g, const struct founder *f, struct a
                                  "fingerprint", fingerprint));
         return EXIT_DONE;
     }
-    printf("\nSend this file to whoever joins the files, and nothing else:\n  %s\n"
+    printf("\nTo join a running ledger, follow docs/how-to/govern/add-remove-institutions.md.\n"
+           "To found one, send this file to whoever joins the files, and nothing else:\n  %s\n"
            "Its fingerprint, which the others will ask you for:\n  %s\n",
            path, fingerprint);
     if (given_has(g, "trial")) {

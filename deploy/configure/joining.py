@@ -1,5 +1,6 @@
 """An institution that is added to a running ledger. Its keys are from `founding keygen`, and its
 node becomes a standby, and then a voter."""
+import base64
 import json
 from dataclasses import asdict, replace
 from pathlib import Path
@@ -45,12 +46,13 @@ def read_received(folder: Folder, received: Path) -> tuple[Any, int]:
                       f"{WHAT_TO_SEND}", EXIT_USAGE)
     if (origin := own_part(folder)["origin"]) != genesis["origin"]:
         raise Failure(f"the keys in {folder.path} are for {origin}, but this ledger is "
-                      f"{genesis['origin']}; create new ones with that --origin", EXIT_USAGE)
+                      f"{genesis['origin']}; move that folder away, and create new keys",
+                      EXIT_USAGE)
     return profile, genesis.get("level", 1)
 
 
 def begin(folder: Folder, received: Path) -> str:
-    """Writes what `founding finish` writes for a founder. Returns the ledger's id."""
+    """Writes what `founding finish` writes for a founder. Returns what to confirm."""
     theirs, level = read_received(folder, received)
     for name in GENESIS_FILES:
         folder.write(f"node/{name}", (received / name).read_bytes())
@@ -73,7 +75,9 @@ def begin(folder: Folder, received: Path) -> str:
                for one in theirs["nodes"]]
     folder.remember(is_joining=True, ledger=asdict(with_own_node(folder, Ledger(level, members))))
     folder.write("profile.json", as_json(profile))
-    return str(theirs["ledger_id"])
+    key = base64.b64decode(part["institutions"][0]["governance"][0].partition(":")[2])
+    return (f"Confirm by telephone:\n  the ledger's id: {theirs['ledger_id']}\n"
+            f"  your governance key, as `request sign` shows it: {key.hex()}")
 
 
 def propose_standby(folder: Folder) -> int:

@@ -316,8 +316,7 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
     if args.join:
         if folder.has("profile.json") and not folder.record.get("is_joining"):
             raise Failure(f"{folder.path} already has a ledger; leave out --join", EXIT_USAGE)
-        output.say("Confirm the ledger's id with a member by telephone: "
-                   + joining.begin(folder, args.join))
+        output.say(joining.begin(folder, args.join))
     elif not args.offline and not ledgers.last_known(folder, "genesis.bin").holder(folder, "node"):
         ledgers.ask(folder)  # its node was added or replaced after the genesis
     if args.adopt:
@@ -326,7 +325,8 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
     else:
         adopt.start(folder, args.instance)
     output.report({"action": "create", "file": str(folder.path / "settings.yaml"), "diff": ""})
-    output.say("Review and edit it, then run concordat-configure again. Nothing was installed.")
+    output.say(f"Review and edit it, then run `concordat-configure {folder.path}`. Nothing was "
+               "installed.")
     return 0
 
 

@@ -10,7 +10,7 @@ from .layout import Layout
 
 TRIAL_SUFFIX = "/trial"
 RESTIC_ENTRIES = ("config", "data", "index", "keys", "locks", "snapshots")
-REMEDY = "If that was a rehearsal, run `concordat-configure --remove` with its folder."
+REMEDY = "If that was a rehearsal, run `concordat-configure ITS_FOLDER --remove`."
 
 
 def installed_ledger(layout: Layout) -> tuple[str, str] | None:
@@ -38,11 +38,11 @@ def refuse_other_ledger(layout: Layout, ledger_id: str, has_data: bool, backup_f
     installed = installed_ledger(layout) if has_data else None
     if installed and installed[0] != ledger_id:
         raise Failure(f"this server runs another ledger, {installed[1]}. {REMEDY} To run both, "
-                      "give this one an `instance`. Nothing was changed.")
+                      "give this one an `instance`. The server was not changed.")
     for other, origin in ledger_backups(backup_folder).values():
         if other != ledger_id:
             raise Failure(f"{backup_folder} holds backups of another ledger, {origin}. {REMEDY} "
-                          "Otherwise name another folder. Nothing was changed.")
+                          "Otherwise name another folder. The server was not changed.")
 
 
 def children(folder: str) -> list[Path]:

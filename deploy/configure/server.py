@@ -230,10 +230,12 @@ def install(layout: Layout, request: Request) -> Request:
 
 def remove(layout: Layout, request: Request) -> Request:
     """The genesis goes last, so that an interrupted run can be repeated."""
-    ledger_id, origin = rehearsal.installed_ledger(layout) or ("", "")
+    if not (installed := rehearsal.installed_ledger(layout)):
+        return {"steps": ["the server has no ledger"]}
+    ledger_id, origin = installed
     if ledger_id != request["ledger_id"] or not origin.endswith(rehearsal.TRIAL_SUFFIX):
-        raise Failure(f"this server runs {origin or 'no ledger'}, and not this folder's test "
-                      "ledger. Nothing was changed.")
+        raise Failure(f"this server runs {origin}, and not this folder's test ledger. "
+                      "Nothing was changed.")
     planned = changes.plan({}, request["installed"], lambda name: Path(layout.path(name)))
     services = [service for service, config in CONFIGS.items() if config in request["installed"]]
     jobs = [layout.named(f"concordat-{name}") for name in ("backup", "directory-backup")]

@@ -93,7 +93,8 @@ def rehearse(bench, machine, real, address):
              " -type f | sort")
     check(backups in configure(machine, ".", "trial --remove --dry-run")
           and "node.key" in shell(machine, files), "a dry run only lists what would go")
-    check("is removed" in configure(machine, ".", "trial --remove"), "the rehearsal is removed")
+    for _ in range(2):
+        check("is removed" in configure(machine, ".", "trial --remove"), "the rehearsal is removed")
     equal(shell(machine, files).split(), [f"{backups}/lock", f"{backups}/notes.txt"],
           "none of its files is left, and others stay")
     machine.write("root/real/settings.yaml", settings + "backups: {ledger: /var/kept}\n")

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """concordat-configure on a folder without a server; booted_instances.py and
 tests/platforms/go_live.py have servers."""
+import base64
 import json
 import shutil
 import subprocess
@@ -162,13 +163,16 @@ def join_later(op):
     check("--join" in new.run(code=2), "a folder without a profile points to --join")
     received.mkdir()
     for name in "node/genesis.bin", "node/genesis.sig", "profile.json":
-        check(f"lacks {Path(name).name}" in new.run("--join", received, code=2), f"{name} is asked for")
+        check(f"lacks {Path(name).name}" in new.run("--join", received, code=2),
+              f"{name} is asked for")
         shutil.copy(op.folder / name, received)
     check("does not go with" in new.run("--join", received, code=2), "and so are the CAs")
     for path in op.folder.glob("authorities/*.crt"):
         shutil.copy(path, received)
-    check(json.loads(op.read("profile.json"))["ledger_id"] in new.run("--join", received),
-          "she is told the ledger's id")
+    told = new.run("--join", received)
+    key = base64.b64decode(new.read("institution/governance.key.pub").partition(":")[2]).hex()
+    check(json.loads(op.read("profile.json"))["ledger_id"] in told and key in told,
+          "she is told what to confirm")
     check("ville: https://ledger.ville.example" in new.read("settings.yaml"), "and the gateways")
     new.settings.write_text("server: none\nbackups: none\nnode: {metrics: ~}\n")
     ledger.decide(members[:2], "institution", "add", "sigra", "--ca", folder / "institution/ca.crt",
