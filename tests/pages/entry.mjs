@@ -1,4 +1,5 @@
-// Signing up and in, keys, who looked, and that nobody sees another's account.
+// Signing up and in, keys, who looked, and that nobody sees another's account. At level 3, where
+// the gateway's registrar changes keys; signin.mjs and key_sequences.mjs cover level 4.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
@@ -230,13 +231,10 @@ async function interrupted(stage) {
     ["key-revoke", false, 2],
     ["key-revoke", true, 1],
   ]) {
-    let held;
-    const caught = new Promise((resolve) => {
-      held = resolve;
-    });
-    await page.route(`**/desk/${job}`, held, { times: 1 });
+    const held = [];
+    await page.route(`**/desk/${job}`, (one) => held.push(one), { times: 1 });
     await page.press(target);
-    const route = await caught;
+    const route = await stage.until(`the page asks for ${job}`, () => held[0]);
     await stage.until(`${job} is done`, async () => {
       if (done) await route.fetch();
       return (await keysOf(stage, LEA)).length === count;
@@ -328,4 +326,4 @@ await play(async (stage) => {
   await managersAndStaff(stage);
   await lostIsOut(stage, { page: first.page, session });
   await tooManyKeys(stage, await interrupted(stage));
-});
+}, { lab: ["--level=3"] });
