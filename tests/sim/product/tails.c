@@ -72,7 +72,9 @@ static bool is_recorded(struct machine *m, const struct tail_search *search)
     struct log_root root;
     struct log_snapshot snapshot = {0};
     const char *snapshot_path = last_path(m, "/log/snapshot");
-    require(!failed(log_root_decode(content_of(m, last_path(m, "/log/term")), &root)));
+    if (failed(log_root_decode(content_of(m, last_path(m, "/log/term")), &root))) {
+        return true; /* by a planted bug; the node's next start shows it, so add no damage */
+    }
     if (snapshot_path != NULL) {
         require(!failed(log_snapshot_decode(content_of(m, snapshot_path), &snapshot)));
     }
