@@ -68,6 +68,7 @@ const API = [
       restore: [request.bytes],
       outcome: ["none", options("as")],
       schema: [C, options("legalDate")],
+      schemas: [options("signal")],
       // The library made the schema, so only the whole of it is varied.
       roles: [Object.create(await ledger.schema(C)), options("signal")],
       balance: [C, "purse", PARTY],
