@@ -16,7 +16,10 @@ sanitized = [
 # What measures times has the machine for itself. The others wait most of the time, for elections,
 # timers and disks, so several of them run side by side.
 measured = ['failover', 'flood', 'heads', 'idle', 'restart', 'slow_disk', 'catchup', 'years', 'persons_cost']
-longest = ['snapshot', 'void_blocks', 'chaos_5', 'care', 'chaos_3', 'community_faults', 'disk_faults']
+longest = ['snapshot', 'void_blocks', 'chaos_5', 'care', 'chaos_3', 'community_faults', 'disk_faults',
+  'office_retention_history']
+# Twelve years on two ledgers, while the other stages are built.
+timeouts = {'office_retention_history': 3600}
 
 # These run again as NAME_level1 in the full tier: ledgers founded by release 0.1 have another
 # storage layout and no read access control.
@@ -215,7 +218,7 @@ foreach name, call : {
         wrong_clock, hung_disk, pkcs11_quirks, forge_balance, concordat_gateway, libconcordat],
       is_parallel: not measured.contains(name),
       priority: (measured.contains(name) ? 0 : 10) + (longest.contains(name) ? 10 : 0),
-      timeout: 1200,
+      timeout: timeouts.get(name, 1200),
     )
   endforeach
 endforeach
