@@ -14,6 +14,8 @@ from .settings import PARTY, Settings, read_parties
 
 RENEW_DAYS = 180  # when the node's alarm begins
 REVOCATION_LEVEL = 2
+# The spellings that all releases know: `deploy/lab up --build` may name an earlier one.
+NEW_CERTIFICATE, NEW_KEY = ("keygen", "client"), ("keygen", "party")
 PARTIES_MAX = 64  # of one certificate
 REGISTRAR_KEY = "gateway/registrar/officer.key"
 PUBLIC_KEY = "gateway/public.key"
@@ -57,7 +59,7 @@ def certificate(folder: Folder, subfolder: str, name: str, parties: list[str] | 
     if folder.step(f"issue the certificate of {name}"
                    + (f", which reads as {', '.join(parties)}" if parties else "")):
         (folder.path / subfolder).mkdir(0o700, parents=True, exist_ok=True)
-        run(folder.program, "certificate", "new", name, "--institution-dir", folder.ca, "--force",
+        run(folder.program, *NEW_CERTIFICATE, name, "--institution-dir", folder.ca, "--force",
             "--dir", folder.path / subfolder, *(f"--party={party}" for party in parties or []))
         folder.remember(parties=known | {subfolder: parties or []})
 
@@ -72,7 +74,7 @@ def signing_key(folder: Folder, name: str, party: str) -> None:
         (folder.path / name).parent.mkdir(0o700, parents=True, exist_ok=True)
         environment = {key: value for key, value in os.environ.items()
                        if key != "CONCORDAT_PASSPHRASE_FILE"}  # the gateway has no passphrase
-        run(folder.program, "key", "new", party, "--out", folder.path / name, "--force",
+        run(folder.program, *NEW_KEY, party, "--out", folder.path / name, "--force",
             env=environment)
 
 
