@@ -177,7 +177,7 @@ async function finishOpenWork({ mother, household }) {
   await mother.page.press("care.check");
   await mother.page.sees("care.forecast");
   await mother.page.press("care.sign.submit");
-  await mother.page.sees("care.status.approved");
+  await mother.page.sees("care.done.submit");
   const [first, next] = stage.story.months.slice(1).map((day) => +new Date(day));
   const days = Array.from({ length: (next - first) / DAY_MS }, (_, index) => new Date(first + index * DAY_MS));
   assert.equal(before - (await available()), days.filter((day) => day.getUTCDay() === 6).length * 3 * 4800);
