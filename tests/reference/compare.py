@@ -37,7 +37,8 @@ def main() -> int:
     args = parser.parse_args()
     print(f"--seed {args.seed}", flush=True)
     with tempfile.TemporaryDirectory() as folder:
-        texts = [path for name in FOLDERS for path in sorted((ROOT / name).glob("*.rules"))]
+        texts = [path for name in FOLDERS for path in sorted((ROOT / name).glob("*.rules"))
+                 if path.name != "metered.rules"]  # it needs measures that a vote adds
         texts += 2 * write_forms(Path(folder)) + OVERLAY_SHARES * [HERE / "overlay.rules"]
         command = [args.program, str(args.seed), str(args.count), *map(str, texts)]
         return 0 if subprocess.run(command).returncode == 0 else 1
