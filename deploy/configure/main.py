@@ -168,9 +168,14 @@ class Run:
     def remove(self) -> int:
         folder, settings = self.folder, self.settings
         profile = folder.json("profile.json")
-        if not profile["origin"].endswith(rehearsal.TRIAL_SUFFIX) or not self.has_server:
+        if not profile["origin"].endswith(rehearsal.TRIAL_SUFFIX):
             raise Failure(f"--remove deletes only a test ledger from its server, and "
                           f"{profile['origin']} is none", EXIT_USAGE)
+        if self.args.offline:
+            raise Failure("--remove works on the server; leave out --offline", EXIT_USAGE)
+        if not self.has_server:
+            raise Failure(f"the settings say `server: none`, so nothing was installed. Stop what "
+                          f"you started by hand, and delete {folder.path}.", EXIT_USAGE)
         renderer = Renderer(settings, folder, ledgers.last_known(folder, "genesis.bin"))
         self.output.report_server(self.call(
             "remove", ledger_id=profile["ledger_id"], installed=folder.record.get("installed", {}),

@@ -228,6 +228,14 @@ def install(layout: Layout, request: Request) -> Request:
     return reply
 
 
+def stop(unit: str) -> None:
+    """The unit need not be installed."""
+    said = attempt("systemctl", "disable", "--now", unit).stderr.strip().rpartition("\n")[2]
+    if state_of(unit) not in ("dead", "failed"):
+        raise Failure(f"{unit} does not stop: {said}\nStop it and run this again. "
+                      "Nothing was deleted.")
+
+
 def remove(layout: Layout, request: Request) -> Request:
     """The genesis goes last, so that an interrupted run can be repeated."""
     if not (installed := rehearsal.installed_ledger(layout)):
@@ -242,7 +250,7 @@ def remove(layout: Layout, request: Request) -> Request:
     units = [*(f"{job}.timer" for job in jobs), *jobs,
              *(unit_of(layout, service) for service in services if service != "proxy")]
     for unit in [] if request["dry_run"] else units:
-        attempt("systemctl", "disable", "--now", unit)
+        stop(unit)
     folders = [request["data"], request["directory"], MAIL_STATE if "mail" in services else ""]
     paths = rehearsal.stored_files(layout, ledger_id, folders, request["ledger_backups"])
     if not request["dry_run"]:

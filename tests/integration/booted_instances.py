@@ -93,6 +93,12 @@ def rehearse(bench, machine, real, address):
              " -type f | sort")
     check(backups in configure(machine, ".", "trial --remove --dry-run")
           and "node.key" in shell(machine, files), "a dry run only lists what would go")
+    refusal = "/run/systemd/system/concordat-node@care.service.d"
+    shell(machine, f"mkdir {refusal}; printf '[Unit]\\nRefuseManualStop=yes' >{refusal}/a.conf\n"
+                   "systemctl daemon-reload")
+    check("concordat-node@care does not stop" in configure(machine, ".", "trial --remove")
+          and "node.key" in shell(machine, files), "a node that still runs keeps its files")
+    shell(machine, f"rm -r {refusal}; systemctl daemon-reload")
     for _ in range(2):
         check("is removed" in configure(machine, ".", "trial --remove"), "the rehearsal is removed")
     equal(shell(machine, files).split(), [f"{backups}/lock", f"{backups}/notes.txt"],
