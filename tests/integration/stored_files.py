@@ -12,6 +12,7 @@ import shutil
 import sqlite3
 import subprocess
 import sys
+import tempfile
 import zoneinfo
 from pathlib import Path
 
@@ -142,7 +143,7 @@ def issue(bench):
     """Since release 0.4: a registered list, an account that waits, and issued documents."""
     with contextlib.chdir(bench.lab.path("stored")):
         store_list(bench, 3, "--register")
-        print_invoice(bench)
+        check(print_invoices(bench), "invoices are issued")
         store_list(bench, 4)
 
 
@@ -160,21 +161,23 @@ def record(bench, source):
 
 # ---- with either build ----
 
-def print_invoice(bench):
-    """Returns the hash of the file, which comes from the archive after the first time."""
-    out = Path(bench.folder, "invoice.pdf")
+def pdf_hashes(folder):
+    return {hashlib.sha256(path.read_bytes()).hexdigest() for path in Path(folder).rglob("*.pdf")}
+
+
+def print_invoices(bench):
+    """Returns their hashes. The combined PDF is rendered again, so it depends on the system."""
+    out = tempfile.mkdtemp(dir=bench.folder)
     bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
-              "--member=c01", "--pdf", out)
-    check(any(Path("signed").rglob("*.pdf")), "the invoice is in the archive")
-    return hashlib.sha256(out.read_bytes()).hexdigest()
+              "--member=c01", "--out", out, "--pdf", Path(bench.folder, "combined.pdf"))
+    return pdf_hashes(out)
 
 
 def read_signed(bench):
     if not Path("signed").exists():
         return {}
     return {"signed list and archive": bench.json("directory", "verify", SOLAR, *SIGNED),
-            "waiting account": bench.lines("directory", "list-waiting", SOLAR, *SIGNED),
-            "issued invoice": print_invoice(bench)}
+            "waiting account": bench.lines("directory", "list-waiting", SOLAR, *SIGNED)}
 
 
 def read(bench):
@@ -220,9 +223,17 @@ def continue_backups(bench, said):
               "and so is the next one there")
 
 
+def reprint_invoices(bench):
+    issued = pdf_hashes("signed")
+    check(issued, "the archive has invoices")
+    equal(print_invoices(bench), issued, "a reprint returns the files that were issued")
+
+
 def verify(bench, said):
     """Work continues with each file, once the ledger has moved on."""
     with contextlib.chdir(bench.lab.path("stored")):
+        if Path("signed").exists():
+            reprint_invoices(bench)
         upgrade_contracts(bench, said)
         continue_backups(bench, said)
         submit(bench, ["grid2"], "own.mandates", "check_card", hash=card_hash())
