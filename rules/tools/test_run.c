@@ -130,7 +130,8 @@ static bool holds(struct testing *t, struct machine *m, const struct step *s)
 
 static void note_emits(struct testing *t, const struct rules_out *out)
 {
-    for (const struct rules_emit *e = out->emits; e < out->emits + out->emit_count; e++) {
+    for (size_t i = 0; i < out->emit_count; i++) {
+        const struct rules_emit *e = &out->emits[i];
         buf_printf(&t->emitted, "\n%.*s ", BYTES_ARG(e->name));
         buf_put_bytes(&t->emitted, e->json);
     }
