@@ -14,7 +14,7 @@ import lab_client
 from harness import check
 from persons_town import MEALS, PAY, Town
 
-PERSONS, PAGE, RATIO_MAX = 1000, 200, 1.1
+PERSONS, PAGE, RATIO_MAX, IDLE_S = 1000, 200, 1.1, 10
 # Nearly as many as are noted one by one. Beside fewer, what a node does once a second is several
 # hundredths of the count, or is not, as the second falls.
 DIETS = 4000
@@ -49,13 +49,29 @@ def reads(town):
             ("records", "ville", "Ledger/Watch", [watch], 3)]
 
 
-def instructions(bench, node):
-    """Since the last time."""
-    subprocess.run(["callgrind_control", "--dump", str(bench.lab.pid(node))], check=True,
-                   capture_output=True)
-    last = max(glob.glob(os.path.join(bench.folder, "count.*")), key=os.path.getmtime)
-    with open(last, encoding="utf-8") as f:
-        return int(re.findall(r"^totals: (\d+)", f.read(), re.M)[0])
+class Counter:
+    """A node's instructions, without those of heartbeats and other periodic work. These grow with
+    the time that the reads take, so a machine that gets busier would add 3 % to a ratio."""
+
+    def __init__(self, bench, node):
+        self.bench, self.node, self.at = bench, node, time.monotonic()
+        self.dump()
+        time.sleep(IDLE_S)
+        count, seconds = self.dump()
+        self.idle_rate = count / seconds
+
+    def dump(self):
+        subprocess.run(["callgrind_control", "--dump", str(self.bench.lab.pid(self.node))],
+                       check=True, capture_output=True)
+        last = max(glob.glob(os.path.join(self.bench.folder, "count.*")), key=os.path.getmtime)
+        before, self.at = self.at, time.monotonic()
+        with open(last, encoding="utf-8") as f:
+            return int(re.findall(r"^totals: (\d+)", f.read(), re.M)[0]), self.at - before
+
+    def take(self):
+        """Since the last time."""
+        count, seconds = self.dump()
+        return int(count - self.idle_rate * seconds)
 
 
 def load(town, node):
@@ -70,25 +86,26 @@ def load(town, node):
             *(word for name, value in options.items() for word in ("--" + name, str(value)))]
 
 
-def under_load(town, node):
+def under_load(town, node, counter):
     said = subprocess.check_output([*load(town, node), "--seconds", "4", "--reads", "--local"])
     count = next(fact["events"] for fact in map(json.loads, said.splitlines()) if "events" in fact)
-    cost = instructions(town.bench, node) // count
+    cost = counter.take() // count
     harness.note(f"{count} balances at {cost} instructions")
     return cost
 
 
 def measure(town, node, calls):
     time.sleep(3)  # after a vote a node reads its certificates again, and signs a head
+    counter = Counter(town.bench, node)
     for name, institution, call, each, rounds in calls:
         reader = town.certified(node, institution, "client")
         reader.start("Contracts/List")
-        instructions(town.bench, node)
+        counter.take()
         for fields in each * rounds:
             assert not isinstance(reader.ask(call, **fields), str)
-        yield name, instructions(town.bench, node) // (len(each) * rounds)
-    # What a node does once, or once a second, only adds to a count.
-    yield "balances, 32 in flight", min(under_load(town, node) for _ in range(3))
+        yield name, counter.take() // (len(each) * rounds)
+    # What a node does once only adds to a count.
+    yield "balances, 32 in flight", min(under_load(town, node, counter) for _ in range(3))
 
 
 def main(bench, _args):
