@@ -7,17 +7,19 @@
 #include "base/require.h"
 #include "ledger/state/state.h"
 #include "ledger/tables/range.h"
-#include "rules/model/civil.h"
 #include "rules/rules.h"
 
 #define ZONE_PREFIX "zone/" /* of FAMILY_META */
 
 enum { ZONE_VERSION = 1 };
 
-/* False: it is no zone, or was none then. */
-static bool day_in(const char *zone, uint64_t now_ns, int32_t *ret)
+static const struct civil_zone UTC = {0};
+
+/* False: the zone was not defined then. */
+static bool day_in(struct civil_zone zone, uint64_t now_ns, int32_t *ret)
 {
-    return rules_day_in_zone(rules_time_of_ns(now_ns), zone, ret);
+    const struct rules_time now = rules_time_of_ns(now_ns);
+    return civil_time_day((struct civil_time){now.seconds, now.nanos}, zone, ret) == NUM_OK;
 }
 
 /* Of a block that has changed it before, the last word counts. */
@@ -33,6 +35,7 @@ static bool add(struct days *d, struct bytes zone, uint64_t height, int32_t day)
     struct zone_from *from = &d->list[d->count - 1];
     *from = (struct zone_from){.height = height, .day = day};
     memcpy(from->zone, zone.data, zone.size);
+    from->is_known = civil_zone_parse(bytes_text(from->zone), &from->parsed) == NUM_OK;
     return true;
 }
 
@@ -42,8 +45,8 @@ err days_found(struct days *d, const struct genesis *genesis, struct errtext *re
     int32_t day = 0;
     *d = (struct days){.count = 0};
     const bool known = civil_zone_level(genesis->zone) <= (genesis->level > 1 ? genesis->level : 1);
-    return known && add(d, genesis->zone, 0, INT32_MIN) &&
-                   day_in(d->list[0].zone, genesis->created_ns, &day)
+    return known && add(d, genesis->zone, 0, INT32_MIN) && d->list[0].is_known &&
+                   day_in(d->list[0].parsed, genesis->created_ns, &day)
                ? err_ok()
                : err_fail(reterr, ERR_INVALID,
                           "genesis: zone '%.*s' is not known, or was not at the time of creation",
@@ -76,10 +79,10 @@ int32_t ledger_day(const struct ledger *l, uint64_t height, uint64_t now_ns)
     require(l != NULL);
     const struct zone_from *from = days_zone(&l->days, height);
     int32_t day = 0;
-    if (!day_in(from->zone, now_ns, &day)) {
+    if (!from->is_known || !day_in(from->parsed, now_ns, &day)) {
         /* Before 1997 the European zones are not defined; a block is only ever stamped so in a
          * test. */
-        bool utc = day_in("UTC", now_ns, &day);
+        bool utc = day_in(UTC, now_ns, &day);
         require(utc);
     }
     return day > from->day ? day : from->day;

@@ -18,6 +18,7 @@
 
 #include "ledger/ledger.h"
 #include "proto/genesis.h"
+#include "rules/model/civil.h"
 
 /* ---- for everybody ---- */
 
@@ -38,6 +39,8 @@ enum {
 struct days {
     struct zone_from {
         char zone[ZONE_BYTES_MAX + 1];
+        bool is_known;
+        struct civil_zone parsed; /* once, because every read asks for the day */
         uint64_t height; /* of the block that changed it: it counts for later ones; genesis: 0 */
         int32_t day;     /* no block after that has an earlier one */
     } *list;             /* owned; ascending */
