@@ -18,6 +18,7 @@
 #include "proto/genesis.h"
 #include "rules/rules.h"
 #include "tests/sim/product/machine.h"
+#include "tests/sim/product/seam_rand.h"
 #include "tests/sim/product/signing.h"
 
 enum { ARENA_BYTES = 256 << 20, TEXT_BYTES = 256 };
@@ -139,6 +140,7 @@ static struct cert *ca_make(const char *institution, const struct cert_key *key,
 static struct authority authorise(struct fixture *f, uint32_t institution)
 {
     struct buf der;
+    seam_rand_seed(~(uint64_t)institution);
     struct authority ca = {.key = cert_key_generate()};
     const char *name = arena_printf(&f->arena, "inst%u", institution + 1);
     buf_init(&der, CERT_BYTES_MAX);
@@ -211,6 +213,7 @@ static void equip(struct fixture *f, uint64_t id)
 {
     struct errtext why = {""};
     struct arena *a = &f->arena;
+    seam_rand_seed(id);
     struct cert_key *key = cert_key_generate();
     uint32_t number = node_number(id);
     uint32_t epoch = node_epoch(id);
