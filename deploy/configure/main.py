@@ -174,8 +174,8 @@ class Run:
         if self.args.offline:
             raise Failure("--remove works on the server; leave out --offline", EXIT_USAGE)
         if not self.has_server:
-            raise Failure(f"the settings say `server: none`, so nothing was installed. Stop what "
-                          f"you started by hand, and delete {folder.path}.", EXIT_USAGE)
+            raise Failure("the settings say `server: none`. Name the server that runs it, or stop "
+                          f"what you started by hand and delete {folder.path}.", EXIT_USAGE)
         renderer = Renderer(settings, folder, ledgers.last_known(folder, "genesis.bin"))
         self.output.report_server(self.call(
             "remove", ledger_id=profile["ledger_id"], installed=folder.record.get("installed", {}),
