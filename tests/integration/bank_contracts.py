@@ -148,10 +148,7 @@ def tax(bench: Any, clock: Any) -> None:
     bench.run("submit", desk.contract, "set_rate", "--as", "council.dam", "--as", "tax.office",
               *(f"--arg={argument}" for argument in rate))
     clock.go(3)
-    deadline = time.time() + 60  # the ledger's time follows the clocks by a heartbeat
-    while bench.json("submit", desk.contract, "bank_withdraw", "--as", desk.own, "--arg=batch=none",
-                     "--arg=who=none", code=1)["time"] < since:
-        assert time.time() < deadline, f"the ledger does not reach {since}"
+    bench.wait_for_time(since, desk.contract, desk.own)
     bills = {f"W-{n:03d}": "bob" if n else "ann" for n in range(203)}
     desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
                                             "base_day": since, "base": "300 EUR", "object": name})

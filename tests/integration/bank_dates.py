@@ -66,10 +66,7 @@ def main(bench, _args):
     def go(to):
         noon = datetime.datetime.combine(to, datetime.time(12), datetime.timezone.utc)
         clock.go((noon.timestamp() - time.time()) / 86400)
-        deadline = time.time() + 60  # the ledger's time follows the clocks by a heartbeat
-        while bench.json("submit", TAX, "bank_withdraw", "--as", desk.own, "--arg=batch=none",
-                         "--arg=who=none", code=1, profile=collector)["time"] < str(to):
-            assert time.time() < deadline, f"the ledger does not reach {to}"
+        bench.wait_for_time(to, TAX, desk.own, collector)
 
     def submit(event, *signers, **args):
         bench.run("submit", TAX, event, *(f"--as={signer}" for signer in signers),

@@ -154,11 +154,7 @@ def successor(desk: Desk, clock: Clock) -> None:
 
     def advance(days: int) -> None:
         clock.go(days)
-        harness.wait_for(
-            lambda: bench.json("submit", SOLAR, "bank_withdraw", "--as", SUCCESSOR,
-                               "--arg=batch=none", "--arg=who=none", code=1,
-                               profile=profile)["time"],
-            "the ledger's time", holds=lambda now: now >= str(today + datetime.timedelta(days - 1)))
+        bench.wait_for_time(today + datetime.timedelta(days - 1), SOLAR, SUCCESSOR, profile)
 
     advance(3)
     former = desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),

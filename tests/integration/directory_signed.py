@@ -39,6 +39,14 @@ def confirm(office: Office, who: str, by: str, code: int = 0) -> None:
                by=by, code=code)
 
 
+def advance(office: Office, clock: Clock, days: float) -> None:
+    """An account's wait counts from the time of its block, so the ledger must have followed."""
+    moment = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days)
+    clock.go(days)
+    office.bench.wait_for_time(f"{moment:%Y-%m-%dT%H:%M}", SOLAR, office.owner,
+                               office.profiles[office.owner])
+
+
 def problems(report: Any) -> list[tuple[str | None, str]]:
     return [(problem.get("party"), problem["problem"]) for problem in report["problems"]]
 
@@ -148,9 +156,9 @@ def seven_days(office: Office, clock: Clock) -> None:
     office.move_account("home", 3)
     office.store()
     office.run("directory", "dispute", SOLAR, "home", by="home")
-    clock.go(6.9)
+    advance(office, clock, 6.9)
     equal(sorted(office.paid()), ["bakery"], "removing and adding her skips no wait")
-    clock.go(7.1)
+    advance(office, clock, 7.1)
     equal(sorted(office.paid()), ["bakery", "roof"], "seven days release only the undisputed")
     office.run("directory", "dispute", SOLAR, "home", "--withdraw", by="home")
     equal(sorted(office.paid()), MEMBERS, "until she withdraws")
@@ -219,8 +227,8 @@ def handover(office: Office, clock: Clock) -> None:
     rules = Path(office.desk.path("next.rules"))
     rules.write_text(text.replace(f'"{OWN}"', f'"{SUCCESSOR}"'), "utf-8")
     office.bench.run("contract", "deploy", str(rules))
-    clock.go(15)
     office.owner = SUCCESSOR
+    advance(office, clock, 15)
     check(set(office.paid()) >= set(MEMBERS), "the successor pays from the inherited list")
     equal(office.names("roof")["owners"], [SUCCESSOR], "which now counts as hers")
     office.move_account("home", 5)

@@ -304,6 +304,13 @@ class Bench:
     def wait_well(self, seconds=60):
         lab_module.wait_ready(self.lab, self.nodes, seconds)
 
+    def wait_for_time(self, moment, contract, party, profile=None):
+        """Waits until blocks are stamped with a day or UTC time. After the clocks jump, the ledger
+        follows a heartbeat later. Each probe is a `bank_withdraw` that the contract rejects."""
+        probe = contract, "bank_withdraw", "--as", party, "--arg=batch=none", "--arg=who=none"
+        wait_for(lambda: self.json("submit", *probe, code=1, profile=profile)["time"],
+                 f"a block of {moment}", lambda now: now >= str(moment))
+
     def raise_level(self, *options, seconds=30):
         """Once each node has heard from all others: after a start their links come up one by one."""
         deadline = time.time() + seconds

@@ -41,10 +41,7 @@ class City:
 
     def go(self, day):
         self.set_clock(day)
-        deadline = time.time() + 120  # the ledger's time follows the clocks by a heartbeat
-        while self.bench.json("submit", TAX, "bank_withdraw", "--as", OFFICE, "--arg=batch=none",
-                              "--arg=who=none", code=1)["time"] < f"{YEAR}-{day}":
-            assert time.time() < deadline, f"the ledger does not reach {day}"
+        self.bench.wait_for_time(f"{YEAR}-{day}", TAX, OFFICE)
 
     def run(self, words, code=0, party=OFFICE):
         done = subprocess.run(
