@@ -136,6 +136,8 @@ class PowerDisk:
         run("mount", "-o", "loop", self.image, self.folder)
 
     def cut(self):
+        """Unlike a real power cut, this can make a sync in progress report success for data that is
+        lost. A process that runs on afterwards must not be inside a system call."""
         fd = os.open(self.folder, os.O_RDONLY)
         try:
             fcntl.ioctl(fd, EXT4_IOC_SHUTDOWN, struct.pack("I", SHUTDOWN_NOLOGFLUSH))

@@ -7,6 +7,7 @@ their journals. At the end no acknowledged transfer may be missing, and everythi
 chaos.py checks. Sometimes a node runs on for a moment and sees its disk fail: nothing that it could
 not sync may be acknowledged.
 """
+import contextlib
 import json
 import os
 import random
@@ -43,17 +44,37 @@ def use_disks(bench):
     return disks
 
 
+def thread_states(pid):
+    states = set()
+    for task in os.listdir(f"/proc/{pid}/task"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has exited
+            with open(f"/proc/{pid}/task/{task}/stat", encoding="utf-8") as f:
+                states.add(f.read().rpartition(")")[2].split()[0])
+    return states
+
+
+def wait_stopped(pid):
+    """After SIGSTOP, waits until every thread has left its system call."""
+    harness.wait_for(lambda: thread_states(pid), f"process {pid} stops",
+                     lambda states: states == {"T"})
+
+
 def cut(bench, disks, draw):
     """Returns how many nodes lost their power, and how."""
     names = bench.nodes if draw.random() < 0.6 else draw.sample(bench.nodes,
                                                                  draw.randrange(1, len(disks)))
     sees = draw.random() < 0.5
-    if not sees:  # it stands still when the power goes
-        for name in names:
-            os.kill(bench.lab.pid(name), signal.SIGSTOP)
+    pids = [bench.lab.pid(name) for name in names]
+    for pid in pids:
+        os.kill(pid, signal.SIGSTOP)
+    if sees:  # a sync in progress could falsely succeed: see PowerDisk.cut
+        for pid in pids:
+            wait_stopped(pid)
     for name in names:
         disks[name].cut()
     if sees:
+        for pid in pids:
+            os.kill(pid, signal.SIGCONT)
         time.sleep(draw.uniform(*DYING_S))
     for name in names:
         bench.kill(name)
