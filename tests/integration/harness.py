@@ -284,6 +284,11 @@ class Bench:
             time.sleep(0.1)
         raise AssertionError(f"no node answers in {seconds} s")
 
+    def size(self):
+        """The number of records, by the node that has most. After a recovery, each node in turn
+        switches to a migrated state, and reports fewer until it has applied them again."""
+        return max(facts["size"] for _, facts in map(self.status, self.nodes) if facts)
+
     def leader(self, seconds=30):
         deadline = time.time() + seconds
         while time.time() < deadline:

@@ -68,7 +68,7 @@ def from_disk(bench, disk, late):
 def from_export(bench):
     """The poorest source: files that an auditor took home."""
     recover_plan.pay(bench, "third", "--receipt", os.path.join(bench.folder, "third.receipt"))
-    size = bench.facts()["size"]
+    size = bench.size()
     export = os.path.join(bench.folder, "export")
     bench.run("export", export, profile=bench.officer())
     burn(bench, "third")
@@ -106,7 +106,7 @@ def main(bench, _args):
     members.add(bench, bench.nodes[0], "newcomer")
     bench.wait_level()
     said = bench.json("audit", "newcomer", profile=bench.officer())
-    equal(said["size"], bench.facts()["size"], "a node that joins later has the whole ledger")
+    equal(said["size"], bench.size(), "a node that joins later has the whole ledger")
 
 
 if __name__ == "__main__":

@@ -214,7 +214,7 @@ def main(bench, _args):
 
     late = pay(bench, "after-backup")
     bench.wait_level()
-    size = bench.facts()["size"]
+    size = bench.size()
     for name in bench.nodes:
         bench.kill(name)
     damaged_state(case, size)
