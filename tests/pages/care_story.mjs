@@ -294,6 +294,8 @@ async function listStaysAtItsInstitution(payer) {
     await expect(message).toBeVisible();
     await payer.clock.setSystemTime(Date.now());
   }
+  // The clock reads 1970 while it is installed, and a form that appears then keeps that date.
+  await payer.control("community.orders.look").waitFor();
   await payer.clock.install();
   const busy = { status: 429, json: { reason: "BUSY" } };
   await payer.route(`${stage.url()}/desk/bank-export`, (route) => route.fulfill(busy));

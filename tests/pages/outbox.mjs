@@ -111,6 +111,7 @@ async function offline() {
 
 async function unanswered() {
   const page = await open("de");
+  await page.field("my.pay.payee").waitFor(); // the clock reads 1970 while it is installed
   await page.clock.setFixedTime(Date.now() - 3 * DAY_MS);
   await review(page, 12);
   const minutes = (Number(bodyOf(await payInVain(page)).notAfterNs) / 1e6 - Date.now()) / 60_000;
