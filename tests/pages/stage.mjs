@@ -155,15 +155,29 @@ class Stage extends Lab {
     this.check();
   }
 
+  async #pages() {
+    return (await this.#browser)?.contexts().flatMap((context) => context.pages()) ?? [];
+  }
+
   /** For who reads of a failure. */
   async tell() {
-    const pages = (await this.#browser)?.contexts().flatMap((context) => context.pages()) ?? [];
-    for (const [index, page] of pages.entries()) {
+    for (const [index, page] of (await this.#pages()).entries()) {
       const text = await page.evaluate(() => document.body.innerText);
       console.error(`--- page ${index}, ${page.url()}\n${text.slice(0, 2000)}`);
       await this.#shoot(page, `failed-${index}`);
     }
     for (const fault of this.#faults) console.error(fault);
+  }
+
+  /** The summary of a run keeps only the last lines: they say where the test failed, and why. */
+  async summarize(error) {
+    for (const page of await this.#pages()) {
+      const said = await page.locator(".notice.bad, .notice.warn, .waiting").allTextContents();
+      if (said.length > 0) console.error(`${page.url()} says: ${said.join(" / ").slice(0, 400)}`);
+    }
+    const lines = `${error.stack}`.split("\n").filter(Boolean);
+    const places = lines.filter((line) => /^ +at .*\/tests\/\w+\.mjs/.test(line));
+    console.error([...lines.slice(0, 2), ...places.slice(0, 4)].join("\n"));
   }
 
   async close() {
@@ -188,6 +202,7 @@ export async function play(test, { options = {}, lab = [], strictReads = true, .
   } catch (error) {
     await stage.tell().catch(console.error);
     console.error(error);
+    await stage.summarize(error).catch(console.error);
     code = 1;
   }
   await stage.close();
