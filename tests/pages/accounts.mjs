@@ -226,4 +226,6 @@ async function test(stage) {
 
 writeFileSync(CLOCK, "0".padEnd(20));
 const environment = Object.entries(ENVIRONMENT).map(([name, value]) => `--env=${name}=${value}`);
-await play(test, { lab: ["--directory", "--manager", MANAGER, ...environment] });
+// The registry's zone is UTC. While the ledger's zone has another date, a page dates its requests
+// by the browser's clock, which does not run ahead with the nodes' clocks.
+await play(test, { lab: ["--zone=UTC", "--directory", "--manager", MANAGER, ...environment] });
