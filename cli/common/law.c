@@ -224,11 +224,12 @@ static bool replaces_version(const char *released, const struct law *deployed)
 static void hint_skipped_version(struct session *s, const char *path,
                                  const struct rules_facts *next)
 {
-    static const char *const RELEASES[] = {"0.2", "0.3"};
+    static const char *const RELEASES[] = {"0.2", "0.3", "0.4"};
+    const size_t count = sizeof RELEASES / sizeof *RELEASES;
     char released[PATH_MAX];
     char name[PATH_MAX];
     struct law deployed;
-    if (next->replaces <= 1 || !law_find_released(path, "0.2", released)) {
+    if (next->replaces <= 1 || !law_find_released(path, RELEASES[count - 1], released)) {
         return;
     }
     (void)snprintf(name, sizeof name, "%.*s", (int)next->contract.size,
@@ -238,7 +239,7 @@ static void hint_skipped_version(struct session *s, const char *path,
         return;
     }
     const int64_t version = rules_program_facts(deployed.programs[0])->version;
-    for (size_t i = 0; version < next->replaces && i < sizeof RELEASES / sizeof *RELEASES; i++) {
+    for (size_t i = 0; version < next->replaces && i < count; i++) {
         if (law_find_released(path, RELEASES[i], released) &&
             replaces_version(released, &deployed)) {
             complain(EXIT_REFUSED,

@@ -128,6 +128,19 @@ def names_released(bench: harness.Bench, release: str) -> None:
           "which deploys without a hint")
 
 
+def names_latest_release(bench: harness.Bench) -> None:
+    """The same for a contract that release 0.2 did not have."""
+    released = os.path.join(bench.folder, "released")
+    os.symlink(os.path.join(harness.ROOT, "contracts", "released"), released)
+    bench.run("contract", "deploy", f"{released}/0.3/community.rules")
+    with open(f"{released}/0.4/community.rules", encoding="utf-8") as f:
+        later = f.read().replace("version 2 effective 2026-07-01 replaces 1",
+                                 "version 3 effective 2026-07-01 replaces 2")
+    refused = bench.run("contract", "deploy", write(bench, "community.rules", later), code=1)
+    check(f"{released}/0.4/community.rules" in refused.stderr,
+          "contract deploy names the contract of release 0.4")
+
+
 def test(bench: harness.Bench, args: object) -> None:
     """The tools of an author and a ledger say the same."""
     bench.up()
@@ -144,6 +157,7 @@ def test(bench: harness.Bench, args: object) -> None:
         bench.wait_migrated()  # a paused node would still report level 1
         names_released(bench, "0.2")
         names_released(bench, "0.3")
+    names_latest_release(bench)
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")
 

@@ -20,8 +20,8 @@ from contracts_play import ROOT, Line, ledger_name, read_lines, released_text
 
 FOUNDED = "2026-01-01T00:00:00Z"
 SUCCESSION = ROOT / "tests/vectors/succession"
-CASES = {"0.1": SUCCESSION, "0.2": SUCCESSION / "0.2", "0.3": SUCCESSION / "0.3"}
-LEVELS = {"0.1": 1, "0.2": 2, "0.3": 3}
+LEVELS = {"0.1": 1, "0.2": 2, "0.3": 3, "0.4": 4}
+CASES = {release: SUCCESSION if release == "0.1" else SUCCESSION / release for release in LEVELS}
 DELIVERED = {path.stem: path for path in sorted((ROOT / "contracts").glob("*.rules"))}
 
 
