@@ -205,6 +205,7 @@ foreach name, call : {
   'compat': [files('compat.py'), []],
   'rolling_upgrade': [files('rolling_upgrade.py'), []],
   'rolling_upgrade_0_2': [files('rolling_upgrade.py'), ['--release', '0.2']],
+  'rolling_upgrade_0_3': [files('rolling_upgrade.py'), ['--release', '0.3']],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first
 }
   foreach suffix : also_level1.contains(name) ? ['', '_level1'] : ['']

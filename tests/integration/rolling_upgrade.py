@@ -15,7 +15,8 @@ import restart
 import upgrade
 from harness import check, equal, wait_for
 
-RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3)}  # commit and feature level
+# The commit and the feature level of each release.
+RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3), "0.4": ("a8992262", 4)}
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
 ENTRIES_BEYOND_HEIGHT_MAX = 100  # one for each election, and blocks not yet applied
@@ -68,7 +69,7 @@ def return_late(bench, name, build, leader):
           f"{name}, as {upgrade.version_of(build)}, installs a snapshot of {leader}")
 
 
-def replace_all(bench, old, new):
+def replace_all(bench, old, new, newest):
     first, second, last = bench.nodes
     before, now = upgrade.version_of(old), upgrade.version_of(new)
     return_late(bench, first, new, leader=second)
@@ -78,7 +79,8 @@ def replace_all(bench, old, new):
     return_late(bench, second, new, leader=first)
     upgrade.run_as(bench, last, new, 9)
     return_late(bench, last, old, leader=first)
-    upgrade.check_refused(bench, f"does not know level {bench.level + 1}")
+    if bench.level < newest:
+        upgrade.check_refused(bench, f"does not know level {bench.level + 1}")
     return_late(bench, last, new, leader=first)
     upgrade.check_versions(bench, dict.fromkeys(bench.nodes, now), 0)
 
@@ -96,7 +98,7 @@ def main(bench, args):
     with ThreadPoolExecutor(1) as pool:
         load = pool.submit(run_load, bench, old, stop)
         try:
-            replace_all(bench, old, new)
+            replace_all(bench, old, new, newest)
             for _ in range(bench.level, newest):
                 bench.raise_level()
         finally:
@@ -111,4 +113,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, release="0.3")
+    harness.main(main, strict_reads=False, release="0.4")

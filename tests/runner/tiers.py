@@ -61,7 +61,7 @@ FULL_ONLY = [
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
     "*_level[12]", "*_level_1", "*_raised",   # CI runs them at the default level
     "clients_open_books", "receipts_unsalted",
-    "rolling_upgrade_0_2", "policy_upgrade",  # CI builds only the latest release, and opens
+    "rolling_upgrade_0_*", "policy_upgrade",  # CI builds only the latest release, and opens
     "upgrade", "layout",                      # the stored data of all in `compat`
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "rules_matrix",                           # builds with other compilers
