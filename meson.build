@@ -35,7 +35,8 @@ if get_option('fuzz')
   add_project_arguments('-fsanitize=fuzzer-no-link', language: 'c')
 endif
 
-root_inc = include_directories('.')
+# lib/ is a second root, so that its headers are included as "base/err.h".
+root_inc = include_directories('.', 'lib')
 
 # Where what is delivered beside the programs is installed; nothing of the source tree is needed then.
 share_dir = get_option('datadir') / 'concordat'
@@ -96,18 +97,18 @@ raft_dep = declare_dependency(
 )
 
 # Lowest layer first: a folder is linked with lower ones alone, so an upward call does not link.
-subdir('base')
+subdir('lib/base')
 base_dep = declare_dependency(link_with: base_lib, include_directories: root_inc)
-subdir('crypto')
+subdir('lib/crypto')
 subdir('rules')
 subdir('storage')
-subdir('formats/config')
+subdir('lib/config')
 subdir('formats/text')
 subdir('formats/table')
 subdir('formats/list')
 subdir('formats/template')
 subdir('proto')
-subdir('net')
+subdir('lib/net')
 subdir('formats/bank')
 subdir('formats/document')
 subdir('verify')

@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 #include "base/log.h"
-#include "formats/config/config_file.h"
+#include "config/config_file.h"
 #include "gateway/http/proxies.h"
 
 enum { SETTINGS_LIST_MAX = CONFIG_LIST_MAX };

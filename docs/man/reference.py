@@ -36,7 +36,7 @@ LABELS = {
     "concordat_requests_total": "{service,method,code}",
 }
 
-# The constants of base/limits.h that users can run into.
+# The constants of lib/base/limits.h that users can run into.
 LIMITS = {
     "Requests": {
         "BODY_BYTES_MAX": "Size of a signed request body",
@@ -246,8 +246,8 @@ def limit_text(name: str) -> str:
 
 def limits() -> list[str]:
     blocks = ["# Limits", prose("""
-        These limits are compiled in; each is a maximum unless noted. `base/limits.h` gives their
-        rationale and the internal limits. A ledger can set lower request limits
+        These limits are compiled in; each is a maximum unless noted. `lib/base/limits.h` gives
+        their rationale and the internal limits. A ledger can set lower request limits
         (`concordat ledger list-settings`). See also the configurable
         [connection, memory and rate limits](configuration.md), the [HTTP API](http-api.md),
         [gateway jobs](job-api.md#limits), [public checks](credentials.md#public-jobs),

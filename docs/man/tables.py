@@ -11,7 +11,7 @@ METRICS = "server/monitor/metrics.c"
 GATEWAY_METRICS = "gateway/metrics.c"
 REASONS = "proto/reason.h"
 REASON_TEXTS = "proto/concordat/v1/ledger.proto"
-LIMITS = "base/limits.h"
+LIMITS = "lib/base/limits.h"
 
 STRING = r'"([^"\\]*)"'
 OPERATORS: dict[type, Callable[[int, int], int]] = {
@@ -74,7 +74,7 @@ def reasons() -> list[tuple[str, int, str, str]]:
 
 
 def limit(name: str) -> int:
-    """The value of a constant of base/limits.h."""
+    """The value of a constant of lib/base/limits.h."""
     def value(node: ast.expr) -> int:
         if isinstance(node, ast.BinOp):
             return OPERATORS[type(node.op)](value(node.left), value(node.right))

@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/require.h"
-#include "formats/config/config_file.h"
+#include "config/config_file.h"
 #include "server/config/config_keys.h"
 
 enum { OPTIONAL = 0, NEEDED = 1 };

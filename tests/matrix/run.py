@@ -32,7 +32,7 @@ BUILDS = {
     "clang-asan": ("clang", ["-O1", *SANITIZE]),
 }
 REDUCED = ["gcc-O0", "clang-O2"]  # the suites run gcc-O2 and gcc-asan anyway
-FLAGS = ["-std=c17", "-D_GNU_SOURCE", "-fno-strict-aliasing", "-I" + ROOT]
+FLAGS = ["-std=c17", "-D_GNU_SOURCE", "-fno-strict-aliasing", "-I" + ROOT, f"-I{ROOT}/lib"]
 # rules_vectors compares the very lines that `concordat rules run` prints: both call rules_run_line.
 PROGRAMS = {
     "vectors": ["tests/vectors/rules_test.c"],
@@ -41,9 +41,9 @@ PROGRAMS = {
 
 
 def sources():
-    base = set(glob.glob(ROOT + "/base/*.c")) - {ROOT + "/base/version.c"}  # the build writes its text
+    base = set(glob.glob(ROOT + "/lib/base/*.c")) - {ROOT + "/lib/base/version.c"}  # the build writes its text
     return sorted(list(base) + glob.glob(ROOT + "/rules/**/*.c", recursive=True)
-                  + [f"{ROOT}/crypto/{name}.c"
+                  + [f"{ROOT}/lib/crypto/{name}.c"
                      for name in ("sha256", "sha256_blocks", "openssl", "secret")])
 
 
@@ -58,7 +58,7 @@ def build(name, folder, jobs):
     compiler, flags = BUILDS[name]
     folder = os.path.join(folder, name)
     os.makedirs(folder + "/rules")
-    command([sys.executable, ROOT + "/base/catalog.py", ROOT + "/rules/explain/words.tsv",
+    command([sys.executable, ROOT + "/lib/base/catalog.py", ROOT + "/rules/explain/words.tsv",
              folder + "/rules/explain_catalog.h"])
     files = sources()
     own = [os.path.join(ROOT, f) for part in PROGRAMS.values() for f in part]

@@ -11,7 +11,7 @@ process.chdir(tmpdir());
 cpSync(join(ROOT, "pages/src"), "src", { recursive: true });
 mkdirSync("src/gen");
 for (const output of ["src/gen/words.ts", "words.en.json", "words.fr.json"]) {
-  execFileSync("python3", [join(ROOT, "base/catalog.py"), join(ROOT, "pages/words.tsv"), output]);
+  execFileSync("python3", [join(ROOT, "lib/base/catalog.py"), join(ROOT, "pages/words.tsv"), output]);
 }
 
 const tests = readdirSync("tests/unit").filter((name) => name.endsWith(".test.mjs"));

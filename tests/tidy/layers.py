@@ -14,9 +14,9 @@ APPLICATIONS = ["apps/ballot", "apps/care", "apps/energy", "apps/tax"]
 
 # Lowest first. A component may use those of earlier rows, but not its neighbours.
 LAYERS = [
-    ["base"],
-    ["crypto", "rules", "storage"],
-    ["proto", "net", "formats/config", "formats/table", "formats/text", "formats/template"],
+    ["lib/base"],
+    ["lib/crypto", "rules", "storage"],
+    ["proto", "lib/net", "lib/config", "formats/table", "formats/text", "formats/template"],
     ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
     ["server", "audit", "clients/core", "formats/document"],
     ["backup", "clients/c"],
@@ -44,6 +44,7 @@ SERVER_ROOT = {"server", "server/monitor", "server/config"}
 # Only the program may call into this file, which depends on the whole server.
 SERVER_NODE, SERVER_MAIN = "server/node.c", "server/main.c"
 NOT_PRODUCT = ("tests/", "bench/")
+LIB = "lib/"  # the second include root
 
 LAYER = {component: rank for rank, row in enumerate(LAYERS) for component in row}
 # Folder -> its component and its rank there.
@@ -67,6 +68,11 @@ REFERENCE = re.compile(r"(?<![\w.])(?<!->)(?<!struct )(?<!enum )[A-Za-z_]\w*")
 
 def is_product(name: str) -> bool:
     return not name.startswith(NOT_PRODUCT)
+
+
+def path_of(header: str) -> str:
+    """The file that an #include line names."""
+    return LIB + header if LIB + os.path.dirname(header) in FOLDERS else header
 
 
 def may_use(user: str, used: str) -> bool:
@@ -136,13 +142,13 @@ def check(texts: dict[str, str], codes: dict[str, str], report: Report) -> None:
     """Takes the C files by name: as written, and with comments and literals blanked."""
     codes = {name: code for name, code in codes.items() if is_product(name)}
     owners = find_owners(codes, report)
-    includes = {name: INCLUDE.findall(texts[name]) for name in codes}
+    includes = {name: [*map(path_of, INCLUDE.findall(texts[name]))] for name in codes}
     declared = {name: declarations(code) & owners.keys() for name, code in codes.items()}
     for name, code in codes.items():
         if os.path.dirname(name) not in FOLDERS:
             report(name, 1, "is in an unknown folder: add it to tests/tidy/layers.py")
         for m in INCLUDE.finditer(texts[name]):
-            if not may_use(name, m[1]):
+            if not may_use(name, path_of(m[1])):
                 report(name, line_of(texts[name], m.start()),
                        f"may not include {m[1]}: dependencies only point down")
         # Without a visible declaration, the same name is a local variable or an enumerator.

@@ -129,8 +129,8 @@ class Lint:
         for name in sources:
             source = os.path.join(self.root, name)
             plain = {"directory": folder, "file": source,
-                     "command": f"cc -I{self.root} -isystem/usr/include/decaf -D_GNU_SOURCE "
-                                f"-I{folder} -c {source}"}
+                     "command": f"cc -I{self.root} -I{self.root}/lib -isystem/usr/include/decaf "
+                                f"-D_GNU_SOURCE -I{folder} -I{folder}/lib -c {source}"}
             entry = known.get(source, plain)
             yield {**entry, "file": source}
 

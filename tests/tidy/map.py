@@ -15,7 +15,7 @@ import sys
 from layers import LAYER
 from tidy import tracked
 
-FOLDERS = {*LAYER, "clients", "formats", "bench", "deploy", "tests"}
+FOLDERS = {*(component.split("/")[0] for component in LAYER), "bench", "deploy", "tests"}
 KINDS = (".c", ".h", ".py")
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
 

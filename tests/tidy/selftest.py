@@ -8,9 +8,9 @@ import tempfile
 TIDY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "tidy.py")
 PARTS = '#include "server/parts.h"\n'
 CLEAN = {
-    "base/x.h": "int x_get(void);\n",
-    "base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n',
-    "base/meson.build": "files('x.c')\n",
+    "lib/base/x.h": "int x_get(void);\n",
+    "lib/base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n',
+    "lib/base/meson.build": "files('x.c')\n",
     "ledger/y.c": '#include "base/x.h"\n',
     "ledger/meson.build": "files('y.c')\n",
     "server/heads/h.h": "bool heads_seen(struct node *n);\n",
@@ -19,7 +19,7 @@ CLEAN = {
     "cli/commands/w.c": "const struct command WATCH = {0};\nstatic int x_get(void)\n{\n}\n",
     "cli/common/s.c": "int s(void)\n{\n    return WATCH; /* an enumerator */\n}\n",
     "cli/meson.build": "files('commands/w.c', 'common/s.c')\n",
-    "tests/tidy/legacy_files.txt": "# A comment\nbase/x.c\n",
+    "tests/tidy/legacy_files.txt": "# A comment\nlib/base/x.c\n",
     "server/parts.h": '#include "server/heads/h.h"\nvoid node_run(void);\n',
     "server/members/m.c": PARTS + "int m(void)\n{\n    return a->heads_seen;\n}\n",
     "server/meson.build": "files('heads/h.c', 'members/m.c', 'node.c', 'z.c')\n",
@@ -31,7 +31,7 @@ CLEAN = {
     "clients/typescript/src/older-nodes.ts": 'message.includes("has no field");\n',
 }
 FAULTS = {
-    "upward include": ("base/x.c", '#include "ledger/z.h"\n#include "base/x.h"\n', "only point down"),
+    "upward include": ("lib/base/x.c", '#include "ledger/z.h"\n#include "base/x.h"\n', "only point down"),
     "sideways include": ("ledger/y.c", '#include "base/x.h"\n#include "consensus/c.h"\n',
                          "only point down"),
     "upward call": ("server/members/m.c", PARTS + "void m(void)\n{\n    heads_seen(0);\n}\n",
@@ -52,7 +52,7 @@ FAULTS = {
                          ("apps/common/bank", "apps/energy"), ("cli/governance", "apps/common"),
                          ("formats/list", "apps/energy"), ("gateway", "apps/ballot"),
                          ("apps/energy", "cli/commands"), ("cli", "gateway"),
-                         ("backup", "cli/common"), ("base", "tests/unit")]},
+                         ("backup", "cli/common"), ("lib/base", "tests/unit")]},
     **{f"wording in {code}": (name, code + "\n", f"{name}:1: decides by the wording")
        for name, code in [("ledger/y.c", 'strstr(why->text, "no such row")'),
                           ("ledger/y.c", 'bytes_equal(text_of(a, b), bytes_text("not yet"))'),
@@ -63,8 +63,8 @@ FAULTS = {
     "wording in a script": ("deploy/a", '#!/usr/bin/env python3\nwhy == "not yet"\n', "wording"),
     "unknown folder": ("ledger/more/y.c", "", "is in an unknown folder"),
     "symbol defined twice": ("ledger/y.c", "long x_get(int a)\n{\n}\n",
-                             "x_get is also defined in base/x.c"),
-    "stale legacy entry": ("tests/tidy/legacy_files.txt", "base/gone.c\n", "gone.c does not exist"),
+                             "x_get is also defined in lib/base/x.c"),
+    "stale legacy entry": ("tests/tidy/legacy_files.txt", "lib/base/gone.c\n", "gone.c does not exist"),
     "malloc in the client core": ("clients/core/m.c", "void *p = malloc(1);\n", "use mem_new"),
     "assert in backup": ("backup/m.c", "void f(void)\n{\n    assert(1);\n}\n", "use require"),
     "foreign header": ("ledger/y.c", '#include "base/x.h"\n#include <rocksdb/c.h>\n',
@@ -72,7 +72,7 @@ FAULTS = {
     "float": ("ledger/y.c", '#include "base/x.h"\nstatic double v;\n', "no floating point"),
     "clock": ("ledger/y.c", '#include "base/x.h"\nlong f(void)\n{\n    return time(0);\n}\n',
               "from the edge"),
-    "unbounded copy": ("base/x.c", '#include "base/x.h"\nvoid f(void)\n{\n    strcpy(a, b);\n}\n',
+    "unbounded copy": ("lib/base/x.c", '#include "base/x.h"\nvoid f(void)\n{\n    strcpy(a, b);\n}\n',
                        "is banned"),
     "long function": ("ledger/y.c", '#include "base/x.h"\nint f(void)\n{\n' + "    g();\n" * 71 + "}\n",
                       "function of 71 lines"),
@@ -82,7 +82,7 @@ FAULTS = {
     "dead anchor": ("docs/B.md", "## A b d\n", "has no heading #a-b-c"),
     "dead name": ("docs/B.md", "## A b c\n`ledger/gone.c`\n", "there is no ledger/gone.c"),
     "mend": ("docs/W.md", "`a`\nMend it, `b`\n", "W.md:2: 'Mend' is not a standard term"),
-    "anew": ("base/README.md", "```\na\n```\nStart anew.\n", "README.md:4: 'anew'"),
+    "anew": ("lib/base/README.md", "```\na\n```\nStart anew.\n", "README.md:4: 'anew'"),
     "astray": ("docs/W.md", "- a\n  - It went\n    astray.\n", "'astray'"),
     "is level, in help": ("docs/reference/cli.md", "| `a` | once it is level |\n", "'is level'"),
     "counts no more": ("docs/W.md", "It counts\nno more.\n", "'counts no more'"),

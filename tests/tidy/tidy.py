@@ -14,21 +14,21 @@ import layers
 import phrases
 
 # The CLI and the libraries that were split from it share its bans.
-CLI = ["apps/", "cli/", "clients/core/", "backup/", "base/progress.", "storage/tempdir."]
+CLI = ["apps/", "cli/", "clients/core/", "backup/", "lib/base/progress.", "storage/tempdir."]
 LEGACY_LIST = "tests/tidy/legacy_files.txt"
 
 # Foreign header -> where it may be included (folder or file prefixes).
 FOREIGN = {
     r"raft\.h": ["consensus/", "tests/sim/", "tests/unit/consensus/", "tests/fuzz/consensus/"],
     r"rocksdb/.*": ["storage/kv_rocks", "tests/unit/ledger/tables/tombstones_test.c"],
-    r"ev\.h": ["net/"],
-    r"nghttp2/.*": ["net/", "tests/unit/net/"],
-    r"openssl/.*": ["crypto/", "net/", "tests/unit/net/", "tests/unit/crypto/",
+    r"ev\.h": ["lib/net/"],
+    r"nghttp2/.*": ["lib/net/", "tests/unit/net/"],
+    r"openssl/.*": ["lib/crypto/", "lib/net/", "tests/unit/net/", "tests/unit/crypto/",
                     "tests/sim/product/seam_rand.c"],
-    r"decaf/.*": ["crypto/sign_table.c", "crypto/public_key.c", "apps/ballot/format/group.h"],
+    r"decaf/.*": ["lib/crypto/sign_table.c", "lib/crypto/public_key.c", "apps/ballot/format/group.h"],
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
-    r"yaml\.h": ["formats/config/", "formats/template/settings.c"],
+    r"yaml\.h": ["lib/config/", "formats/template/settings.c"],
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
@@ -40,6 +40,7 @@ FOREIGN = {
     r"cmocka\.h": ["tests/"],
 }
 
+CORE = ["lib/base/", "lib/crypto/", "rules/", "storage/", "proto/", "ledger/", "consensus/"]
 # Pattern, where it is banned (empty: everywhere in the product), what to use instead.
 BANNED = [
     (r"\b(strcpy|strcat|sprintf|gets|strtok)\s*\(", [], "use snprintf, buf_ or arena_ functions"),
@@ -47,14 +48,12 @@ BANNED = [
     (r"\balloca\s*\(", [], "use the arena"),
     (r"\b(malloc|calloc|realloc)\s*\(", ["rules/", "ledger/", "server/", *CLI],
      "use mem_new, mem_resize or an arena"),
-    (r"\b(float|double)\b", ["base/", "crypto/", "rules/", "storage/", "proto/", "ledger/",
-                             "consensus/"], "no floating point below server/"),
+    (r"\b(float|double)\b", CORE, "no floating point below server/"),
     (r"\b(time|gettimeofday|clock_gettime|rand|random|getrandom|setlocale|localtime|mktime)\s*\(",
      ["rules/", "ledger/", "consensus/", "proto/"], "time and randomness come in from the edge"),
-    (r"\blog_(debug|info|warn|error|line)\s*\(", ["base/", "crypto/", "rules/", "storage/",
-     "proto/", "net/", "ledger/", "consensus/"], "only server/ and cli/ log"),
-    (r"\bassert\s*\(", ["base/", "crypto/", "rules/", "storage/", "proto/", "net/", "ledger/",
-     "consensus/", "server/", *CLI], "use require or static_assert"),
+    (r"\blog_(debug|info|warn|error|line)\s*\(", [*CORE, "lib/net/"],
+     "only server/ and cli/ log"),
+    (r"\bassert\s*\(", [*CORE, "lib/net/", "server/", *CLI], "use require or static_assert"),
 ]
 MARKS = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
 FUNCTION_LINES_MAX = 70
@@ -103,13 +102,13 @@ def check_includes(name, text, report):
 
 
 def check_banned(name, code, report):
-    if not layers.is_product(name) or name.startswith("base/clock.c"):
+    if not layers.is_product(name) or name.startswith("lib/base/clock.c"):
         return
     for pattern, where, instead in BANNED:
         if where and not any(name.startswith(w) for w in where):
             continue
         for m in re.finditer(pattern, code):
-            if name in ("base/log.c", "base/mem.c", "base/log.h"):
+            if name in ("lib/base/log.c", "lib/base/mem.c", "lib/base/log.h"):
                 continue  # where the thing itself is made
             report(name, line_of(code, m.start()), f"'{m.group(0).strip()}' is banned: {instead}")
 
@@ -160,7 +159,7 @@ def check_dead(names, root, report):
             if not re.search(rf"\b{stem}(_test|_fuzz)?(\.c)?'", builds):
                 report(name, 1, "is in no meson.build: a dead file")
         elif name.endswith(".h"):
-            if name not in headers_used and base not in headers_used:
+            if headers_used.isdisjoint([name.removeprefix(layers.LIB), base]):
                 report(name, 1, "is included nowhere: a dead file")
 
 

@@ -5,7 +5,7 @@
 
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
-#include "formats/config/config_file.h"
+#include "config/config_file.h"
 
 static const char *const DATES[] = {[METER_DATES_DMY] = "dmy", [METER_DATES_MDY] = "mdy"};
 

@@ -9,7 +9,7 @@
 #include "cli/common/findings_report.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
-#include "formats/config/config_file.h"
+#include "config/config_file.h"
 
 /* --without is not among them: a missing member must be confirmed each time. */
 static const char *const ANSWERS[] = {

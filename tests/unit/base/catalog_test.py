@@ -1,10 +1,10 @@
-"""base/catalog.py accepts a catalog as editors save it, and names the line of each mistake."""
+"""lib/base/catalog.py accepts a catalog as editors save it, and names the line of each mistake."""
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
-SCRIPT = Path(__file__).resolve().parents[3] / "base/catalog.py"
+SCRIPT = Path(__file__).resolve().parents[3] / "lib/base/catalog.py"
 GOOD = 'key|en|fr|nl|de\n# comment\nsay.a|{1} {2}|{2} é {1}|"{1}{2}"|{1}\\{2}\n'
 
 

@@ -15,7 +15,7 @@ export function readPublic(path: string, remedy = "check the path in the profile
   }
 }
 
-/** Refused if others may read it, but for a group to which root hands it (crypto/keyfile.h). */
+/** Refused if others may read it, but for a group to which root hands it (lib/crypto/keyfile.h). */
 export function readSecret(path: string): string {
   const text = readPublic(path);
   const { mode, uid } = statSync(path);

@@ -39,7 +39,7 @@ export function strangerError(name: string, { message }: Stranger): CertificateE
   );
 }
 
-/** concordat://ORIGIN/INSTITUTION/KIND/NAME (crypto/identity.h) */
+/** concordat://ORIGIN/INSTITUTION/KIND/NAME (lib/crypto/identity.h) */
 function identityOf(certificate: X509Certificate) {
   const uris = (certificate.subjectAltName ?? "").split(", ").filter((n) => n.startsWith("URI:"));
   const form = /^URI:concordat:\/\/(.+)\/([^/]+)\/([^/]+)\/([^/]+)$/;

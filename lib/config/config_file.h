@@ -1,6 +1,6 @@
 /* Loads a YAML configuration file into a struct, and prints an example, from one table of keys. */
-#ifndef FORMATS_CONFIG_CONFIG_FILE_H
-#define FORMATS_CONFIG_CONFIG_FILE_H
+#ifndef CONFIG_CONFIG_FILE_H
+#define CONFIG_CONFIG_FILE_H
 
 #include <stdio.h>
 

@@ -1,4 +1,4 @@
-#include "formats/config/config_file.h"
+#include "config/config_file.h"
 
 #include <errno.h>
 #include <inttypes.h>
