@@ -3,7 +3,7 @@
 #include <jansson.h>
 #include <strings.h>
 
-#include "formats/bank/sepa.h"
+#include "input/iban.h"
 
 /* The path under which the logo is served; NULL without a logo of a known type. */
 static const char *logo_path(const struct settings *s)
@@ -57,8 +57,9 @@ static err check_color(const char *color, struct errtext *reterr)
 err branding_open(const struct settings *s, struct site *site, struct errtext *reterr)
 {
     const char *logo = logo_path(s);
-    char iban[SEPA_ID_SIZE];
-    const char *problem = s->institution_iban == NULL ? NULL : sepa_iban(s->institution_iban, iban);
+    char iban[IBAN_SIZE];
+    const char *problem =
+        s->institution_iban == NULL ? NULL : iban_parse(s->institution_iban, iban);
     if (problem != NULL) {
         return err_fail(reterr, ERR_INVALID, "institution_iban: %s", problem);
     }

@@ -36,7 +36,7 @@ endif
 
 gateway_deps = [
   gateway_json_dep, net_dep, storage_dep, version_dep, config_file_dep, llhttp_dep, dependency('zlib'),
-  client_dep, bank_dep,
+  client_dep, input_dep,
 ]
 gateway_lib = static_library(
   'gateway',

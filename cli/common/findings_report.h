@@ -4,7 +4,7 @@
 #ifndef CLI_COMMON_FINDINGS_REPORT_H
 #define CLI_COMMON_FINDINGS_REPORT_H
 
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 /* From now on, messages are also kept for findings_print_error. Not so for the gateway's jobs. */
 void findings_keep(void);

@@ -21,7 +21,7 @@ if edit_dep.found()
 endif
 cli_system_deps += dependency('p11-kit-1', include_type: 'system')
 cli_common_deps = [
-  client_dep, list_dep, template_dep, cli_system_deps, declare_dependency(sources: cli_catalog),
+  client_dep, input_dep, template_dep, cli_system_deps, declare_dependency(sources: cli_catalog),
 ]
 cli_common_dep = declare_dependency(
   link_with: static_library(

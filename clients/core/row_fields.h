@@ -7,7 +7,7 @@
 
 #include <jansson.h>
 
-#include "formats/text/figures.h"
+#include "input/figures.h"
 #include "rules/rules.h"
 
 struct table;

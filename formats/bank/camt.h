@@ -12,7 +12,7 @@
 
 #include "base/arena.h"
 #include "formats/bank/sepa.h"
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 enum {
     CAMT_ITEMS_MAX = 200000, /* statements, entries, payments, each; their sums fit 64 bits */

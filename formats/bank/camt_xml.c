@@ -87,7 +87,7 @@ static void keep_iban(char to[SEPA_ID_SIZE], struct bytes text)
 {
     char typed[2 * SEPA_ID_SIZE];
     KEEP(typed, text);
-    sepa_compact(typed, to);
+    iban_compact(typed, to);
 }
 
 static bool read_cents(const struct camt_xml *r, struct bytes text, struct amount *ret)

@@ -356,7 +356,7 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
     const struct bytes type = cell_of(r, row, BANK_TYPE).text;
     char iban[2 * SEPA_ID_SIZE];
     KEEP(iban, cell_of(r, row, BANK_IBAN).text);
-    if (sepa_iban(iban, p->iban) != NULL || strcmp(p->iban, r->camt->iban) == 0) {
+    if (iban_parse(iban, p->iban) != NULL || strcmp(p->iban, r->camt->iban) == 0) {
         p->iban[0] = '\0';
     }
     KEEP(p->name, cell_of(r, row, BANK_NAME).text);

@@ -205,7 +205,7 @@ static void parse_subfields(struct camt_payment *p, const char *field)
             append_subfield(&account, from, size);
         }
     }
-    if (sepa_iban(account.text, p->iban) != NULL) {
+    if (iban_parse(account.text, p->iban) != NULL) {
         p->iban[0] = '\0';
     }
     KEEP(p->name, statement_trim(bytes_text(name.text)));
@@ -286,7 +286,7 @@ static bool parse_entry(struct reader *r)
         KEEP(r->entry.bank_ref, first_line(slashes + 2));
     }
     KEEP(second_line, statement_trim(bytes_text(end)));
-    if (sepa_iban(second_line, iban) == NULL) {
+    if (iban_parse(second_line, iban) == NULL) {
         memcpy(p->iban, iban, sizeof iban);
     }
     p->instructed = supplementary_cents(second_line, "/OCMT/EUR");

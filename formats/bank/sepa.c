@@ -11,100 +11,25 @@
 #define DIGITS "0123456789"
 #define SEPA_SIGNS CAPITALS DIGITS "abcdefghijklmnopqrstuvwxyz/-?:().,'+ "
 
-/* Countries of SEPA, each with the length of its IBANs. */
-static const char EEA[] = "AT20 BE16 BG22 CY28 CZ24 DE22 DK18 EE20 ES24 FI18 FR27 GR27 HR21 HU28 "
-                          "IE22 IS26 IT27 LI21 LT20 LU20 LV21 MT31 NL18 NO15 PL28 PT25 RO24 SE24 "
-                          "SI19 SK24 ";
-static const char OTHERS[] = "AD24 AL28 CH21 GB22 GI23 MC27 MD24 ME22 MK19 RS22 SM27 VA22 ";
-
 /* ---- numbers with check digits ---- */
-
-void sepa_compact(const char *text, char ret[SEPA_ID_SIZE])
-{
-    size_t size = 0;
-    for (; *text != '\0' && size < SEPA_ID_SIZE - 1; text++) {
-        char c = (char)(*text >= 'a' && *text <= 'z' ? *text - 'a' + 'A' : *text);
-        if (strchr(CAPITALS DIGITS, c) != NULL) {
-            ret[size++] = c;
-        }
-    }
-    ret[size] = '\0';
-}
-
-static size_t length_in(const char *countries, const char *iban)
-{
-    for (; *countries != '\0'; countries += 5) {
-        if (strncmp(countries, iban, 2) == 0) {
-            return (size_t)(countries[2] - '0') * 10 + (size_t)(countries[3] - '0');
-        }
-    }
-    return 0;
-}
-
-static bool has_head(const char *id)
-{
-    return strspn(id, CAPITALS) == 2 && strspn(id + 2, DIGITS) >= 2;
-}
-
-/* ISO 7064 MOD 97-10 over what begins at body, then country and check digits. */
-static int remainder_of(const char *id, size_t body)
-{
-    size_t size = strlen(id);
-    int rest = 0;
-    for (size_t i = body; i < size + 4; i++) {
-        char c = id[i % size];
-        rest = (c <= '9' ? rest * 10 + (c - '0') : rest * 100 + (c - 'A' + 10)) % 97;
-    }
-    return rest;
-}
-
-static bool checks(const char *id, size_t body)
-{
-    return remainder_of(id, body) == 1;
-}
 
 bool sepa_reference(const char *id, char ret[SEPA_ID_SIZE])
 {
     char body[SEPA_ID_SIZE];
-    sepa_compact(id, body);
+    iban_compact(id, body);
     if (body[0] == '\0' || strlen(body) > 21) {
         return false;
     }
     (void)snprintf(ret, SEPA_ID_SIZE, "RF00%.21s", body);
-    const int digits = 98 - remainder_of(ret, 4);
+    const int digits = 98 - iban_remainder(ret, 4);
     ret[2] = DIGITS[digits / 10];
     ret[3] = DIGITS[digits % 10];
     return true;
 }
 
-const char *sepa_iban(const char *text, char ret[SEPA_ID_SIZE])
-{
-    sepa_compact(text, ret);
-    if (strncmp(ret, "IBAN", 4) == 0) {
-        memmove(ret, ret + 4, SEPA_ID_SIZE - 4);
-    }
-    if (!has_head(ret)) {
-        return "no IBAN: it begins with a country and two digits, as FR76";
-    }
-    size_t length = length_in(EEA, ret) + length_in(OTHERS, ret);
-    if (length == 0) {
-        return "this IBAN is of no country of SEPA";
-    }
-    if (strlen(ret) != length) {
-        return strlen(ret) < length ? "this IBAN is too short for its country"
-                                    : "this IBAN is too long for its country";
-    }
-    return checks(ret, 4) ? NULL : "the check digits of this IBAN do not fit: it is mistyped";
-}
-
-bool sepa_in_eea(const char *iban)
-{
-    return length_in(EEA, iban) > 0;
-}
-
 const char *sepa_bic(const char *text, char ret[SEPA_ID_SIZE])
 {
-    sepa_compact(text, ret);
+    iban_compact(text, ret);
     size_t size = strlen(ret);
     bool good = (size == 8 || size == 11) && strspn(ret, CAPITALS) >= 6 && ret[6] != '0' &&
                 ret[6] != '1' && ret[7] != 'O';
@@ -113,12 +38,13 @@ const char *sepa_bic(const char *text, char ret[SEPA_ID_SIZE])
 
 const char *sepa_creditor(const char *text, char ret[SEPA_ID_SIZE])
 {
-    sepa_compact(text, ret);
-    if (!has_head(ret) || strlen(ret) < 8) {
+    iban_compact(text, ret);
+    if (!iban_has_prefix(ret) || strlen(ret) < 8) {
         return "no creditor identifier, which looks like DE98ZZZ09999999999";
     }
     /* The business code, ZZZ, does not count. */
-    return checks(ret, 7) ? NULL : "the check digits of this creditor identifier do not fit";
+    return iban_remainder(ret, 7) == 1 ? NULL
+                                       : "the check digits of this creditor identifier do not fit";
 }
 
 const char *sepa_mandate(const char *text, char ret[SEPA_ID_SIZE])

@@ -1,4 +1,4 @@
-/* What all SEPA files share: account numbers, identifiers, the character set, business days.
+/* What all SEPA files share: identifiers, the character set, business days.
  * Amounts are cents of a euro; days are those of rules/model/civil.h. */
 #ifndef FORMATS_BANK_SEPA_H
 #define FORMATS_BANK_SEPA_H
@@ -7,11 +7,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "input/iban.h"
+
 enum {
-    SEPA_ID_SIZE = 36,     /* identifiers, IBANs: 35 characters and a NUL */
-    SEPA_NAME_SIZE = 71,   /* names and lines of an address */
-    SEPA_TEXT_SIZE = 141,  /* remittance information */
-    SEPA_AMOUNT_SIZE = 24, /* any int64 of cents */
+    SEPA_ID_SIZE = IBAN_SIZE, /* identifiers, IBANs: 35 characters and a NUL */
+    SEPA_NAME_SIZE = 71,      /* names and lines of an address */
+    SEPA_TEXT_SIZE = 141,     /* remittance information */
+    SEPA_AMOUNT_SIZE = 24,    /* any int64 of cents */
 };
 #define SEPA_CENTS_MAX INT64_C(99999999999) /* of one payment */
 
@@ -25,11 +27,7 @@ struct sepa_holder {
     char creditor[SEPA_ID_SIZE];
 };
 
-/* Capitals and digits of a text, without what people put between them; cut to fit. */
-void sepa_compact(const char *text, char ret[SEPA_ID_SIZE]);
-
 /* Each of these reads what people type and gives NULL, or what is wrong with it (static). */
-const char *sepa_iban(const char *text, char ret[SEPA_ID_SIZE]);
 const char *sepa_bic(const char *text, char ret[SEPA_ID_SIZE]);
 const char *sepa_creditor(const char *text, char ret[SEPA_ID_SIZE]);
 const char *sepa_mandate(const char *text, char ret[SEPA_ID_SIZE]);
@@ -37,9 +35,6 @@ const char *sepa_mandate(const char *text, char ret[SEPA_ID_SIZE]);
 /* The ISO 11649 creditor reference, "RF18539007547034", of an identifier's letters and digits.
  * False: it has none, or more than 21. */
 bool sepa_reference(const char *id, char ret[SEPA_ID_SIZE]);
-
-/* Whether a valid IBAN is of the European Economic Area. Elsewhere banks want an address. */
-bool sepa_in_eea(const char *iban);
 
 /* UTF-8 in the SEPA character set, cut to size - 1: accents go, other signs become a blank.
  * False if the text was cut, or a character has no equivalent. */

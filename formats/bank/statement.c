@@ -84,7 +84,7 @@ static void take_counterparty(struct camt_payment *p, struct bytes value)
     char text[CAMT_TEXT_SIZE];
     char *rest = text;
     KEEP(text, value);
-    sepa_compact(strsep(&rest, "/"), p->iban);
+    iban_compact(strsep(&rest, "/"), p->iban);
     (void)strsep(&rest, "/");
     if (rest != NULL) {
         KEEP(p->name, bytes_of(rest, strcspn(rest, "/")));
@@ -167,7 +167,7 @@ bool statement_is_own(struct camt *c, struct bytes account)
     while (bank > text && isdigit((unsigned char)bank[-1])) {
         bank--;
     }
-    sepa_compact(slash == NULL ? text : slash + 1, number);
+    iban_compact(slash == NULL ? text : slash + 1, number);
     size = (size_t)(end - bank);
     if (has_number(c->iban, number) && (size < 5 || strncmp(c->iban + 4, bank, size) == 0)) {
         return true;

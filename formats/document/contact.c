@@ -90,7 +90,7 @@ const char *contact_iban(struct arena *a, const struct contact *c)
 {
     char compact[SEPA_ID_SIZE];
     char *grouped = arena_new(a, 2, SEPA_ID_SIZE);
-    sepa_compact(c->iban, compact);
+    iban_compact(c->iban, compact);
     for (size_t i = 0, size = 0; compact[i] != '\0'; i++) {
         if (i > 0 && i % 4 == 0) {
             grouped[size++] = ' ';

@@ -33,14 +33,14 @@ static const char *epc_payload(const struct document *d, const struct payment *p
     char bic[SEPA_ID_SIZE];
     char compact[SEPA_ID_SIZE];
     char amount[SEPA_AMOUNT_SIZE];
-    if (sepa_iban(d->sender.iban, iban) != NULL || p->cents <= 0 || p->cents > SEPA_CENTS_MAX) {
+    if (iban_parse(d->sender.iban, iban) != NULL || p->cents <= 0 || p->cents > SEPA_CENTS_MAX) {
         return NULL;
     }
     const bool has_bic = d->sender.bic[0] != '\0' && sepa_bic(d->sender.bic, bic) == NULL;
-    if (!has_bic && !sepa_in_eea(iban)) {
+    if (!has_bic && !iban_in_eea(iban)) {
         return NULL;
     }
-    sepa_compact(reference, compact);
+    iban_compact(reference, compact);
     const bool structured = is_creditor_reference(compact);
     const char *skipped = structured ? "\n\n" : "\n\n\n";
     return arena_printf(a, "BCD\n002\n1\nSCT\n%s\n%s\n%s\nEUR%s%s%s", has_bic ? bic : "",
@@ -60,7 +60,7 @@ static void put_detail(struct document *d, const char *label, const char *value)
 static void put_recipient_account(struct document *d)
 {
     char iban[SEPA_ID_SIZE];
-    sepa_compact(d->recipient.iban, iban);
+    iban_compact(d->recipient.iban, iban);
     const size_t size = strlen(iban);
     if (size > IBAN_SHOWN) {
         put_detail(d, document_phrase(d, PHRASE_YOUR_ACCOUNT),

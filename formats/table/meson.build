@@ -1,10 +1,10 @@
 # rules/ provides the calendar.
-table_deps = [rules_dep, zip_dep, expat_dep]
+table_deps = [rules_dep, input_dep, zip_dep, expat_dep]
 table_dep = declare_dependency(
   link_with: static_library(
     'table',
     files(
-      'archive.c', 'decimal.c', 'findings.c', 'message.c', 'moment.c', 'number.c', 'row_lookup.c',
+      'archive.c', 'decimal.c', 'moment.c', 'number.c', 'row_lookup.c',
       'scratch.c', 'sheet.c', 'source.c', 'stated_unit.c', 'styles.c', 'table.c', 'table_file.c',
       'texts.c', 'words.c', 'workbook.c', 'xml.c',
     ),

@@ -2,8 +2,8 @@
 #ifndef FORMATS_TABLE_TABLE_H
 #define FORMATS_TABLE_TABLE_H
 
-#include "formats/table/findings.h"
 #include "formats/table/source.h"
+#include "input/findings.h"
 
 enum { TABLE_CELLS_MAX = 16384 }; /* a workbook has as many columns */
 

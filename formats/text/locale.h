@@ -3,8 +3,8 @@
 #define FORMATS_TEXT_LOCALE_H
 
 #include "base/arena.h"
-#include "formats/text/figures.h"
 #include "formats/text/text_catalog.h"
+#include "input/figures.h"
 #include "rules/model/num.h"
 
 #define UNKNOWN_TEXT "–"

@@ -15,7 +15,7 @@ APPLICATIONS = ["apps/ballot", "apps/care", "apps/energy", "apps/tax"]
 # Lowest first. A component may use those of earlier rows, but not its neighbours.
 LAYERS = [
     ["lib/base"],
-    ["lib/crypto", "rules", "storage"],
+    ["lib/crypto", "lib/input", "rules", "storage"],
     ["proto", "lib/net", "lib/config", "formats/table", "formats/text", "formats/template"],
     ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
     ["server", "audit", "clients/core", "formats/document"],

@@ -4,8 +4,8 @@
 
 #include <jansson.h>
 
-#include "formats/table/findings.h"
 #include "formats/table/notation.h"
+#include "input/findings.h"
 
 /* Folded headings. */
 #define BALLOT_HEADINGS_NAME                                                                       \

@@ -45,7 +45,7 @@ static void take_address(struct findings *f, const struct person *p, struct sepa
     take_text(f, p, has_street ? PEOPLE_STREET : PEOPLE_ADDRESS, h->street, sizeof h->street);
     take_text(f, p, PEOPLE_POSTCODE, h->postcode, sizeof h->postcode);
     take_text(f, p, PEOPLE_CITY, h->city, sizeof h->city);
-    sepa_compact(p->cells[PEOPLE_COUNTRY], country);
+    iban_compact(p->cells[PEOPLE_COUNTRY], country);
     if (h->city[0] == '\0' || strlen(country) != 2 ||
         strspn(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 2) {
         fault(f, p, PEOPLE_IBAN,
@@ -66,8 +66,8 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     if (p->cells[PEOPLE_IBAN][0] == '\0') {
         return;
     }
-    take(f, p, PEOPLE_IBAN, sepa_iban, h->iban);
-    if (f->fault_count == faults && !sepa_in_eea(h->iban)) {
+    take(f, p, PEOPLE_IBAN, iban_parse, h->iban);
+    if (f->fault_count == faults && !iban_in_eea(h->iban)) {
         take_address(f, p, h);
     }
     take(f, p, PEOPLE_BIC, sepa_bic, h->bic);
@@ -99,7 +99,7 @@ void holders_check(const struct people *people, struct findings *f)
 {
     char unused[SEPA_ID_SIZE];
     for (size_t i = 0; i < people->count; i++) {
-        take(f, &people->list[i], PEOPLE_IBAN, sepa_iban, unused);
+        take(f, &people->list[i], PEOPLE_IBAN, iban_parse, unused);
         take(f, &people->list[i], PEOPLE_BIC, sepa_bic, unused);
         take(f, &people->list[i], PEOPLE_CREDITOR, sepa_creditor, unused);
         take(f, &people->list[i], PEOPLE_MANDATE, sepa_mandate, unused);

@@ -171,7 +171,7 @@ static err find_account(struct directory_command *c, json_t *accounts)
 static err check_iban(struct directory_command *c, const json_t *account)
 {
     char iban[SEPA_ID_SIZE];
-    const char *problem = sepa_iban(given_value(c->given, "iban"), iban);
+    const char *problem = iban_parse(given_value(c->given, "iban"), iban);
     if (problem != NULL) {
         return err_fail(&c->session.why, ERR_INVALID, "--iban: %s", problem);
     }

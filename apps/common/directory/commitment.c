@@ -74,9 +74,9 @@ const char *committed_value(const struct person *p, enum people_column column,
 {
     const char *cell = cell_of(p, column);
     if (column == PEOPLE_IBAN) {
-        (void)sepa_iban(cell, ret); /* also compacts an invalid one */
+        (void)iban_parse(cell, ret); /* also compacts an invalid one */
     } else if (column == PEOPLE_BIC || column == PEOPLE_CREDITOR) {
-        sepa_compact(cell, ret);
+        iban_compact(cell, ret);
     } else {
         collapse_spaces(cell, ret);
         compose_accents(ret);

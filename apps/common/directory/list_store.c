@@ -33,7 +33,7 @@ err list_check_owner(const struct law *law, const char *owner)
 static const char *iban_problem(const struct person *p)
 {
     char compact[SEPA_ID_SIZE];
-    return p->cells[PEOPLE_IBAN][0] == '\0' ? NULL : sepa_iban(p->cells[PEOPLE_IBAN], compact);
+    return p->cells[PEOPLE_IBAN][0] == '\0' ? NULL : iban_parse(p->cells[PEOPLE_IBAN], compact);
 }
 
 void list_check_people(const struct people *people, bool signs, struct findings *f)

@@ -84,7 +84,7 @@ static err save_details(struct letters *l, const struct letter *letter)
     save_names(l);
     plan->payee = letter->asks_payment ? l->issuing.issuer : NULL;
     plan->complete = is_addressed(&sender) && is_addressed(&recipient) &&
-                     (!letter->asks_payment || sepa_iban(sender.iban, iban) == NULL);
+                     (!letter->asks_payment || iban_parse(sender.iban, iban) == NULL);
     return err_ok();
 }
 

@@ -9,7 +9,7 @@
 
 #include "apps/common/lists/list_import_options.h"
 #include "cli/common/law.h"
-#include "formats/table/findings.h"
+#include "input/findings.h"
 #include "proto/envelope.h"
 #include "rules/host/event_shape.h"
 

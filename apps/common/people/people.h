@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 #include "base/map.h"
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 enum { PEOPLE_MAX = 1000000, PEOPLE_CELL_MAX = 400 };
 

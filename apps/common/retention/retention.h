@@ -6,7 +6,7 @@
 #include <jansson.h>
 
 #include "clients/core/contract_fetch.h"
-#include "formats/text/figures.h"
+#include "input/figures.h"
 
 bool retention_is_supported(const struct rules_program *program);
 

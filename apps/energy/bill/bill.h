@@ -10,13 +10,13 @@
  *   chain     the documents of one seller and payer; each charges the difference to the one before
  *   member    any party with a bill: consumer, producer, organiser, buyer of the surplus
  *
- * Units are those of formats/text/figures.h. Texts live in the month's arena. */
+ * Units are those of input/figures.h. Texts live in the month's arena. */
 #ifndef APPS_ENERGY_BILL_BILL_H
 #define APPS_ENERGY_BILL_BILL_H
 
 #include "base/arena.h"
 #include "base/map.h"
-#include "formats/text/figures.h"
+#include "input/figures.h"
 #include "rules/explain/explain.h"
 #include "rules/model/num.h"
 

@@ -39,11 +39,11 @@ static void check_contacts(struct checks *c, const struct invoice *in)
     } else if (invoice_country(&c->scratch, in, &in->seller)[0] == '\0') {
         note(c, NO_COUNTRY, &in->seller);
     }
-    if (sepa_iban(community.iban, id) != NULL) {
+    if (iban_parse(community.iban, id) != NULL) {
         note(c, BAD_IBAN, &community);
     }
     if ((member.iban[0] != '\0' || member.mandate[0] != '\0') &&
-        sepa_iban(member.iban, id) != NULL) {
+        iban_parse(member.iban, id) != NULL) {
         note(c, BAD_IBAN, &member);
     }
     if (member.mandate[0] != '\0' && sepa_creditor(community.creditor, id) != NULL) {

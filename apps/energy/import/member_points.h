@@ -3,7 +3,7 @@
 #define APPS_ENERGY_IMPORT_MEMBER_POINTS_H
 
 #include "apps/energy/meter/points.h"
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 /* Reads the meters of a member list. False, without findings, if the file is not one.
  * per_meter: each gets its own name, not its owner's. The caller frees *ret either way. */

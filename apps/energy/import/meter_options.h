@@ -5,7 +5,7 @@
 #include "apps/energy/meter/meter.h"
 #include "apps/energy/meter/points.h"
 #include "cli/common/command.h"
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 /* For option tables. */
 #define METER_OPTIONS                                                                              \

@@ -54,7 +54,7 @@ static const char *amount(const struct writer *w, int64_t cents)
 static const char *compact(const struct writer *w, const char *text)
 {
     char *id = arena_new(w->arena, SEPA_ID_SIZE, 1);
-    sepa_compact(text, id);
+    iban_compact(text, id);
     return id;
 }
 
@@ -232,7 +232,7 @@ static enum means choose_means(const struct writer *w, const struct contact *pay
     if (member_pays(w) && payment_has_mandate(w->document)) {
         return MEANS_DEBIT;
     }
-    return sepa_iban(payee->iban, iban) == NULL ? MEANS_TRANSFER : MEANS_UNDEFINED;
+    return iban_parse(payee->iban, iban) == NULL ? MEANS_TRANSFER : MEANS_UNDEFINED;
 }
 
 static void put_means(const struct writer *w, enum means means, const struct contact *payee)

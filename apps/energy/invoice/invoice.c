@@ -162,7 +162,7 @@ uint32_t invoice_missing(struct arena *a, const struct invoice *in)
 const char *invoice_vat_id(struct arena *a, const struct contact *c)
 {
     char *id = arena_new(a, SEPA_ID_SIZE, 1);
-    sepa_compact(c->vat, id);
+    iban_compact(c->vat, id);
     return id[0] >= 'A' && id[1] >= 'A' ? id : "";
 }
 

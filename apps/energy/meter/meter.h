@@ -20,8 +20,8 @@
 #include "apps/energy/meter/mapping.h"
 #include "base/buf.h"
 #include "base/err.h"
-#include "formats/table/findings.h"
 #include "formats/table/notation.h"
+#include "input/findings.h"
 
 enum {
     METER_POINTS_MAX = 4096, /* of one call */

@@ -6,7 +6,7 @@
 #include "apps/energy/meter/sorter.h"
 #include "base/map.h"
 #include "formats/table/decimal.h"
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 #define TAKE_NO_POINT UINT32_MAX
 #define TAKE_FIRST_S INT64_C(946684800) /* 2000-01-01: nothing is older */

@@ -15,20 +15,20 @@ static void numbers_are_read_or_refused(void **state)
         const char *(*read)(const char *, char[SEPA_ID_SIZE]);
         const char *text, *value, *fault;
     } CASES[] = {
-        {sepa_iban, "DE89370400440532013000", "DE89370400440532013000", NULL},
-        {sepa_iban, "fr14 2004 1010 0505 0001 3m02 606", "FR1420041010050500013M02606", NULL},
-        {sepa_iban,
+        {iban_parse, "DE89370400440532013000", "DE89370400440532013000", NULL},
+        {iban_parse, "fr14 2004 1010 0505 0001 3m02 606", "FR1420041010050500013M02606", NULL},
+        {iban_parse,
          "IBAN: NL91\xc2\xa0"
          "ABNA-0417.1643 00",
          "NL91ABNA0417164300", NULL},
-        {sepa_iban, "AT61 1904 3002 3457 3201", "AT611904300234573201", NULL},
-        {sepa_iban, "DE89370400440532013001", NULL, "check digits"},
-        {sepa_iban, "DE89370400440532031000", NULL, "check digits"},
-        {sepa_iban, "DE8937040044053201300", NULL, "too short"},
-        {sepa_iban, "DE89370400440532013000 DE89370400440532013000", NULL, "too long"},
-        {sepa_iban, "TR330006100519786457841326", NULL, "no country of SEPA"},
-        {sepa_iban, "0532013000", NULL, "no IBAN"},
-        {sepa_iban, "-", NULL, "no IBAN"},
+        {iban_parse, "AT61 1904 3002 3457 3201", "AT611904300234573201", NULL},
+        {iban_parse, "DE89370400440532013001", NULL, "check digits"},
+        {iban_parse, "DE89370400440532031000", NULL, "check digits"},
+        {iban_parse, "DE8937040044053201300", NULL, "too short"},
+        {iban_parse, "DE89370400440532013000 DE89370400440532013000", NULL, "too long"},
+        {iban_parse, "TR330006100519786457841326", NULL, "no country of SEPA"},
+        {iban_parse, "0532013000", NULL, "no IBAN"},
+        {iban_parse, "-", NULL, "no IBAN"},
         {sepa_creditor, "DE98ZZZ09999999999", "DE98ZZZ09999999999", NULL},
         {sepa_creditor, "de98 abc 09999999999", "DE98ABC09999999999", NULL},
         {sepa_creditor, "DE97ZZZ09999999999", NULL, "check digits"},
@@ -57,8 +57,8 @@ static void numbers_are_read_or_refused(void **state)
             assert_non_null(strstr(fault, CASES[i].fault));
         }
     }
-    assert_true(sepa_in_eea("NO9386011117947"));
-    assert_false(sepa_in_eea("CH9300762011623852957"));
+    assert_true(iban_in_eea("NO9386011117947"));
+    assert_false(iban_in_eea("CH9300762011623852957"));
 }
 
 static void texts_come_into_the_character_set(void **state)

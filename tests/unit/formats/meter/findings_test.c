@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 static void arguments_are_kept_as_printed(void **state)
 {

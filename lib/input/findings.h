@@ -1,12 +1,12 @@
 /* What people are told about their files: faults and notices. The same finding at many places is
  * one line that says how often and where first and last, so a file with a million faults of one
  * kind is told in one line, and all kinds are told at once. */
-#ifndef FORMATS_TABLE_FINDINGS_H
-#define FORMATS_TABLE_FINDINGS_H
+#ifndef INPUT_FINDINGS_H
+#define INPUT_FINDINGS_H
 
 #include "base/buf.h"
 #include "base/bytes.h"
-#include "formats/table/message.h"
+#include "input/message.h"
 
 enum { FINDINGS_MAX = 200, FINDING_TEXT_MAX = 400 }; /* of each kind; more are counted */
 

@@ -1,4 +1,4 @@
-#include "formats/table/findings.h"
+#include "input/findings.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* A message that keeps its parts, so that a program can translate it and act on it without parsing
  * English. */
-#ifndef FORMATS_TABLE_MESSAGE_H
-#define FORMATS_TABLE_MESSAGE_H
+#ifndef INPUT_MESSAGE_H
+#define INPUT_MESSAGE_H
 
 #include <stdarg.h>
 #include <stddef.h>

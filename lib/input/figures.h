@@ -1,7 +1,7 @@
 /* The integer units of figures in documents: money in cents, energy in mWh, prices in
  * 0.00001 EUR/kWh, rates in 0.0001 %, and days since 1970. */
-#ifndef FORMATS_TEXT_FIGURES_H
-#define FORMATS_TEXT_FIGURES_H
+#ifndef INPUT_FIGURES_H
+#define INPUT_FIGURES_H
 
 #include <stdint.h>
 

@@ -1,4 +1,4 @@
-#include "formats/table/message.h"
+#include "input/message.h"
 
 #include <stdio.h>
 #include <stdlib.h>
