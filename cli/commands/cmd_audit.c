@@ -7,10 +7,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "audit/export.h"
-#include "audit/heads.h"
-#include "backup/signed_snapshot.h"
 #include "base/hex.h"
+#include "cli/audit/export.h"
+#include "cli/audit/heads.h"
+#include "cli/backup/signed_snapshot.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"
 #include "ledger/state/erasures.h"

@@ -8,12 +8,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "backup/access_log_restore.h"
-#include "backup/backup_copy.h"
-#include "backup/backup_take.h"
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "cli/backup/access_log_restore.h"
+#include "cli/backup/backup_copy.h"
+#include "cli/backup/backup_take.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/recovery/archive.h"

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "backup/backup_copy.h"
 #include "base/clock.h"
 #include "base/hex.h"
+#include "cli/backup/backup_copy.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"

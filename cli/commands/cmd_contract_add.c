@@ -6,9 +6,9 @@
 
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "cli/template/fragment.h"
+#include "cli/template/template.h"
 #include "crypto/keyfile.h"
-#include "formats/template/fragment.h"
-#include "formats/template/template.h"
 
 static void report(const struct given *g, const char *path, const struct fragment_result *added)
 {

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "backup/recovery_compare.h"
-#include "backup/recovery_loss.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "cli/backup/recovery_compare.h"
+#include "cli/backup/recovery_loss.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_cas.h"
 #include "cli/recovery/recovery_file.h"

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backup/access_log_restore.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "cli/backup/access_log_restore.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_begin.h"
 #include "crypto/keyfile.h"

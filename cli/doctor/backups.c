@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "apps/common/directory/backup_age.h"
-#include "backup/catalog.h"
+#include "cli/backup/catalog.h"
 #include "cli/doctor/tool.h"
 #include "cli/genesis/genesis_file.h"
 

@@ -5,7 +5,7 @@
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
 #include "cli/governance/version_list.h"
-#include "formats/template/tokens.h"
+#include "cli/template/tokens.h"
 #include "ledger/query/successors.h"
 #include "ledger/state/level.h"
 #include "proto/service.h"

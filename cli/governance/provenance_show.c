@@ -1,6 +1,6 @@
 #include "cli/governance/provenance_show.h"
 
-#include "formats/template/provenance.h"
+#include "cli/template/provenance.h"
 
 static const char *const STATUS[] = {[PROVENANCE_NONE] = "none",
                                      [PROVENANCE_UNKNOWN] = "unknown",

@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "cli/common/i18n.h"
-#include "formats/template/settings.h"
+#include "cli/template/settings.h"
 
 /* A new object; the policy may be empty. */
 json_t *provenance_json(struct bytes contract, struct bytes policy);

@@ -2,9 +2,9 @@
 
 #include "cli/governance/proposals.h"
 #include "cli/governance/version_list.h"
-#include "formats/template/header.h"
-#include "formats/template/provenance.h"
-#include "formats/template/values.h"
+#include "cli/template/header.h"
+#include "cli/template/provenance.h"
+#include "cli/template/values.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/level.h"
 

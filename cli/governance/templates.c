@@ -10,9 +10,9 @@
 #include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
+#include "cli/template/review.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
-#include "formats/template/review.h"
 #include "ledger/state/level.h"
 
 err template_file_read(const char *path, struct arena *a, struct bytes *ret, struct errtext *reterr)

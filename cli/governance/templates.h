@@ -5,8 +5,8 @@
 #include <jansson.h>
 
 #include "cli/common/session.h"
-#include "formats/template/build.h"
-#include "formats/template/upgrade.h"
+#include "cli/template/build.h"
+#include "cli/template/upgrade.h"
 
 /* For option tables. */
 #define STRICT_OPTION                                                                              \

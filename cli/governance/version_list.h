@@ -3,7 +3,7 @@
 #define CLI_GOVERNANCE_VERSION_LIST_H
 
 #include "cli/common/session.h"
-#include "formats/template/upgrade.h"
+#include "cli/template/upgrade.h"
 #include "proto/service.h"
 
 struct contract_versions {

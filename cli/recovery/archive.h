@@ -2,7 +2,7 @@
 #ifndef CLI_ARCHIVE_H
 #define CLI_ARCHIVE_H
 
-#include "audit/source.h"
+#include "cli/audit/source.h"
 #include "cli/common/session.h"
 
 /* The session stays the caller's and outlives the source. Its errors are those of session_ask. */

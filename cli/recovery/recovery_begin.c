@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "backup/recovery_attestations.h"
+#include "cli/backup/recovery_attestations.h"
 #include "consensus/consensus.h"
 #include "ledger/state/stored.h"
 #include "proto/block.h"

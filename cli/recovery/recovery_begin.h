@@ -6,7 +6,7 @@
 #ifndef CLI_RECOVERY_RECOVERY_BEGIN_H
 #define CLI_RECOVERY_RECOVERY_BEGIN_H
 
-#include "backup/recovery_source.h"
+#include "cli/backup/recovery_source.h"
 #include "cli/recovery/recovery_file.h"
 #include "server/checkpoint/manifest.h"
 

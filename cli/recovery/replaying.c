@@ -6,12 +6,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "audit/heads.h"
-#include "audit/layout.h"
-#include "backup/catalog.h"
-#include "backup/signed_snapshot.h"
 #include "base/hex.h"
 #include "base/limits.h"
+#include "cli/audit/heads.h"
+#include "cli/audit/layout.h"
+#include "cli/backup/catalog.h"
+#include "cli/backup/signed_snapshot.h"
 #include "cli/common/show.h"
 #include "cli/recovery/archive.h"
 #include "crypto/keyfile.h"

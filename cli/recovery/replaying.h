@@ -3,7 +3,7 @@
 #ifndef CLI_REPLAYING_H
 #define CLI_REPLAYING_H
 
-#include "audit/replay.h"
+#include "cli/audit/replay.h"
 #include "cli/common/session.h"
 
 /* Options of both; put them before SESSION_OPTIONS. */

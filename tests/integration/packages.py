@@ -270,7 +270,7 @@ def use(desks):
     # Only an officer's certificate reads whole blocks.
     ville.must("concordat export ./exported --profile founding/officer.json")
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
-                      os.path.join(harness.ROOT, "audit", "page", "verify.js")),
+                      os.path.join(harness.ROOT, "cli", "audit", "page", "verify.js")),
           "an export has its page")
     ville.must(f"concordat contract test {ville.contracts}/solar.rules")
     note("the delivered contracts are there, and their examples pass")

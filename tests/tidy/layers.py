@@ -16,10 +16,10 @@ APPLICATIONS = ["apps/ballot", "apps/care", "apps/energy", "apps/tax"]
 LAYERS = [
     ["lib/base"],
     ["lib/crypto", "lib/input", "rules", "storage"],
-    ["proto", "lib/net", "lib/config", "formats/table", "formats/text", "formats/template"],
+    ["proto", "lib/net", "lib/config", "formats/table", "formats/text", "cli/template"],
     ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
-    ["server", "audit", "clients/core", "formats/document"],
-    ["backup", "clients/c"],
+    ["server", "cli/audit", "clients/core", "formats/document"],
+    ["cli/backup", "clients/c"],
     ["cli/common", "gateway"],
     ["cli/governance"],
     ["apps/common"],

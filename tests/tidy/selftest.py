@@ -52,7 +52,7 @@ FAULTS = {
                          ("apps/common/bank", "apps/energy"), ("cli/governance", "apps/common"),
                          ("formats/list", "apps/energy"), ("gateway", "apps/ballot"),
                          ("apps/energy", "cli/commands"), ("cli", "gateway"),
-                         ("backup", "cli/common"), ("lib/base", "tests/unit")]},
+                         ("cli/backup", "cli/common"), ("lib/base", "tests/unit")]},
     **{f"wording in {code}": (name, code + "\n", f"{name}:1: decides by the wording")
        for name, code in [("ledger/y.c", 'strstr(why->text, "no such row")'),
                           ("ledger/y.c", 'bytes_equal(text_of(a, b), bytes_text("not yet"))'),
@@ -66,7 +66,7 @@ FAULTS = {
                              "x_get is also defined in lib/base/x.c"),
     "stale legacy entry": ("tests/tidy/legacy_files.txt", "lib/base/gone.c\n", "gone.c does not exist"),
     "malloc in the client core": ("clients/core/m.c", "void *p = malloc(1);\n", "use mem_new"),
-    "assert in backup": ("backup/m.c", "void f(void)\n{\n    assert(1);\n}\n", "use require"),
+    "assert in backup": ("cli/backup/m.c", "void f(void)\n{\n    assert(1);\n}\n", "use require"),
     "foreign header": ("ledger/y.c", '#include "base/x.h"\n#include <rocksdb/c.h>\n',
                        "may only be included"),
     "float": ("ledger/y.c", '#include "base/x.h"\nstatic double v;\n', "no floating point"),

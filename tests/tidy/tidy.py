@@ -14,7 +14,7 @@ import layers
 import phrases
 
 # The CLI and the libraries that were split from it share its bans.
-CLI = ["apps/", "cli/", "clients/core/", "backup/", "lib/base/progress.", "storage/tempdir."]
+CLI = ["apps/", "cli/", "clients/core/", "lib/base/progress.", "storage/tempdir."]
 LEGACY_LIST = "tests/tidy/legacy_files.txt"
 
 # Foreign header -> where it may be included (folder or file prefixes).
@@ -28,11 +28,11 @@ FOREIGN = {
     r"decaf/.*": ["lib/crypto/sign_table.c", "lib/crypto/public_key.c", "apps/ballot/format/group.h"],
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
-    r"yaml\.h": ["lib/config/", "formats/template/settings.c"],
+    r"yaml\.h": ["lib/config/", "cli/template/settings.c"],
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
-    r"jansson\.h": ["apps/", "cli/", "clients/", "backup/", "gateway/", "formats/list/", "tests/"],
+    r"jansson\.h": ["apps/", "cli/", "clients/", "gateway/", "formats/list/", "tests/"],
     r"expat\.h": ["formats/table/", "tests/"],
     r"zip\.h": ["formats/table/", "formats/text/xlsx.c", "tests/"],
     r"(cairo.*|pango/.*|qpdf/.*|glib|lcms2)\.h": ["formats/document/pdf_"],

@@ -1,10 +1,10 @@
 /* Target: settings files, conditions, and the headers of rendered contracts. Accepted settings add
  * no declaration, and the header renders the same bytes again. */
 #include "base/require.h"
+#include "cli/template/build.h"
+#include "cli/template/header.h"
+#include "cli/template/provenance.h"
 #include "crypto/sha256.h"
-#include "formats/template/build.h"
-#include "formats/template/header.h"
-#include "formats/template/provenance.h"
 #include "rules/model/program.h"
 
 static const char TEXT[] =

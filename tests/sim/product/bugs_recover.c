@@ -1,6 +1,6 @@
 /* The planted bugs of recoveries; the ledger's own headers and those of the services do not go
  * together. */
-#include "backup/recovery_source.h"
+#include "cli/backup/recovery_source.h"
 #include "consensus/objects.h"
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/headkeys.h"

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backup/recovery_loss.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/backup/recovery_loss.h"
 #include "cli/recovery/recovery_begin.h"
 #include "ledger/state/history.h"
 #include "proto/genesis.h"

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backup/catalog.h"
 #include "base/contain.h"
 #include "base/log.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/backup/catalog.h"
 #include "crypto/random.h"
 #include "crypto/sign.h"
 #include "net/tls.h"

@@ -9,12 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backup/recovery_copy.h"
 #include "base/crc32c.h"
 #include "base/cursor.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/backup/recovery_copy.h"
 #include "storage/tree.h"
 #include "tests/sim/product/edge.h"
 #include "tests/sim/product/kv_store.h"

@@ -1,0 +1,40 @@
+#!/usr/bin/env python3
+"""embed.py CONTRACTS OUTPUT DEPFILE: writes the delivered templates as C source.
+
+They are compiled in so that no file on a voter's machine can pass as a delivered template.
+"""
+import sys
+from pathlib import Path
+
+ESCAPES = [chr(b) if 32 <= b < 127 and chr(b) not in '"\\?' else f"\\{b:03o}" for b in range(256)]
+
+
+def initializer(path: Path) -> str:
+    data = path.read_bytes() if path.exists() else b""
+    literal = "".join(ESCAPES[b] for b in data)
+    return f'{{(const uint8_t *)"{literal}", {len(data)}}}'
+
+
+def main(folder: Path, output: Path, depfile: Path) -> None:
+    current = sorted(folder.glob("*.rules"))
+    sources = current + sorted(folder.glob("released/*/*.rules"), reverse=True)
+    rows = "".join(
+        f'{{"{path.stem}", {initializer(path)},\n'
+        f' {initializer(path.with_suffix(".access"))},\n'
+        f' {initializer(folder / (path.stem + ".conditions"))},\n'
+        f' {initializer(path.with_suffix(".exact"))}, true}},\n' for path in sources)
+    output.write_text(
+        '#include "cli/template/fragment.h"\n#include "cli/template/template.h"\n'
+        f"const struct bytes BANK_FRAGMENT = {initializer(folder / 'bank.fragment')};\n"
+        f"const struct template_source TEMPLATES[] = {{\n{rows}}};\n"
+        f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
+        encoding="ascii")
+    inputs = [folder, folder / "released", folder / "bank.fragment", *sources,
+              *sorted(folder.rglob("*.access")),
+              *sorted(folder.glob("*.conditions")), *sorted(folder.rglob("*.exact"))]
+    names = " ".join(str(path).replace(" ", "\\ ") for path in inputs)
+    depfile.write_text(f"{output}: {names}\n", encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main(*map(Path, sys.argv[1:]))

@@ -1,0 +1,26 @@
+/* Verifies where a contract comes from, by rendering its template again and comparing bytes. */
+#ifndef CLI_TEMPLATE_PROVENANCE_H
+#define CLI_TEMPLATE_PROVENANCE_H
+
+#include "cli/template/conditions.h"
+
+enum provenance_status {
+    PROVENANCE_NONE,     /* it names no template */
+    PROVENANCE_UNKNOWN,  /* it names one that this release does not deliver */
+    PROVENANCE_MODIFIED, /* it differs from what its header describes */
+    PROVENANCE_VERIFIED,
+};
+
+struct provenance {
+    enum provenance_status status;
+    bool has_tests;
+    /* Only if verified: */
+    const char *template_name, *template_hash;
+    int64_t template_version;
+    struct template_output rendered;
+    struct violation *violations;
+};
+
+void template_provenance(struct bytes contract, struct arena *a, struct provenance *ret);
+
+#endif

@@ -1,0 +1,337 @@
+#include "cli/template/template.h"
+
+#include "base/hex.h"
+#include "base/limits.h"
+#include "base/utf8.h"
+#include "cli/template/exact.h"
+#include "cli/template/optional.h"
+#include "cli/template/tokens.h"
+#include "cli/template/values.h"
+#include "crypto/sha256.h"
+#include "rules/model/compile.h"
+#include "rules/model/program.h"
+#include "rules/tools/policy_tests.h"
+
+enum { HASH_TEXT_SIZE = 2 * RULES_HASH_SIZE + 1, COMMENT_BYTES_MAX = 4096 };
+
+static void hash_text(struct bytes text, char hex[HASH_TEXT_SIZE])
+{
+    uint8_t hash[RULES_HASH_SIZE];
+    sha256(text.data, text.size, hash);
+    hex_encode(bytes_of(hash, sizeof hash), hex);
+}
+
+const char *template_hash(struct bytes text, struct arena *a)
+{
+    char *hex = arena_new(a, HASH_TEXT_SIZE, 1);
+    hash_text(text, hex);
+    return hex;
+}
+
+const struct template_source *template_by_name(const char *name)
+{
+    for (size_t i = 0; i < TEMPLATES_CURRENT; i++) {
+        if (strcmp(TEMPLATES[i].name, name) == 0) {
+            return &TEMPLATES[i];
+        }
+    }
+    return NULL;
+}
+
+const struct template_source *template_by_hash(const char *sha256_hex)
+{
+    for (size_t i = 0; i < TEMPLATES_COUNT; i++) {
+        char hex[HASH_TEXT_SIZE];
+        hash_text(TEMPLATES[i].text, hex);
+        if (strcmp(hex, sha256_hex) == 0) {
+            return &TEMPLATES[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- defaults ---- */
+
+static const char *line_start(const char *text, const char *at)
+{
+    while (at > text && at[-1] != '\n') {
+        at--;
+    }
+    return at;
+}
+
+static void put_comment(struct buf *out, const char *slashes)
+{
+    const char *words = slashes + strspn(slashes, "/ ");
+    buf_printf(out, "%.*s\n", (int)strcspn(words, "\n"), words);
+}
+
+/* Takes the comments directly above and behind a declaration. A review mark in a comment above also
+ * covers the following declarations, up to the next comment or empty line. */
+static void describe(const struct source_tokens *k, size_t token, struct arena *a,
+                     struct template_setting *s)
+{
+    const char *text = (const char *)k->text.data;
+    const char *own = line_start(text, text + k->at[token].offset);
+    const char *group = own;
+    while (group > text && strchr("/\n", *line_start(text, group - 1)) == NULL) {
+        group = line_start(text, group - 1);
+    }
+    const char *above = group;
+    while (above > text && strncmp(line_start(text, above - 1), "//", 2) == 0) {
+        above = line_start(text, above - 1);
+    }
+    struct buf comment;
+    buf_init_in(&comment, a, COMMENT_BYTES_MAX);
+    for (; above < group; above += strcspn(above, "\n") + 1) {
+        put_comment(&comment, above);
+    }
+    const size_t inherited = group == own ? 0 : comment.size;
+    while (token + 1 < k->count && k->at[token + 1].line == k->at[token].line) {
+        token++;
+    }
+    const char *behind = text + k->at[token].offset + k->at[token].size;
+    if (behind[strspn(behind, " ")] == '/') {
+        put_comment(&comment, behind);
+    }
+    const char *all = arena_text(a, buf_bytes(&comment));
+    s->needs_review = strstr(all, "check before use") != NULL;
+    s->comment = all + inherited;
+}
+
+static err add_default(struct contract_template *t, enum setting_kind kind, const char *name,
+                       struct bytes value, struct errtext *reterr)
+{
+    static const char *const COMMENTS[SETTING_KINDS] = {
+        [SETTING_NAME] = "Required. Unique on the ledger, and permanent.",
+        [SETTING_TITLE] = "Shown to voters and users.",
+        [SETTING_EFFECTIVE] = "The first day to which the contract applies.",
+        [SETTING_ZONE] = "The time zone of its days and deadlines.",
+        [SETTING_EXACT_READS] =
+            "If true, each role reads only its own cases. Needs feature level 4.",
+        [SETTING_USES] = "the name of this contract on your ledger",
+        [SETTING_MEASURE] = "another currency; amounts are not converted",
+    };
+    struct template_setting s = setting_of(kind, name, arena_text(t->arena, value), t->arena);
+    s.comment = COMMENTS[kind];
+    return template_settings_put(&t->defaults, s, reterr);
+}
+
+/* A role that a later version adds must not go to the sample's party when older settings omit it.
+ * Its comment names an earlier role, whose party then has both. */
+static const char *stand_in_of(const struct contract_template *t, const char *comment)
+{
+    static const char MARK[] = "if omitted: ";
+    const char *mark = strstr(comment, MARK);
+    if (mark == NULL) {
+        return NULL;
+    }
+    const char *role = mark + strlen(MARK);
+    role = arena_printf(t->arena, "%.*s", (int)strcspn(role, " .,;\r\n"), role);
+    return template_settings_find(&t->defaults, SETTING_PARTY, role) != NULL ? role : NULL;
+}
+
+static err add_declarations(struct contract_template *t, const struct source_tokens *k,
+                            struct errtext *reterr)
+{
+    const struct rules_program *p = t->program;
+    struct template_setting s;
+    for (size_t i = 0; i < p->party_count; i++) {
+        s = setting_of(SETTING_PARTY, arena_text(t->arena, p->parties[i]->name),
+                       arena_text(t->arena, p->parties[i]->text), t->arena);
+        describe(k, p->parties[i]->token, t->arena, &s);
+        s.stand_in = stand_in_of(t, s.comment);
+        TRY(template_settings_put(&t->defaults, s, reterr));
+    }
+    for (size_t i = 0; i < p->term_count; i++) {
+        if (template_term_setting(p, p->terms[i], t->arena, &s)) {
+            describe(k, p->terms[i]->token, t->arena, &s);
+            TRY(template_settings_put(&t->defaults, s, reterr));
+        }
+    }
+    for (size_t i = 0; i < p->measure_count; i++) {
+        const char *name = arena_text(t->arena, p->measures[i]->name);
+        if (template_is_currency(name)) {
+            TRY(add_default(t, SETTING_MEASURE, name, bytes_text(name), reterr));
+        }
+    }
+    return err_ok();
+}
+
+static err add_uses(struct contract_template *t, const struct source_tokens *k,
+                    struct errtext *reterr)
+{
+    for (size_t i = 0; i < k->count; i = tokens_skip(k, i)) {
+        const size_t first = tokens_used_contract(k, i);
+        if (first > 0) {
+            const char *name = tokens_join(k, first, tokens_name_end(k, first), t->arena);
+            TRY(add_default(t, SETTING_USES, name, bytes_text(name), reterr));
+        }
+    }
+    return err_ok();
+}
+
+static err add_optional_contract(struct contract_template *t, struct errtext *reterr)
+{
+    struct source_tokens all = {0};
+    const size_t known = t->defaults.count;
+    TRY(tokens_read(optional_lines_enabled(t->source.text, t->arena), t->arena, &all, reterr));
+    TRY(add_uses(t, &all, reterr));
+    if (t->defaults.count > known + 1) {
+        return err_fail(reterr, ERR_INVALID, "the lines marked //+ can read only one new contract");
+    }
+    if (t->defaults.count > known) {
+        t->optional_contract = t->defaults.list[known].name;
+        t->defaults.list[known].comment =
+            "its name on your ledger; omit this line to go without it";
+    }
+    return err_ok();
+}
+
+/* Empty if the contract uses no zone, or several. */
+static struct bytes only_zone(const struct source_tokens *k)
+{
+    struct bytes zone = {0};
+    for (size_t i = 0; i < k->count;
+         i = tokens_test_end(k, i) > 0 ? tokens_test_end(k, i) : i + 1) {
+        const size_t at = tokens_zone(k, i);
+        if (at > 0 && zone.size > 0 && !bytes_equal(zone, k->at[at].text)) {
+            return (struct bytes){0};
+        }
+        zone = at > 0 ? k->at[at].text : zone;
+    }
+    return zone;
+}
+
+static err find_defaults(struct contract_template *t, const struct source_tokens *k,
+                         struct errtext *reterr)
+{
+    const struct rules_facts *f = rules_program_facts(t->program);
+    const struct bytes zone = only_zone(k);
+    struct source_tokens policy = {0};
+    char day[11];
+    rules_day_print(f->effective, day);
+    TRY(add_default(t, SETTING_NAME, "", f->contract, reterr));
+    TRY(add_default(t, SETTING_TITLE, "", f->title, reterr));
+    TRY(add_default(t, SETTING_EFFECTIVE, "", bytes_text(day), reterr));
+    if (zone.size > 0) {
+        TRY(add_default(t, SETTING_ZONE, "", zone, reterr));
+    }
+    if (t->source.exact.size > 0) {
+        TRY(add_default(t, SETTING_EXACT_READS, "", bytes_text("false"), reterr));
+    }
+    TRY(add_declarations(t, k, reterr));
+    TRY(add_uses(t, k, reterr));
+    TRY(add_optional_contract(t, reterr));
+    if (t->source.policy.size > 0) {
+        TRY(tokens_read(t->source.policy, t->arena, &policy, reterr));
+    }
+    return add_uses(t, &policy, reterr);
+}
+
+/* ---- compiling ---- */
+
+static err add_missing_measures(struct contract_template *t, const struct source_tokens *k,
+                                struct rules_env *env, struct errtext *reterr)
+{
+    for (size_t i = 0; i + 3 < k->count; i = tokens_skip(k, i)) {
+        const struct token *at = &k->at[i];
+        struct rules_measure known;
+        struct rules_registry *extended = NULL;
+        if (!token_is(at, "measure") || !token_is(at + 2, "to") ||
+            rules_registry_find(env->registry, at[1].text, &known)) {
+            continue;
+        }
+        const char *line = arena_printf(t->arena, "measure %.*s to %.*s", BYTES_ARG(at[1].text),
+                                        BYTES_ARG(at[3].text));
+        TRY(rules_registry_extend(env->registry, bytes_text(line), RULES_LEVEL_LAST, &extended,
+                                  reterr));
+        rules_registry_free(t->registry);
+        env->registry = t->registry = extended;
+        t->missing_measures = arena_printf(t->arena, "%s%s\n", t->missing_measures, line);
+    }
+    return err_ok();
+}
+
+/* Quotes the line, because a rendered contract that does not compile is never written. */
+static err compile_error(struct rules_diag *diag, struct errtext *reterr)
+{
+    const char *comment = strstr(diag->source, "  //");
+    size_t size = comment == NULL ? strlen(diag->source) : (size_t)(comment - diag->source);
+    while (!utf8_valid(bytes_of(diag->source, size))) {
+        size--;
+    }
+    return err_fail(reterr, ERR_INVALID, "%s, in `%.*s`", diag->message,
+                    (int)utf8_make_plain(diag->source, size), diag->source);
+}
+
+err template_open(const struct template_source *source, const struct rules_env *env,
+                  struct arena *a, struct contract_template *ret, struct errtext *reterr)
+{
+    struct rules_env extended = *env;
+    struct source_tokens tokens = {0};
+    struct rules_diag diag;
+    *ret = (struct contract_template){.source = *source, .arena = a, .missing_measures = ""};
+    TRY(tokens_read(source->text, a, &tokens, reterr));
+    TRY(add_missing_measures(ret, &tokens, &extended, reterr));
+    if (failed(rules_compile(&extended, source->text, &ret->program, &diag))) {
+        return compile_error(&diag, reterr);
+    }
+    return find_defaults(ret, &tokens, reterr);
+}
+
+static err test_result(const struct rules_test_result *r, struct errtext *reterr)
+{
+    return r->passed ? err_ok()
+                     : err_fail(reterr, ERR_INVALID, "line %u: test \"%.*s\": %s", r->line,
+                                BYTES_ARG(r->name), r->message);
+}
+
+static err test_policy(const struct rules_program *program, struct bytes text,
+                       struct errtext *reterr)
+{
+    struct rules_test_result result;
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    int64_t steps = RULES_TESTS_STEPS_MAX;
+    err e = rules_policy_compile(program, text, &policy, &diag);
+    e = failed(e) ? compile_error(&diag, reterr) : e;
+    for (size_t i = 0; !failed(e) && i < rules_policy_facts(policy)->test_count; i++) {
+        rules_policy_test_run(policy, i, &steps, &result);
+        e = test_result(&result, reterr);
+    }
+    rules_policy_free(policy);
+    return e;
+}
+
+static err test_exact_policy(const struct contract_template *t, struct errtext *reterr)
+{
+    struct bytes text = {0};
+    TRY(template_exact_policy(&t->source, t->arena, &text, reterr));
+    return test_policy(t->program, text, reterr);
+}
+
+err template_test(const struct contract_template *t, struct errtext *reterr)
+{
+    struct rules_test_result result;
+    int64_t steps = RULES_TESTS_STEPS_MAX;
+    for (size_t i = 0; i < t->program->test_count; i++) {
+        rules_test_run(t->program, i, &steps, &result);
+        TRY(test_result(&result, reterr));
+    }
+    err e =
+        t->source.policy.size > 0 ? test_policy(t->program, t->source.policy, reterr) : err_ok();
+    if (failed(e)) {
+        return err_wrapf(reterr, e, "read policy");
+    }
+    e = t->source.exact.size > 0 ? test_exact_policy(t, reterr) : err_ok();
+    return failed(e) ? err_wrapf(reterr, e, "read policy with exact_reads") : e;
+}
+
+void template_close(struct contract_template *t)
+{
+    rules_program_free(t->program);
+    rules_registry_free(t->registry);
+    t->program = NULL;
+    t->registry = NULL;
+}

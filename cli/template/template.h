@@ -1,0 +1,52 @@
+/* A contract source used as a template: its program, its read policy and what can be set in them.
+ * Everything in this folder allocates from the template's arena. */
+#ifndef CLI_TEMPLATE_TEMPLATE_H
+#define CLI_TEMPLATE_TEMPLATE_H
+
+#include "cli/template/settings.h"
+#include "rules/rules.h"
+
+/* For a few copies of the tokens of the largest contract. */
+enum { TEMPLATE_ARENA_MAX = 512 << 20, TEMPLATE_NAME_MAX = 64 };
+
+struct template_source {
+    const char *name;          /* the file's stem */
+    struct bytes text, policy; /* the policy may be empty */
+    struct bytes conditions;   /* on its terms; may be empty */
+    struct bytes exact;        /* see exact.h; may be empty */
+    bool delivered;
+};
+
+/* Compiled in from contracts/: first the current ones, then those of earlier releases. */
+extern const struct template_source TEMPLATES[];
+extern const size_t TEMPLATES_CURRENT, TEMPLATES_COUNT;
+
+/* A delivered template, or NULL. */
+const struct template_source *template_by_name(const char *name);
+const struct template_source *template_by_hash(const char *sha256_hex);
+
+const char *template_hash(struct bytes text, struct arena *a);
+
+struct contract_template {
+    struct template_source source;
+    struct arena *arena;
+    struct rules_registry *registry; /* owned; NULL if no measure was missing */
+    struct rules_program *program;   /* owned */
+    const char *missing_measures;    /* lines `measure CHF to 0.01` that the environment lacks */
+    const char *optional_contract;   /* the one that its optional lines read, or NULL */
+    struct template_settings defaults;
+};
+
+/* Compiles a source. The environment's registry must outlive the result, which must be closed even
+ * after a failure. INVALID or LIMIT. */
+err template_open(const struct template_source *source, const struct rules_env *env,
+                  struct arena *a, struct contract_template *ret,
+                  struct errtext *reterr) ERR_MUST_USE;
+
+/* Compiles the policy, and runs the tests of the contract and the policy. INVALID. */
+err template_test(const struct contract_template *t, struct errtext *reterr) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void template_close(struct contract_template *t);
+
+#endif

@@ -1,0 +1,62 @@
+/* Plans the versions that change a contract from a day on. The ledger applies the version with the
+ * latest effective date, and the higher one of a tie. So a change from day D takes one version for
+ * D and one for each later effective date; otherwise it would end on that date.
+ *
+ * A plan depends only on the deployed versions. Once its first step is deployed, the same request
+ * yields the remaining steps. */
+#ifndef CLI_TEMPLATE_UPGRADE_H
+#define CLI_TEMPLATE_UPGRADE_H
+
+#include "cli/template/template.h"
+
+/* A date further ahead is probably mistyped, and is not worth a vote with every upgrade. */
+enum { UPGRADE_HORIZON_DAYS = 731 };
+
+enum { UPGRADE_STEPS_MAX = 32 }; /* so that their sources fit the template's arena */
+
+struct deployed_version {
+    int64_t number;
+    int32_t effective;
+};
+
+struct version_history {
+    const struct deployed_version *versions; /* by number; at least one */
+    size_t count;
+    bool partial; /* earlier versions exist, but are not available */
+    int32_t today;
+    err (*source)(void *ctx, int64_t number, struct bytes *ret, struct errtext *reterr);
+    void *ctx;
+};
+
+struct upgrade_request {
+    const struct template_settings *changes; /* including the effective date */
+    const struct rules_env *env;
+    bool drop_pending;   /* discard the settings of pending versions from that date on */
+    bool repair;         /* also replace versions that have begun */
+    bool even_unchanged; /* a new date gets a version anyway; a plan without a step fails */
+};
+
+struct upgrade_step {
+    struct upgrade_step *next;
+    int32_t effective;
+    int64_t based_on; /* the version whose settings it continues */
+    struct template_settings settings;
+    const char *overridden; /* "terms.vat, parties.payer": pending changes that are lost; or "" */
+};
+
+struct upgrade_plan {
+    struct upgrade_step *first; /* in date order; NULL: nothing changes */
+    bool repairable;            /* there is no step, but a repair would change earlier days */
+};
+
+/* All other values, and all earlier ones, stay as they are, even where the template's default has
+ * changed. The plan is in the template's arena. INVALID or LIMIT. */
+err template_upgrade_plan(const struct contract_template *t, const struct version_history *history,
+                          const struct upgrade_request *request, struct upgrade_plan *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
+
+/* The first version, current or due within the horizon, that takes over from a newer one: the sign
+ * of an unfinished plan. NULL if there is none. Does not use `source`. */
+const struct deployed_version *version_history_unfinished(const struct version_history *history);
+
+#endif
