@@ -42,6 +42,13 @@ root_inc = include_directories('.', 'lib')
 share_dir = get_option('datadir') / 'concordat'
 doc_dir = get_option('datadir') / 'doc' / 'concordat'
 
+# The command loads its PDF module from one of these, so the gateway lets its jobs read both.
+pdf_module_dir = get_option('libdir') / 'concordat'
+pdf_module_args = [
+  '-DPDF_MODULE_DIR="@0@"'.format(pdf_module_dir),
+  '-DPDF_BUILD_DIR="apps/formats/document"',
+]
+
 threads_dep = dependency('threads')
 openssl_dep = dependency('openssl', version: '>= 3.0')
 crypto_ssl_dep = dependency('libcrypto', version: '>= 3.0')
@@ -104,14 +111,9 @@ subdir('rules')
 subdir('storage')
 subdir('lib/config')
 subdir('lib/input')
-subdir('formats/text')
-subdir('formats/table')
-subdir('formats/list')
 subdir('cli/template')
 subdir('proto')
 subdir('lib/net')
-subdir('formats/bank')
-subdir('formats/document')
 subdir('verify')
 subdir('ledger')
 subdir('consensus')

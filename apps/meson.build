@@ -1,3 +1,5 @@
+subdir('formats')
+
 # Each application is a library that links the shared office code, and no other application.
 subdir('common')
 apps_deps = [office_dep]

@@ -54,7 +54,7 @@ gateway_lib = static_library(
   ),
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),
-    '-DPDF_MODULE_DIR="@0@"'.format(pdf_module_dir),
+    pdf_module_args,
     '-DINSTALLED_DATA="@0@"'.format(get_option('prefix') / share_dir),
     '-DINSTALLED_PAGES="@0@"'.format(get_option('prefix') / share_dir / 'pages'),
   ],

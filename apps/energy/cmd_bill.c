@@ -14,10 +14,10 @@
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/billing/seller_bills.h"
 #include "apps/energy/cmd_bill.h"
+#include "apps/formats/text/name_list.h"
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
-#include "formats/text/name_list.h"
 #include "rules/model/civil.h"
 
 enum { TEXTS_MAX = 1 << 30 };

@@ -9,10 +9,10 @@
 #include "apps/energy/books/books_fetch.h"
 #include "apps/energy/books/books_json.h"
 #include "apps/energy/books/books_tables.h"
+#include "apps/formats/text/csv.h"
+#include "apps/formats/text/xlsx.h"
 #include "cli/common/i18n.h"
 #include "cli/common/show.h"
-#include "formats/text/csv.h"
-#include "formats/text/xlsx.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 

@@ -7,11 +7,11 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller.h"
+#include "apps/formats/text/name_list.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
-#include "formats/text/name_list.h"
 
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "bill only this member; default: all", true},

@@ -2,7 +2,7 @@
 #include "apps/tax/tax.h"
 #include "apps/common/people/contacts.h"
 #include "apps/tax/tax_roll.h"
-#include "formats/bank/sepa.h"
+#include "apps/formats/bank/sepa.h"
 
 static const char *kind_of(const struct document *d, const struct tax_bill *b)
 {

@@ -122,14 +122,14 @@ static void add_path(struct path_list *list, struct arena *a, const char *path)
     }
 }
 
-/* With the places where formats/document/pdf.c looks for its module. */
+/* With the places where apps/formats/document/pdf.c looks for its module. */
 static void add_program(struct path_list *list, struct arena *a, const char *program)
 {
     char real[PATH_MAX];
     if (realpath(program, real) != NULL) {
         add_path(list, a, real);
         const char *folder = dirname(real);
-        add_path(list, a, arena_printf(a, "%s/../formats/document", folder));
+        add_path(list, a, arena_printf(a, "%s/../" PDF_BUILD_DIR, folder));
         add_path(list, a, arena_printf(a, "%s/../" PDF_MODULE_DIR, folder));
     }
 }

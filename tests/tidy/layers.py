@@ -16,9 +16,9 @@ APPLICATIONS = ["apps/ballot", "apps/care", "apps/energy", "apps/tax"]
 LAYERS = [
     ["lib/base"],
     ["lib/crypto", "lib/input", "rules", "storage"],
-    ["proto", "lib/net", "lib/config", "formats/table", "formats/text", "cli/template"],
-    ["ledger", "consensus", "verify", "formats/bank", "formats/list"],
-    ["server", "cli/audit", "clients/core", "formats/document"],
+    ["proto", "lib/net", "lib/config", "apps/formats/table", "apps/formats/text", "cli/template"],
+    ["ledger", "consensus", "verify", "apps/formats/bank", "apps/formats/list"],
+    ["server", "cli/audit", "clients/core", "apps/formats/document"],
     ["cli/backup", "clients/c"],
     ["cli/common", "gateway"],
     ["cli/governance"],

@@ -11,7 +11,7 @@ EXEMPT = (
     # Fallbacks for older nodes, one file for each language.
     "clients/python/concordat/older_nodes.py", "clients/typescript/src/older-nodes.ts",
     # Readers of text that other programs write.
-    "apps/energy/meter/", "formats/bank/columns.c", "storage/kv_rocks.c",
+    "apps/energy/meter/", "apps/formats/bank/columns.c", "storage/kv_rocks.c",
     # Readers of messages that the ledger records, and that feature levels therefore freeze.
     "rules/syntax/diagnostics.c", "rules/explain/explain_words.c", "rules/tools/advice.c",
 )

@@ -50,7 +50,7 @@ FAULTS = {
                          ("clients/core", "cli/common"), ("clients/c", "cli/common"),
                          ("apps/tax", "apps/care"), ("apps/care", "apps/tax"),
                          ("apps/common/bank", "apps/energy"), ("cli/governance", "apps/common"),
-                         ("formats/list", "apps/energy"), ("gateway", "apps/ballot"),
+                         ("apps/formats/list", "apps/energy"), ("gateway", "apps/ballot"),
                          ("apps/energy", "cli/commands"), ("cli", "gateway"),
                          ("cli/backup", "cli/common"), ("lib/base", "tests/unit")]},
     **{f"wording in {code}": (name, code + "\n", f"{name}:1: decides by the wording")

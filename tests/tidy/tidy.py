@@ -32,11 +32,11 @@ FOREIGN = {
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
-    r"jansson\.h": ["apps/", "cli/", "clients/", "gateway/", "formats/list/", "tests/"],
-    r"expat\.h": ["formats/table/", "tests/"],
-    r"zip\.h": ["formats/table/", "formats/text/xlsx.c", "tests/"],
-    r"(cairo.*|pango/.*|qpdf/.*|glib|lcms2)\.h": ["formats/document/pdf_"],
-    r"qrencode\.h": ["formats/document/"],
+    r"jansson\.h": ["apps/", "cli/", "clients/", "gateway/", "tests/"],
+    r"expat\.h": ["apps/formats/table/", "tests/"],
+    r"zip\.h": ["apps/formats/table/", "apps/formats/text/xlsx.c", "tests/"],
+    r"(cairo.*|pango/.*|qpdf/.*|glib|lcms2)\.h": ["apps/formats/document/pdf_"],
+    r"qrencode\.h": ["apps/formats/document/"],
     r"cmocka\.h": ["tests/"],
 }
 

@@ -4,9 +4,9 @@
 
 #include "apps/ballot/format/code.h"
 #include "apps/ballot/format/options.h"
+#include "apps/formats/text/locale.h"
 #include "base/name.h"
 #include "cli/common/findings_report.h"
-#include "formats/text/locale.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"

@@ -4,10 +4,10 @@
 
 #include "apps/ballot/election/ties.h"
 #include "apps/ballot/format/options.h"
+#include "apps/formats/text/locale.h"
 #include "base/hex.h"
 #include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
-#include "formats/text/locale.h"
 
 err election_list(struct election *e, json_t *all)
 {

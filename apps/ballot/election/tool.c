@@ -8,8 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "apps/formats/text/locale.h"
 #include "crypto/keyfile.h"
-#include "formats/text/locale.h"
 #include "storage/dir.h"
 
 #define HOW_TO_INSTALL                                                                             \

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/ballot/format/ballot.h"
-#include "formats/list/values.h"
+#include "apps/formats/list/values.h"
 
 #define DIGITS "0123456789"
 

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "formats/table/notation.h"
+#include "apps/formats/table/notation.h"
 #include "input/findings.h"
 
 /* Folded headings. */

@@ -1,6 +1,6 @@
 #include "apps/ballot/format/totals.h"
 
-#include "formats/list/values.h"
+#include "apps/formats/list/values.h"
 
 #define HEADINGS_VOTES "votes|paper|paper votes|voix|voix papier|stemmen|stimmen|papier"
 

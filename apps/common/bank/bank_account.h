@@ -1,4 +1,4 @@
-/* The contracts that share one bank account, as one input for formats/bank/match.h. */
+/* The contracts that share one bank account, as one input for apps/formats/bank/match.h. */
 #ifndef APPS_COMMON_BANK_BANK_ACCOUNT_H
 #define APPS_COMMON_BANK_BANK_ACCOUNT_H
 

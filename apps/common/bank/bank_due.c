@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "apps/common/retention/retention.h"
+#include "apps/formats/text/name_list.h"
 #include "clients/core/state_cache.h"
-#include "formats/text/name_list.h"
 #include "rules/host/lookup.h"
 
 enum { KEY_BYTES_MAX = 1024 };

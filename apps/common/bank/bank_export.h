@@ -3,8 +3,8 @@
 #define APPS_COMMON_BANK_BANK_EXPORT_H
 
 #include "apps/common/bank/bank_tables.h"
+#include "apps/formats/bank/pain.h"
 #include "cli/common/option_values.h"
-#include "formats/bank/pain.h"
 
 struct bank_export_options {
     const char *folder;           /* for the files */

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "apps/common/bank/bank_export_run.h"
-#include "formats/text/name_list.h"
+#include "apps/formats/text/name_list.h"
 
 static err describe_order(struct bank_export *x, const struct bank_tables_batch *batch,
                           const struct match_order *o, const struct bank_file *file, json_t *list)

@@ -4,7 +4,7 @@
 
 #include "apps/common/archive/archive.h"
 #include "apps/common/bank/bank_tables.h"
-#include "formats/bank/pain.h"
+#include "apps/formats/bank/pain.h"
 
 #define BANK_FILE_KIND "bank"
 enum { BANK_FILE_BYTES_MAX = 1 << 30 };

@@ -3,7 +3,7 @@
 #define APPS_COMMON_BANK_BANK_HOLDERS_H
 
 #include "apps/common/directory/issuer_list.h"
-#include "formats/bank/sepa.h"
+#include "apps/formats/bank/sepa.h"
 
 struct holders {
     struct issuer_list source;

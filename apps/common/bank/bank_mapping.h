@@ -3,7 +3,7 @@
 #define APPS_COMMON_BANK_BANK_MAPPING_H
 
 #include "apps/common/bank/bank_tables.h"
-#include "formats/bank/columns.h"
+#include "apps/formats/bank/columns.h"
 
 /* Each text may be NULL. */
 struct bank_mapping {

@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
-#include "formats/bank/match_payer.h"
-#include "formats/bank/returns.h"
+#include "apps/formats/bank/match_payer.h"
+#include "apps/formats/bank/returns.h"
 #include "rules/host/lookup.h"
 
 enum { EARLY_DAYS = 31 }; /* a bank may book a batch before its due date */

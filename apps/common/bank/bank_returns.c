@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
+#include "apps/formats/bank/returns.h"
 #include "base/require.h"
-#include "formats/bank/returns.h"
 
 static const char *file_name(struct bank_tables *b, const char *order)
 {

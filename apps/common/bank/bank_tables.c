@@ -3,13 +3,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/formats/table/decimal.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
-#include "formats/table/decimal.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 

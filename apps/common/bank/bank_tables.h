@@ -8,10 +8,10 @@
 #include "apps/common/bank/bank_schema.h"
 #include "apps/common/bank/bank_window.h"
 #include "apps/common/directory/folder.h"
+#include "apps/formats/bank/match.h"
 #include "cli/common/law.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
-#include "formats/bank/match.h"
 
 /* One bank_order takes a bounded list, so the contract records a large batch in parts: NAME,
  * NAME~0001 and so on. No SEPA identifier contains '~', so older releases refuse to write such a

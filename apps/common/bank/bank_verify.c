@@ -6,8 +6,8 @@
 #include "apps/common/bank/bank_file.h"
 #include "apps/common/bank/bank_obstacle.h"
 #include "apps/common/bank/bank_options.h"
+#include "apps/formats/bank/pain_compare.h"
 #include "cli/common/show.h"
-#include "formats/bank/pain_compare.h"
 #include "storage/smallfile.h"
 
 static bool contains(struct bytes content, const char *text)

@@ -12,7 +12,7 @@
 
 #include <jansson.h>
 
-#include "formats/bank/match.h"
+#include "apps/formats/bank/match.h"
 #include "proto/query.h"
 #include "rules/host/row_filter.h"
 

@@ -7,10 +7,10 @@
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_origins.h"
 #include "apps/common/bank/bank_report.h"
+#include "apps/formats/bank/csv.h"
 #include "base/mem.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
-#include "formats/bank/csv.h"
 
 static const struct option OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,

@@ -6,8 +6,8 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/directory/registry_writer.h"
+#include "apps/formats/bank/sepa.h"
 #include "cli/common/show.h"
-#include "formats/bank/sepa.h"
 
 static const char *text_of(const json_t *account, const char *key)
 {

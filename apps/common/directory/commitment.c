@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <utf8proc.h>
 
+#include "apps/formats/bank/sepa.h"
 #include "base/hex.h"
 #include "crypto/sha256.h"
-#include "formats/bank/sepa.h"
 
 /* Each ends with PEOPLE_COLUMNS. */
 static const enum people_column ACCOUNT[] = {PEOPLE_IBAN,    PEOPLE_BIC,    PEOPLE_HOLDER,

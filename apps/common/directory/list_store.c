@@ -5,11 +5,11 @@
 #include <sys/stat.h>
 
 #include "apps/common/people/contacts.h"
+#include "apps/formats/bank/sepa.h"
 #include "base/name.h"
 #include "base/require.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
-#include "formats/bank/sepa.h"
 #include "rules/host/lookup.h"
 
 enum { PROGRESS_PEOPLE = 100000 };

@@ -10,6 +10,7 @@
 
 #include "apps/common/letters/invitation.h"
 #include "apps/common/people/contacts.h"
+#include "apps/formats/text/csv.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/name.h"
@@ -22,7 +23,6 @@
 #include "cli/governance/key_options.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
-#include "formats/text/csv.h"
 #include "ledger/state/level.h"
 #include "proto/persons.h"
 

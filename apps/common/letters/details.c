@@ -1,8 +1,8 @@
 #include "apps/common/letters/details.h"
 
 #include "apps/common/people/contacts.h"
+#include "apps/formats/text/locale.h"
 #include "cli/common/show.h"
-#include "formats/text/locale.h"
 
 struct details details_part(struct details d, const char *name)
 {

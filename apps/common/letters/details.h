@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "formats/document/contact.h"
+#include "apps/formats/document/contact.h"
 
 struct details {
     json_t *object;

@@ -12,13 +12,13 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "apps/formats/document/html.h"
+#include "apps/formats/document/mail.h"
+#include "apps/formats/document/pdf.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "cli/common/command.h"
 #include "crypto/keyfile.h"
-#include "formats/document/html.h"
-#include "formats/document/mail.h"
-#include "formats/document/pdf.h"
 
 enum { CONTENT_BYTES_MAX = 1 << 30 };
 

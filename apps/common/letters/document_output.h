@@ -4,8 +4,8 @@
 
 #include <jansson.h>
 
+#include "apps/formats/document/document.h"
 #include "base/err.h"
-#include "formats/document/document.h"
 
 /* A PDF is built in memory. Further documents go to NAME-2.pdf, NAME-3.pdf and so on. */
 enum { OUTPUT_VOLUME_MAX = 1000, OUTPUT_INPUTS_MAX = 2 };

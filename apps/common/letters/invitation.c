@@ -4,7 +4,7 @@
 
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
-#include "formats/list/list.h"
+#include "apps/formats/list/list.h"
 #include "rules/model/civil.h"
 
 enum { LETTER_BYTES_MAX = 1 << 30, SECONDS_PER_DAY = 86400 };

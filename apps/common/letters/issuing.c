@@ -4,10 +4,10 @@
 
 #include "apps/common/letters/details.h"
 #include "apps/common/people/contacts.h"
+#include "apps/formats/document/pdf.h"
 #include "base/require.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/unsigned.h"
-#include "formats/document/pdf.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
 

@@ -11,8 +11,8 @@
 #include "apps/common/bank/bank_holds.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
-#include "formats/document/document.h"
-#include "formats/text/name_list.h"
+#include "apps/formats/document/document.h"
+#include "apps/formats/text/name_list.h"
 
 #define ISSUING_OPTIONS                                                                            \
     {"reissue", NULL, "issue a marked new version where the list's details have changed", false},  \

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "formats/text/locale.h"
+#include "apps/formats/text/locale.h"
 #include "rules/rules.h"
 
 #define PRESENTATION_OPTION                                                                        \

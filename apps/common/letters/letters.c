@@ -3,8 +3,8 @@
 #include "apps/common/letters/details.h"
 #include "apps/common/letters/document_output.h"
 #include "apps/common/people/contacts.h"
+#include "apps/formats/bank/sepa.h"
 #include "clients/core/rows.h"
-#include "formats/bank/sepa.h"
 
 bool letters_wanted(const struct letters *l, const char *party)
 {

@@ -4,10 +4,10 @@
 #define APPS_COMMON_LETTERS_LETTERS_H
 
 #include "apps/common/letters/issuing.h"
+#include "apps/formats/document/payment.h"
 #include "cli/common/law.h"
 #include "cli/common/option_values.h"
 #include "cli/common/session.h"
-#include "formats/document/payment.h"
 
 struct document_output;
 struct table_scan;

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
+#include "apps/formats/list/events.h"
 #include "base/require.h"
 #include "clients/core/state_cache.h"
-#include "formats/list/events.h"
 
 enum { IMPORT_ARENA = 1 << 30, ARGS_TOTAL_MAX = IMPORT_ARENA / 4 };
 

@@ -1,4 +1,4 @@
-/* Imports a list (formats/list) as events of a contract.
+/* Imports a list (apps/formats/list) as events of a contract.
  *
  * A repeated import sends only what is new. Admissions are compared with the contract's state
  * (member_list.h); any other event is recognised by a request ID derived from its content. */

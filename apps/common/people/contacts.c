@@ -1,6 +1,6 @@
 #include "apps/common/people/contacts.h"
 
-#include "formats/table/words.h"
+#include "apps/formats/table/words.h"
 
 bool contacts_language(const char *cell, enum rules_language *ret)
 {

@@ -3,7 +3,7 @@
 #define APPS_COMMON_PEOPLE_CONTACTS_H
 
 #include "apps/common/people/people.h"
-#include "formats/document/contact.h"
+#include "apps/formats/document/contact.h"
 
 /* Reads "fr", "fr-BE" or "Français". */
 bool contacts_language(const char *cell, enum rules_language *ret);

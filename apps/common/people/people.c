@@ -5,14 +5,14 @@
 
 #include "apps/common/people/people_parts.h"
 #include "apps/common/people/row_copy.h"
+#include "apps/formats/list/members.h"
+#include "apps/formats/list/values.h"
 #include "base/mem.h"
-#include "formats/list/members.h"
-#include "formats/list/values.h"
 #include "rules/host/lookup.h"
 
 #define PEOPLE_ARENA ((size_t)2 << 30)
 
-/* Folded (formats/table/words.h). Of each column the English ones, then the others. */
+/* Folded (apps/formats/table/words.h). Of each column the English ones, then the others. */
 static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
     [PEOPLE_PARTY] = {"party|member|who", "partie|membre|partei|mitglied|partij|lid"},
     [PEOPLE_NAME] = {"name", "nom|naam"},

@@ -53,7 +53,7 @@ struct people {
 };
 
 /* Reads a list; what is wrong with it goes to the findings. The caller frees *ret either way.
- * A member list (formats/list/members.h) needs its contract, which may otherwise be NULL. */
+ * A member list (apps/formats/list/members.h) needs its contract, which may otherwise be NULL. */
 void people_read(const char *path, const char *contract, struct people *ret, struct findings *f);
 
 /* Appends a valid list as CSV, with all its columns, but without the rows of some people.

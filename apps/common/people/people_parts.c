@@ -3,9 +3,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "formats/table/row_lookup.h"
+#include "apps/formats/table/row_lookup.h"
 
-/* Folded (formats/table/words.h). */
+/* Folded (apps/formats/table/words.h). */
 static const char *const HEADINGS[PEOPLE_PARTS] = {
     [PART_FIRST_NAME] = "first name|firstname|first names|given name|given names|forename|prenom|"
                         "prenoms|prenom s|vorname|vornamen|vorname n|voornaam|voornamen",

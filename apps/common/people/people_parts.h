@@ -4,7 +4,7 @@
 #define APPS_COMMON_PEOPLE_PEOPLE_PARTS_H
 
 #include "apps/common/people/people.h"
-#include "formats/table/table.h"
+#include "apps/formats/table/table.h"
 
 enum people_part {
     PART_FIRST_NAME,

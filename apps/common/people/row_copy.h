@@ -2,7 +2,7 @@
 #ifndef APPS_COMMON_PEOPLE_ROW_COPY_H
 #define APPS_COMMON_PEOPLE_ROW_COPY_H
 
-#include "formats/list/values.h"
+#include "apps/formats/list/values.h"
 
 /* Begins the file with its titles and heading. */
 void row_copy_heading(const struct list *l, struct buf *out);

@@ -5,7 +5,7 @@
 #define APPS_ENERGY_BILL_HTML_H
 
 #include "apps/energy/bill/text.h"
-#include "formats/text/markup.h"
+#include "apps/formats/text/markup.h"
 
 /* whose: for the page's title; NULL if it has several bills. */
 void html_begin(const struct markup *k, const struct bill_month *m,

@@ -3,7 +3,7 @@
 #define APPS_ENERGY_BILL_HTML_DOCUMENT_H
 
 #include "apps/energy/bill/text.h"
-#include "formats/text/markup.h"
+#include "apps/formats/text/markup.h"
 
 void html_document(const struct markup *k, const struct bill_month *m,
                    const struct bill_document *d);

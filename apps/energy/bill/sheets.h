@@ -4,7 +4,7 @@
 #define APPS_ENERGY_BILL_SHEETS_H
 
 #include "apps/energy/bill/text.h"
-#include "formats/text/spreadsheet.h"
+#include "apps/formats/text/spreadsheet.h"
 
 enum { SHEET_MEMBERS, SHEET_DOCUMENTS, SHEET_LINES, SHEET_DAYS, SHEET_ACCOUNTS, SHEETS };
 

@@ -4,7 +4,7 @@
 
 #include "apps/energy/bill/bill.h"
 #include "apps/energy/bill/bill_catalog.h"
-#include "formats/text/locale.h"
+#include "apps/formats/text/locale.h"
 
 /* The rows of words.tsv. */
 SAY_ROWS(CATALOG_DECLARE)

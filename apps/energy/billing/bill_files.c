@@ -5,8 +5,8 @@
 #include "apps/common/letters/document_output.h"
 #include "apps/energy/bill/html.h"
 #include "apps/energy/bill/sheets.h"
-#include "formats/text/csv.h"
-#include "formats/text/xlsx.h"
+#include "apps/formats/text/csv.h"
+#include "apps/formats/text/xlsx.h"
 #include "rules/model/civil.h"
 
 #define FILE_MAX ((size_t)1 << 30)

@@ -1,8 +1,8 @@
 #include "apps/energy/billing/invoice_checks.h"
 
+#include "apps/formats/bank/sepa.h"
+#include "apps/formats/text/name_list.h"
 #include "cli/common/command.h"
-#include "formats/bank/sepa.h"
-#include "formats/text/name_list.h"
 
 enum { TEXT_BYTES_MAX = 1 << 30 };
 

@@ -6,10 +6,10 @@
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/invoice/letter.h"
 #include "apps/energy/invoice/register.h"
+#include "apps/formats/document/html.h"
+#include "apps/formats/text/csv.h"
+#include "apps/formats/text/xlsx.h"
 #include "cli/common/command.h"
-#include "formats/document/html.h"
-#include "formats/text/csv.h"
-#include "formats/text/xlsx.h"
 #include "rules/model/civil.h"
 
 enum { FILE_BYTES_MAX = 1 << 30 };

@@ -10,9 +10,9 @@
 #include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller_payment.h"
 #include "apps/energy/import/member_points.h"
+#include "apps/formats/text/name_list.h"
 #include "base/require.h"
 #include "cli/common/show.h"
-#include "formats/text/name_list.h"
 
 enum notice {
     NOTICE_OPEN,

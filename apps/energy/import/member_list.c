@@ -5,8 +5,8 @@
 
 #include "apps/energy/import/intake.h"
 #include "apps/energy/meter/take.h"
+#include "apps/formats/list/schema.h"
 #include "clients/core/state_cache.h"
-#include "formats/list/schema.h"
 #include "rules/model/civil.h"
 #include "rules/tools/contract_zone.h"
 

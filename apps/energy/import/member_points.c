@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "apps/formats/list/members.h"
+#include "apps/formats/list/values.h"
+#include "apps/formats/table/number.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "formats/list/members.h"
-#include "formats/list/values.h"
-#include "formats/table/number.h"
 
 struct meters {
     struct list list;

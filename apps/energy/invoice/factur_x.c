@@ -2,10 +2,10 @@
 
 #include <stdlib.h>
 
-#include "formats/bank/sepa.h"
-#include "formats/document/mail.h"
-#include "formats/document/payment.h"
-#include "formats/text/markup.h"
+#include "apps/formats/bank/sepa.h"
+#include "apps/formats/document/mail.h"
+#include "apps/formats/document/payment.h"
+#include "apps/formats/text/markup.h"
 #include "rules/model/civil.h"
 
 #define NAMESPACE "urn:un:unece:uncefact:data:standard:"

@@ -1,7 +1,7 @@
 #include "apps/energy/invoice/invoice.h"
 
 #include "apps/energy/bill/mandatory.h"
-#include "formats/bank/sepa.h"
+#include "apps/formats/bank/sepa.h"
 
 enum { RATE_ONE = 1000000 }; /* 100 % */
 enum { POSTCODE_DIGITS_MIN = 4 };

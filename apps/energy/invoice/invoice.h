@@ -10,7 +10,7 @@
 #define APPS_ENERGY_INVOICE_INVOICE_H
 
 #include "apps/energy/bill/text.h"
-#include "formats/document/document.h"
+#include "apps/formats/document/document.h"
 
 enum invoice_item {
     ITEM_ENERGY,     /* shared within the community */

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/energy/invoice/factur_x.h"
-#include "formats/document/payment.h"
+#include "apps/formats/document/payment.h"
 #include "rules/model/civil.h"
 
 static const char *word(const struct document *d, const struct translation *w)

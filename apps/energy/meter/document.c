@@ -1,7 +1,7 @@
 #include "apps/energy/meter/document.h"
 
+#include "apps/formats/table/texts.h"
 #include "base/require.h"
-#include "formats/table/texts.h"
 
 static size_t more_text(void *from, uint8_t *to, size_t size)
 {

@@ -3,8 +3,8 @@
 #define APPS_ENERGY_METER_DOCUMENT_H
 
 #include "apps/energy/meter/take.h"
-#include "formats/table/source.h"
-#include "formats/table/xml.h"
+#include "apps/formats/table/source.h"
+#include "apps/formats/table/xml.h"
 
 struct document_format {
     const char *name; /* "SDAT-CH E66" */

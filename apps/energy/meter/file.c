@@ -4,8 +4,8 @@
 
 #include "apps/energy/meter/document.h"
 #include "apps/energy/meter/tabular.h"
+#include "apps/formats/table/workbook.h"
 #include "base/mem.h"
-#include "formats/table/workbook.h"
 
 static const struct document_format *const DOCUMENTS[] = {&FORMAT_SDAT, &FORMAT_GREEN_BUTTON,
                                                           &FORMAT_MSCONS, &FORMAT_EDA_RECORD};

@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "apps/energy/meter/document.h"
-#include "formats/table/texts.h"
-#include "formats/table/words.h"
+#include "apps/formats/table/texts.h"
+#include "apps/formats/table/words.h"
 #include "rules/model/civil.h"
 
 enum { TEXT_MAX = 80 };

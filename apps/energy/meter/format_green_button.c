@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 #include "apps/energy/meter/document.h"
+#include "apps/formats/table/texts.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "formats/table/texts.h"
 
 enum { LINK_MAX = 512, WORD_MAX = 40, NONE = 0 };
 

@@ -5,8 +5,8 @@
 
 #include "apps/energy/meter/document.h"
 #include "apps/energy/meter/zone.h"
+#include "apps/formats/table/texts.h"
 #include "base/mem.h"
-#include "formats/table/texts.h"
 
 /* A text of 512 characters is the longest element; segments have some hundred. */
 enum { SEGMENT_MAX = 8192, BLOCK_BYTES = 64 << 10, WORD_MAX = 80 };

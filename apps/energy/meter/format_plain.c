@@ -7,7 +7,7 @@
 #include "apps/energy/meter/layout.h"
 #include "apps/energy/meter/quantity.h"
 #include "apps/energy/meter/tabular.h"
-#include "formats/table/moment.h"
+#include "apps/formats/table/moment.h"
 
 enum { ID_DIGITS_MIN = 6, ID_SIZE_MIN = 8 };
 

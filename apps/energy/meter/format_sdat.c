@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "apps/energy/meter/document.h"
-#include "formats/table/texts.h"
+#include "apps/formats/table/texts.h"
 #include "rules/model/civil.h"
 
 #define TOTAL "8716867000030" /* active energy; others are parts of it, or reactive */

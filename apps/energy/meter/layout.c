@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
+#include "apps/formats/table/number.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "formats/table/number.h"
 #include "rules/model/civil.h"
 
 table_heading *const TABLE_FORMATS[] = {

@@ -5,9 +5,9 @@
 #define APPS_ENERGY_METER_LAYOUT_H
 
 #include "apps/energy/meter/meter.h"
-#include "formats/table/row_lookup.h"
-#include "formats/table/table.h"
-#include "formats/table/words.h"
+#include "apps/formats/table/row_lookup.h"
+#include "apps/formats/table/table.h"
+#include "apps/formats/table/words.h"
 
 enum { TIME_COLUMNS_MAX = 8 };
 

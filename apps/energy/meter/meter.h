@@ -18,9 +18,9 @@
 #include <stdint.h>
 
 #include "apps/energy/meter/mapping.h"
+#include "apps/formats/table/notation.h"
 #include "base/buf.h"
 #include "base/err.h"
-#include "formats/table/notation.h"
 #include "input/findings.h"
 
 enum {

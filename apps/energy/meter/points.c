@@ -4,8 +4,8 @@
 
 #include "apps/energy/meter/layout.h"
 #include "apps/energy/meter/take.h"
+#include "apps/formats/table/table_file.h"
 #include "base/mem.h"
-#include "formats/table/table_file.h"
 
 struct reading_list {
     struct points_list *list;

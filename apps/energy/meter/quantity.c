@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "formats/table/words.h"
+#include "apps/formats/table/words.h"
 
 /* Folded words (words.h), separated by spaces. */
 static const char SOURCES[] = "gas gaz erdgas aardgas water wasser eau";

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "apps/formats/table/scratch.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "formats/table/scratch.h"
 
 enum {
     RUN_RECORDS = 1 << 20,   /* 16 MiB */

@@ -7,8 +7,8 @@
 #include "apps/energy/meter/clock.h"
 #include "apps/energy/meter/layout.h"
 #include "apps/energy/meter/take.h"
-#include "formats/table/moment.h"
-#include "formats/table/number.h"
+#include "apps/formats/table/moment.h"
+#include "apps/formats/table/number.h"
 
 enum { HEAD_ROWS_MAX = 400, TABULAR_FACTS_MAX = 240, SERIES_MAX = 2 * METER_POINTS_MAX };
 

@@ -2,8 +2,8 @@
 #include <stdio.h>
 
 #include "apps/energy/meter/tabular.h"
+#include "apps/formats/table/moment.h"
 #include "base/require.h"
-#include "formats/table/moment.h"
 
 enum { DAY_S = 86400, HOUR_S = 3600, CLOCKS_ASKED = 64, ROWS_SURE = 8 };
 

@@ -1,6 +1,6 @@
 /* Compares the unit in which a table's readings are read with everything that the table states. */
 #include "apps/energy/meter/tabular.h"
-#include "formats/table/stated_unit.h"
+#include "apps/formats/table/stated_unit.h"
 
 static void report_conflict(struct tabular *s, const struct place *at, struct bytes text)
 {

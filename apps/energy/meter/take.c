@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "apps/formats/table/number.h"
 #include "base/mem.h"
 #include "base/require.h"
-#include "formats/table/number.h"
 
 enum {
     ID_MAX = 80,

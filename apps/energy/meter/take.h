@@ -4,8 +4,8 @@
 
 #include "apps/energy/meter/meter.h"
 #include "apps/energy/meter/sorter.h"
+#include "apps/formats/table/decimal.h"
 #include "base/map.h"
-#include "formats/table/decimal.h"
 #include "input/findings.h"
 
 #define TAKE_NO_POINT UINT32_MAX

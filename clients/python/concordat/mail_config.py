@@ -16,7 +16,7 @@ KEYS = ("relay from name gateway language profile contracts mailboxes documents 
         "presentations delivered state remind_days give_up_days interval_s")
 PORTS = {"starttls": 587, "implicit": 465, "none": 25}
 DOCUMENT_KINDS = ["invoice", "notice", "reminder", "statement", "remittance"]
-# As in formats/document/mail.c. Without '?', no program can take it for an encoded word.
+# As in apps/formats/document/mail.c. Without '?', no program can take it for an encoded word.
 ADDRESS = (r"(?=.{,254}$)[A-Za-z0-9#$&'*+=^_~-]+(?:\.[A-Za-z0-9#$&'*+=^_~-]+)*"
            r"@[A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)+")
 AN_ADDRESS = "one address such as office@ville.example"

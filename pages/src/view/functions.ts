@@ -95,7 +95,7 @@ function range(_: Scope, first: unknown, last: unknown, step: unknown = 1n): unk
   return items;
 }
 
-/** ISO 11649, as sepa_reference in formats/bank/sepa.h; an identifier that does not fit is kept. */
+/** ISO 11649, as in apps/formats/bank/sepa.h; an identifier that does not fit is kept. */
 function reference(_: Scope, id: unknown): unknown {
   const body = typeof id === "string" ? id.replace(/[^A-Za-z0-9]/g, "").toUpperCase() : "";
   if (body === "" || body.length > 21) return id;

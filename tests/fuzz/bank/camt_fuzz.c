@@ -1,8 +1,8 @@
 /* Targets: camt_read with one file of any bytes, and match_run on what it takes. No cent is lost or
  * made on the way. Also pain_compare. */
-#include "formats/bank/match.h"
-#include "formats/bank/pain_compare.h"
-#include "tests/unit/formats/bank/statement.h"
+#include "apps/formats/bank/match.h"
+#include "apps/formats/bank/pain_compare.h"
+#include "tests/unit/apps/formats/bank/statement.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,9 +1,9 @@
 /* Target: any text as a contact's details and a payment reference, in HTML and e-mail. */
+#include "apps/formats/document/html.h"
+#include "apps/formats/document/mail.h"
+#include "apps/formats/document/payment.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "formats/document/html.h"
-#include "formats/document/mail.h"
-#include "formats/document/payment.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "apps/common/people/people.h"
-#include "tests/unit/formats/list/sample.h"
+#include "tests/unit/apps/formats/list/sample.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

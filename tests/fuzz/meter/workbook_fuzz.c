@@ -6,9 +6,9 @@
 #include <unistd.h>
 #include <zip.h>
 
+#include "apps/formats/table/workbook.h"
 #include "base/require.h"
 #include "base/utf8.h"
-#include "formats/table/workbook.h"
 
 #define TYPE "http://schemas.openxmlformats.org/officeDocument/2006/relationships/"
 

@@ -334,7 +334,7 @@ if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as temporary:
         os.chdir(sys.argv[4] if len(sys.argv) > 4 else temporary)
         os.makedirs("bin")
-        os.makedirs("formats/document")
+        os.makedirs("apps/formats/document")
         shutil.copy(DRIVER, "bin/driver")
-        shutil.copy(MODULE, "formats/document")
+        shutil.copy(MODULE, "apps/formats/document")
         unittest.main(argv=sys.argv[:1])

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "apps/common/people/people.h"
-#include "tests/unit/formats/meter/try.h"
+#include "tests/unit/apps/energy/meter/try.h"
 
 struct example {
     const char *headings, *cells, *expected;

@@ -1,0 +1,699 @@
+#include "apps/formats/bank/match.h"
+
+#include <stdlib.h>
+
+#include "apps/formats/bank/match_documents.h"
+#include "apps/formats/bank/match_doubles.h"
+#include "apps/formats/bank/match_payer.h"
+#include "apps/formats/bank/match_steps.h"
+#include "apps/formats/bank/match_twins.h"
+#include "apps/formats/bank/returns.h"
+#include "base/mem.h"
+#include "base/require.h"
+
+#define MATCH_ARENA ((size_t)2 << 30)
+
+/* ---- what is known ---- */
+
+static struct bytes entry_ref(const char *ref)
+{
+    return bytes_of(ref, strcspn(ref, "#"));
+}
+
+static void index_books(struct match *m)
+{
+    match_doubles_index(m);
+    for (size_t i = 0; i < m->order_count; i++) {
+        struct match_order *o = &m->orders[i];
+        map_put(&m->by_id, bytes_text(o->id), o);
+        if (map_get(&m->by_batch, bytes_text(o->batch)) == NULL) {
+            map_put(&m->by_batch, bytes_text(o->batch), o);
+        }
+    }
+    for (size_t i = 0; i < m->booking_count; i++) {
+        match_remember(m, &m->bookings[i]);
+    }
+    match_payer_index(m);
+}
+
+/* The id in its own field, or as a word of the text. */
+static struct match_order *find_named(const struct map *in, const char *id, const char *text)
+{
+    struct match_order *o = match_find_id(in, bytes_text(id));
+    for (const char *at = text; o == NULL && *at != '\0'; at += *at != '\0') {
+        struct bytes word = bytes_of(at, strcspn(at, " /+:,;"));
+        o = match_find_id(in, word);
+        at += word.size;
+    }
+    return o;
+}
+
+static const struct match_word *word_on(const struct match *m, const char *ref)
+{
+    const struct match_word *found = NULL;
+    for (size_t i = 0; i < m->word_count; i++) {
+        if (strcmp(m->words[i].alias != NULL ? m->words[i].alias : m->words[i].ref, ref) == 0) {
+            m->words[i].used = true;
+            found = &m->words[i];
+        }
+    }
+    return found;
+}
+
+/* ---- results ---- */
+
+static void leave(struct match *m, const struct line *l, const char *cause)
+{
+    match_ask(m, l, cause, NULL);
+}
+
+/* An order that was withdrawn and carried out all the same is money like any other. */
+static void carry_out(struct match *m, const struct line *l, struct match_order *o)
+{
+    struct match_step *s = match_book(m, l, o->who);
+    if (o->state == MATCH_OPEN) {
+        s->batch = o->batch;
+        s->part = o->part != NULL ? o->part : o->batch;
+        o->state = MATCH_BOOKED;
+        o->ref = l->ref;
+    }
+}
+
+/* ---- fees and returns ---- */
+
+static void take_fee(struct match *m, const struct line *l)
+{
+    if (m->fees != NULL) {
+        match_book_unless_twin(m, l, m->fees, false);
+    } else if (m->skips_fees) {
+        m->skipped_cents += l->cents;
+    } else {
+        match_ask(m, l, "a fee of the bank (for all of them: --fees WHO, or --skip fees)",
+                  m->fee_hint);
+    }
+}
+
+/* What a return cost beyond the amount that it took back. `inherited`, which may be NULL,
+ * applies unless the user has decided on the fee itself. */
+static void take_rest(struct match *m, struct line l, int64_t returned,
+                      const struct match_word *inherited)
+{
+    require(l.cents <= returned); /* a fee is never a credit */
+    l.cents -= returned;
+    l.ref = match_ref(m, l.ref, "f", 0);
+    if (l.cents == 0) {
+        return;
+    }
+    const struct match_word *w = word_on(m, l.ref);
+    w = w != NULL ? w : inherited;
+    if (match_take_change(m, &l, w)) {
+        return;
+    }
+    const struct match_booking *booked = match_booked(m, l.ref);
+    if (booked != NULL) {
+        if (w != NULL && w->to != NULL && booked->cents == l.cents) {
+            match_correct(m, l, w->to);
+        } else if (w != NULL && w->to != NULL) {
+            match_leave(m, &l,
+                        "this reference is booked with another amount; compare with the bank");
+        }
+        return;
+    }
+    l.distinct = true; /* its return is not a duplicate */
+    if (w != NULL && w->to == NULL && !w->distinct) {
+        m->skipped_cents += l.cents;
+    } else if (w != NULL && w->to != NULL) {
+        match_book(m, &l, w->to);
+    } else {
+        take_fee(m, &l);
+    }
+}
+
+/* The likelier answer comes first. */
+static void ask_return(struct match *m, const struct line *l, const struct match_order *o)
+{
+    char texts[2][SEPA_AMOUNT_SIZE];
+    const int64_t fee_cents = llabs(o->cents + l->cents);
+    const char *ordered = sepa_amount(llabs(o->cents), texts[0]);
+    const char *fee = sepa_amount(fee_cents, texts[1]);
+    const char *why = NULL;
+    if (return_is_claimed(l->payment) && fee_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX) {
+        why = arena_printf(
+            &m->arena,
+            "it refers to the order %s of %s for %s, but the bank does not state a return with "
+            "charges of %s; --assign '%s=%s' makes the whole order due again and books a fee of "
+            "%s; if it was not returned, give --assign '%s=WHO' or --skip '%s'",
+            o->id, o->who, ordered, fee, l->ref, o->id, fee, l->ref, l->ref);
+    } else {
+        why = arena_printf(&m->arena,
+                           "it refers to the order %s of %s for %s, but the bank does not state a "
+                           "return with charges of %s; for a refund or other payment, give "
+                           "--assign '%s=%s' (or another party) or --skip '%s'; --assign '%s=%s' "
+                           "makes the whole order due again and books a fee of %s",
+                           o->id, o->who, ordered, fee, l->ref, o->who, l->ref, l->ref, o->id, fee);
+    }
+    match_leave(m, l, why)->return_of = o->id;
+}
+
+static void take_return(struct match *m, const struct line *l, struct match_order *o)
+{
+    struct match_booking *b = match_booked(m, o->ref);
+    if (o->state == MATCH_OPEN) {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "it returns the order %s, which no statement has shown yet; "
+                                 "import the one that has it, too",
+                                 o->id));
+    } else if (b == NULL || b->undone) {
+        leave(m, l,
+              arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id, o->who,
+                           b == NULL ? "withdrawn" : "returned already"));
+    } else if (l->cents > -b->cents) {
+        leave(m, l,
+              arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
+                           o->id, o->who));
+    } else if (!l->confirmed && !return_is_proven(l->payment, o->cents)) {
+        ask_return(m, l, o);
+    } else {
+        int64_t returned = -b->cents;
+        o->return_code = return_code_of(l->payment);
+        match_undo(m, *l, b)->booking.return_code = o->return_code;
+        take_rest(m, *l, returned, NULL);
+    }
+}
+
+/* Of several with the same party and amount, the latest: the books come out the same. */
+static struct match_order *find_returned(const struct match *m, const struct line *l,
+                                         const char *who)
+{
+    struct match_order *found = NULL;
+    for (size_t at = 0; at < m->order_count; at++) {
+        struct match_order *o = &m->orders[at];
+        bool fits = (o->cents > 0) != (l->cents > 0) &&
+                    (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
+        const struct match_booking *b = fits ? match_booked(m, o->ref) : NULL;
+        if (b == NULL || b->undone ||
+            !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
+            continue;
+        }
+        if (found != NULL && strcmp(found->who, o->who) != 0) {
+            return NULL;
+        }
+        found = found == NULL || o->due > found->due ? o : found;
+    }
+    return found;
+}
+
+/* ---- orders ---- */
+
+/* Of several with the same party and amount, the one that it names, or else the earliest. */
+static struct match_order *find_open(const struct match *m, const struct line *l, const char *who)
+{
+    struct match_order *found = NULL;
+    for (size_t at = 0; at < m->order_count; at++) {
+        struct match_order *o = &m->orders[at];
+        if (o->state != MATCH_OPEN || o->cents != l->cents ||
+            !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
+            continue;
+        }
+        if (found != NULL && strcmp(found->who, o->who) != 0) {
+            return NULL;
+        }
+        if (o == l->movement->order) {
+            return o;
+        }
+        found = found == NULL || o->due < found->due ? o : found;
+    }
+    return found;
+}
+
+static void take_order(struct match *m, const struct line *l, struct match_order *o)
+{
+    char amount[SEPA_AMOUNT_SIZE];
+    if ((o->cents > 0) != (l->cents > 0)) {
+        take_return(m, l, o);
+    } else if (o->cents != l->cents) {
+        leave(m, l,
+              arena_printf(&m->arena, "the order %s of %s was over %s", o->id, o->who,
+                           sepa_amount(o->cents, amount)));
+    } else if (match_shown_before(m, l, o) != NULL) {
+        match_count_once(m, l, match_shown_before(m, l, o));
+    } else if (o->state == MATCH_BOOKED) {
+        leave(m, l,
+              arena_printf(&m->arena,
+                           "the order %s of %s is booked already, as %s: was its file sent twice?",
+                           o->id, o->who, o->ref));
+    } else {
+        carry_out(m, l, o);
+    }
+}
+
+struct batch {
+    struct match_order *first, *end;
+    int64_t all, standing; /* cents; standing: not withdrawn */
+    bool open;             /* some order is */
+};
+
+static struct batch batch_at(const struct match *m, struct match_order *first)
+{
+    struct batch b = {.first = first, .end = first};
+    for (; b.end < m->orders + m->order_count && strcmp(b.end->batch, first->batch) == 0; b.end++) {
+        b.all += b.end->cents;
+        b.standing += b.end->state == MATCH_WITHDRAWN ? 0 : b.end->cents;
+        b.open |= b.end->state == MATCH_OPEN;
+    }
+    return b;
+}
+
+/* The share of one order in an entry for its whole batch. */
+static struct line line_of_order(struct match *m, const struct line *l, const struct match_order *o)
+{
+    struct line one = *l;
+    one.ref = match_ref(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
+    one.cents = o->cents;
+    return one;
+}
+
+/* One entry against the direction of a batch. It can only return all orders that are still
+ * booked. */
+static void take_batch_return(struct match *m, const struct line *l, struct batch b, bool confirmed)
+{
+    const char *name = b.first->batch;
+    int64_t booked_cents = 0;
+    int64_t undone_cents = 0; /* by an interrupted import of this entry */
+    for (const struct match_order *o = b.first; o < b.end; o++) {
+        const struct match_booking *original = match_booked(m, o->ref);
+        if (match_booked(m, line_of_order(m, l, o).ref) != NULL) {
+            undone_cents += o->cents;
+        } else if (original != NULL && !original->undone) {
+            booked_cents += original->cents;
+        }
+    }
+    if (l->cents + booked_cents + undone_cents != 0) {
+        leave(m, l,
+              arena_printf(&m->arena,
+                           "it refers to the batch %s, but does not return its booked total",
+                           name));
+        return;
+    }
+    if (!confirmed && undone_cents == 0) {
+        const char *why = arena_printf(
+            &m->arena, "it may return the whole batch %s; if so, give --assign '%s=%s'", name,
+            l->ref, name);
+        match_leave(m, l, why)->return_of = name;
+        return;
+    }
+    for (const struct match_order *o = b.first; o < b.end; o++) {
+        const struct line one = line_of_order(m, l, o);
+        struct match_booking *original = match_booked(m, o->ref);
+        if (match_booked(m, one.ref) != NULL) {
+            m->there++;
+        } else if (original != NULL && !original->undone) {
+            undone_cents -= match_undo(m, one, original)->booking.cents;
+        }
+    }
+    require(l->cents + undone_cents == 0);
+}
+
+/* One entry for a whole batch. again: a person says that the bank has carried it out twice, or
+ * returned it. */
+static void take_batch(struct match *m, const struct line *l, struct batch b, bool again)
+{
+    char amount[SEPA_AMOUNT_SIZE];
+    const char *name = b.first->batch;
+    if ((l->cents > 0) != (b.all > 0)) {
+        take_batch_return(m, l, b, again);
+        return;
+    }
+    if (l->cents != b.standing && l->cents != b.all) {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "the batch %s was over %s; withdraw what the bank refused of it "
+                                 "(bank withdraw), and import again",
+                                 name, sepa_amount(b.standing, amount)));
+        return;
+    }
+    for (const struct match_order *o = b.first; o < b.end && !again; o++) {
+        if (o->state == MATCH_BOOKED && !bytes_equal(entry_ref(o->ref), entry_ref(l->ref)) &&
+            match_shown_before(m, l, o) == NULL) {
+            match_leave(m, l,
+                        arena_printf(&m->arena,
+                                     "the batch %s is booked already, as %s; if its file was sent "
+                                     "twice, --assign '%s=%s' books it again",
+                                     name, o->ref, l->ref, name));
+            return;
+        }
+    }
+    for (struct match_order *o = b.first; o < b.end; o++) {
+        const struct line one = line_of_order(m, l, o);
+        if (match_booked(m, one.ref) != NULL) {
+            m->there++;
+        } else if (!again && match_shown_before(m, l, o) != NULL) {
+            match_count_once(m, &one, match_shown_before(m, l, o));
+        } else if (o->state != MATCH_WITHDRAWN || l->cents != b.standing) {
+            carry_out(m, &one, o);
+        }
+    }
+}
+
+/* The one open batch of this sum and about this day; NULL: none, or several. */
+static struct match_order *find_batch(const struct match *m, const struct line *l)
+{
+    struct match_order *found = NULL;
+    for (size_t at = 0; at < m->order_count;) {
+        struct match_order *o = &m->orders[at];
+        struct batch b = batch_at(m, o);
+        if (b.open && b.standing == l->cents && abs(l->day - o->due) <= LATE_DAYS) {
+            if (found != NULL) {
+                return NULL;
+            }
+            found = o;
+        }
+        at += (size_t)(b.end - o);
+    }
+    return found;
+}
+
+/* ---- payments ---- */
+
+static void take_receipt(struct match *m, const struct line *l)
+{
+    const struct payer payer = match_payer_now(m, l->payment);
+    const char *who = payer.who;
+    const struct match_order *o = who != NULL && l->payment->untyped ? find_open(m, l, who) : NULL;
+    const char *quoted = l->distinct ? NULL : match_documents_outside(m, l->payment);
+    if (quoted != NULL) {
+        match_ask(m, l, arena_printf(&m->arena, "its text quotes a recovery of %s", quoted),
+                  arena_printf(&m->arena, "to book it there, add --with %s", quoted));
+    } else if (who == NULL) {
+        struct match_left *left =
+            match_ask(m, l, payer.why, payer.choices[0] == NULL ? m->own_hint : NULL);
+        memcpy(left->choices, payer.choices, sizeof left->choices);
+    } else if (o != NULL && l->day >= o->due && l->day <= o->due + LATE_DAYS) {
+        const char *question =
+            arena_printf(&m->arena,
+                         "the file does not say whether this is the direct debit %s or a "
+                         "transfer by %s; give --assign '%s=...' with one of the two",
+                         o->id, who, l->ref);
+        match_leave(m, l, question)->debit_of = o->id;
+    } else {
+        match_book_unless_twin(m, l, who, true);
+    }
+}
+
+/* A payment that names no order. A member's own transfer is not her direct debit, though the
+ * amount is the same. */
+static void take_unnamed(struct match *m, const struct line *l)
+{
+    const struct camt_payment *p = l->payment;
+    bool ordered = p->ordered || p->mandate[0] != '\0';
+    struct match_order *batch =
+        find_named(&m->by_batch, p->batch, p->ordered || p->iban[0] == '\0' ? p->text : "");
+    batch = batch != NULL ? batch : match_find_id(&m->by_batch, bytes_text(p->message));
+    bool named = p->end_to_end[0] != '\0';
+    struct match_order *o = !named && (ordered || l->cents < 0) ? find_open(m, l, NULL) : NULL;
+    struct match_order *like = batch == NULL && p->iban[0] == '\0' ? find_batch(m, l) : NULL;
+    if (o != NULL) {
+        carry_out(m, l, o);
+    } else if (batch != NULL) {
+        take_batch(m, l, batch_at(m, batch), false);
+    } else if (p->fee && l->cents < 0) {
+        take_fee(m, l);
+    } else if (like != NULL && p->ordered && !named && p->batch[0] == '\0') {
+        take_batch(m, l, batch_at(m, like), false);
+    } else if (like != NULL) {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "it has the sum of the batch %s; if it is that: --assign '%s=%s'",
+                                 like->batch, l->ref, like->batch));
+    } else if (l->cents > 0 && !ordered) {
+        take_receipt(m, l);
+    } else {
+        match_ask(m, l, "no open order of this contract fits it", m->own_hint);
+    }
+}
+
+/* A return that names no order. */
+static void take_unnamed_return(struct match *m, const struct line *l)
+{
+    struct match_order *batch = find_named(&m->by_batch, l->payment->batch, l->payment->text);
+    if (batch != NULL && (batch->cents > 0) != (l->cents > 0)) {
+        take_batch_return(m, l, batch_at(m, batch), false);
+    } else {
+        leave(m, l, "a return of no booked order of this contract");
+    }
+}
+
+static void take_word(struct match *m, const struct line *l, const char *to)
+{
+    struct match_order *batch = map_get(&m->by_batch, bytes_text(to));
+    const struct camt_payment *p = l->payment;
+    struct match_order *back = return_is_claimed(p) ? find_returned(m, l, to) : NULL;
+    struct match_order *open = l->cents < 0 || p->ordered ? find_open(m, l, to) : NULL;
+    struct match_order *named = map_get(&m->by_id, bytes_text(to));
+    if (batch != NULL) {
+        take_batch(m, l, batch_at(m, batch), true);
+    } else if (named != NULL) {
+        struct line confirmed = *l;
+        confirmed.confirmed = true;
+        take_order(m, &confirmed, named);
+    } else if (back != NULL && return_is_proven(p, back->cents)) {
+        take_return(m, l, back);
+    } else if (open != NULL && !return_is_claimed(p)) {
+        carry_out(m, l, open);
+    } else {
+        match_book(m, l, to);
+    }
+}
+
+static bool is_return_with_fee(const struct line *l, const struct match_booking *b)
+{
+    return b != NULL && b->undone && l->cents < b->cents && (l->cents > 0) == (b->cents > 0);
+}
+
+/* Whether the payment is booked as this order, or as its return. */
+static bool is_booked_as(struct match *m, const struct line *l, const struct match_order *o)
+{
+    const struct match_booking *b = match_current(m, l->ref);
+    b = b != NULL ? b : match_current(m, line_of_order(m, l, o).ref);
+    if (b == NULL || o->state == MATCH_OPEN || strcmp(b->who, o->who) != 0) {
+        return false;
+    }
+    const struct match_booking *original = match_booked(m, o->ref);
+    return b->cents == o->cents ||
+           (b->cents == -o->cents && b->undone && original != NULL && original->undone);
+}
+
+/* A return cannot be undone. If its party also bears the fee, she is credited with exactly the
+ * payment, as if it had been assigned to her at first. */
+static void reassign_return(struct match *m, const struct line *l, const struct match_booking *b,
+                            const struct match_word *w)
+{
+    if (strcmp(b->who, w->to) != 0) {
+        match_leave(
+            m, l,
+            arena_printf(
+                &m->arena,
+                "it is booked as a return for %s and cannot go to another party; if it was a "
+                "partial refund, give --assign '%s=%s'; --assign '%s=WHO' moves only the fee",
+                b->who, l->ref, b->who, match_ref(m, l->ref, "f", 0)));
+        return;
+    }
+    /* take_word books such a payment as a return, and a repeated command must change nothing. */
+    const bool stays_return =
+        l->payment->instructed == llabs(b->cents) && return_is_proven(l->payment, -b->cents);
+    m->there++;
+    take_rest(m, *l, b->cents, stays_return ? NULL : w);
+}
+
+/* Corrects the booking, or says why it cannot. False: it is the order or batch that `w` names. */
+static bool reassign(struct match *m, const struct line *l, const struct match_word *w)
+{
+    const struct match_booking *b = match_booked(m, l->ref);
+    bool to_party = true;
+    for (size_t i = 0; i < m->order_count; i++) {
+        const struct match_order *o = &m->orders[i];
+        if (strcmp(o->id, w->to) == 0 || strcmp(o->batch, w->to) == 0) {
+            if (is_booked_as(m, l, o)) {
+                return false;
+            }
+            to_party = false;
+        }
+    }
+    if (to_party && b != NULL && b->cents == l->cents) {
+        match_correct(m, *l, w->to);
+    } else if (to_party && is_return_with_fee(l, b)) {
+        reassign_return(m, l, b, w);
+    } else {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "it is already booked in another way and cannot be assigned to "
+                                 "%s; omit this --assign, or assign a single payment to a party",
+                                 w->to));
+    }
+    return true;
+}
+
+static void take_booked(struct match *m, const struct line *l, const struct match_word *w)
+{
+    const struct match_booking *b = match_booked(m, l->ref);
+    if (w != NULL && w->to != NULL && reassign(m, l, w)) {
+        return;
+    }
+    if (is_return_with_fee(l, b)) {
+        m->there++;
+        take_rest(m, *l, b->cents, NULL);
+    } else if (b == NULL || l->whole || b->cents == l->cents) {
+        m->there++;
+    } else {
+        match_leave(m, l, "this reference is booked with another amount; compare with the bank");
+    }
+}
+
+/* If the money was left because it seemed to be booked, the person says that it is. */
+static void take_skipped(struct match *m, const struct line *l)
+{
+    const bool fee = l->payment->fee;
+    const char *twin =
+        match_claim_twin(m, l, fee ? m->fees : match_payer_now(m, l->payment).who, !fee);
+    struct movement *same = twin != NULL ? duplicates_find(m, twin) : l->movement->doubt;
+    if (same == NULL) {
+        m->skipped_cents += l->cents;
+    } else {
+        match_count_once(m, l, same);
+    }
+}
+
+static const char *doubt_reason(struct match *m, const struct line *l)
+{
+    const struct movement *doubt = l->movement->doubt;
+    if (l->movement->shifted) {
+        return arena_printf(
+            &m->arena,
+            "the same amount is booked as %s, a few days apart, and one date may be a value date",
+            doubt->ref);
+    }
+    if (doubt->other_account && doubt->day == l->day) {
+        return arena_printf(&m->arena, "%s is an equal entry of another bank account", doubt->ref);
+    }
+    return doubt->day != l->day
+               ? "the bank's reference and this amount are booked on another day"
+               : arena_printf(&m->arena, "%s has the same day and amount", doubt->ref);
+}
+
+static void take_line(struct match *m, struct line *l)
+{
+    const struct camt_payment *p = l->payment;
+    const struct match_word *w = word_on(m, l->ref);
+    /* A payer may quote an order in her own transfer: search only returns and orders. */
+    struct match_order *o =
+        find_named(&m->by_id, p->end_to_end, return_is_claimed(p) || p->ordered ? p->text : "");
+    o = o == NULL && return_is_claimed(p) ? find_returned(m, l, NULL) : o;
+    const struct movement *doubt = l->movement->doubt;
+    l->distinct = w != NULL && w->distinct;
+    w = l->distinct && w->to == NULL && w->share_count == 0 ? NULL : w;
+    if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL) {
+        o->return_code = p->reason; /* also if an earlier import has booked the return */
+    }
+    if (match_doubles_take(m, l, w, o) || match_take_change(m, l, w)) {
+        return;
+    }
+    if (l->whole || match_booked(m, l->ref) != NULL) {
+        take_booked(m, l, w);
+    } else if (w != NULL && w->to == NULL) {
+        take_skipped(m, l);
+    } else if (w != NULL) {
+        take_word(m, l, w->to);
+    } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
+        match_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
+    } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
+        take_order(m, l, o);
+    } else if (p->fee && l->cents < 0) {
+        take_fee(m, l);
+    } else if (return_is_claimed(p)) {
+        take_unnamed_return(m, l);
+    } else {
+        take_unnamed(m, l);
+    }
+}
+
+/* ---- entries ---- */
+
+static size_t add_lines(struct match *m, const struct movement *v, struct line *lines)
+{
+    const struct camt_entry *e = v->entry;
+    const char *ref = v->ref;
+    size_t count = 0;
+    int64_t total_cents = 0;
+    *(e->cents > 0 ? &m->in_cents : &m->out_cents) += e->cents;
+    for (uint32_t i = 0; i < e->count; i++) {
+        const struct camt_payment *p = &m->camt->payments[e->first + i];
+        lines[count] = (struct line){.payment = p,
+                                     .ref = e->count == 1 ? ref : match_ref(m, ref, "", i + 1),
+                                     .cents = p->cents,
+                                     .day = e->day,
+                                     .whole = v->booked && v->cents == e->cents,
+                                     .movement = v};
+        count += p->cents != 0;
+        total_cents += p->cents;
+    }
+    require(total_cents == e->cents);
+    return count;
+}
+
+static bool is_return(const struct match *m, const struct line *l)
+{
+    const struct match_order *o = match_find_id(&m->by_id, bytes_text(l->payment->end_to_end));
+    return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
+}
+
+void match_run(struct match *m)
+{
+    const struct camt *c = m->camt;
+    struct map *const maps[] = {&m->by_id,      &m->by_batch, &m->by_ref, &m->movements, &m->twins,
+                                &m->by_payment, &m->credited, &m->reused, &m->alike};
+    struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
+    size_t count = 0;
+    arena_init(&m->arena, MATCH_ARENA);
+    for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
+        map_init(maps[i], 0, 0);
+    }
+    index_books(m);
+    m->assumed = (const char **)arena_new(&m->arena, c->entry_count + 1, sizeof *m->assumed);
+    for (struct movement **v = duplicates_merge(m); *v != NULL; v++) {
+        count += add_lines(m, *v, lines + count);
+        if ((*v)->repeated && !(*v)->certain) {
+            m->assumed[m->assumed_count++] = (*v)->ref;
+        }
+    }
+    require(count <= c->payment_count);
+    /* Returns come last: a bank may show one before the batch that it is of. */
+    for (int returns = 0; returns < 2; returns++) {
+        for (size_t i = 0; i < count; i++) {
+            if (is_return(m, &lines[i]) == returns) {
+                take_line(m, &lines[i]);
+            }
+        }
+    }
+    match_doubles_list(m);
+    free(lines);
+}
+
+bool match_explains(const struct match *m, const struct match_booking *b)
+{
+    const struct movement *v = duplicates_find(m, match_doubles_ref(m, b->who, b->ref));
+    return v != NULL && v->explained;
+}
+
+void match_done(struct match *m)
+{
+    struct map *const maps[] = {&m->by_id,      &m->by_batch, &m->by_ref, &m->movements, &m->twins,
+                                &m->by_payment, &m->credited, &m->reused, &m->alike};
+    for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
+        map_done(maps[i]);
+    }
+    match_payer_done(m);
+    free(m->steps);
+    free(m->left);
+    arena_done(&m->arena);
+}

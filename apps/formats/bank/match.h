@@ -1,0 +1,171 @@
+/* Reconciliation: what the entries of statements are, given what was ordered and what is booked
+ * already. It reads and writes nothing; the caller carries out the steps, in their order.
+ *
+ * An entry is booked under its reference, its payments under REF#1, REF#2, the fee in a return
+ * under REF#f, a correction under REF#u1 (undone) and REF#r1 (booked again), a share of a split
+ * under REF#s1 (undone: REF#v1). So the same entry gives the same references whenever it is read,
+ * and what is there makes no step. A payment that is undone and not booked again counts as skipped.
+ *
+ * If several contracts share the bank account, every `who` outside a struct match_contract is
+ * CONTRACT/WHO. A booking that repeats another contract's is undone under REF#d.
+ *
+ * What is in doubt makes no step either: it is left, with the remedy. */
+#ifndef APPS_FORMATS_BANK_MATCH_H
+#define APPS_FORMATS_BANK_MATCH_H
+
+#include "apps/formats/bank/camt.h"
+#include "base/map.h"
+
+enum { MATCH_CONTRACTS_MAX = 16 }; /* one hex digit */
+
+enum match_state { MATCH_OPEN, MATCH_BOOKED, MATCH_WITHDRAWN };
+
+/* One payment of a batch. Those of a batch stand together. */
+struct match_order {
+    const char *batch, *id; /* id: end to end */
+    const char *who;
+    const char *holder; /* the party whose bank account it is */
+    uint32_t no;        /* in its batch, from 1 */
+    int64_t cents;      /* above zero: a direct debit */
+    int32_t due;
+    enum match_state state;
+    const char *ref;         /* BOOKED: of the booking */
+    const char *part;        /* the contract's name for its part of the batch; NULL: as `batch` */
+    const char *return_code; /* why it was returned, such as "MD07"; NULL: it was not, or unknown */
+};
+
+/* The bank account of a booking, compared with that of the statements. */
+enum match_account { MATCH_UNKNOWN_ACCOUNT, MATCH_THIS_ACCOUNT, MATCH_OTHER_ACCOUNT };
+
+struct match_booking {
+    const char *ref, *who;
+    int64_t cents;
+    int32_t day;
+    bool undone;             /* it was returned, or is a return */
+    const char *return_code; /* if the contract records it; else NULL */
+    enum match_account account;
+};
+
+struct match_step {
+    struct match_booking booking;
+    const char *batch; /* the order that it carries out; NULL: none */
+    const char *part;  /* with `batch`: the name that the contract has for it */
+    const char *of;    /* the booking that it undoes; NULL: none */
+    bool with_next;    /* both steps or none */
+    bool surplus;      /* `of` repeats the booking of another contract */
+    bool removal;      /* the user takes `of` out of the books */
+    const struct camt_payment *payment;
+};
+
+struct match_left {
+    struct match_booking booking; /* who: NULL */
+    const struct camt_payment *payment;
+    const char *why;      /* and the remedy */
+    const char *cause;    /* `why` without the general remedy, or NULL if it has a specific one */
+    const char *debit_of; /* the direct debit order that it may carry out, or NULL */
+    const char *duplicate_of; /* the reference that it may repeat, or NULL */
+    const char *return_of;    /* the order or batch that it may return, or NULL */
+    const char *booked_in;    /* a contract outside this import that has it, or NULL */
+    const char *choices[2];   /* two that it fits, or NULL */
+};
+
+/* A payment of other statements that two contracts have booked. */
+struct match_double {
+    struct match_booking booking;
+    const char *other; /* CONTRACT/WHO */
+};
+
+enum { MATCH_SHARES_MAX = 20 }; /* of one split, which is one request */
+
+struct match_share {
+    const char *who;
+    int64_t cents; /* above zero */
+};
+
+/* What a person has decided about a reference. */
+struct match_word {
+    const char *ref;
+    /* With none of these three, it is skipped. */
+    const char *to; /* a party, an order or a batch */
+    struct match_share *shares;
+    bool distinct; /* it is not a duplicate */
+    bool undo;     /* it is skipped even if it is booked */
+    size_t share_count;
+    const char *alias; /* set: the reference that the payment has in another format */
+    bool used;         /* set: the statements have this reference */
+    bool stays_booked; /* set: it was to be skipped, but is booked */
+};
+
+/* An invoice, a bill or another demand for payment. */
+struct match_document {
+    const char *number, *who;
+    const char *holder; /* of an unpaid bill: the party that owes it; else NULL */
+    int64_t cents;
+    bool needs_amount; /* anybody's text may resemble the number */
+};
+
+/* What identifies the payers of one contract. */
+struct match_contract {
+    const char *name;
+    const struct sepa_holder *holders;
+    const char *const *known; /* those for whom money may come in */
+    const struct match_document *documents;
+    const char *const *offices; /* their payments may be funding */
+    size_t holder_count, known_count, document_count, office_count;
+    const struct map *recorded; /* all whom its tables name; NULL: not known */
+    bool holders_pay;           /* `who` is a party, so an IBAN tells it; not so of a bill */
+
+    /* Private. */
+    struct map by_name, by_party, by_number, bill_by_iban;
+};
+
+struct match {
+    /* Set by the caller; all outlive it. Orders change as the steps will change them, and
+     * `bookings` may be replaced. */
+    const struct camt *camt;
+    struct match_order *orders;
+    const struct match_booking *bookings;
+    const struct match_booking *elsewhere; /* of the signer's other contracts; who: CONTRACT/WHO */
+    struct match_contract *contracts;      /* at least one */
+    struct match_contract outside; /* only documents, of the other contracts; who: CONTRACT */
+    struct match_word *words;
+    size_t order_count, booking_count, elsewhere_count, contract_count, word_count;
+    int64_t earlier_cents; /* the sum of older bookings that `bookings` leaves out */
+    const char *own_hint;  /* how to book the office's own money; may be NULL */
+    const char *fee_hint;  /* the same for fees */
+    const char *fees;      /* who pays the bank's fees; NULL: they are left */
+    bool skips_fees;       /* they are not the contract's money */
+
+    /* Results; owned. */
+    struct match_step *steps;
+    struct match_left *left;
+    const char **assumed; /* references that count once, but may stand for two equal payments */
+    struct match_double *doubles;
+    size_t step_count, left_count, assumed_count, double_count;
+    size_t there;                /* payments that were booked before */
+    int64_t in_cents, out_cents; /* of all entries, each once */
+    int64_t skipped_cents;
+
+    /* Private. */
+    struct arena arena;
+    struct map by_id, by_batch, by_ref, movements, twins, by_payment, credited, reused, alike;
+    size_t alike_count; /* bookings and steps in `alike` */
+};
+
+/* Finds the steps. */
+void match_run(struct match *m);
+
+/* Whether a booking is of an entry of the statements. After match_run. */
+bool match_explains(const struct match *m, const struct match_booking *b);
+
+/* The index of the contract of a `who`, and the name that this contract has for it. */
+size_t match_contract_of(const struct match *m, const char *who);
+const char *match_bare(const struct match *m, const char *who);
+
+/* The reference that a step's `ref` or `of` has in its contract. */
+const char *match_ledger_ref(const struct match *m, const char *ref);
+
+/* Accepts a struct on which match_run was not called. */
+void match_done(struct match *m);
+
+#endif

@@ -1,0 +1,157 @@
+#include "apps/formats/bank/match_documents.h"
+
+#include <ctype.h>
+
+enum { KEY_SIZE = 160, SHORTENED_LENGTH_MIN = 5 };
+
+/* Runs of letters and runs of digits, in lower case and without what separated them. */
+struct key {
+    char text[KEY_SIZE];
+    size_t size, runs;
+    bool has_letter, has_digit;
+};
+
+struct spelling {
+    const struct match_document *document;
+    size_t runs; /* typed in more runs than these, it needs the amount */
+    struct spelling *next;
+};
+
+void named_add(struct named *n, const char *who)
+{
+    n->several |= n->who != NULL && strcmp(n->who, who) != 0;
+    n->who = n->who == NULL ? who : n->who;
+}
+
+/* Advances *at past the next run and returns it; empty at the end. */
+static struct bytes next_run(const char **at)
+{
+    while (**at != '\0' && !isalnum((uint8_t)(**at))) {
+        (*at)++;
+    }
+    const char *start = *at;
+    while (isdigit((uint8_t)*start) ? isdigit((uint8_t)(**at)) : isalpha((uint8_t)(**at))) {
+        (*at)++;
+    }
+    return bytes_of(start, (size_t)(*at - start));
+}
+
+/* False if the run is empty or does not fit. */
+static bool append(struct key *k, struct bytes run)
+{
+    if (run.size == 0 || run.size > sizeof k->text - k->size) {
+        return false;
+    }
+    for (size_t i = 0; i < run.size; i++) {
+        k->text[k->size++] = (char)tolower(run.data[i]);
+    }
+    k->has_digit |= isdigit(run.data[0]) != 0;
+    k->has_letter |= isalpha(run.data[0]) != 0;
+    k->runs++;
+    return true;
+}
+
+static struct bytes without_zeros(struct bytes run)
+{
+    while (run.size > 1 && run.data[0] == '0') {
+        run = bytes_of(run.data + 1, run.size - 1);
+    }
+    return run;
+}
+
+static void add_spelling(struct map *index, const struct key *k, struct spelling s, struct arena *a)
+{
+    struct spelling *copy = arena_new(a, 1, sizeof *copy);
+    *copy = s;
+    copy->next = map_put(index, bytes_of(k->text, k->size), copy);
+}
+
+static void add_document(struct map *index, const struct match_document *d, struct arena *a)
+{
+    struct key full = {.size = 0};
+    struct key unpadded = {.size = 0};
+    struct key unprefixed = {.size = 0};
+    const char *at = d->number;
+    for (struct bytes run = next_run(&at); run.size > 0; run = next_run(&at)) {
+        if (!append(&full, run) || !append(&unpadded, without_zeros(run)) ||
+            (full.has_digit && !append(&unprefixed, run))) {
+            return;
+        }
+    }
+    if (!full.has_digit) {
+        return;
+    }
+    const bool distinctive = full.has_letter && !d->needs_amount;
+    add_spelling(index, &full, (struct spelling){d, distinctive ? full.runs : 0, NULL}, a);
+    if (unpadded.size < full.size && unpadded.size >= SHORTENED_LENGTH_MIN) {
+        add_spelling(index, &unpadded, (struct spelling){.document = d}, a);
+    }
+    if (unprefixed.size < full.size && unprefixed.size >= SHORTENED_LENGTH_MIN) {
+        add_spelling(index, &unprefixed, (struct spelling){.document = d}, a);
+    }
+}
+
+void match_documents_index(struct match_contract *c, struct arena *a)
+{
+    for (size_t i = 0; i < c->document_count; i++) {
+        add_document(&c->by_number, &c->documents[i], a);
+    }
+}
+
+/* The longest number that begins with the next run. Advances *at past it, or else past that run. */
+static struct named find_next(const struct map *index, const char **at, int64_t cents)
+{
+    struct named longest = {0};
+    struct key k = {.size = 0};
+    const char *end = *at;
+    (void)next_run(at);
+    while (append(&k, next_run(&end))) {
+        struct named found = {0};
+        const bool telling = k.has_letter || k.size >= SHORTENED_LENGTH_MIN;
+        const struct spelling *s = telling ? map_get(index, bytes_of(k.text, k.size)) : NULL;
+        for (; s != NULL; s = s->next) {
+            if (k.runs <= s->runs || s->document->cents == cents) {
+                named_add(&found, s->document->who);
+            }
+        }
+        if (found.who != NULL) {
+            longest = found;
+            *at = end;
+        }
+    }
+    return longest;
+}
+
+struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p)
+{
+    struct named all = {0};
+    for (const char *at = p->text; *at != '\0' && c->document_count > 0;) {
+        const struct named one = find_next(&c->by_number, &at, p->cents);
+        if (one.who != NULL) {
+            named_add(&all, one.who);
+            all.several |= one.several;
+        }
+    }
+    return all;
+}
+
+void match_documents_blank(const struct match_contract *c, const struct camt_payment *p, char *copy)
+{
+    for (const char *at = p->text; *at != '\0' && c->document_count > 0;) {
+        const char *start = at;
+        if (find_next(&c->by_number, &at, p->cents).who != NULL) {
+            memset(copy + (start - p->text), ' ', (size_t)(at - start));
+        }
+    }
+}
+
+const char *match_documents_outside(const struct match *m, const struct camt_payment *p)
+{
+    const char *contract = match_documents_find(&m->outside, p).who;
+    for (size_t i = 0; i < m->contract_count && contract != NULL; i++) {
+        if (match_documents_find(&m->contracts[i], p).who != NULL) {
+            return NULL;
+        }
+    }
+    return contract;
+}

@@ -1,0 +1,29 @@
+/* Finds the numbers of invoices and other documents in a remittance text, as people type them. */
+#ifndef APPS_FORMATS_BANK_MATCH_DOCUMENTS_H
+#define APPS_FORMATS_BANK_MATCH_DOCUMENTS_H
+
+#include "apps/formats/bank/match.h"
+
+/* Whom a name, an account or a text means. */
+struct named {
+    const char *who; /* NULL: nobody */
+    bool several;
+};
+
+void named_add(struct named *n, const char *who);
+
+/* Fills c->by_number. */
+void match_documents_index(struct match_contract *c, struct arena *a);
+
+/* Who owes the documents that the payment quotes. Letter case and separators do not matter. A
+ * spelling that could be something else, such as a date, also needs the document's amount. */
+struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p);
+
+/* Overwrites those numbers with spaces in a copy of the payment's text. */
+void match_documents_blank(const struct match_contract *c, const struct camt_payment *p,
+                           char *copy);
+
+/* The contract outside this import whose document the payment quotes, or NULL. */
+const char *match_documents_outside(const struct match *m, const struct camt_payment *p);
+
+#endif

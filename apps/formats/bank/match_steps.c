@@ -1,0 +1,297 @@
+#include "apps/formats/bank/match_steps.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/require.h"
+
+enum {
+    GROWTH = 256,
+    CORRECTIONS_MAX = 99, /* and shares of one payment; its reference has room for two digits */
+};
+
+const char *match_ref(struct match *m, const char *ref, const char *mark, uint32_t no)
+{
+    return arena_printf(&m->arena, "%s%s%s%.0u", ref, strchr(ref, '#') == NULL ? "#" : "", mark,
+                        no);
+}
+
+size_t match_contract_of(const struct match *m, const char *who)
+{
+    const struct bytes name = bytes_of(who, strcspn(who, "/"));
+    size_t i = 0;
+    while (m->contract_count > 1 && !bytes_equal(name, bytes_text(m->contracts[i].name))) {
+        i++;
+        require(i < m->contract_count);
+    }
+    return i;
+}
+
+const char *match_bare(const struct match *m, const char *who)
+{
+    const char *slash = m->contract_count > 1 ? strchr(who, '/') : NULL;
+    return slash == NULL ? who : slash + 1;
+}
+
+struct match_order *match_find_id(const struct map *in, struct bytes id)
+{
+    char capitals[SEPA_ID_SIZE];
+    struct match_order *o = map_get(in, id);
+    for (size_t i = 0; i < id.size && id.size < sizeof capitals; i++) {
+        capitals[i] = (char)toupper(id.data[i]);
+    }
+    return o != NULL || id.size >= sizeof capitals ? o : map_get(in, bytes_of(capitals, id.size));
+}
+
+struct match_booking *match_booked(const struct match *m, const char *ref)
+{
+    return ref == NULL ? NULL : map_get(&m->by_ref, bytes_text(ref));
+}
+
+void match_remember(struct match *m, const struct match_booking *b)
+{
+    struct match_booking *copy = arena_new(&m->arena, 1, sizeof *copy);
+    *copy = *b;
+    map_put(&m->by_ref, bytes_text(b->ref), copy);
+}
+
+struct match_step *match_book(struct match *m, const struct line *l, const char *who)
+{
+    if (m->step_count % GROWTH == 0) {
+        m->steps = mem_resize(m->steps, m->step_count + GROWTH, sizeof *m->steps);
+    }
+    struct match_step *s = &m->steps[m->step_count++];
+    *s = (struct match_step){
+        .booking = {.ref = l->ref, .who = who, .cents = l->cents, .day = l->day},
+        .payment = l->payment};
+    match_remember(m, &s->booking);
+    map_put(&m->credited, bytes_text(who), m);
+    return s;
+}
+
+struct match_left *match_leave(struct match *m, const struct line *l, const char *why)
+{
+    if (m->left_count % GROWTH == 0) {
+        m->left = mem_resize(m->left, m->left_count + GROWTH, sizeof *m->left);
+    }
+    m->left[m->left_count++] =
+        (struct match_left){.booking = {.ref = l->ref, .cents = l->cents, .day = l->day},
+                            .payment = l->payment,
+                            .why = why};
+    return &m->left[m->left_count - 1];
+}
+
+struct match_left *match_ask(struct match *m, const struct line *l, const char *cause,
+                             const char *hint)
+{
+    const char *why =
+        arena_printf(&m->arena, "%s; --assign '%s=WHO' books it, --skip '%s' does not%s%s", cause,
+                     l->ref, l->ref, hint == NULL ? "" : "; ", hint == NULL ? "" : hint);
+    struct match_left *left = match_leave(m, l, why);
+    left->cause = arena_text(&m->arena, bytes_text(cause));
+    return left;
+}
+
+struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b)
+{
+    require(!b->undone);
+    l.cents = -b->cents;
+    b->undone = true;
+    struct match_step *s = match_book(m, &l, b->who);
+    s->of = b->ref;
+    match_booked(m, l.ref)->undone = true;
+    return s;
+}
+
+static struct match_booking *last_correction(struct match *m, const char *ref, uint32_t *ret_next)
+{
+    struct match_booking *b = match_booked(m, ref);
+    uint32_t no = 1;
+    for (; match_booked(m, match_ref(m, ref, "r", no)) != NULL; no++) {
+        b = match_booked(m, match_ref(m, ref, "r", no));
+    }
+    *ret_next = no;
+    return b;
+}
+
+const struct match_booking *match_current(struct match *m, const char *ref)
+{
+    uint32_t next = 0;
+    return last_correction(m, ref, &next);
+}
+
+void match_correct(struct match *m, struct line l, const char *to)
+{
+    const char *ref = l.ref;
+    uint32_t no = 0;
+    struct match_booking *b = last_correction(m, ref, &no);
+    if (strcmp(b->who, to) == 0) {
+        m->there++;
+    } else if (b->undone || no > CORRECTIONS_MAX) {
+        match_leave(m, &l, "it is a return, or was returned: that cannot go to another party");
+    } else {
+        l.ref = match_ref(m, ref, "u", no);
+        match_undo(m, l, b)->with_next = true;
+        l.ref = match_ref(m, ref, "r", no);
+        match_book(m, &l, to);
+    }
+}
+
+/* ---- splits ---- */
+
+/* The bookings of a payment that are in force. */
+struct standing {
+    struct match_booking *bookings[CORRECTIONS_MAX + 1];
+    const char *undo_refs[CORRECTIONS_MAX + 1];
+    size_t count;
+    int64_t cents;
+    uint32_t last_share, next_correction;
+    bool booked;
+    bool removed; /* the user has taken it out */
+};
+
+static void add_standing(struct standing *s, struct match_booking *b, const char *undo_ref)
+{
+    s->booked |= b != NULL;
+    if (b != NULL && !b->undone) {
+        s->bookings[s->count] = b;
+        s->undo_refs[s->count++] = undo_ref;
+        s->cents += b->cents;
+    }
+}
+
+static void find_standing(struct match *m, const struct line *l, struct standing *s)
+{
+    const char *ref = l->ref;
+    struct match_booking *b = last_correction(m, ref, &s->next_correction);
+    const char *undo_ref = match_ref(m, ref, "u", s->next_correction);
+    add_standing(s, b, undo_ref);
+    for (uint32_t no = 1;
+         no <= CORRECTIONS_MAX && (b = match_booked(m, match_ref(m, ref, "s", no))) != NULL; no++) {
+        undo_ref = match_ref(m, ref, "v", no);
+        add_standing(s, b, undo_ref);
+        s->last_share = no;
+    }
+    s->removed = s->count == 0 && match_booked(m, undo_ref) != NULL;
+    s->booked |= l->whole || (l->movement->booked && l->movement->entry->count == 1 &&
+                              strchr(ref, '#') == NULL);
+}
+
+/* Its order would stay booked, and a return could no longer be matched. */
+static bool settles_order(const struct match *m, const struct line *l)
+{
+    for (size_t i = 0; i < m->order_count; i++) {
+        const struct match_order *o = &m->orders[i];
+        if (strcmp(o->id, l->payment->end_to_end) == 0 ||
+            (o->state == MATCH_BOOKED && strcmp(o->ref, l->ref) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void match_split(struct match *m, const struct line *l, const struct match_share *shares,
+                        size_t count)
+{
+    struct standing s = {.count = 0};
+    char texts[2][SEPA_AMOUNT_SIZE];
+    int64_t sum = 0;
+    size_t same = 0;
+    find_standing(m, l, &s);
+    for (size_t i = 0; i < count; i++) {
+        sum += shares[i].cents;
+        for (size_t k = 0; k < s.count; k++) {
+            same += strcmp(s.bookings[k]->who, shares[i].who) == 0 &&
+                    llabs(s.bookings[k]->cents) == shares[i].cents;
+        }
+    }
+    const bool booked = s.booked && !s.removed;
+    if (sum != llabs(l->cents)) {
+        match_leave(m, l,
+                    arena_printf(&m->arena, "the shares add up to %s, but the payment is %s",
+                                 sepa_amount(sum, texts[0]),
+                                 sepa_amount(llabs(l->cents), texts[1])));
+    } else if (same == count) {
+        m->there++;
+    } else if ((booked && s.cents != l->cents) || s.last_share + count > CORRECTIONS_MAX ||
+               settles_order(m, l)) {
+        match_leave(
+            m, l,
+            "an order, a batch, a return or a payment that has had 99 shares cannot be split");
+    } else {
+        struct line one = *l;
+        for (size_t k = 0; k < s.count; k++) {
+            one.ref = s.undo_refs[k];
+            match_undo(m, one, s.bookings[k])->with_next = true;
+        }
+        for (size_t i = 0; i < count; i++) {
+            one.ref = match_ref(m, l->ref, "s", ++s.last_share);
+            one.cents = l->cents < 0 ? -shares[i].cents : shares[i].cents;
+            match_book(m, &one, shares[i].who)->with_next = i + 1 < count;
+        }
+    }
+}
+
+/* ---- payments that are taken out ---- */
+
+static void take_out(struct match *m, const struct line *l, const struct standing *s)
+{
+    if (s->cents != l->cents || settles_order(m, l) || s->next_correction > CORRECTIONS_MAX) {
+        match_leave(m, l,
+                    "an order, a batch, a return or a returned payment cannot be taken out; omit "
+                    "this --undo, or move a single payment with --assign");
+        return;
+    }
+    struct line one = *l;
+    for (size_t k = 0; k < s->count; k++) {
+        one.ref = s->undo_refs[k];
+        struct match_step *step = match_undo(m, one, s->bookings[k]);
+        step->with_next = k + 1 < s->count;
+        step->removal = true;
+    }
+    m->skipped_cents += l->cents;
+}
+
+/* It stays out until the user assigns it. `to` may be NULL. */
+static void take_removed(struct match *m, const struct line *l, const struct standing *s,
+                         const char *to)
+{
+    if (to == NULL) {
+        m->skipped_cents += l->cents;
+    } else if (map_get(&m->by_id, bytes_text(to)) != NULL ||
+               map_get(&m->by_batch, bytes_text(to)) != NULL) {
+        match_leave(m, l, "it was taken out with --undo, and can be assigned only to a party");
+    } else if (s->last_share > 0) {
+        match_split(m, l, &(struct match_share){to, llabs(l->cents)}, 1);
+    } else {
+        struct line again = *l;
+        again.ref = match_ref(m, l->ref, "r", s->next_correction);
+        match_book(m, &again, to);
+    }
+}
+
+bool match_take_change(struct match *m, const struct line *l, const struct match_word *w)
+{
+    struct standing s = {.count = 0};
+    find_standing(m, l, &s);
+    const bool skips = w != NULL && w->to == NULL && w->share_count == 0 && !w->distinct;
+    /* A skipped duplicate from another format also leads here, and its original should stay. */
+    if (skips && !w->undo && s.booked && !s.removed && duplicates_find(m, w->ref) == l->movement) {
+        m->words[w - m->words].stays_booked = true;
+    }
+    if (w != NULL && w->share_count > 0) {
+        match_split(m, l, w->shares, w->share_count);
+    } else if (s.removed) {
+        take_removed(m, l, &s, w == NULL ? NULL : w->to);
+    } else if (skips && w->undo && s.booked) {
+        take_out(m, l, &s);
+    } else if (s.last_share == 0) {
+        return false;
+    } else if (w != NULL && w->to != NULL) {
+        match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);
+    } else {
+        m->there++;
+    }
+    return true;
+}

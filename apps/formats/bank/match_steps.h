@@ -1,0 +1,48 @@
+/* The results of apps/formats/bank/match.h: booking, undoing, splitting or leaving one payment. */
+#ifndef APPS_FORMATS_BANK_MATCH_STEPS_H
+#define APPS_FORMATS_BANK_MATCH_STEPS_H
+
+#include "apps/formats/bank/duplicates.h"
+
+/* A payment that is being matched. */
+struct line {
+    const struct camt_payment *payment;
+    const struct movement *movement;
+    const char *ref;
+    int64_t cents;
+    int32_t day;
+    bool whole;     /* all of its entry is booked */
+    bool distinct;  /* the user says that it is not a duplicate */
+    bool confirmed; /* the user has named its order */
+};
+
+/* REF#<mark><no>, in m's arena; 0 is not printed. */
+const char *match_ref(struct match *m, const char *ref, const char *mark, uint32_t no);
+
+/* Looks in m->by_id or m->by_batch. Banks may give an id back in another letter case. */
+struct match_order *match_find_id(const struct map *in, struct bytes id);
+
+/* A booking of the ledger or of an earlier step, or NULL. */
+struct match_booking *match_booked(const struct match *m, const char *ref);
+void match_remember(struct match *m, const struct match_booking *b);
+
+/* The results are valid until the next one is added. */
+struct match_step *match_book(struct match *m, const struct line *l, const char *who);
+struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b);
+struct match_left *match_leave(struct match *m, const struct line *l, const char *why);
+
+/* Leaves a payment with the general remedy. `hint` may be NULL. */
+struct match_left *match_ask(struct match *m, const struct line *l, const char *cause,
+                             const char *hint);
+
+/* The booking of a reference after all its corrections, or NULL. */
+const struct match_booking *match_current(struct match *m, const char *ref);
+
+/* Assigns a booked payment to another party. */
+void match_correct(struct match *m, struct line l, const char *to);
+
+/* Books a payment as the shares of `w`, which may be NULL, or takes it out of the books. What is
+ * booked of it otherwise is undone, atomically. False if neither was or is to be done to it. */
+bool match_take_change(struct match *m, const struct line *l, const struct match_word *w);
+
+#endif

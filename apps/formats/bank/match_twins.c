@@ -1,0 +1,114 @@
+#include "apps/formats/bank/match_twins.h"
+
+#include <stdlib.h>
+
+void match_count_once(struct match *m, const struct line *l, struct movement *same)
+{
+    if (same->entry != NULL) {
+        *(l->movement->entry->cents > 0 ? &m->in_cents : &m->out_cents) -= l->cents;
+    }
+    same->explained = true;
+    m->there++;
+}
+
+void match_ask_duplicate(struct match *m, const struct line *l, const char *of, const char *why)
+{
+    match_leave(
+        m, l,
+        arena_printf(&m->arena,
+                     "%s; --skip '%s' if it is the same payment, --distinct '%s' if it is another",
+                     why, l->ref, l->ref))
+        ->duplicate_of = of;
+}
+
+struct movement *match_shown_before(const struct match *m, const struct line *l,
+                                    const struct match_order *o)
+{
+    struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(m, o->ref) : NULL;
+    return v != NULL && !l->distinct && v->day == l->day && v->cents != l->movement->cents &&
+                   duplicates_possible(v, l->movement)
+               ? v
+               : NULL;
+}
+
+/* late: it may have been entered by hand, days after the bank booked it. */
+static bool may_repeat(const struct match *m, const struct line *l, const struct match_booking *b,
+                       bool late)
+{
+    const struct movement *own = l->movement;
+    const struct movement *v = duplicates_find(m, b->ref);
+    const bool shifted = own->entry->value_dated || camt_covers(m->camt, own->statement, b->day);
+    const bool near = abs(b->day - l->day) <= VALUE_DAYS;
+    if (v->entry == NULL) {
+        return (near && shifted) || (b->day >= l->day && b->day <= l->day + (late ? LATE_DAYS : 0));
+    }
+    return (v->statement->format != own->statement->format ||
+            v->entry->value_dated != own->entry->value_dated) &&
+           duplicates_possible(v, own) &&
+           (b->day == l->day || (near && (shifted || v->entry->value_dated)));
+}
+
+/* The bookings of one party and amount, by their place among the ledger's and then the steps'. */
+struct alike {
+    size_t at;
+    struct alike *next, *last; /* `last` is set in the first */
+};
+
+static const struct match_booking *booking_at(const struct match *m, size_t at)
+{
+    return at < m->booking_count ? &m->bookings[at] : &m->steps[at - m->booking_count].booking;
+}
+
+static struct bytes alike_key(struct match *m, const char *who, int64_t cents)
+{
+    return bytes_text(arena_printf(&m->arena, "%lld %s", (long long)cents, who));
+}
+
+/* Only several statements can show one payment twice. */
+static void index_alike(struct match *m)
+{
+    const size_t end = m->booking_count + (m->camt->statement_count > 1 ? m->step_count : 0);
+    for (; m->alike_count < end; m->alike_count++) {
+        const struct match_booking *b = booking_at(m, m->alike_count);
+        const struct bytes key = alike_key(m, b->who, b->cents);
+        struct alike *first = map_get(&m->alike, key);
+        struct alike *added = arena_new(&m->arena, 1, sizeof *added);
+        *added = (struct alike){.at = m->alike_count, .last = added};
+        if (first == NULL) {
+            (void)map_put(&m->alike, key, added);
+        } else {
+            first->last->next = added;
+            first->last = added;
+        }
+    }
+}
+
+const char *match_claim_twin(struct match *m, const struct line *l, const char *who, bool late)
+{
+    if (who == NULL || l->distinct) {
+        return NULL;
+    }
+    index_alike(m);
+    for (const struct alike *a = map_get(&m->alike, alike_key(m, who, l->cents)); a != NULL;
+         a = a->next) {
+        const struct match_booking *b = booking_at(m, a->at);
+        const size_t key[] = {a->at, l->movement->statement->first};
+        if (!b->undone && may_repeat(m, l, b, late) &&
+            map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
+            return b->ref;
+        }
+    }
+    return NULL;
+}
+
+void match_book_unless_twin(struct match *m, const struct line *l, const char *who, bool late)
+{
+    const char *twin = match_claim_twin(m, l, who, late);
+    if (twin == NULL) {
+        match_book(m, l, who);
+    } else {
+        match_ask_duplicate(
+            m, l, twin,
+            arena_printf(&m->arena, "the same amount of %s is booked already, as %s", who, twin));
+    }
+}

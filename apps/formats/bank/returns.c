@@ -1,0 +1,42 @@
+#include "apps/formats/bank/returns.h"
+
+#include "base/require.h"
+
+bool return_is_claimed(const struct camt_payment *payment)
+{
+    return payment->returned || payment->return_in_text;
+}
+
+bool return_is_proven(const struct camt_payment *payment, int64_t order_cents)
+{
+    require((order_cents > 0) != (payment->cents > 0));
+    require(payment->charges >= 0);
+
+    /* What the account has lost through the order and this payment together. */
+    const int64_t lost_cents = -(order_cents + payment->cents);
+    if (lost_cents == 0) {
+        return true;
+    }
+    if (lost_cents < 0 || !payment->returned) {
+        return false;
+    }
+    if (lost_cents == payment->charges) {
+        return true;
+    }
+    const bool is_payout = order_cents < 0;
+    if (is_payout) {
+        return false;
+    }
+
+    /* The bank has taken back all of a direct debit, and more. */
+    if (payment->instructed == order_cents) {
+        return true;
+    }
+    return !payment->fee && lost_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
+}
+
+const char *return_code_of(const struct camt_payment *payment)
+{
+    const size_t length = strspn(payment->reason, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+    return length == RETURN_CODE_LENGTH && payment->reason[length] == '\0' ? payment->reason : NULL;
+}

@@ -1,0 +1,25 @@
+/* Whether a statement proves that a payment returns an order.
+ *
+ * A return makes the whole order due again. Any payer can quote an order in her end-to-end id or
+ * remittance text, so the proof must be the amount, or fields that only the bank writes. */
+#ifndef APPS_FORMATS_BANK_RETURNS_H
+#define APPS_FORMATS_BANK_RETURNS_H
+
+#include "apps/formats/bank/camt.h"
+
+/* Many statements add the charges to a returned direct debit without stating them. They are a few
+ * euros; a larger excess may be further returns in the same entry. */
+enum { RETURN_UNSTATED_CHARGES_CENTS_MAX = 1500 };
+
+/* Whether the bank or the remittance text calls the payment a return. */
+bool return_is_claimed(const struct camt_payment *payment);
+
+enum { RETURN_CODE_LENGTH = 4 };
+
+/* The ISO 20022 reason, such as "MD07"; NULL if the payment has none. */
+const char *return_code_of(const struct camt_payment *payment);
+
+/* The order and the payment must have opposite signs. */
+bool return_is_proven(const struct camt_payment *payment, int64_t order_cents);
+
+#endif

@@ -1,0 +1,126 @@
+#include "apps/formats/document/payment.h"
+
+#include "apps/formats/bank/sepa.h"
+
+enum { RF_HEAD_SIZE = 4, IBAN_SHOWN = 4 };
+
+/* ISO 11649. */
+static bool is_creditor_reference(const char *compact)
+{
+    char expected[SEPA_ID_SIZE];
+    return strlen(compact) > RF_HEAD_SIZE && sepa_reference(compact + RF_HEAD_SIZE, expected) &&
+           strcmp(compact, expected) == 0;
+}
+
+/* Cut between characters. Letters stay as they are, because banks verify the payee's name. */
+static const char *epc_field(struct arena *a, const char *text, size_t size_max)
+{
+    const char *line = contact_join_lines(a, locale_plain(a, text), " ");
+    size_t size = strnlen(line, size_max);
+    while (((uint8_t)line[size] & 0xc0) == 0x80) {
+        size--;
+    }
+    return arena_text(a, bytes_of(line, size));
+}
+
+/* EPC069-12, version 002, in UTF-8. NULL if a bank could not use it. */
+static const char *epc_payload(const struct document *d, const struct payment *p)
+{
+    struct arena *a = d->locale.arena;
+    const char *reference =
+        epc_field(a, p->reference == NULL ? "" : p->reference, SEPA_TEXT_SIZE - 1);
+    char iban[SEPA_ID_SIZE];
+    char bic[SEPA_ID_SIZE];
+    char compact[SEPA_ID_SIZE];
+    char amount[SEPA_AMOUNT_SIZE];
+    if (iban_parse(d->sender.iban, iban) != NULL || p->cents <= 0 || p->cents > SEPA_CENTS_MAX) {
+        return NULL;
+    }
+    const bool has_bic = d->sender.bic[0] != '\0' && sepa_bic(d->sender.bic, bic) == NULL;
+    if (!has_bic && !iban_in_eea(iban)) {
+        return NULL;
+    }
+    iban_compact(reference, compact);
+    const bool structured = is_creditor_reference(compact);
+    const char *skipped = structured ? "\n\n" : "\n\n\n";
+    return arena_printf(a, "BCD\n002\n1\nSCT\n%s\n%s\n%s\nEUR%s%s%s", has_bic ? bic : "",
+                        epc_field(a, d->sender.holder, SEPA_NAME_SIZE - 1), iban,
+                        sepa_amount(p->cents, amount), reference[0] == '\0' ? "" : skipped,
+                        structured ? compact : reference);
+}
+
+static void put_detail(struct document *d, const char *label, const char *value)
+{
+    if (value != NULL && value[0] != '\0') {
+        DOCUMENT_ROW(d, STYLE_NORMAL, label, value);
+    }
+}
+
+/* Letters and e-mails get lost, so they show only enough to recognise the account. */
+static void put_recipient_account(struct document *d)
+{
+    char iban[SEPA_ID_SIZE];
+    iban_compact(d->recipient.iban, iban);
+    const size_t size = strlen(iban);
+    if (size > IBAN_SHOWN) {
+        put_detail(d, document_phrase(d, PHRASE_YOUR_ACCOUNT),
+                   arena_printf(d->locale.arena, "%.*s •••• %s", IBAN_SHOWN, iban,
+                                iban + size - IBAN_SHOWN));
+    }
+}
+
+static void put_sentence(struct document *d, const struct payment *p, enum phrase dated,
+                         enum phrase undated)
+{
+    DOCUMENT_ROW(d, STYLE_STRONG,
+                 PHRASE_WITH(d, p->due == NO_DAY ? undated : dated,
+                             locale_money(&d->locale, p->cents), locale_day(&d->locale, p->due)));
+}
+
+static void put_withheld(struct document *d, const struct payment *p)
+{
+    document_text(d, STYLE_NOTICE,
+                  PHRASE_WITH(d, PHRASE_NO_PAYMENT, locale_money(&d->locale, p->cents)));
+}
+
+bool payment_has_mandate(const struct document *d)
+{
+    return d->recipient.mandate[0] != '\0' && d->recipient.iban[0] != '\0' &&
+           d->sender.creditor[0] != '\0';
+}
+
+void payment_put_debit(struct document *d, const struct payment *p)
+{
+    if (d->no_payment) {
+        put_withheld(d, p);
+        return;
+    }
+    document_panel(d, NULL, NULL);
+    put_sentence(d, p, PHRASE_DEBIT_ON, PHRASE_DEBIT);
+    put_recipient_account(d);
+    put_detail(d, locale_word(&d->locale, LABEL_MANDATE), d->recipient.mandate);
+    put_detail(d, locale_word(&d->locale, LABEL_CREDITOR_ID), d->sender.creditor);
+    DOCUMENT_ROW(d, STYLE_SMALL, document_phrase(d, PHRASE_DEBIT_ADVICE));
+}
+
+void payment_put_transfer(struct document *d, const struct payment *p)
+{
+    if (d->no_payment) {
+        put_withheld(d, p);
+        return;
+    }
+    document_panel(d, epc_payload(d, p), document_phrase(d, PHRASE_SCAN_TO_PAY));
+    put_sentence(d, p, PHRASE_TRANSFER_BY, PHRASE_TRANSFER);
+    put_detail(d, document_phrase(d, PHRASE_PAYEE), d->sender.holder);
+    put_detail(d, "IBAN", contact_iban(d->locale.arena, &d->sender));
+    put_detail(d, "BIC", d->sender.bic);
+    put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
+}
+
+void payment_put_payout(struct document *d, const struct payment *p)
+{
+    document_panel(d, NULL, NULL);
+    put_sentence(d, p, PHRASE_PAYOUT_BY, PHRASE_PAYOUT);
+    put_recipient_account(d);
+    put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
+}

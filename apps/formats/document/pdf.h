@@ -1,0 +1,27 @@
+/* Documents as PDF/A-3b. The same documents, fonts and libraries give the same bytes.
+ *
+ * The writer is a module, concordat-pdf.so, because loading Pango, Cairo and their dependencies
+ * would slow down every command. */
+#ifndef APPS_FORMATS_DOCUMENT_PDF_H
+#define APPS_FORMATS_DOCUMENT_PDF_H
+
+#include "apps/formats/document/document.h"
+#include "base/err.h"
+
+struct pdf;
+
+struct pdf_writer {
+    /* Starts a file, which is held in memory. The caller ends it with `destroy`. */
+    struct pdf *(*create)(void);
+    /* Starts a page and keeps no reference. False: no installed font has some character. */
+    bool (*add)(struct pdf *p, const struct document *d);
+    /* Once, after at least one document. Factur-X is embedded only if there is exactly one. IO. */
+    err (*finish)(struct pdf *p, struct buf *out, struct errtext *reterr);
+    /* Accepts NULL. */
+    void (*destroy)(struct pdf *p);
+};
+
+/* Loads the module from the program's build directory or installation. It stays loaded. IO. */
+err pdf_load(const struct pdf_writer **ret, struct errtext *reterr) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,346 @@
+#include "apps/formats/list/columns.h"
+
+/* The value of "NAME=VALUE", or NULL for another name. */
+static const char *pair_value(const char *pair, struct bytes name)
+{
+    return bytes_has_prefix(bytes_text(pair), name) && pair[name.size] == '=' ? pair + name.size + 1
+                                                                              : NULL;
+}
+
+static const char *option_for(const char *const *pairs, struct bytes name)
+{
+    const char *value = NULL;
+    for (; pairs != NULL && *pairs != NULL; pairs++) {
+        value = pair_value(*pairs, name) != NULL ? pair_value(*pairs, name) : value;
+    }
+    return value;
+}
+
+static bool is_mapped(const struct list_mapping *m, uint32_t column)
+{
+    for (size_t i = 0; i < m->count; i++) {
+        if (m->fields[i].column == column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_open(const struct list_field *f)
+{
+    return f->column == NO_COLUMN && f->constant == NULL && f->heading == NULL;
+}
+
+static bool is_missing(const struct list_field *f)
+{
+    return f->column == NO_COLUMN && f->constant == NULL &&
+           (!f->field.optional || f->heading != NULL);
+}
+
+static void assign(struct list_field *f, uint32_t column)
+{
+    *(f->column == NO_COLUMN ? &f->column : &f->duplicate) = column;
+}
+
+/* Finds a field's column by its name, or by the heading that the user chose. */
+static struct list_field field_of(const struct row *header, struct list_argument field,
+                                  bool in_item, const struct list_options *o)
+{
+    char name[HEADING_MAX];
+    struct list_field f = {.field = field,
+                           .in_item = in_item,
+                           .column = NO_COLUMN,
+                           .duplicate = NO_COLUMN,
+                           .heading = option_for(o->columns, field.name),
+                           .constant = option_for(o->constants, field.name),
+                           .notation = o->notation};
+    words_fold(f.heading != NULL ? bytes_text(f.heading) : field.name, name);
+    for (uint32_t i = 0; i < header->count && f.constant == NULL; i++) {
+        const struct bytes text = list_text(header, i);
+        if (list_text_is(text, name)) {
+            const uint8_t *open = memchr(text.data, '(', text.size);
+            open = open != NULL ? open : memchr(text.data, '[', text.size);
+            if (open != NULL) {
+                char label[HEADING_MAX];
+                words_fold(bytes_of(text.data, (size_t)(open - text.data)), label);
+                f.suffix = list_heading_unit(text, label);
+            }
+            assign(&f, i);
+        }
+    }
+    return f;
+}
+
+/* "Base d'imposition" is not `base` in the unit "d'imposition": the user is asked for the column.
+ * Nobody would be asked for an optional field, so its cells are refused instead. */
+static bool may_be_unit(const struct list_field *f, struct bytes text)
+{
+    enum { SYMBOL_BYTES_MAX = 4 };
+    return text.size > 0 && f->field.kind == CELL_AMOUNT &&
+           (f->field.optional || text.size <= SYMBOL_BYTES_MAX ||
+            bytes_equal(text, f->field.unit) || memchr(text.data, '/', text.size) != NULL ||
+            list_suffix_is_unit(text, f->field.unit));
+}
+
+/* Also finds the unit of "heat_kwh" and "heat/MWh". */
+static struct bytes heading_suffix(const struct list_field *f, struct bytes text, const char *names)
+{
+    for (size_t i = 1; i < text.size && i < HEADING_MAX; i++) {
+        const struct bytes rest = bytes_of(text.data + i + 1, text.size - i - 1);
+        if ((text.data[i] == '_' || text.data[i] == '/') &&
+            list_text_is(bytes_of(text.data, i), names) && list_is_unit(rest, f->field.unit) &&
+            !stated_unit_read(rest, f->field.unit).mismatch) {
+            return rest;
+        }
+    }
+    return list_heading_unit(text, names);
+}
+
+/* Tries translations of common names, and headings with a unit. */
+static void match_loosely(const struct row *header, struct list_mapping *m, struct list_field *f)
+{
+    static const char *const SYNONYMS[] = {HEADINGS_PRICE, HEADINGS_SIDE, (HEADINGS_SINCE),
+                                           HEADINGS_VAT_RATE, "amount|betrag|montant|bedrag"};
+    char folded[HEADING_MAX];
+    const char *names = words_fold(f->field.name, folded);
+    for (size_t i = 0; i < sizeof SYNONYMS / sizeof *SYNONYMS; i++) {
+        names = list_text_is(f->field.name, SYNONYMS[i]) ? SYNONYMS[i] : names;
+    }
+    for (uint32_t i = 0; i < header->count; i++) {
+        const struct bytes text = list_text(header, i);
+        const struct bytes unit = heading_suffix(f, text, names);
+        const bool of_consumers =
+            i == m->members.consumer_price && list_text_is(f->field.name, "price");
+        if (!is_mapped(m, i) && !of_consumers &&
+            (list_text_is(text, names) || may_be_unit(f, unit))) {
+            f->suffix = unit;
+            assign(f, i);
+        }
+    }
+}
+
+/* Beside a member's number or party name, the column "meter" holds personal data. */
+static void match_party(const struct row *header, struct list_mapping *m)
+{
+    const struct member_columns *c = &m->members;
+    uint32_t column = c->number != NO_COLUMN ? c->number : c->party;
+    column = column != NO_COLUMN ? column : row_find(header, "meter");
+    for (size_t i = 0; i < m->count && column != NO_COLUMN && !is_mapped(m, column); i++) {
+        struct list_field *f = &m->fields[i];
+        const bool on_meter = f->column != NO_COLUMN && f->column == c->meter && f->heading == NULL;
+        if (f->field.kind == CELL_PARTY && !f->field.optional && (is_open(f) || on_meter)) {
+            m->aliased = !on_meter;
+            f->column = column;
+            f->duplicate = column == c->number ? c->party : NO_COLUMN;
+        }
+    }
+    for (size_t i = 0; i < m->count && c->number != NO_COLUMN; i++) {
+        m->numbered |= m->fields[i].column == c->number && m->fields[i].field.kind == CELL_PARTY;
+    }
+}
+
+static void add_field(struct list_mapping *m, struct list_field f)
+{
+    if (m->count < LIST_FIELDS_MAX) {
+        m->fields[m->count++] = f;
+    }
+}
+
+/* A column of a member list that is no argument of the admission. */
+struct extra_column {
+    const char *name, *headings;
+    const char *unit; /* NULL: a date */
+};
+
+static void add_extra(const struct row *header, struct extra_column extra,
+                      const struct list_options *options, struct list_mapping *m)
+{
+    const struct list_argument field = {.name = bytes_text(extra.name),
+                                        .optional = true,
+                                        .kind = extra.unit == NULL ? CELL_DATE : CELL_AMOUNT,
+                                        .unit = bytes_text(extra.unit == NULL ? "" : extra.unit)};
+    struct list_field f = field_of(header, field, false, options);
+    f.extra = true;
+    if (f.heading == NULL && f.constant == NULL) {
+        f.column = f.duplicate = NO_COLUMN;
+        for (uint32_t i = 0; i < header->count; i++) {
+            const struct bytes text = list_text(header, i);
+            const struct bytes unit = heading_suffix(&f, text, extra.headings);
+            if (!is_mapped(m, i) && (list_text_is(text, extra.headings) || may_be_unit(&f, unit))) {
+                f.suffix = unit;
+                assign(&f, i);
+            }
+        }
+    }
+    if (!is_open(&f)) {
+        add_field(m, f);
+    }
+}
+
+/* Dates come first, because their headings may begin with that of an amount. */
+static void add_member_extras(const struct row *header, const struct list_options *options,
+                              struct list_mapping *m)
+{
+    add_extra(header, (struct extra_column){"last_day", HEADINGS_LAST_DAY, NULL}, options, m);
+    add_extra(header, (struct extra_column){"price_since", HEADINGS_PRICE_SINCE, NULL}, options, m);
+    if (!options->member_amounts) {
+        return;
+    }
+    if (m->members.opening_balance != NO_COLUMN ||
+        option_for(options->columns, bytes_text("opening_balance")) != NULL) {
+        add_extra(header, (struct extra_column){"opening_day", HEADINGS_OPENING_DAY, NULL}, options,
+                  m);
+    }
+    add_extra(header, (struct extra_column){"opening_balance", HEADINGS_OPENING_BALANCE, "EUR"},
+              options, m);
+    add_extra(header, (struct extra_column){"consumer_price", HEADINGS_CONSUMER_PRICE, "EUR/kWh"},
+              options, m);
+}
+
+const struct list_field *list_mapping_extra(const struct list_mapping *m, const char *name)
+{
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->extra && bytes_equal(f->field.name, bytes_text(name))) {
+            return f;
+        }
+    }
+    return NULL;
+}
+
+void list_map(const struct row *header, const struct list_schema *schema,
+              const struct list_options *options, struct list_mapping *ret)
+{
+    *ret = (struct list_mapping){.members = member_columns_find(header)};
+    for (uint32_t i = 0; i < schema->event->arg_count; i++) {
+        const struct list_field f = field_of(header, schema->arguments[i], false, options);
+        if (f.field.kind == CELL_LIST && ret->items == NULL &&
+            (f.heading != NULL ? !f.field.records : is_missing(&f))) {
+            ret->items = &schema->arguments[i];
+            for (uint32_t k = 0; k < f.field.item_count; k++) {
+                add_field(ret, field_of(header, f.field.items[k], true, options));
+            }
+        } else {
+            add_field(ret, f);
+        }
+    }
+    if (options->member_dates && bytes_equal(schema->event->name, bytes_text("admit"))) {
+        add_member_extras(header, options, ret);
+    }
+    match_party(header, ret);
+    struct list_field *meter = &ret->fields[1];
+    if (ret->numbered && list_schema_names_meters(schema->event) && meter->heading == NULL &&
+        meter->constant == NULL) {
+        meter->column = ret->members.meter;
+        meter->pseudonym = true;
+    }
+    for (size_t i = 0; i < ret->count; i++) {
+        struct list_field *f = &ret->fields[i];
+        if (is_open(f)) {
+            match_loosely(header, ret, f);
+        }
+        ret->matched += f->column != NO_COLUMN && !f->extra;
+        ret->missing += is_missing(f);
+    }
+}
+
+static void check_options(const struct list *l, const char *const *pairs,
+                          const struct list_mapping *m)
+{
+    for (; pairs != NULL && *pairs != NULL; pairs++) {
+        bool known = false;
+        for (size_t i = 0; i < m->count; i++) {
+            known |= pair_value(*pairs, m->fields[i].field.name) != NULL;
+        }
+        if (!known) {
+            find_fault(l->findings, NULL, bytes_text(*pairs),
+                       "--column and --arg start with an argument of the event and '='");
+        }
+    }
+}
+
+static bool has_units(const struct list_mapping *m, uint32_t column)
+{
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->notation.unit.by_row && f->notation.unit.unit_column == column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_cells_without_heading(const struct list *l, const struct list_mapping *m)
+{
+    for (const struct row *row = l->rows; row < l->rows + l->count; row++) {
+        for (uint32_t i = 0; i < row->count && (l->workbook || i < l->header.count); i++) {
+            if (list_text(&l->header, i).size == 0 && row->cells[i].text.size > 0 &&
+                !has_units(m, i)) {
+                find_notice(l->findings, LIST_AT(l, row), row->cells[i].text,
+                            "this cell has no heading and is not sent to the ledger");
+            }
+        }
+    }
+}
+
+static bool has_values(const struct list *l, uint32_t column)
+{
+    for (size_t i = 0; i < l->count; i++) {
+        if (list_text(&l->rows[i], column).size > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Released versions ignored these columns, so the import goes on without them. */
+static void report_unread_amounts(const struct list *l, const struct list_options *options,
+                                  const struct list_mapping *m)
+{
+    for (uint32_t i = 0; i < l->header.count; i++) {
+        const struct bytes heading = list_text(&l->header, i);
+        if (is_mapped(m, i) || !has_values(l, i)) {
+            continue;
+        }
+        const char *balance = "balance|saldo|solde|kontostand|guthaben|offener betrag|tegoed";
+        if (!options->member_amounts &&
+            (i == m->members.consumer_price || i == m->members.opening_balance)) {
+            find_notice(l->findings, NULL, heading,
+                        "these columns are NOT applied; they need version 2 of the community "
+                        "template, so upgrade with `concordat contract new community --replaces`");
+        } else if (options->member_amounts && list_mapping_extra(m, "opening_balance") == NULL &&
+                   (list_text_is(heading, balance) ||
+                    list_heading_unit(heading, balance).size > 0)) {
+            find_notice(l->findings, NULL, heading,
+                        "these columns are not read, because their sign is unclear; for opening "
+                        "balances, use the heading 'Opening balance', with debts positive");
+        }
+    }
+}
+
+void list_mapping_report(const struct list *l, const struct list_options *options,
+                         const struct list_mapping *m)
+{
+    check_options(l, options->columns, m);
+    check_options(l, options->constants, m);
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (is_missing(f)) {
+            find_fault(l->findings, NULL, f->field.name,
+                       "these arguments have no column; add one, or give --column NAME=HEADING or "
+                       "--arg NAME=VALUE");
+            findings_suggest(l->findings, "column", NULL);
+            findings_suggest(l->findings, "arg", NULL);
+        } else if (f->duplicate != NO_COLUMN) {
+            find_fault(l->findings, LIST_AT(l, &l->header), list_text(&l->header, f->duplicate),
+                       "another column means the same; rename the one that is not meant");
+        }
+    }
+    report_cells_without_heading(l, m);
+    if (options->member_dates) {
+        report_unread_amounts(l, options, m);
+    }
+    for (uint32_t i = 0; i < l->header.count; i++) {
+        if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
+            find_notice(l->findings, NULL, list_text(&l->header, i),
+                        "these columns are not sent to the ledger");
+        }
+    }
+}

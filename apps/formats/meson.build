@@ -1,0 +1,5 @@
+subdir('text')
+subdir('table')
+subdir('list')
+subdir('bank')
+subdir('document')

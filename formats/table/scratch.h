@@ -1,8 +1,0 @@
-/* Temporary files without a name: gone when they are closed, and when the process ends. */
-#ifndef FORMATS_TABLE_SCRATCH_H
-#define FORMATS_TABLE_SCRATCH_H
-
-/* In $TMPDIR, else /var/tmp, else /tmp. The descriptor, or -1 with errno. */
-int scratch_open(void);
-
-#endif
