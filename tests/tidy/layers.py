@@ -16,7 +16,7 @@ APPLICATIONS = ["apps/ballot", "apps/care", "apps/energy", "apps/tax"]
 LAYERS = [
     ["lib/base"],
     ["lib/crypto", "lib/input", "rules", "storage"],
-    ["proto", "lib/net", "lib/config", "apps/formats/table", "apps/formats/text", "cli/template"],
+    ["proto", "lib/net", "lib/config", "cli/template", "apps/formats/table", "apps/formats/text"],
     ["ledger", "consensus", "verify", "apps/formats/bank", "apps/formats/list"],
     ["server", "cli/audit", "clients/core", "apps/formats/document"],
     ["cli/backup", "clients/c"],
@@ -26,6 +26,10 @@ LAYERS = [
     APPLICATIONS,
     ["cli"],
 ]
+
+# The ledger does not depend on its applications, whatever their row. Only these folders join them.
+APPS = "apps/"
+USERS_OF_APPS = ("cli/commands/", "cli/doctor/")
 
 # Lowest first; "." is the component's own folder. A folder may use those before it.
 SUBFOLDERS = {
@@ -75,8 +79,8 @@ def path_of(header: str) -> str:
     return LIB + header if LIB + os.path.dirname(header) in FOLDERS else header
 
 
-def may_use(user: str, used: str) -> bool:
-    """Whether one file may depend on another. Unknown folders are reported separately."""
+def points_down(user: str, used: str) -> bool:
+    """Whether the used file is in a lower layer. Unknown folders are reported separately."""
     source, target = os.path.dirname(user), os.path.dirname(used)
     if source not in FOLDERS or target not in FOLDERS:
         return is_product(used)
@@ -86,6 +90,13 @@ def may_use(user: str, used: str) -> bool:
     if component != other:
         return LAYER[other] < LAYER[component] and other != "gateway"  # a program of its own
     return other_rank <= rank or source in SERVER_ROOT or target in SERVER_ROOT
+
+
+def objection(user: str, used: str) -> str | None:
+    """The rule that forbids this dependency, if any."""
+    if used.startswith(APPS) and not user.startswith((APPS, *USERS_OF_APPS)):
+        return f"only {' and '.join(USERS_OF_APPS)} use {APPS}"
+    return None if points_down(user, used) else "dependencies only point down"
 
 
 def line_of(text: str, at: int) -> int:
@@ -148,12 +159,10 @@ def check(texts: dict[str, str], codes: dict[str, str], report: Report) -> None:
         if os.path.dirname(name) not in FOLDERS:
             report(name, 1, "is in an unknown folder: add it to tests/tidy/layers.py")
         for m in INCLUDE.finditer(texts[name]):
-            if not may_use(name, path_of(m[1])):
-                report(name, line_of(texts[name], m.start()),
-                       f"may not include {m[1]}: dependencies only point down")
+            if rule := objection(name, path_of(m[1])):
+                report(name, line_of(texts[name], m.start()), f"may not include {m[1]}: {rule}")
         # Without a visible declaration, the same name is a local variable or an enumerator.
         visible = {symbol for file in included(name, includes) for symbol in declared[file]}
         for symbol, line in references(code, visible):
-            if not may_use(name, owners[symbol]):
-                report(name, line,
-                       f"may not use {symbol} of {owners[symbol]}: dependencies only point down")
+            if rule := objection(name, owners[symbol]):
+                report(name, line, f"may not use {symbol} of {owners[symbol]}: {rule}")

@@ -7,6 +7,7 @@ import tempfile
 
 TIDY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "tidy.py")
 PARTS = '#include "server/parts.h"\n'
+BOUNDARY = "only cli/commands/ and cli/doctor/ use apps/"
 CLEAN = {
     "lib/base/x.h": "int x_get(void);\n",
     "lib/base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n',
@@ -18,7 +19,11 @@ CLEAN = {
     "server/node.c": PARTS + "void node_run(void)\n{\n    heads_seen(node_run);\n}\n",
     "cli/commands/w.c": "const struct command WATCH = {0};\nstatic int x_get(void)\n{\n}\n",
     "cli/common/s.c": "int s(void)\n{\n    return WATCH; /* an enumerator */\n}\n",
-    "cli/meson.build": "files('commands/w.c', 'common/s.c')\n",
+    "cli/doctor/d.c": '#include "apps/tax/t.h"\nint d(void)\n{\n    return tax_due();\n}\n',
+    "cli/meson.build": "files('commands/w.c', 'common/s.c', 'doctor/d.c')\n",
+    "apps/tax/t.h": "int tax_due(void);\n",
+    "apps/tax/t.c": '#include "apps/tax/t.h"\nint tax_due(void)\n{\n}\n',
+    "apps/tax/meson.build": "files('t.c')\n",
     "tests/tidy/legacy_files.txt": "# A comment\nlib/base/x.c\n",
     "server/parts.h": '#include "server/heads/h.h"\nvoid node_run(void);\n',
     "server/members/m.c": PARTS + "int m(void)\n{\n    return a->heads_seen;\n}\n",
@@ -53,6 +58,15 @@ FAULTS = {
                          ("apps/formats/list", "apps/energy"), ("gateway", "apps/ballot"),
                          ("apps/energy", "cli/commands"), ("cli", "gateway"),
                          ("cli/backup", "cli/common"), ("lib/base", "tests/unit")]},
+    **{f"{user} uses {used}": (f"{user}/m.c", f'#include "{used}/h.h"\n', BOUNDARY)
+       for user, used in [("gateway", "apps/formats/bank"), ("cli/common", "apps/formats/table"),
+                          ("clients/core", "apps/formats/text"), ("cli/genesis", "apps/common"),
+                          ("server", "apps/formats/table"), ("cli", "apps/energy")]},
+    "call across the boundary": ("cli/genesis/m.c",
+                                 "int tax_due(void);\nint m(void)\n{\n    return tax_due();\n}\n",
+                                 f"may not use tax_due of apps/tax/t.c: {BOUNDARY}"),
+    "upward include within lib": ("lib/base/x.c", '#include "base/x.h"\n#include "net/n.h"\n',
+                                  "may not include net/n.h"),
     **{f"wording in {code}": (name, code + "\n", f"{name}:1: decides by the wording")
        for name, code in [("ledger/y.c", 'strstr(why->text, "no such row")'),
                           ("ledger/y.c", 'bytes_equal(text_of(a, b), bytes_text("not yet"))'),
@@ -63,7 +77,7 @@ FAULTS = {
     "wording in a script": ("deploy/a", '#!/usr/bin/env python3\nwhy == "not yet"\n', "wording"),
     "unknown folder": ("ledger/more/y.c", "", "is in an unknown folder"),
     "symbol defined twice": ("ledger/y.c", "long x_get(int a)\n{\n}\n",
-                             "x_get is also defined in lib/base/x.c"),
+                             "x_get is also defined in ledger/y.c"),
     "stale legacy entry": ("tests/tidy/legacy_files.txt", "lib/base/gone.c\n", "gone.c does not exist"),
     "malloc in the client core": ("clients/core/m.c", "void *p = malloc(1);\n", "use mem_new"),
     "assert in backup": ("cli/backup/m.c", "void f(void)\n{\n    assert(1);\n}\n", "use require"),
