@@ -136,7 +136,7 @@ static int run_roll(const struct given *g)
     return run(g, registrar_enrol, THEN_STATUS);
 }
 
-const struct command BALLOT_ROLL = {
+const struct command BALLOT_FIX_ROLL = {
     "ballot fix-roll",
     "CONTRACT ELECTION VOTERS",
     3,
@@ -163,7 +163,7 @@ static int run_keys(const struct given *g)
     return run(g, trustee_make_keys, THEN_STATUS);
 }
 
-const struct command BALLOT_KEYS = {
+const struct command BALLOT_KEYGEN = {
     "ballot keygen",
     "CONTRACT ELECTION",
     2,
@@ -209,7 +209,7 @@ static int run_paper(const struct given *g)
     return run(g, clerk_count_paper, THEN_STATUS);
 }
 
-const struct command BALLOT_PAPER = {
+const struct command BALLOT_ENTER_PAPER = {
     "ballot enter-paper",
     "CONTRACT ELECTION TOTALS",
     3,

@@ -343,7 +343,7 @@ static err take(const struct taking *t, const struct backup *before, const uint8
     char dir[BACKUP_PATH_MAX];
     struct copying c;
     struct node_files files = {0};
-    snprintf(dir, sizeof dir, "%s/%s", t->folder, BACKUP_NEW);
+    snprintf(dir, sizeof dir, "%s/%s", t->folder, BACKUP_STAGING);
     backup_init(&ret->backup, dir);
     copying_begin(&c, &ret->backup, before, t->rate);
     err e = copy_all(&c, t, &files, reterr);

@@ -282,7 +282,7 @@ err backups_list(const char *dir, struct backup_names *ret, struct errtext *rete
     for (size_t i = 0; i < names.count; i++) {
         const char *name = names.list[i].text;
         size_t size = strlen(name) + 1;
-        if (size <= BACKUP_NAME_SIZE && strcmp(name, BACKUP_NEW) != 0 && is_backup(dir, name)) {
+        if (size <= BACKUP_NAME_SIZE && strcmp(name, BACKUP_STAGING) != 0 && is_backup(dir, name)) {
             memcpy(ret->list[ret->count++], name, size);
         }
     }

@@ -16,7 +16,7 @@
 
 enum { BACKUP_PATH_MAX = 4096, BACKUP_NAME_SIZE = 40, BACKUP_MARK_SIZE = 32 };
 
-#define BACKUP_NEW "new"
+#define BACKUP_STAGING "new"
 #define BACKUP_ACCESS_LOG "looks"
 
 struct backup_file {

@@ -176,7 +176,7 @@ static int run(const struct given *g)
     return code != EXIT_DONE ? code : session_close(&s, ask_all(&s, deadline_s));
 }
 
-const struct command LOOKS = {
+const struct command ACCESS_LOG_SHOW = {
     "access-log show",
     "",
     0,

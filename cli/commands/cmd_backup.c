@@ -359,7 +359,7 @@ static int run_backup(const struct given *g)
     return code;
 }
 
-const struct command BACKUP = {
+const struct command BACKUP_NEW = {
     "backup new",
     "DIR",
     1,

@@ -1,8 +1,9 @@
-/* concordat history show: the retention period, the oldest record, and a pruning in progress. */
+/* concordat history show, prune: what the ledger keeps, and a proposal to delete old records. */
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
 
+#include "cli/commands/propose.h"
 #include "cli/common/show.h"
 #include "cli/governance/history.h"
 
@@ -71,3 +72,31 @@ const struct command HISTORY_SHOW = {
     "  concordat history show\n"
     "  concordat history show --node energie --json\n",
     run};
+
+static const struct option PRUNE_OPTIONS[] = {
+    {"before", "DATE", "the first day to keep; required", false},
+    {"dry-run", NULL, "show what would be deleted, without proposing", false},
+    PROPOSE_OPTIONS,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_prune(const struct given *g)
+{
+    return propose_run(g, history_prune_args);
+}
+
+const struct command HISTORY_PRUNE = {
+    "history prune",
+    "",
+    0,
+    0,
+    "Propose to delete the history before a date\n\n"
+    "Deletes requests, records and postings that are older than the setting\n"
+    "history_days, and parties that were closed before that date. Balances, rows and\n"
+    "timers stay. Voting lasts at least 14 days, and one institution's no ends it.\n"
+    "Archive the journals of those years first. Requires feature level 4.",
+    PRUNE_OPTIONS,
+    "  concordat history prune --before 2027-01-01 --dry-run\n"
+    "  concordat history prune --before 2027-01-01 --note 'Yearly run'\n",
+    run_prune};

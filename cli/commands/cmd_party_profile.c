@@ -45,7 +45,7 @@ static int run(const struct given *g)
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
-const struct command PARTY_PROFILE = {
+const struct command PARTY_WRITE_PROFILE = {
     "party write-profile",
     "PARTY",
     1,

@@ -9,7 +9,7 @@
 err erase_positions(const struct given *g, struct erase_list *ret,
                     struct errtext *reterr) ERR_MUST_USE;
 
-/* For `erase party`: checks the export against the ledger, prints the report, and returns the
+/* For `erasure new party`: checks the export against the ledger, prints the report, and returns the
  * positions of one proposal, which may be none. */
 err erase_party_plan(struct session *s, struct erase_list *ret) ERR_MUST_USE;
 

@@ -1,4 +1,4 @@
-/* Chooses the requests of `erase party`. The export comes from outside, so it only nominates
+/* Chooses the requests of `erasure new party`. The export comes from outside, so it only nominates
  * records: a node decides whom they concern. */
 #include <errno.h>
 #include <stdio.h>

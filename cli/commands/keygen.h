@@ -1,4 +1,4 @@
-/* Option parsing that the `keygen` and `found` commands share. */
+/* Option parsing that the commands that generate keys share. */
 #ifndef CLI_COMMANDS_KEYGEN_H
 #define CLI_COMMANDS_KEYGEN_H
 

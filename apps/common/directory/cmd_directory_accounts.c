@@ -107,7 +107,7 @@ static const struct option WAITING_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command DIRECTORY_WAITING = {
+const struct command DIRECTORY_LIST_WAITING = {
     "directory list-waiting",
     "CONTRACT",
     1,

@@ -1,4 +1,4 @@
-/* concordat directory names: who sees which name (docs/reference/directory.md). */
+/* concordat directory list-names: who sees which name (docs/reference/directory.md). */
 #include "apps/common/commands.h"
 
 #include <stdio.h>
@@ -362,7 +362,7 @@ static int run(const struct given *g)
     return directory_command_run(g, g->arguments[0], list_names);
 }
 
-const struct command DIRECTORY_NAMES = {
+const struct command DIRECTORY_LIST_NAMES = {
     "directory list-names",
     "CONTRACT",
     1,

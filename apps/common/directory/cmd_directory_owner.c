@@ -1,4 +1,4 @@
-/* concordat directory owner: the gateway asks it before a manager's job gets a folder. */
+/* concordat directory list-owners: the gateway asks it before a manager's job gets a folder. */
 #include "apps/common/commands.h"
 
 #include <stdio.h>
@@ -55,7 +55,7 @@ static int run(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
-const struct command DIRECTORY_OWNER = {
+const struct command DIRECTORY_LIST_OWNERS = {
     "directory list-owners",
     "CONTRACT",
     1,

@@ -550,7 +550,7 @@ static int run_list(const struct given *g)
     return code;
 }
 
-const struct command IMPORT_INVITATIONS = {
+const struct command PARTY_INVITE_ALL = {
     "party invite-all",
     "FILE",
     1,

@@ -97,7 +97,7 @@ static int run(const struct given *g)
 
 int main(int argc, char **argv)
 {
-    struct command bill = BILL;
+    struct command bill = INVOICE_WRITE;
     bill.run = run;
     const struct command *const commands[] = {&bill, NULL};
     const struct noun nouns[] = {{NULL, NULL, NULL}};

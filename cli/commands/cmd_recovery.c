@@ -1,4 +1,4 @@
-/* concordat recover plan, propose: what is left of a ledger when most of its disks are lost, and
+/* concordat recovery plan, propose: what is left of a ledger when most of its disks are lost, and
  * how to go on from there. */
 #include "cli/commands/commands.h"
 
@@ -426,7 +426,7 @@ static const struct option PLAN_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command RECOVER_PLAN = {
+const struct command RECOVERY_PLAN = {
     "recovery plan",
     "SOURCE...",
     1,
@@ -473,7 +473,7 @@ static const struct option PROPOSE_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command RECOVER_PROPOSE = {
+const struct command RECOVERY_PROPOSE = {
     "recovery propose",
     "SOURCE...",
     1,

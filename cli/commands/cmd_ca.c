@@ -1,4 +1,4 @@
-/* concordat authority add, end, list: who certifies for an institution. */
+/* concordat ca add, revoke, list: who certifies for an institution. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -35,7 +35,7 @@ static int run_action(const struct given *g, const char *action)
         buf_done(&der);
         return complain_err(e, &why);
     }
-    const struct session_policy policy = {.allow_expired = g->command == &AUTHORITY_ADD};
+    const struct session_policy policy = {.allow_expired = g->command == &CA_ADD};
     code = session_open_with(g, policy, &s);
     if (code != EXIT_DONE) {
         buf_done(&der);
@@ -147,7 +147,7 @@ static int run_list(const struct given *g)
     return govern_list(g, print_json, print_table);
 }
 
-const struct command AUTHORITY_ADD = {
+const struct command CA_ADD = {
     "ca add",
     "CERTIFICATE",
     1,
@@ -162,7 +162,7 @@ const struct command AUTHORITY_ADD = {
     "  concordat ca add keys/ville-2036/ca.crt --as ville\n",
     run_add};
 
-const struct command AUTHORITY_END = {
+const struct command CA_REVOKE = {
     "ca revoke",
     "CERTIFICATE",
     1,
@@ -178,11 +178,11 @@ const struct command AUTHORITY_END = {
 
 static const struct option LIST_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
-const struct command AUTHORITY_LIST = {"ca list",
-                                       "",
-                                       0,
-                                       0,
-                                       "List the CAs of all institutions and their expiry dates",
-                                       LIST_OPTIONS,
-                                       "  concordat ca list\n",
-                                       run_list};
+const struct command CA_LIST = {"ca list",
+                                "",
+                                0,
+                                0,
+                                "List the CAs of all institutions and their expiry dates",
+                                LIST_OPTIONS,
+                                "  concordat ca list\n",
+                                run_list};

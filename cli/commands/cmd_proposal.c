@@ -1,4 +1,4 @@
-/* concordat proposals, proposal show, vote, withdraw: what institutions decide together. */
+/* concordat proposal list, show, vote, withdraw: what institutions decide together. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -77,15 +77,15 @@ static int run_list(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command PROPOSALS = {"proposal list",
-                                  "",
-                                  0,
-                                  0,
-                                  "List open proposals",
-                                  LIST_OPTIONS,
-                                  "  concordat proposal list\n"
-                                  "  concordat proposal list --all --json\n",
-                                  run_list};
+const struct command PROPOSAL_LIST = {"proposal list",
+                                      "",
+                                      0,
+                                      0,
+                                      "List open proposals",
+                                      LIST_OPTIONS,
+                                      "  concordat proposal list\n"
+                                      "  concordat proposal list --all --json\n",
+                                      run_list};
 
 /* ---- proposal show ---- */
 
@@ -346,7 +346,7 @@ static int run_vote(const struct given *g)
     return code;
 }
 
-const struct command VOTE = {
+const struct command PROPOSAL_VOTE = {
     "proposal vote",
     "NUMBER... yes|no|abstain",
     2,
@@ -383,11 +383,11 @@ static int run_withdraw(const struct given *g)
     return code;
 }
 
-const struct command WITHDRAW = {"proposal withdraw",
-                                 "NUMBER",
-                                 1,
-                                 1,
-                                 "Withdraw your own proposal before it is approved",
-                                 WITHDRAW_OPTIONS,
-                                 "  concordat proposal withdraw 7\n",
-                                 run_withdraw};
+const struct command PROPOSAL_WITHDRAW = {"proposal withdraw",
+                                          "NUMBER",
+                                          1,
+                                          1,
+                                          "Withdraw your own proposal before it is approved",
+                                          WITHDRAW_OPTIONS,
+                                          "  concordat proposal withdraw 7\n",
+                                          run_withdraw};

@@ -1,4 +1,4 @@
-/* concordat trial-balance: sums the account families that the caller may read, and checks those
+/* concordat account check: sums the account families that the caller may read, and checks those
  * contracts of which it reads all. */
 #include "cli/commands/commands.h"
 
@@ -193,7 +193,7 @@ static int run_trial(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, balanced ? EXIT_DONE : EXIT_REFUSED);
 }
 
-const struct command TRIAL_BALANCE = {
+const struct command ACCOUNT_CHECK = {
     "account check",
     "",
     0,

@@ -1,4 +1,4 @@
-/* concordat certify: registers a file's salted hash and writes its certificate. */
+/* concordat document certify: registers a file's salted hash and writes its certificate. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -285,7 +285,7 @@ static int run(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
-const struct command CERTIFY = {
+const struct command DOCUMENT_CERTIFY = {
     "document certify",
     "CONTRACT FILE",
     2,

@@ -1,4 +1,4 @@
-/* concordat community books: journal, VAT totals and open amounts for a range of days. */
+/* concordat community report: journal, VAT totals and open amounts for a range of days. */
 #include "apps/energy/commands.h"
 
 #include <stdio.h>
@@ -228,7 +228,7 @@ static int run(const struct given *g)
     return code;
 }
 
-const struct command COMMUNITY_BOOKS = {
+const struct command COMMUNITY_REPORT = {
     "community report",
     "CONTRACT [PERIOD]",
     1,

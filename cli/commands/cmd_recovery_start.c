@@ -1,4 +1,4 @@
-/* concordat recover sign, start: the document goes around, and new nodes begin with it. */
+/* concordat recovery sign, start: the document goes around, and new nodes begin with it. */
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
@@ -45,7 +45,7 @@ static const struct option SIGN_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command RECOVER_SIGN = {
+const struct command RECOVERY_SIGN = {
     "recovery sign",
     "DOCUMENT",
     1,
@@ -255,7 +255,7 @@ static const struct option START_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command RECOVER_START = {
+const struct command RECOVERY_START = {
     "recovery start",
     "DOCUMENT SOURCE...",
     2,

@@ -1,4 +1,4 @@
-/* concordat balances: several accounts at one height. */
+/* concordat account compare: several accounts at one height. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -105,7 +105,7 @@ static int run(const struct given *g)
     return session_close(&s, code);
 }
 
-const struct command BALANCES = {
+const struct command ACCOUNT_COMPARE = {
     "account compare",
     "ACCOUNT...",
     1,

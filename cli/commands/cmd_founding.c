@@ -1,5 +1,5 @@
-/* concordat found keys, join, show, sign, finish: institutions that only share e-mail found a
- * ledger (docs/how-to/operate/go-live.md). `found check` is in cmd_found_check.c. */
+/* concordat founding keygen, join, show, sign, finish: institutions that only share e-mail found a
+ * ledger (docs/how-to/operate/go-live.md). `founding check` is in cmd_founding_check.c. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -133,7 +133,7 @@ static int run_keys(const struct given *g)
     return code;
 }
 
-const struct command FOUND_KEYS = {
+const struct command FOUNDING_KEYGEN = {
     "founding keygen",
     "INSTITUTION",
     1,
@@ -217,7 +217,7 @@ static int run_join(const struct given *g)
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
-const struct command FOUND_JOIN = {
+const struct command FOUNDING_JOIN = {
     "founding join",
     "FILE...",
     INSTITUTIONS_MIN,
@@ -273,7 +273,7 @@ static int run_show(const struct given *g)
     return code;
 }
 
-const struct command FOUND_SHOW = {
+const struct command FOUNDING_SHOW = {
     "founding show",
     "GENESIS",
     1,
@@ -348,15 +348,15 @@ static int run_sign(const struct given *g)
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
-const struct command FOUND_SIGN = {"founding sign",
-                                   "GENESIS",
-                                   1,
-                                   1,
-                                   "Review and sign the genesis (step 3)\n\n"
-                                   "Writes a signature file to send to the other institutions.",
-                                   SIGN_OPTIONS,
-                                   "  concordat founding sign genesis.bin\n",
-                                   run_sign};
+const struct command FOUNDING_SIGN = {"founding sign",
+                                      "GENESIS",
+                                      1,
+                                      1,
+                                      "Review and sign the genesis (step 3)\n\n"
+                                      "Writes a signature file to send to the other institutions.",
+                                      SIGN_OPTIONS,
+                                      "  concordat founding sign genesis.bin\n",
+                                      run_sign};
 
 /* ---- finish ---- */
 
@@ -417,7 +417,7 @@ static int run_finish(const struct given *g)
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
-const struct command FOUND_FINISH = {
+const struct command FOUNDING_FINISH = {
     "founding finish",
     "SIGNATURE...",
     1,

@@ -425,7 +425,7 @@ static int run_bill(const struct given *g)
     return code;
 }
 
-const struct command BILL = {
+const struct command INVOICE_WRITE = {
     "invoice write",
     "CONTRACT PERIOD",
     1,

@@ -1,4 +1,4 @@
-/* concordat erase status, erase verify: which node has confirmed an erasure, and when. */
+/* concordat erasure status, verify: which node has confirmed an erasure, and when. */
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
@@ -265,7 +265,7 @@ static const struct option STATUS_OPTIONS[] = {
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false}};
 
-const struct command ERASE_STATUS = {
+const struct command ERASURE_STATUS = {
     "erasure status",
     "POSITION...",
     1,
@@ -316,7 +316,7 @@ static const struct option VERIFY_OPTIONS[] = {
     {"policy", "FILE", "trust policy, obtained from an institution that you trust", false},
     {NULL, NULL, NULL, false}};
 
-const struct command ERASE_VERIFY = {
+const struct command ERASURE_VERIFY = {
     "erasure verify",
     "FILE",
     1,

@@ -237,7 +237,7 @@ static int run(const struct given *g)
     return code;
 }
 
-const struct command LETTERS = {
+const struct command LETTER_WRITE = {
     "letter write",
     "KIND SOURCE [SELECTION]",
     2,

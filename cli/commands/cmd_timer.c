@@ -1,4 +1,4 @@
-/* concordat timers, timers retry, timers abandon: what waits for its time, and what was refused. */
+/* concordat timer list, retry, abandon: what waits for its time, and what was refused. */
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
@@ -136,7 +136,7 @@ static int run_list(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command TIMERS = {
+const struct command TIMER_LIST = {
     "timer list",
     "[CONTRACT]",
     0,
@@ -265,7 +265,7 @@ static const struct option RETRY_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command TIMERS_RETRY = {
+const struct command TIMER_RETRY = {
     "timer retry",
     "CONTRACT [POSITION...]",
     1,
@@ -289,7 +289,7 @@ static const struct option ABANDON_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command TIMERS_ABANDON = {
+const struct command TIMER_ABANDON = {
     "timer abandon",
     "CONTRACT [POSITION...]",
     1,

@@ -1,4 +1,4 @@
-/* concordat rules try: a contract in a terminal, event by event. */
+/* concordat contract try: a contract in a terminal, event by event. */
 #include "cli/commands/commands.h"
 
 #include "cli/authoring/repl.h"
@@ -11,7 +11,7 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command RULES_TRY = {
+const struct command CONTRACT_TRY = {
     "contract try",
     "FILE [STEPS]",
     1,

@@ -1,4 +1,4 @@
-/* concordat found check: tests connectivity between the nodes of a new ledger. */
+/* concordat founding check: tests connectivity between the nodes of a new ledger. */
 #include "cli/commands/commands.h"
 
 #include "cli/genesis/connectivity.h"
@@ -20,7 +20,7 @@ static const struct option CHECK_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-const struct command FOUND_CHECK = {
+const struct command FOUNDING_CHECK = {
     "founding check",
     "[NODE.YAML]",
     0,

@@ -1,4 +1,4 @@
-/* concordat setting list: what the institutions have agreed on besides contracts and nodes. */
+/* concordat ledger list-settings: what the institutions agreed on besides contracts and nodes. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -69,7 +69,7 @@ static int run(const struct given *g)
     return session_close(&s, EXIT_DONE);
 }
 
-const struct command SETTING_LIST = {
+const struct command LEDGER_LIST_SETTINGS = {
     "ledger list-settings",
     "",
     0,

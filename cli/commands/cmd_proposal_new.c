@@ -1,113 +1,23 @@
-/* concordat propose contract, node, action, and erase: what several institutions are to decide. */
+/* concordat proposal new: what several institutions are to decide. */
 #include "cli/commands/commands.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/clock.h"
 #include "base/hex.h"
-#include "cli/commands/erase.h"
+#include "cli/commands/propose.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
-#include "cli/governance/history.h"
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/template_upgrades.h"
 #include "crypto/cert.h"
 #include "crypto/public_key.h"
 #include "ledger/state/govern.h"
-#include "ledger/state/level.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
-
-/* The hour makes it a full two weeks for the ledger too, as pruning requires. */
-enum { CLOSES_SECONDS_DEFAULT = 14 * 86400 + 3600 };
-
-#define PROPOSE_OPTIONS                                                                            \
-    {"closes", "DATE",                                                                             \
-     "end of voting: a day (inclusive) or a time such as\n"                                        \
-     "2026-12-31T18:00:00Z; default: in two weeks",                                                \
-     false},                                                                                       \
-        {"note", "TEXT", "rationale shown to voters", false},                                      \
-        {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile", \
-         true},                                                                                    \
-    {                                                                                              \
-        "out", "FILE", "write the request to a file instead of submitting it", false               \
-    }
-
-/* ---- dates ---- */
-
-static err put_dates(struct session *s, struct buf *args)
-{
-    const int64_t now = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
-    int64_t closes = now + CLOSES_SECONDS_DEFAULT;
-    int64_t from;
-    if (given_has(s->given, "closes")) {
-        TRY(govern_date(s, "closes", true, &closes));
-    }
-    rules_args_put_int(args, "closes", closes);
-    if (given_has(s->given, "from")) {
-        TRY(govern_date(s, "from", false, &from));
-        rules_args_put_int(args, "from", from);
-    }
-    return err_ok();
-}
-
-/* ---- sending ---- */
-
-/* What the words of the command ask for: the action, and its arguments appended. INVALID with an
- * empty reason: it was said why. No action: there is nothing to propose. */
-typedef err (*asking)(struct session *s, const char **ret_action, struct buf *args);
-
-static err put_proposal(struct session *s, const char *action, struct bytes inner, struct buf *args)
-{
-    static const char *const TEXTS[] = {"note", "trial"};
-    static const char *const FROM_OPTIONS[] = {"note", "backtest"};
-    rules_args_put_text(args, "action", bytes_text(action));
-    rules_args_put_octets(args, "args", inner);
-    TRY(put_dates(s, args));
-    for (size_t i = 0; i < 2; i++) {
-        const char *text = given_value(s->given, FROM_OPTIONS[i]);
-        if (text != NULL) {
-            rules_args_put_text(args, TEXTS[i], bytes_text(text));
-        }
-    }
-    return err_ok();
-}
-
-static err propose(struct session *s, asking ask, int *ret_code)
-{
-    const char *action = NULL;
-    struct buf inner;
-    struct buf args;
-    buf_init(&inner, BODY_BYTES_MAX);
-    buf_init(&args, BODY_BYTES_MAX);
-    err e = ask(s, &action, &inner);
-    if (!failed(e) && action != NULL) {
-        e = put_proposal(s, action, buf_bytes(&inner), &args);
-    }
-    if (!failed(e) && action != NULL) {
-        e = proposal_send(s, "propose", &args, 0, ret_code);
-    }
-    buf_done(&inner);
-    buf_done(&args);
-    return e;
-}
-
-static int run(const struct given *g, asking ask)
-{
-    struct session s;
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    err e = propose(&s, ask, &code);
-    return failed(e) && s.why.text[0] == '\0' ? session_close(&s, EXIT_REFUSED)
-           : failed(e)                        ? session_fail(&s, e)
-                                              : session_close(&s, code);
-}
 
 /* ---- a contract ---- */
 
@@ -123,10 +33,10 @@ static const struct option CONTRACT_OPTIONS[] = {
 
 static int run_contract(const struct given *g)
 {
-    return run(g, deployment_of_contract);
+    return propose_run(g, deployment_of_contract);
 }
 
-const struct command PROPOSE_CONTRACT = {
+const struct command PROPOSAL_NEW_CONTRACT = {
     "proposal new contract",
     "FILE",
     1,
@@ -196,7 +106,7 @@ static err propose_upgrades(struct session *s, struct template_input *in, struct
         if (u->state == UPGRADE_READY && !dry) {
             struct buf args;
             buf_init_in(&args, &in->arena, BODY_BYTES_MAX);
-            TRY(put_proposal(s, "contract_deploy", u->args, &args));
+            TRY(propose_put_args(s, "contract_deploy", u->args, &args));
             TRY(proposal_send_as(s, signers, "propose", &args, 0, &code));
         }
         *ret_code = code == EXIT_DONE ? *ret_code : code;
@@ -225,7 +135,7 @@ static int run_upgrades(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
-const struct command PROPOSE_UPGRADES = {
+const struct command PROPOSAL_NEW_UPGRADES = {
     "proposal new upgrades",
     "TEMPLATE",
     1,
@@ -252,10 +162,10 @@ static const struct option POLICY_OPTIONS[] = {
 
 static int run_policy(const struct given *g)
 {
-    return run(g, deployment_of_policy);
+    return propose_run(g, deployment_of_policy);
 }
 
-const struct command PROPOSE_POLICY = {
+const struct command PROPOSAL_NEW_POLICY = {
     "proposal new policy",
     "NAME FILE",
     2,
@@ -293,10 +203,10 @@ static err ask_node(struct session *s, const char **ret_action, struct buf *args
 
 static int run_node(const struct given *g)
 {
-    return run(g, ask_node);
+    return propose_run(g, ask_node);
 }
 
-const struct command PROPOSE_NODE = {
+const struct command PROPOSAL_NEW_NODE = {
     "proposal new node",
     "CHANGE [NODE] [NAME]",
     2,
@@ -310,143 +220,6 @@ const struct command PROPOSE_NODE = {
     "  concordat proposal new node add ville2 --institution ville --peer 10.0.0.9:7102 \\\n"
     "      --client 10.0.0.9:7101 --certificate node.crt --head-key head.key.pub\n",
     run_node};
-
-/* ---- an erasure ---- */
-
-static const struct option ERASE_OPTIONS[] = {
-    PROPOSE_OPTIONS, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
-
-static err erase_args(struct session *s, const struct erase_list *list, const char **ret_action,
-                      struct buf *args)
-{
-    uint32_t level = 0;
-    if (list->count == 1) {
-        rules_args_put_int(args, "position", (int64_t)list->positions[0]);
-        *ret_action = "erase";
-        return err_ok();
-    }
-    if (!given_has(s->given, "out")) {
-        TRY(session_level(s, &level));
-    }
-    if (level > 0 && level < LEVEL_3) {
-        return err_fail(&s->why, ERR_INVALID,
-                        "a list needs feature level 3, and the ledger is at level %u: erase one "
-                        "position at a time, or see `concordat upgrade`",
-                        level);
-    }
-    struct buf text;
-    buf_init_in(&text, &s->arena, ARGS_BYTES_MAX);
-    for (size_t i = 0; i < list->count; i++) {
-        buf_printf(&text, "%s%llu", i == 0 ? "" : ",", (unsigned long long)list->positions[i]);
-    }
-    rules_args_put_text(args, "positions", buf_bytes(&text));
-    *ret_action = "erase_list";
-    return err_ok();
-}
-
-static err ask_erase(struct session *s, const char **ret_action, struct buf *args)
-{
-    struct erase_list list;
-    TRY(erase_positions(s->given, &list, &s->why));
-    return erase_args(s, &list, ret_action, args);
-}
-
-static int run_erase(const struct given *g)
-{
-    return run(g, ask_erase);
-}
-
-const struct command ERASE = {
-    "erasure new request",
-    "POSITION...",
-    1,
-    ARGUMENTS_MAX,
-    "Propose to permanently erase a request's content\n\n"
-    "POSITION is the position of any record of the request, as shown by `submit`,\n"
-    "`request show` and `statement show`. Once a majority of institutions approves\n"
-    "(`proposal vote`), every node deletes the arguments and evaluation details of all its\n"
-    "events. Balances, rows and outcomes remain, and receipts stay valid.\n\n"
-    "From feature level 3, one proposal takes up to 1,000 positions. The requests are\n"
-    "erased in the blocks after the decision; check them with `erasure status`.\n\n"
-    "Warning: the note is permanent and visible to everyone. Do not put personal data\n"
-    "in it.",
-    ERASE_OPTIONS,
-    "  concordat request explain 1742                  # check first: it cannot be undone\n"
-    "  concordat erasure new request 1742 --note 'File 2026-118 of the data-protection officer'\n"
-    "  concordat erasure new request 17 204 1742\n"
-    "  concordat erasure status 1742 --out erased-1742.txt\n",
-    run_erase};
-
-static const struct option ERASE_PARTY_OPTIONS[] = {
-    {"dry-run", NULL, "print the report without proposing", false},
-    {"shared", NULL, "also erase requests that are shared with other people", false},
-    {"keep", "POSITION", "keep the request that the report lists at this position", true},
-    PROPOSE_OPTIONS,
-    SESSION_OPTIONS,
-    {NULL, NULL, NULL, false},
-};
-
-static err ask_erase_party(struct session *s, const char **ret_action, struct buf *args)
-{
-    struct erase_list list;
-    TRY(erase_party_plan(s, &list));
-    return list.count == 0 || given_has(s->given, "dry-run")
-               ? err_ok()
-               : erase_args(s, &list, ret_action, args);
-}
-
-static int run_erase_party(const struct given *g)
-{
-    return run(g, ask_erase_party);
-}
-
-const struct command ERASE_PARTY = {
-    "erasure new party",
-    "NAME EXPORT",
-    2,
-    2,
-    "Propose to erase all requests by and about a person\n\n"
-    "EXPORT is the person's file from `concordat party export` or the web UI. A node\n"
-    "checks that each request in it concerns NAME. This needs an officer's\n"
-    "certificate of the institution that registered NAME, but no read permission.\n"
-    "Shared requests, and records that cannot be erased, are reported and kept.\n\n"
-    "One proposal takes 1,000 requests, or one below feature level 3. Repeat the\n"
-    "command after the vote: it proposes what is left. With --json, the first line\n"
-    "is the report and the second the proposal.",
-    ERASE_PARTY_OPTIONS,
-    "  concordat erasure new party lea.martin lea.martin.jsonl --dry-run\n"
-    "  concordat erasure new party lea.martin lea.martin.jsonl --note 'File 2026-118'\n",
-    run_erase_party};
-
-/* ---- pruning ---- */
-
-static const struct option PRUNE_OPTIONS[] = {
-    {"before", "DATE", "the first day to keep; required", false},
-    {"dry-run", NULL, "show what would be deleted, without proposing", false},
-    PROPOSE_OPTIONS,
-    SESSION_OPTIONS,
-    {NULL, NULL, NULL, false},
-};
-
-static int run_prune(const struct given *g)
-{
-    return run(g, history_prune_args);
-}
-
-const struct command HISTORY_PRUNE = {
-    "history prune",
-    "",
-    0,
-    0,
-    "Propose to delete the history before a date\n\n"
-    "Deletes requests, records and postings that are older than the setting\n"
-    "history_days, and parties that were closed before that date. Balances, rows and\n"
-    "timers stay. Voting lasts at least 14 days, and one institution's no ends it.\n"
-    "Archive the journals of those years first. Requires feature level 4.",
-    PRUNE_OPTIONS,
-    "  concordat history prune --before 2027-01-01 --dry-run\n"
-    "  concordat history prune --before 2027-01-01 --note 'Yearly run'\n",
-    run_prune};
 
 /* ---- any other action ---- */
 
@@ -556,10 +329,10 @@ static err ask_action(struct session *s, const char **ret_action, struct buf *ar
 
 static int run_action(const struct given *g)
 {
-    return run(g, ask_action);
+    return propose_run(g, ask_action);
 }
 
-const struct command PROPOSE_ACTION = {
+const struct command PROPOSAL_NEW_ACTION = {
     "proposal new action",
     "ACTION",
     1,

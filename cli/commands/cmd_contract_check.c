@@ -1,4 +1,4 @@
-/* concordat rules check, contract check: is a text a contract, and may it follow another? */
+/* concordat contract check: is a text a contract, and may it follow another? */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>

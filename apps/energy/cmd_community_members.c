@@ -1,4 +1,4 @@
-/* concordat import members, import list: the rows of a list as events of a contract. */
+/* concordat community import members, request import: the rows of a list as events. */
 #include "apps/energy/commands.h"
 
 #include <errno.h>
@@ -174,7 +174,7 @@ static err import(struct list_import *m, json_t *names, struct storing *storing,
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
-    if (g->command == &IMPORT_MEMBERS) {
+    if (g->command == &COMMUNITY_IMPORT_MEMBERS) {
         TRY(prepare_storing(m, storing));
     }
     if (storing->store.findings.fault_count > 0) {
@@ -317,7 +317,7 @@ static int run(const struct given *g)
     struct law law = {0};
     struct list_import m = {0};
     struct storing storing = {0};
-    const bool members = g->command == &IMPORT_MEMBERS;
+    const bool members = g->command == &COMMUNITY_IMPORT_MEMBERS;
     const bool check = given_has(g, "out") || given_has(g, "dry-run");
     if (!given_has(g, "contract")) {
         return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
@@ -355,7 +355,7 @@ static int run(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
-const struct command IMPORT_LIST = {
+const struct command REQUEST_IMPORT = {
     "request import",
     "[CONTRACT] FILE",
     1,
@@ -379,7 +379,7 @@ const struct command IMPORT_LIST = {
     "      --arg id=budget --split\n",
     run};
 
-const struct command IMPORT_MEMBERS = {
+const struct command COMMUNITY_IMPORT_MEMBERS = {
     "community import members",
     "[CONTRACT] FILE",
     1,
