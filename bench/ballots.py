@@ -11,20 +11,18 @@ import json
 import random
 import resource
 import subprocess
-import sys
 import time
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import ballot_voter  # type: ignore[import]
+import ballot_voter
 import case_reads
-import harness  # type: ignore[import]
+import harness
 
-sys.path.append(harness.ROOT)
-from apps.ballot.election import CONTRACT, INSTITUTIONS, OBSERVER, Election, found  # noqa: E402
-from apps.common.demo import Story, execute  # noqa: E402
+from apps.ballot.election import CONTRACT, INSTITUTIONS, OBSERVER, Election, found
+from apps.common.demo import Story, execute
 
 OPTIONS, CHOICES, SAMPLE = 10, 3, 30
 Figure = dict[str, object]

@@ -14,11 +14,11 @@ from functools import partial
 from typing import Any
 from unittest import mock
 
-import decades  # type: ignore[import]
 import harness  # type: ignore[import]
 import measure
-import members  # type: ignore[import]
+import membership  # type: ignore[import]
 import suites
+import wall_clock  # type: ignore[import]
 from city_load import City
 from city_traffic import expect, percentiles
 
@@ -80,7 +80,7 @@ def workload(city: City) -> Iterator[Step]:
 
 
 def add_node(city: City, name: str) -> Any:
-    machine = members.Machine(city.bench, "ville", name)
+    machine = membership.Machine(city.bench, "ville", name)
     city.bench.run("node", "add", name, "--institution", "ville", *machine.said())
     return machine
 
@@ -107,7 +107,7 @@ def absent_node(city: City) -> Any:
     machine = add_node(city, "ville.replay")
     catch_up(city, machine)
     city.bench.kill(machine.name, 15)
-    members.forget(city.bench, machine.name)
+    membership.forget(city.bench, machine.name)
     return machine
 
 
@@ -136,7 +136,7 @@ def maintenance(city: City, absent: Any) -> Iterator[Step]:
     def join_by_replay() -> Figure:
         figure = catch_up(city, absent)
         with contextlib.redirect_stdout(io.StringIO()):
-            members.remove(bench, absent.name)
+            membership.remove(bench, absent.name)
         return figure
 
     def join() -> Figure:
@@ -189,7 +189,7 @@ def pruning(city: City) -> Iterator[Step]:
 
     def prune() -> Figure:
         with contextlib.redirect_stdout(io.StringIO()):
-            members.remove(bench, "ville.2")
+            membership.remove(bench, "ville.2")
         bench.run("proposal", "new", "action", "setting_change", "--arg=name=history_days",
                   "--arg=value=400")
         city.advance(today + datetime.timedelta(days=415))
@@ -229,7 +229,7 @@ def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
     with mock.patch.dict(os.environ):  # later suites must not inherit the clock
         try:
             with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
-                city = City(bench, decades.Clock(args.build, bench.folder), args)
+                city = City(bench, wall_clock.Clock(args.build, bench.folder), args)
                 absent = absent_node(city)
             for name, step in itertools.chain(workload(city), maintenance(city, absent),
                                               pruning(city)):

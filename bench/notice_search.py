@@ -34,7 +34,6 @@ class Clerk:
         self.bench, self.count = bench, 0
         self.directory = f"--directory={bench.folder}/directory"
         self.office.deploy()
-        sys.path.insert(0, f"{harness.ROOT}/tests/clients")
         sys.path.insert(0, importlib.import_module("python_package").wheel(bench.build))
         self.api = importlib.import_module("concordat")
 

@@ -8,7 +8,7 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import community
+import community_data as community
 import harness
 from facts import ROOT, Trouble
 from measure import CONTRACT, Cost, Load, check_accounts, check_state, cost_figures, disk_bytes

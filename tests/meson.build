@@ -1,4 +1,6 @@
 python = import('python').find_installation('python3')
+# For scripts that use tests/lib.
+test_python = find_program('./python')
 
 test('runner_selftest', python, args: files('runner/selftest.py'), suite: 'tidy', timeout: 300)
 
@@ -10,6 +12,7 @@ subdir('history')
 subdir('clients')
 subdir('sim')
 subdir('faulty')
+subdir('office')
 subdir('integration')
 subdir('pages')
 if get_option('fuzz')

@@ -20,7 +20,7 @@ GRPC_STATUS = """OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOU
     PERMISSION_DENIED RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED
     INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED""".split()
 
-# By prefix of the metric name. tests/integration/metrics.py compares them with a running node.
+# By prefix of the metric name. The test `metrics` compares them with a running node.
 LABELS = {
     "concordat_alarm": "{alarm,institution,node}",
     "concordat_authority_": "{institution}",

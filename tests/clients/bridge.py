@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Every trigger reaches the receiver under one idempotency key, although messages are duplicated,
 late, swapped or malformed, and the broker, bridge, receiver and nodes restart."""
 import contextlib
@@ -10,15 +9,12 @@ import sys
 import time
 from pathlib import Path
 
+import harness
 import python_package
-from typescript_package import harness
-
 from harness import check, equal
-from templates import new
+from template_files import new
 
-sys.path.insert(0, harness.ROOT)
-from apps.sensors.services import (  # noqa: E402
-    HOST, Broker, Process, Receiver, reserve_port, wait_for)
+from apps.sensors.services import HOST, Broker, Process, Receiver, reserve_port, wait_for
 
 CONTRACT, CITY, GATEWAY, FIRM = "bikes.town", "pmo.roquefort", "town.gateway", "town.buses"
 PLACES = [f"p{n}" for n in range(9)]

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """The bridge's configuration, message mapping and queue, without a ledger."""
 import argparse
 import base64

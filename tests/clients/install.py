@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Installs a client library as its page in docs/reference says: `--tool pip` or `--tool npm`."""
 import json
 import os
@@ -6,9 +5,9 @@ import shutil
 import sys
 from pathlib import Path
 
+import harness
 import typescript_package
-from typescript_package import harness
-from typescript_vectors import run
+from npm_user import run
 
 
 def repository(bench):

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """The same reads by every library, as a plain client: Python, C, and TypeScript by gRPC and through
 the gateway. `--older BUILD` runs what applies against the nodes and gateways of release 0.2.0."""
 import json
@@ -10,14 +9,13 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import epochs
+import harness
 import python_package
 import typescript_package
-from typescript_package import HERE, harness
-
-import recover
-import recover_again
 from harness import check, equal
 
+HERE = os.path.dirname(os.path.abspath(__file__))
 CONTRACT, CLERK, PILOT, SKIPPER = "harbour.dues", "pmo.roquefort", "enedis", "supplier.surplus"
 NOT_C = ("python", "node", "gateway")  # C has these calls only through concordat_call
 
@@ -194,8 +192,8 @@ def recovery(bench, clients):
     [lost] = clients.expect("after it", gives(paid), actions=["pay"], position=paid,
                             cursor="late")["entries"]
     check(clients.saved("late")["digest"], "it has the digest of the record that was skipped")
-    recover_again.burn(bench, "burnt")
-    epoch = recover.Epoch(bench, 2, os.path.abspath("backup"))
+    epochs.burn(bench, "burnt")
+    epoch = epochs.Epoch(bench, 2, os.path.abspath("backup"))
     epoch.propose()
     epoch.run()
     new = [clients.submit("pay", who="new", amount="1 EUR") for _ in range(3)]

@@ -1,7 +1,6 @@
-# Debian's own python3: cryptography comes from there.
 test(
   'verify_clients',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: [files('verify_test.py'), concordat_verify],
   suite: 'vectors',
   timeout: 0,
@@ -9,18 +8,18 @@ test(
 
 test(
   'proto_grows',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: files('proto_test.py'),
   suite: 'vectors',
   timeout: 0,
 )
 
 # The npm package; whichever comes first builds it.
-foreach name : ['reformatted', 'trust_chain', 'typescript_vectors', 'typescript_ledger']
+foreach script : ['reformatted.py', 'trust_chain.py', 'typescript_vectors.py', 'typescript_ledger.py']
   test(
-    name,
-    find_program('/usr/bin/python3', 'python3'),
-    args: files(name + '.py'),
+    script.split('.')[0],
+    test_python,
+    args: files(script),
     suite: 'integration',
     depends: [concordat, concordatd, concordat_gateway],
     env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
@@ -31,7 +30,7 @@ endforeach
 # From level 2, with a raise between two recoveries.
 test(
   'trust_chain_raised',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: [files('trust_chain.py'), '--level', '2'],
   suite: 'integration',
   depends: [concordat, concordatd, concordat_gateway],
@@ -40,11 +39,11 @@ test(
 )
 
 # The wheel; whichever test comes first builds it.
-foreach name : ['python_vectors', 'python_majorities']
+foreach script : ['python_vectors.py', 'python_majorities.py']
   test(
-    name,
-    find_program('/usr/bin/python3', 'python3'),
-    args: [files(name + '.py'), meson.project_build_root()],
+    script.split('.')[0],
+    test_python,
+    args: [files(script), meson.project_build_root()],
     suite: 'vectors',
     timeout: 0,
   )
@@ -52,7 +51,7 @@ endforeach
 
 test(
   'library_reads',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: files('library_reads.py'),
   suite: 'integration',
   depends: [
@@ -66,7 +65,7 @@ test(
 foreach tool : ['pip', 'npm']
   test(
     tool + '_install',
-    find_program('/usr/bin/python3', 'python3'),
+    test_python,
     args: [files('install.py'), '--tool', tool],
     suite: 'integration',
     depends: concordat,
@@ -77,7 +76,7 @@ endforeach
 
 test(
   'mirror',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: files('mirror.py'),
   suite: 'integration',
   depends: [concordat, concordatd],
@@ -87,7 +86,7 @@ test(
 
 test(
   'bridge',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: files('bridge.py'),
   suite: 'integration',
   depends: [concordat, concordatd],
@@ -97,7 +96,7 @@ test(
 
 test(
   'bridge_input',
-  find_program('/usr/bin/python3', 'python3'),
+  test_python,
   args: [files('bridge_input.py'), meson.project_build_root()],
   suite: 'vectors',
   timeout: 0,

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """The SQL mirror, run by a plain client, ends equal to the ledger in SQLite and in PostgreSQL while
 it and the nodes are killed at random; and across an upgrade, an erasure and a recovery."""
 import contextlib
@@ -19,13 +18,12 @@ from pathlib import Path
 
 import psycopg
 
+import epochs
+import harness
 import python_package
-from typescript_package import HERE, harness
-
-import recover
-import recover_again
 from harness import check, equal, wait_for
 
+HERE = os.path.dirname(os.path.abspath(__file__))
 CONTRACT, DESK, MEMBER = "tool.library", "pmo.roquefort", "supplier.surplus"
 PEOPLE = ["ada", "bo", MEMBER]
 TOOLS = ["saw", "Saw", "007", "", "'); drop table concordat_records; --", '%s ? "é" \\', "a\0",
@@ -294,8 +292,8 @@ def recovery(bench, ledger, copies):
     send(ledger, [lend(tool="lost in the recovery")])
     for copy in copies:
         copy.run()
-    recover_again.burn(bench, "burnt")
-    epoch = recover.Epoch(bench, 2, os.path.abspath("backup"))
+    epochs.burn(bench, "burnt")
+    epoch = epochs.Epoch(bench, 2, os.path.abspath("backup"))
     epoch.propose()
     epoch.run()
     for copy in copies:

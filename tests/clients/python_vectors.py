@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """The Python library against clients/vectors, and what else of it needs no node.
 
     python_vectors.py BUILD"""

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Line breaks, indentation and misleading comments in a contract change neither its bank files nor
 its roles or webhook events, also where an older node's schema lacks the names."""
 import datetime
@@ -9,11 +8,10 @@ import sys
 from pathlib import Path
 from types import SimpleNamespace
 
+import harness
 import python_package
 import typescript_package
-from typescript_package import harness
-
-from bank import OWN, SOLAR, SUPPLIER, Desk
+from bank_desk import OWN, SOLAR, SUPPLIER, Desk
 from harness import check, equal
 
 PLAIN, REFORMATTED = "solar.plain", "solar.other"

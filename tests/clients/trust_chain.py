@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Trust and history outlive machines. Members, governance keys, all nodes and all CAs change, and
 the ledger is recovered three times. Every kind of client follows, from its last visit and from the
 genesis. `--clients cli` needs neither library package."""
@@ -9,13 +8,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+import gateways
+import harness
 import python_package
 import typescript_package
-from typescript_package import HERE, harness
-
-import gateways
 from harness import check, equal, wait_for
 
+HERE = os.path.dirname(os.path.abspath(__file__))
 CLERK, PATIENCE = "pmo.roquefort", 120
 KEPT, ERASED = "1", "2"  # the first two payments
 PAY = ["submit", "transfer.roquefort", "pay", "--as", CLERK, "--arg", "debtor=lea", "--arg",

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """The TypeScript library against three real nodes: in Chromium through their gateways, from another
 origin, and in Node while nodes are paused and killed and an authority is exchanged."""
 import concurrent.futures
@@ -13,8 +12,8 @@ import subprocess
 import threading
 import time
 
-from typescript_package import harness
-from typescript_vectors import as_a_user, run
+import harness
+from npm_user import as_a_user, run
 
 CHROMIUM = ["chromium-headless-shell", "--disable-gpu", "--disable-quic", "--no-first-run",
             "--disable-background-networking", "--disable-component-update", "--disable-sync",

@@ -1,31 +1,11 @@
-#!/usr/bin/python3
 """The TypeScript library without a ledger: lint, types, the shared vectors, and what it makes of
 answers that real nodes do not give on demand."""
 import os
 import re
-import shutil
-import subprocess
 
+import harness
 import typescript_package as package
-from typescript_package import harness
-
-
-def run(what, command, folder, **environment):
-    done = subprocess.run(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          text=True, timeout=600, env=dict(os.environ, **environment))
-    if done.returncode != 0:
-        raise AssertionError(f"{what}:\n{done.stdout}")
-    passed = re.search(r"^\S+ pass (\d+)", done.stdout, re.M)
-    print(f"ok: {what}" + (f" ({passed.group(1)} tests)" if passed else ""), flush=True)
-
-
-def as_a_user(bench):
-    """A folder outside of the checkout with the tests, in which the package is installed."""
-    folder = os.path.join(bench.folder, "user")
-    shutil.copytree(os.path.join(package.SOURCE, "test"), folder)
-    shutil.copytree(os.path.join(package.installed(bench.build), "node_modules"),
-                    os.path.join(folder, "node_modules"))
-    return folder
+from npm_user import as_a_user, run
 
 
 def main(bench, _args):

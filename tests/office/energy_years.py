@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Years of an energy community on three real nodes, told late, twice and wrongly."""
+import releases
 import story
 import town
-import upgrade
 from energy import checks, facts, model
 from energy.facts import days, months_after
 from energy.office import Office
@@ -58,7 +58,7 @@ def visit(office):
 
 def play(told, args):
     setting = told.setting
-    build = upgrade.released(RELEASE_0_3) if setting.upgrade else town.BUILD
+    build = releases.released(RELEASE_0_3) if setting.upgrade else town.BUILD
     with town.founded(setting.start, args, build) as place:
         office = Office(place, told)
         office.world = model.World(setting, told.beliefs(setting.start))

@@ -33,7 +33,7 @@ bank.write(path)
 print(bank.entries[-2].ref, bank.entries[-1].ref)`;
 
 function python(stage, ...args) {
-  const options = { cwd: join(stage.root, "tests/integration"), encoding: "utf8" };
+  const options = { cwd: join(stage.root, "tests/lib"), encoding: "utf8" };
   return execFileSync("/usr/bin/python3", ["-B", "-c", ...args], options).trim();
 }
 

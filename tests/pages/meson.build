@@ -57,6 +57,6 @@ test(
   depends: [concordat, concordatd, concordat_gateway, wrong_clock],
   timeout: 1200,
 )
-foreach name : ['messages', 'presentations']
-  test('pages_' + name, find_program(name + '.py'), suite: 'unit', timeout: 120)
+foreach script : ['messages.py', 'presentations.py']
+  test('pages_' + script.split('.')[0], find_program(script), suite: 'unit', timeout: 120)
 endforeach

@@ -117,7 +117,7 @@ async function bank(stage, office, page) {
   const { path } = await office.saved("community.save.file");
   await step(stage, office, "tax-debits");
   const statement = stage.scratch("relevé.xml");
-  const options = { cwd: join(ROOT, "tests/integration"), encoding: "utf8" };
+  const options = { cwd: join(ROOT, "tests/lib"), encoding: "utf8" };
   const debited = execFileSync("/usr/bin/python3", ["-Bc", BANK, path, statement], options);
   assert.equal(Number(debited), 99681 + 48980 + 7905);
 

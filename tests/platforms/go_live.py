@@ -22,8 +22,8 @@ import roots
 from network import Network
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(CHECKOUT / "tests/integration"), str(CHECKOUT / "tests/pages")]
-import packages  # noqa: E402
+sys.path[:0] = [str(CHECKOUT / "tests/lib"), str(CHECKOUT / "tests/pages")]
+import installation  # noqa: E402
 import run as pages  # noqa: E402
 from harness import check, equal, note, wait_for  # noqa: E402
 
@@ -109,7 +109,7 @@ class Town:
                        " -keyout tls.key", shell=True, check=True, cwd=folder, capture_output=True)
 
     def boot(self, name, root):
-        host = packages.Host(self.folder, name, self.network.addresses[name], root)
+        host = installation.Host(self.folder, name, self.network.addresses[name], root)
         self.stack.callback(host.stop)
         host.machine.write("etc/hosts", "127.0.0.1 localhost\n" + "".join(
             f"{address} {one}\n" for one, address in self.network.names()))
@@ -164,7 +164,7 @@ def go_live(town):
         for name in who:
             typed[name] += len(block.replace("\\\n", "").splitlines())
         if block == "concordat-configure\n":
-            packages.together(list(operators.values()), block)
+            installation.together(list(operators.values()), block)
             continue
         for name in who:
             operators[name].must(block)
@@ -386,7 +386,7 @@ def renew(town, desk):
     pass_time(town, 827)
     wait_for(lambda: anna.run("concordat status"), "the ledger is healthy on day 827",
              lambda done: done.returncode == 0)
-    packages.together(list(town.operators.values()), "concordat-configure")
+    installation.together(list(town.operators.values()), "concordat-configure")
     use_token(town)
 
 
@@ -452,7 +452,7 @@ def main():
     args = parser.parse_args()
     if not os.path.exists(args.base):
         release = next(r for r in roots.CODENAMES if glob.glob(f"{args.debs}/*+deb{r}_*.deb"))
-        roots.bootstrap(release, args.base, packages.SYSTEM)
+        roots.bootstrap(release, args.base, installation.SYSTEM)
     with tempfile.TemporaryDirectory(prefix="concordat-go-live-") as folder:
         os.chmod(folder, 0o755)
         run(folder, args.debs, args.base, str(CHECKOUT / "build/pages"))

@@ -13,8 +13,8 @@ import yaml
 
 import roots
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../integration"))
-import packages  # noqa: E402
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../lib"))
+import installation  # noqa: E402
 from harness import ROOT, check, equal  # noqa: E402
 
 SOURCES = os.path.join(ROOT, "deploy", "image")
@@ -46,7 +46,7 @@ class Compose:
                         "--file", f"{SOURCES}/Containerfile", debs], check=True)
 
 
-class Service(packages.Desk):
+class Service(installation.Desk):
     def __init__(self, compose, name):
         self.name, self.compose, self.node = name, compose, None
         spec = compose.services[name]
@@ -94,16 +94,16 @@ def test(compose, nodes):
         nodes[:] = [Service(compose, name) for name in NODES]
         for node in nodes:
             node.start()
-        packages.wait_well([cli])
+        installation.wait_well([cli])
 
     up()
     cli.must(cli.main)
-    packages.settle(cli, grid)
+    installation.settle(cli, grid)
     for node in nodes:
         node.stop()
     check("already founded" in found.must(found.main), "a second start keeps the keys")
     up()
-    packages.check_bill(cli)
+    installation.check_bill(cli)
 
 
 def main(debs, base):

@@ -62,12 +62,12 @@ FULL_ONLY = [
     "*_level[12]", "*_level_1", "*_raised",   # CI runs them at the default level
     "clients_open_books", "receipts_unsalted",
     "rolling_upgrade_0_*", "policy_upgrade",  # CI builds only the latest release, and opens
-    "upgrade", "layout",                      # the stored data of all in `compat`
+    "upgrade", "state_migration",                      # the stored data of all in `compat`
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "rules_matrix",                           # builds with other compilers
     "office_energy_upgrade",                  # CI runs a story on this release
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
-    "catchup", "years", "persons_cost",       # costs at size
+    "catchup", "large_tables", "person_reads_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
     "demo",                                   # CI runs its steps in other tests
     "real_community_*",                       # CI runs them with generated readings
@@ -96,7 +96,7 @@ APPLICATIONS = [
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",
     "pages_tax", "demo_energy*", "pages_energy", "pages_accounts", "pages_books", "pages_home",
     # guides
-    "guide_*", "tutorial_*", "clients_page", "contract_tutorial", "founding", "personal_data",
+    "guide_*", "tutorial_*", "client_docs", "contract_tutorial", "founding", "personal_data",
 ]
 
 # The ci tier runs a test in one stage only: these in the plain one, and the rest of the suites

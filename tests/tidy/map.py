@@ -13,7 +13,7 @@ import re
 import sys
 
 from layers import LAYER
-from tidy import tracked
+from tree import tracked
 
 FOLDERS = {*(component.split("/")[0] for component in LAYER), "bench", "deploy", "tests"}
 KINDS = (".c", ".h", ".py")

@@ -7,11 +7,11 @@ The order of the folders is in layers.py. No comment in the code suppresses a fi
 """
 import os
 import re
-import subprocess
 import sys
 
 import layers
 import phrases
+from tree import tracked
 
 # The CLI and the libraries that were split from it share its bans.
 CLI = ["apps/", "cli/", "clients/core/", "lib/base/progress.", "storage/tempdir."]
@@ -70,17 +70,6 @@ WORDING = {
     r"counts?\s+no\s+more": "is revoked, has expired or is invalid",
 }
 GLOSSARY = "docs/glossary.md"
-
-
-def tracked(root):
-    if os.path.exists(os.path.join(root, ".git")):
-        out = subprocess.run(["git", "-C", root, "ls-files", "-co", "--exclude-standard"],
-                             check=True, capture_output=True, text=True).stdout
-        return sorted(f for f in out.split("\n") if f and os.path.exists(os.path.join(root, f)))
-    found = []
-    for folder, _, names in os.walk(root):
-        found += [os.path.relpath(os.path.join(folder, n), root) for n in names]
-    return sorted(found)
 
 
 def strip_code(text):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What authors of contracts meet, through the real command: each case has the words that it must
 say, and all that it prints stands in authoring.golden. What needs a ledger is in
-tests/integration/authors.py, and a payment between two contracts in paying.py beside it.
+the tests contract_authors and cross_contract_payments.
 
 usage: authoring.py CONCORDAT [--write]      --write makes authoring.golden anew, to be read
 """

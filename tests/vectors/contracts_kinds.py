@@ -10,20 +10,19 @@ import re
 import sys
 import tempfile
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from datetime import date, timedelta
 from decimal import Decimal
 from itertools import product
 from pathlib import Path
 from typing import Any
 
-from contracts_cases import Contract, play_case
 from contracts_moments import (AMOUNT, DATE, TIME, Moment, Step, Text, accepted, day_of, days_in,
                                later, leaves, like, mapped, moved, postings, scaled, with_args,
                                written)
 from contracts_play import RELEASED, ROOT, Line, Place, number, read_lines, released_text
+from contracts_streams import HERE, streams
 
-HERE = Path(__file__).parent
 OUTSIDE = {"at_bank", "bank", "bank_in", "outside"}
 COUNTERS = ("no", "revision", "attempt")  # arguments that number the versions of one thing
 COUNTED_KEY = re.compile("date|timestamp|int$|string|bytes")  # a roll has parties and words only
@@ -412,17 +411,6 @@ def kind_j(text: Text) -> Iterator[str]:
 
 KINDS = dict(zip("ABCDEFGHIJ", (kind_a, kind_b, kind_c, kind_d, kind_e, kind_f, kind_g, kind_h,
                                 kind_i, kind_j)))
-
-
-def streams(concordat: str, path_of: Callable[[str], Any]) -> dict[str, list[list[Line]]]:
-    """By contract the lines of every case, as far as that text can read them."""
-    found = defaultdict(list)
-    for case in sorted([*HERE.glob("cases/*.jsonl"), *HERE.glob("succession/*.jsonl")]):
-        contracts: dict[str, Contract] = {}
-        play_case(concordat, case, path_of, contracts)
-        for name, contract in contracts.items():
-            found[name].append(contract.played)
-    return found
 
 
 def findings(text: Text, kinds: str) -> list[str]:

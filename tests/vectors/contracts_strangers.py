@@ -13,9 +13,9 @@ import sys
 from collections import defaultdict
 from pathlib import Path
 
-from contracts_kinds import HERE, streams
 from contracts_moments import Text, accepted, leaves
 from contracts_play import ROOT, Books, Line, read_lines, released_text
+from contracts_streams import HERE, streams
 
 STRANGER, UNKNOWN_PARTY = "a.stranger", "not.known"
 REQUESTS_PER_EVENT = 3

@@ -15,8 +15,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from contracts_cases import Contract, ends_wrongly, fits, look_up
 from contracts_play import ROOT, Line, ledger_name, read_lines, released_text
+from contracts_replay import Contract, ends_wrongly, fits, look_up
 
 FOUNDED = "2026-01-01T00:00:00Z"
 SUCCESSION = ROOT / "tests/vectors/succession"

@@ -14,8 +14,7 @@ import subprocess
 import sys
 import tempfile
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from docs_examples import UNUSED, language_words  # noqa: E402
+from language_keywords import UNUSED, language_words
 
 # A line, and the group that each of its marked places must have.
 LINE = 'transfer round(max(a, 2 kWh) * 0.13 EUR/kWh, EUR, half_up) from w["b\\n"] to x.size() '

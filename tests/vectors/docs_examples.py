@@ -22,29 +22,12 @@ import subprocess
 import sys
 import tempfile
 
+from language_keywords import language_words
 from language_pages import language_pages
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test",
                 "parameter", "define"}
 MARK = "  …\n"
-# Reserved for other languages' sake: no construct uses them.
-UNUSED = {"null", "break", "const", "continue", "function", "import", "loop", "package",
-          "namespace", "return", "var", "void", "while"}
-
-
-def language_words():
-    """Reserved words, words of the grammar, and built-in functions, from the compiler's source."""
-    with open(os.path.join(ROOT, "rules/syntax/lex.c"), encoding="utf-8") as f:
-        table = re.search(r"reserved\[\] = \{(.*?)\};", f.read(), re.S).group(1)
-    words = set(re.findall(r'"(\w+)"', table)) - UNUSED
-    with open(os.path.join(ROOT, "rules/eval/eval_call.c"), encoding="utf-8") as f:
-        functions = set(re.findall(r'^    \{"(\w+)", (?:true|false), "', f.read(), re.M))
-    with open(os.path.join(ROOT, "rules/typecheck/check_call.c"), encoding="utf-8") as f:
-        functions |= set(re.findall(r'\{"(\w+)", \d, MACRO_', f.read()))
-    if len(words) < 40 or len(functions) < 35:
-        raise SystemExit("docs_examples: the words of the language were not found in rules/")
-    return words, functions | {"has", "balance"}
 
 
 def blocks_of(page):

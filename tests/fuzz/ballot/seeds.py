@@ -3,7 +3,7 @@
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "integration"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
 from ballot_voter import IDENTITY, OF_ORDER_TWO, ORDER, Voter, compact, text, times  # noqa: E402
 
 election = {"uuid": "u", "public_key": text(times(1)), "questions": [{"min": 0, "max": 1}]}

@@ -8,7 +8,7 @@ import sys
 import zipfile
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../integration"))
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../lib"))
 play_bank = importlib.import_module("play_bank")
 
 ANN = "DE89370400440532013000"

@@ -11,9 +11,7 @@ from datetime import date
 
 import harness
 import play_bank
-
-sys.path.append(os.path.join(harness.ROOT, "tests", "clients"))
-import python_package  # noqa: E402
+import python_package
 
 YEARS_KEPT = 3
 HEARTBEATS_S = 1

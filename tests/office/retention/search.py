@@ -2,7 +2,7 @@
 import subprocess
 from pathlib import Path
 
-import erasure
+import file_search
 
 
 def output(*words):
@@ -28,7 +28,7 @@ def entries(data):
 def contents(path):
     """Tables and packs are decoded, with their keys and their superseded entries."""
     yield path.name.encode()
-    yield from erasure.contents(str(path))
+    yield from file_search.contents(str(path))
     if path.suffix == ".sst":
         for line in output("sst_dump", f"--file={path}", "--command=scan",
                            "--output_hex").splitlines():

@@ -263,7 +263,7 @@ def levels(folder):
 
 
 def found(folder, secret):
-    """The steps of go-live.md that need no node; tests/integration/founding.py has all."""
+    """The steps of go-live.md that need no node; the test `founding` has all."""
     os.makedirs(folder)
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
         f.write(CONTRACT)
@@ -342,7 +342,7 @@ def finished_again(home, finish):
 
 
 def gateway_urls(home, finish):
-    """tests/integration/packages.py starts a gateway with the result."""
+    """tests/integration/operations/packages.py starts a gateway with the result."""
     check(not os.path.exists(f"{home}/founding/gateway"), "no gateway files without --gateway")
     own = ["--gateway", "https://ville.example/a=b"]
     for value, message in (("social=social.example", "not a gateway URL"),

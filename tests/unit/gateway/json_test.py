@@ -263,7 +263,7 @@ def check_limits(probe, types):
 
 
 def check_description(probe, types):
-    """tests/integration/stock_tools.py has it validated."""
+    """tests/integration/clients/stock_tools.py has it validated."""
     api = json.loads(subprocess.check_output([probe.program, "openapi"]))
     schemas, paths = api["components"]["schemas"], set(api["paths"])
     for name, kind in types.items():

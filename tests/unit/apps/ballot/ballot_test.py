@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "integration"))
+sys.path.append(str(Path(__file__).resolve().parents[3] / "lib"))
 from ballot_voter import (IDENTITY, OF_ORDER_TWO, ORDER, Voter, add, compact,  # noqa: E402
                           sha256, text, times)
 

@@ -1,5 +1,5 @@
 /* A page and a table against golden files; WRITE_GOLDEN=1 writes them again. The workbook is read
- * back by another program in tests/integration/bills.py. */
+ * back by another program in tests/integration/apps/energy/bills.py. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,0 +1,212 @@
+"""Money meets the bank, on real nodes: the delivered contracts, and a bank that checks each order
+and writes statements in the styles of several countries."""
+import datetime
+import json
+import os
+import re
+import zipfile
+from typing import Any
+
+import harness
+import pain_rules
+import play_bank
+from bank_desk import OWN, SOLAR, SUPPLIER, Desk, Payments, bill_july, ordered, read, wallets
+from harness import check, equal
+
+
+def lists(desk: Desk) -> None:
+    """Lists as people save them order the same, or are refused before anything is recorded."""
+    before = desk.records()
+    clean = desk.export("--dry-run")
+    check(ordered(clean) == {"bakery": 50220, "home": 162, "roof": -45770}
+          and {(x["who"], x["amount"]) for x in clean["left"]}
+          == {(SUPPLIER, "53.40 EUR"), (OWN, "15.55 EUR")},
+          "a preview has what is due, and names who has no account in the list")
+    text = read(desk.people).decode()
+    french = ("Membres 2026\r\n\r\nMembre;Nom;IBAN;RUM;Date de signature;ICS\r\n"
+              + text.partition("\n")[2].replace(",", ";").replace("2020-01-15", "04/11/2025")
+              .replace("FR", "fr ").replace("\nhome", "\nHome") + ";;;;;\r\nété;Été\r\n")
+    other = desk.path("other.csv")
+    for content, said in [
+            (french.replace("été;Été\r\n", "").encode("utf-16"), None),
+            (french.replace("été;", "ete;").encode("cp1252"), None),
+            (text.replace("00000002,", "00000020,").encode(), "other.csv:3: 'FR"),
+            (text.replace("2020-01-15", "04/11/2025").encode(), "as 2026-07-31"),
+            (text.replace(play_bank.CREDITOR, "").encode(), "creditor identifier"),
+            (text.replace("\nhome", "\nbakery").encode(), "in the list twice"),
+            (text.replace("\nhome", "\nmy home").encode(), "no name of a party"),
+            (text.replace("creditor", "IBAN").encode(), "another column means the same"),
+            (text.replace(desk.ibans["home"], play_bank.iban("CH", 1)).encode(), "city"),
+            (text.replace("\n" + OWN, "\nother").encode(), "--own PARTY")]:
+        with open(other, "wb") as f:
+            f.write(content)
+        if said is None:
+            equal(desk.export("--dry-run", people=other), clean, "a French list gives the same")
+        else:
+            done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"),
+                            people=other, code=2)
+            check(said in done.stderr, done.stderr.strip())
+    with open(other, "w", encoding="utf-8") as f:
+        f.write(re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
+    done = desk.run("export", "--due", str(desk.day), "--dry-run", people=other)
+    check("bank files have only 'Nguyen' for home" in done.stderr, "an incomplete name is reported")
+    for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
+                            (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
+                            (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:
+        check(said in desk.run("export", *arguments, code=2).stderr, f"refused: {said}")
+    check(desk.records() == before and not os.path.exists(desk.path("out")),
+          "none of this recorded or wrote anything")
+
+
+def unsigned(desk: Desk) -> None:
+    before = desk.records()
+    shown = desk.export("--unsigned", desk.path("requests"), out="unsigned")
+    [request] = [json.loads(line) for line in read(desk.path("requests")).splitlines()]
+    check(shown == desk.export("--dry-run") and desk.records() == before
+          and not os.listdir(desk.path("unsigned")),
+          "--unsigned shows the preview, and orders nothing")
+    check(request["as"] == OWN and [event["args"] for event in request["events"]] == [
+        {"batch": b["batch"], "way": b["way"], "due": b["due"],
+         "whom": [order["who"] for order in b["orders"]]} for b in shown["batches"]],
+        "its request has the orders of the preview")
+
+
+def partial_view(desk: Desk) -> None:
+    words = ("export", "--due", str(desk.day), "--out", desk.path("partial"), "--dry-run")
+    said = desk.run(*words, profile=desk.bench.role("enedis"), code=1).stderr
+    check("only some rows" in said, "no bank file is made from some of the orders")
+    check("partial view" not in desk.run(*words, profile=desk.bench.role(OWN)).stderr,
+          "the organiser has the whole view")
+
+
+def export_twice(desk: Desk) -> Any:
+    first = desk.export()
+    files = [read(b["file"]) for b in first["batches"]]
+    before = desk.records()
+    again = desk.export(out="elsewhere")
+    check(len(files) == 2 and [read(b["file"]) for b in again["batches"]] == files
+          and not any(b["new"] for b in again["batches"]), "again, elsewhere: the same two files")
+    old = desk.export("--edition", "2009", out="old")
+    equal([pain_rules.read(read(b["file"]))[0] for b in old["batches"]],
+          ["pain.001.001.03", "pain.008.001.02"], "and in the older edition")
+    later = json.loads(desk.run("export", "--due", str(desk.day + datetime.timedelta(7)), "--json",
+                                "--out", desk.path("later")).stdout)
+    check(not later["batches"] and len(later["open"]) == 2 and desk.records() == before,
+          "for another day nothing is ordered or written")
+    return first
+
+
+def refused_order(desk: Desk, exported: Any) -> Payments:
+    """The bank takes the direct debits but one, and shows only their sum."""
+    payments = desk.send(exported, refuse=[desk.ibans["home"]])
+    statement = desk.statement()
+    told = desk.book(statement, code=1)
+    check([b["who"] for b in told["booked"]] == ["roof"] and "withdraw" in told["left"][0]["why"],
+          "a batch of another sum is not guessed at")
+    batch = next(b["batch"] for b in exported["batches"] if b["way"] == "collect")
+    for withdrawn in (1, 0):
+        equal(desk.bench.json("bank", "withdraw", SOLAR, batch, "home")["withdrawn"], withdrawn,
+              f"{withdrawn} withdrawn")
+    check(desk.book(statement, "--dry-run")["equal"] and wallets(desk, "bakery") == [-50220],
+          "a dry run says that it would fit")
+    check(desk.book(statement)["equal"] and wallets(desk, "bakery", "home", "roof") == [0, -162, 0],
+          "after the withdrawal the rest is booked")
+    desk.bench.run("bank", "withdraw", SOLAR, batch, "bakery", code=1)
+    return payments
+
+
+def returns(desk: Desk, payments: Payments) -> None:
+    """In each style all comes back with a fee, is ordered again, and goes through."""
+    bank = desk.bank
+    for name, bank.style in play_bank.STYLES.items():
+        for party in ("bakery", "roof"):
+            bank.give_back(payments[desk.ibans[party]], desk.next_day(), fee=150)
+        statement = desk.statement()
+        check(all("--fees" in x["why"] for x in desk.book(statement, code=1)["left"])
+              and desk.book(statement, "--skip", "fees")["skipped"] == "-3.00 EUR"
+              and desk.book(statement, "--fees", OWN)["equal"]
+              and wallets(desk, "bakery", "roof") == [-50220, 45770],
+              f"{name}: returns open the debt and the credit again; fees need a bearer")
+        desk.next_day()
+        payments = desk.send(desk.export())
+        statement = desk.statement()
+        told = desk.book(statement)
+        before = desk.records()
+        check(told["ledger"]["balance"] == told["bank"]["balance"]
+              and wallets(desk, "bakery", "home", "roof") == [0, 0, 0]
+              and not desk.book(statement)["booked"] and desk.records() == before,
+              f"{name}: ordered again and booked; a second import records nothing")
+        with zipfile.ZipFile(desk.path("all.zip"), "a") as archive:
+            archive.write(statement, name + ".xml")
+    equal(wallets(desk, OWN), [1555 - 300 * len(play_bank.STYLES)], "the organiser bore the fees")
+    told = desk.book(desk.path("all.zip"), statement)
+    check(told["statements"] == len(play_bank.STYLES) + 1 and not told["booked"],
+          "an archive of them all books nothing either")
+
+
+def transfers(desk: Desk) -> None:
+    bank = desk.bank
+    bank.style = play_bank.STYLES["at"]
+    first = desk.next_day()
+    bank.receive(first, 500, desk.ibans["home"], "merci")
+    stranger = bank.receive(first, 5340, play_bank.iban("DE", 9), "surplus", "Supplier SA")
+    rent = bank.pay(desk.next_day(), 2000, play_bank.iban("AT", 9), "rent")
+    late = bank.receive(desk.next_day(), 700, desk.ibans["bakery"], pending=True)
+    statement = desk.statement()
+    done = desk.run("import", statement, code=1)
+    check(f"--assign '{stranger.ref}=WHO'" in done.stdout and "Supplier SA" in done.stdout
+          and "1 booked, 0 there already, 2 not booked, 1 pending" in done.stdout
+          and "are NOT the ledger's" in done.stdout, "what is not known is listed:\n" + done.stdout)
+    for words in (f"{stranger.ref}=nobody", f"{stranger.ref}0={SUPPLIER}"):
+        check("nothing was booked" in desk.run("import", statement, "--assign", words,
+                                               code=2).stderr, f"--assign {words} is refused")
+    for who in ("roof", SUPPLIER, SUPPLIER):
+        desk.book(statement, "--assign", f"{stranger.ref}={who}", "--skip", rent.ref)
+    equal(wallets(desk, "home", "roof", SUPPLIER), [500, 0, 0], "assigned wrongly, and corrected")
+    late.pending = False
+    told = desk.book(desk.statement(first=first), "--assign", f"{rent.ref}={OWN}")
+    check([b["who"] for b in told["booked"]] == [OWN, "bakery"]
+          and desk.balance("at_bank") == -bank.balance() and desk.balance("under_way") == 0,
+          "an overlapping statement books what is new, and the bank's balance is the ledger's")
+    desk.submit(OWN, ("bank_received", {"ref": "typed", "who": "home", "amount": "1 EUR",
+                                        "booked": str(desk.day)}))
+    told = desk.book(desk.statement(first=first), code=1)
+    check([x["ref"] for x in told["ledger_only"]] == ["typed"], "what the bank never had is told")
+    typed = bank.receive(desk.day, 100, desk.ibans["home"])
+    statement = desk.statement(first=first)
+    check("as typed" in desk.book(statement, code=1)["left"][0]["why"]
+          and desk.book(statement, "--skip", typed.ref)["equal"],
+          "a payment that was entered by hand is not booked again")
+
+
+def foreign_statements(desk: Desk) -> None:
+    before = desk.records()
+    other = play_bank.Bank(play_bank.iban("NL", 1))
+    other.receive(desk.day, 100, desk.ibans["home"])
+    desk.bank.receive(desk.next_day(), 100, desk.ibans["home"])
+    done = desk.run("import", desk.statement(), other.write(desk.path("other.xml")), code=2)
+    check("another account" in done.stderr and desk.records() == before,
+          "another account's statement stops the import")
+
+
+def solar(bench: Any) -> None:
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "solar.rules"))
+    desk = Desk(bench, SOLAR, OWN, ["bakery", "home", "roof"])
+    bill_july(desk)
+    lists(desk)
+    unsigned(desk)
+    partial_view(desk)
+    returns(desk, refused_order(desk, export_twice(desk)))
+    transfers(desk)
+    foreign_statements(desk)
+
+
+def main(bench: Any, _args: object) -> None:
+    bench.up(3)
+    solar(bench)
+    bench.auditor()
+    check(bench.trial_balance()["balanced"], "the books balance")
+
+
+if __name__ == "__main__":
+    harness.main(main)

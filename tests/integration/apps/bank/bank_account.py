@@ -1,0 +1,221 @@
+"""One bank account for several contracts: each payment counts once, and the office books its own
+money. The contracts start as release 0.3 delivered them and are upgraded on the way."""
+import datetime
+import json
+from pathlib import Path
+from typing import Any
+
+import harness
+import play_bank
+from bank_desk import Desk, ordered
+from harness import check, equal
+
+CARE, RECOVERY = "care.pgb", "care.recovery"
+CITY, PAYER, SUCCESSOR = "gemeente.dam", "betaalkantoor", "nieuw.kantoor"
+SIGNERS = (CITY, PAYER, SUCCESSOR, "g1", "g2")
+CONTRACTS = Path(harness.ROOT) / "contracts"
+BOTH = ("--with", RECOVERY)
+FEES = ("--fees", "@fees")
+STRANGER = play_bank.iban("NL", 77)
+
+
+def deploy(bench: Any) -> None:
+    for name in ("mandates", "documents", "care-office", "care", "care-recovery"):
+        bench.run("contract", "deploy", str(CONTRACTS / "released/0.3" / f"{name}.rules"))
+    profile = json.loads(Path(bench.lab.profile).read_text("utf-8"))
+    for party in SIGNERS:
+        path = profile["parties"][party] = str(Path(bench.folder) / f"{party}.key")
+        bench.run("keygen", "party", party, "--out", path)
+        bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
+    Path(bench.lab.profile).write_text(json.dumps(profile), "utf-8")
+    for officer in ("g1", "g2"):
+        bench.run("submit", "care.office", "appoint", "--as", CITY, f"--arg=who={officer}",
+                  f"--arg=until={datetime.date.today() + datetime.timedelta(30)}")
+
+
+def booked(report: Any) -> list[tuple[str, str]]:
+    return [(one["what"], one["who"]) for one in report["booked"]]
+
+
+def check_balance(care: Desk, recovery: Desk) -> None:
+    equal(-care.balance("bank") - recovery.balance("bank"), care.bank.balance(),
+          "the contracts together have the bank's balance")
+
+
+def separate_imports(care: Desk, recovery: Desk) -> None:
+    ref = care.bank.receive(care.next_day(), 30000, care.ibans["els"]).ref
+    statement = care.statement()
+    care.book(statement)
+    for decision in ((), ("--assign", f"{ref}=els")):
+        [left] = recovery.book(statement, *decision, code=1)["left"]
+        check(left["booked_in"] == CARE and f"--with {CARE}" in left["why"],
+              "the second contract does not book the payment again")
+    recovery.book(statement, "--distinct", ref)
+    check("booked twice" in care.book(statement, code=1)["left"][0]["why"], "a double is reported")
+
+    care.bank.receive(care.next_day(), 5000, care.ibans["noa"])
+    [double] = care.book(care.statement())["double_bookings"]
+    equal((double["ref"], double["also_for"]), (ref, f"{RECOVERY}/els"), "also by a later import")
+    [left] = care.book(statement, *BOTH, code=1)["left"]
+    equal(left["choices"], [f"{CARE}/els", f"{RECOVERY}/els"], "both bookings are offered")
+    for steps in ([("undone", f"{CARE}/els")], []):
+        equal(booked(care.book(statement, *BOTH, "--assign", f"{ref}={RECOVERY}/els")), steps,
+              "the other one is undone, once")
+    for old, new in ((RECOVERY, CARE), (CARE, RECOVERY)):
+        equal(booked(care.book(statement, *BOTH, "--assign", f"{ref}={new}/els")),
+              [("undone", f"{old}/els"), ("received", f"{new}/els")], "a payment can move")
+    equal((care.balance("deposit[els]"), recovery.balance("receivable[els]")), (0, -20000),
+          "it has repaid the recovery, and is no deposit")
+
+
+def reused_reference(care: Desk, recovery: Desk) -> None:
+    first = care.next_day()
+    for desk, who, cents in ((care, "noa", 1100), (recovery, "els", 1200)):
+        care.bank.receive(care.next_day(), cents, care.ibans[who]).ref = "REUSED-0001"
+        desk.book(care.statement())
+    equal(booked(care.book(care.statement(first=first), *BOTH)), [],
+          "two payments with one reference are both found")
+
+
+def joint_import(care: Desk, recovery: Desk) -> None:
+    day = care.next_day()
+    care.bank.receive(day, 1000, care.ibans["noa"])
+    care.bank.receive(day, 2000, STRANGER, "terugbetaling tv 17")
+    ref = care.bank.receive(day, 3000, care.ibans["els"]).ref
+    statement = care.statement()
+    report = care.book(statement, *BOTH, code=1)
+    equal(booked(report), [("received", f"{CARE}/noa"), ("received", f"{RECOVERY}/els")],
+          "an account or a reference selects the contract")
+    check("fits both" in report["left"][0]["why"], "a payer whom both know is not guessed")
+    check("ambiguous" in care.run("import", statement, *BOTH, f"--assign={ref}=els", code=2).stderr,
+          "nor is the contract of an assignment")
+    halves = (f"--split={ref}={CARE}/els:15", f"--split={ref}={RECOVERY}/els:15")
+    care.book(statement, *BOTH, *halves, "--unsigned", care.path("requests"))
+    request = json.loads(Path(care.path("requests")).read_text("utf-8"))
+    check(request["atomic"] and [e["contract"] for e in request["events"]] == [CARE, RECOVERY],
+          "a split across contracts is one request")
+    care.book(statement, *BOTH, *halves)
+    equal(booked(recovery.book(statement, "--with", CARE)), [], "either contract can come first")
+
+
+def orders(care: Desk, recovery: Desk) -> None:
+    care.submit(PAYER, ("refund", {"holder": "noa", "keep": "10 EUR"}))
+    recovery.submit(CITY, ("late_decision", {"ref": "d1", "holder": "ida", "last_day": "2026-06-01",
+                                             "notice": "2026-06-02", "decided": "2026-07-30"}))
+    recovery.day = care.next_day()
+    care.send(care.export())
+    penalty = recovery.export("--only", "pay")
+    check(-ordered(penalty)["ida"] > care.bank.balance() and "uncovered" not in penalty,
+          "a contract that cannot book its funding does not warn of missing money")
+    care.bank.give_back(care.send(penalty)[care.ibans["ida"]], care.day, "AC04")
+    report = care.book(care.statement(), *BOTH)
+    equal(booked(report), [("paid", f"{CARE}/noa"), ("paid", f"{RECOVERY}/ida"),
+                           ("returned", f"{RECOVERY}/ida")], "orders go to their contracts")
+    equal(report["double_bookings"], [], "equal shares are no double booking")
+    check_held(recovery, "ida", "AC04")
+
+
+def check_held(desk: Desk, who: str, code: str) -> None:
+    desk.next_day()
+    left = desk.export("--dry-run", "--only", "pay")["left"]
+    equal([(one["who"], one["return_code"]) for one in left], [(who, code)],
+          "the next export knows why the order was returned")
+
+
+def own_money(care: Desk, _recovery: Desk) -> None:
+    day = care.next_day()
+    funding = care.bank.receive(day, 900000, care.ibans[CITY], "voorschot").ref
+    surplus = care.bank.pay(day, 100000, STRANGER).ref
+    care.bank.charge(day, 791)
+    statement = care.statement()
+    upgrade = f"proposal new upgrades TEMPLATE --contract {CARE} --effective"
+    check(upgrade in care.run("import", statement, "--fees", "@fees", code=2).stderr
+          and upgrade in care.run("import", statement, "--dry-run", code=1).stdout,
+          "with a released contract, the messages name the upgrade")
+    for name in ("mandates", "care-office", "care", "care-recovery"):
+        care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
+    report = care.book(statement, *BOTH, "--fees", PAYER, code=1)
+    equal(booked(report), [("charged", f"{CARE}/@fees")], "the payer's fees are its own cost")
+    check("may be funding" in report["left"][0]["why"], "a funder's money is not her deposit")
+    care.book(statement, *BOTH, f"--assign={funding}=@funding", f"--assign={surplus}=@fees")
+    care.book(statement, *BOTH, f"--assign={surplus}=@treasury")
+    equal([care.balance(f"office_money[{one}]") for one in ("funding", "treasury", "fees")],
+          [900000, -100000, -791], "a wrong purpose is corrected")
+
+
+def short_references(care: Desk, recovery: Desk) -> None:
+    day = care.next_day()
+    care.bank.charge(day, 450)
+    care.bank.entries[-1].ref = "R1005"
+    care.bank.receive(day, 7500, care.ibans["els"], "TV-17").ref = "R1006"
+    statement = care.statement()
+    [left] = care.book(statement, *FEES, code=1)["left"]
+    check(f"--with {RECOVERY}" in left["why"], "a repayment of a recovery is no deposit")
+    for directory in ((), ("--directory", care.path("empty"))):
+        [left] = recovery.book(statement, *FEES, *directory, code=1)["left"]
+        equal((left["amount"], left["booked_in"]), ("-4.50 EUR", CARE), "a fee is booked once")
+    equal(booked(care.book(statement, *BOTH, *FEES)), [], "both entries are booked")
+
+    later = play_bank.Bank(care.bank.iban, opening=care.bank.balance())
+    later.entries.append(care.bank.receive(day, 100, care.ibans["noa"]))
+    said = care.run("import", later.write(care.path("later.xml")), *BOTH).stdout
+    check("closing balances agree" in said and "sums are" not in said,
+          "a day's second statement explains why the movements differ")
+
+
+def new_account(care: Desk) -> None:
+    day = care.next_day()
+    new = play_bank.Bank(care.ibans["ida"])
+    for bank in (care.bank, new):
+        bank.charge(day, 450)
+        bank.entries[-1].ref = "R1"
+    old_import = (care.statement(), *FEES)
+    new_import = (new.write(care.path("new.xml")), *FEES, "--own", "ida")
+    care.book(*old_import)
+    report = care.book(*new_import, code=1)
+    equal((report["there"], report["ledger_only"]), (0, []), "the old account's fee is separate")
+    distinct = ("--distinct", report["left"][0]["ref"])
+    equal(booked(care.book(*new_import, *distinct)), [("charged", "@fees")], "both fees count")
+    for again in (old_import, new_import, (*new_import, *distinct)):
+        equal(booked(care.book(*again)), [], "each of them once")
+    equal(booked(care.book(*old_import, "--directory", care.path("empty"), code=1)), [],
+          "a booking whose account is unknown is still recognized")
+
+
+def handover(care: Desk, _recovery: Desk) -> None:
+    care.submit(PAYER, ("refund", {"holder": "noa", "keep": "0 EUR"}))
+    care.next_day()
+    care.bank.give_back(care.send(care.export())[care.ibans["noa"]], care.day, "MD07")
+    source = (CONTRACTS / "care.rules").read_text("utf-8").split("\n")
+    version = int(source[1].split()[3])
+    source[1] = f"contract {CARE} version {version + 1} effective 2019-01-01 replaces {version}"
+    Path(care.path("next.rules")).write_text("\n".join(source).replace(PAYER, SUCCESSOR), "utf-8")
+    care.bench.run("contract", "deploy", care.path("next.rules"))
+    equal(booked(care.book(care.statement(), "--own", PAYER)),
+          [("paid", "noa"), ("returned", "noa")], "a successor books her predecessor's order")
+    people = Path(care.people)
+    people.write_text(people.read_text("utf-8").replace(PAYER, SUCCESSOR), "utf-8")
+    check_held(care, "noa", "MD07")
+
+
+def main(bench: Any, _args: object) -> None:
+    bench.up(3, parties=SIGNERS)
+    deploy(bench)
+    care, recovery = (Desk(bench, name, PAYER, ["noa", "els", "ida", CITY])
+                      for name in (CARE, RECOVERY))
+    care.submit(CITY, *(("grant", {
+        "id": who, "holder": who, "law": "Wmo", "since": "2026-01-01", "before": "2027-01-01",
+        "amount": "9000 EUR", "any_period": False, "short": "full", "late": "hold", "hours": "cut"})
+        for who in ("noa", "els")))
+    recovery.submit("g1", ("propose", {"ref": "TV-17", "debtor": "els", "amount": "500 EUR",
+                                       "why": "error", "matter": "A/1/1"}))
+    recovery.submit("g2", ("decide", {"ref": "TV-17", "yes": True}))
+    for step in (separate_imports, reused_reference, joint_import, orders, own_money,
+                 short_references, handover):
+        step(care, recovery)
+        check_balance(care, recovery)
+    new_account(care)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,187 @@
+"""Every delivered contract that holds money meets a bank: what is due is ordered, comes back, is
+ordered again, and the bank's balance is the ledger's. bank.py has solar, and what goes wrong."""
+import datetime
+import glob
+import json
+import os
+import time
+from typing import Any
+
+import harness
+import play_bank
+from bank_desk import Desk, ordered, read
+from harness import check, equal
+from wall_clock import Clock
+
+TEXTS = ("market", "trigger", "local", "tax", "solar-keys", "solar-shares", "solar-bill",
+         "mandates", "documents", "care-office", "care", "care-recovery")
+CITY, PAYER, BOARD = "gemeente.dam", "betaalkantoor", "association.board"
+SIGNERS = (CITY, PAYER, BOARD, "bank.cooperative", "mill", "market.quartier", "pmo.bourg",
+           "tax.office", "council.dam", "tax.collector", "bank.gateway")
+
+
+def deploy(bench: Any) -> None:
+    folder = os.path.join(harness.ROOT, "contracts")
+    for path in glob.glob(os.path.join(folder, "*.rules")):
+        with open(path, encoding="utf-8") as f:
+            if "table bank_entry" in f.read():
+                name = os.path.basename(path).removesuffix(".rules")
+                check(name in (*TEXTS, "solar", "community"), f"{name} is tried with a bank")
+    for name in TEXTS:
+        bench.run("contract", "deploy", os.path.join(folder, name + ".rules"))
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        profile = json.load(f)
+    for party in SIGNERS:
+        path = profile["parties"][party] = os.path.join(bench.folder, party + ".key")
+        bench.run("keygen", "party", party, "--out", path)
+        bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
+    with open(bench.lab.profile, "w", encoding="utf-8") as f:
+        json.dump(profile, f)
+
+
+def pay_in(desk: Desk, who: str, cents: int, text: str = "") -> None:
+    desk.bank.receive(desk.next_day(), cents, desk.ibans[who], text)
+    equal(len(desk.book(desk.statement())["booked"]), 1, f"{desk.contract}: {who} pays in")
+
+
+def settle(desk: Desk, due: dict[str, int], account: str) -> None:
+    for comes_back in (True, False):
+        desk.next_day()
+        exported = desk.export()
+        equal(ordered(exported), due, f"{desk.contract} orders {str(ordered(exported)):.200}")
+        payments = [p for batch in exported["batches"] for p in desk.bank.take(batch["file"])]
+        for payment in payments if comes_back else ():
+            desk.bank.give_back(payment, desk.day)
+        desk.book(desk.statement())
+    desk.next_day()
+    check(not desk.export()["batches"] and desk.balance("under_way") == 0
+          and desk.balance(account) == -desk.bank.balance(),
+          f"{desk.contract}: nothing is left, and the bank's balance is the ledger's")
+
+
+def own_money(desk: Desk, account: str) -> None:
+    before = desk.balance(account)
+    funding = desk.bank.receive(desk.next_day(), 50000, play_bank.iban("NL", 8)).ref
+    surplus = desk.bank.pay(desk.day, 20000, play_bank.iban("NL", 8)).ref
+    desk.bank.charge(desk.day, 700)
+    statement = desk.statement()
+    for purpose in ("@fees", "@treasury"):
+        desk.book(statement, "--fees", desk.own, f"--assign={funding}=@funding",
+                  f"--assign={surplus}={purpose}")
+    equal((before - desk.balance(account), desk.balance("office_money[fees]")), (29300, -700),
+          f"{desk.contract} books and corrects the office's own money")
+
+
+def market(bench: Any) -> None:
+    desk = Desk(bench, "market.quartier", "market.quartier", ["ann"])
+    desk.submit(desk.own, ("admit", {"who": "ann"}))
+    pay_in(desk, "ann", 5000)
+    check(not desk.export()["batches"], "what is paid in advance is not paid out unasked")
+    desk.submit(desk.own, ("leave", {"who": "ann"}))
+    settle(desk, {"ann": -5000}, "outside")
+    own_money(desk, "outside")
+
+
+def trigger(bench: Any) -> None:
+    desk = Desk(bench, "city.trigger", CITY, [])
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 20))
+    desk.submit(CITY, ("install", {"id": "s1", "gateway": CITY, "contractor": "bus", "most": 900}),
+                ("fund_budget", {"amount": "120 EUR"}),
+                *(("count", {"id": "s1", "seq": n, "t": now, "value": 60}) for n in (1, 2, 3)))
+    equal([(x["who"], x["why"]) for x in desk.export()["left"]], [("bus", "no IBAN in the list")],
+          "a contractor who is not in the list is named")
+    desk = Desk(bench, desk.contract, CITY, ["bus"])
+    settle(desk, {"bus": -12000}, "at_bank")
+    own_money(desk, "at_bank")
+
+
+def local(bench: Any) -> None:
+    desk = Desk(bench, "money.cigalon", BOARD, ["mill"])
+    desk.submit(BOARD, ("admit", {"who": "mill", "kind": "business"}))
+    pay_in(desk, "mill", 20000)
+    desk.submit("mill", ("redeem", {"coins": "100 CIG"}))
+    settle(desk, {"mill": -9500}, "outside")
+
+
+def solar_bill(bench: Any) -> None:
+    desk = Desk(bench, "energy.bill", "pmo.bourg", ["ann", "supplier.surplus"])
+    desk.submit(desk.own, ("cap_credit", {"period": "2026-07-01", "who": "ann", "charge": "18 EUR",
+                                          "value": "25 EUR"}), ("claim", {}))
+    settle(desk, {"ann": -1800, "supplier.surplus": 1800}, "at_bank")
+
+
+def care(bench: Any) -> None:
+    desk = Desk(bench, "care.pgb", PAYER, ["anna"])
+    pay_in(desk, "anna", 3000)
+    desk.submit(PAYER, ("refund", {"holder": "anna", "keep": "10 EUR"}))
+    settle(desk, {"anna": -2000}, "bank")
+    desk = Desk(bench, "care.recovery", PAYER, ["anna"])
+    desk.submit(CITY, ("late_decision", {"ref": "d1", "holder": "anna", "last_day": "2026-06-01",
+                                         "notice": "2026-06-02", "decided": "2026-06-18"}))
+    settle(desk, {"anna": -4600}, "bank")
+    own_money(desk, "bank")
+
+
+def only_bill(desk: Desk, since: str) -> None:
+    bills = {"X-1": "ann", "X-2": "bob", "X-3": "bob"}
+    desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
+                                            "base_day": since, "base": "400 EUR", "object": name})
+                                for name, payer in bills.items()))
+    desk.next_day()
+    for who, cents, text in (("ann", 3999, ""), ("ann", 4000, ""), ("ann", 4000, ""),
+                             ("bob", 4000, ""), ("bob", 4000, "aanslag x 3")):
+        desk.bank.receive(desk.day, cents, desk.ibans[who], text)
+    report = desk.book(desk.statement(), code=1)
+    equal([one["who"] for one in report["booked"]], ["X-1", "X-3"],
+          "an account pays its only bill with the exact amount")
+    for left, cause in zip(report["left"], ("is for 40.00", "another payment", "several unpaid"),
+                           strict=True):
+        check(cause in left["cause"], f"otherwise the import asks: {cause}")
+
+
+def tax(bench: Any, clock: Any) -> None:
+    """Debts are kept by bill, more than one bank_order takes; accounts are the payers'."""
+    desk = Desk(bench, "city.tax", "tax.collector", ["ann", "bob"])
+    since = str(datetime.date.today() + datetime.timedelta(2))
+    rate = ("kind=waste", f"since={since}", "part=10 pct", "free=0 EUR")
+    bench.run("submit", desk.contract, "set_rate", "--as", "council.dam", "--as", "tax.office",
+              *(f"--arg={argument}" for argument in rate))
+    clock.go(3)
+    bench.wait_for_time(since, desk.contract, desk.own)
+    bills = {f"W-{n:03d}": "bob" if n else "ann" for n in range(203)}
+    desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
+                                            "base_day": since, "base": "300 EUR", "object": name})
+                                for name, payer in bills.items()))
+    check(not desk.export()["batches"], "a bill is not collected before it is due")
+    pay_in(desk, "ann", 3500, "Aanslag w-000")
+    desk.day += datetime.timedelta(50)
+    desk.next_day()
+    [batch] = desk.export("--only", "collect")["batches"]
+    [again] = desk.export("--only", "collect", out="again")["batches"]
+    check(len(batch["orders"]) == 202 and read(batch["file"]) == read(again["file"]),
+          "one file has all debits, and is reproducible")
+    for whom, count in ((["W-202"], 1), ([], 201)):
+        done = bench.json("bank", "withdraw", desk.contract, batch["batch"], *whom)
+        check(done["withdrawn"] == count, f"{count} withdrawn by the name of the file")
+    settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in")
+    own_money(desk, "bank_in")
+    only_bill(desk, since)
+    desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
+    left = desk.book(desk.statement(), code=1)["left"][0]
+    check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),
+          "without the number of a bill nothing is booked")
+
+
+def main(bench: Any, _args: object) -> None:
+    clock = Clock(bench.build, bench.folder)
+    bench.up(3, parties=SIGNERS)
+    deploy(bench)
+    for contract in (market, trigger, local, solar_bill, care):
+        contract(bench)
+    tax(bench, clock)
+    bench.auditor()
+    check(bench.trial_balance()["balanced"], "the books balance")
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,90 @@
+"""Taxes are collected on the due date, a Sunday, and the statements are imported late. Only the
+late payer is charged. Each party has only its own key and a plain client certificate.
+The local currency, whose orders and bookings also have different signers, is run the same way."""
+import datetime
+import os
+import time
+
+import harness
+from bank_desk import HOMES, Desk, ordered, register
+from harness import check, equal
+from wall_clock import Clock
+
+TAX = "city.tax"
+
+
+def currency(bench):
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "local.rules"))
+    board, bank = register(bench, "association.board"), register(bench, "bank.cooperative")
+    desk = Desk(bench, "money.cigalon", "association.board", ["ines"])
+    for event in (["admit", "--arg=kind=private"], ["leave"]):
+        bench.run("submit", desk.contract, *event, "--arg=who=ines", "--as", desk.own,
+                  profile=board)
+    desk.bank.receive(desk.day, 2000, desk.ibans["ines"])
+    desk.book(desk.statement(), profile=bank)
+    desk.next_day()
+    desk.send(desk.export(profile=board))
+    booked = desk.book(desk.statement(), profile=bank)["booked"]
+    check([(b["what"], b["amount"]) for b in booked] == [("paid", "-20.00 EUR")],
+          "the currency's bank books a refund that the board ordered")
+
+
+def main(bench, _args):
+    clock = Clock(bench.build, bench.folder)
+    bench.up(3, parties=HOMES)
+    currency(bench)
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "tax.rules"))
+    office = register(bench, "tax.office", "council.dam")
+    collector, gateway = register(bench, "tax.collector"), register(bench, "bank.gateway")
+    desk = Desk(bench, TAX, "tax.collector", ["ines", "omar", "piet"])
+    today = datetime.date.today()
+    due = today + datetime.timedelta(55 - today.weekday())
+
+    def day(after_due):
+        return due + datetime.timedelta(after_due)
+
+    def go(to):
+        noon = datetime.datetime.combine(to, datetime.time(12), datetime.timezone.utc)
+        clock.go((noon.timestamp() - time.time()) / 86400)
+        bench.wait_for_time(to, TAX, desk.own, collector)
+
+    def submit(event, *signers, **args):
+        bench.run("submit", TAX, event, *(f"--as={signer}" for signer in signers),
+                  *(f"--arg={name}={value}" for name, value in args.items()), profile=office)
+
+    def book(first, last):
+        statement = desk.bank.write(desk.path(f"{first}.xml"), day(first), day(last))
+        desk.book(statement, "--own", desk.own, profile=gateway)
+
+    def state():
+        bills = bench.lines("rows", TAX, "bill", profile=office)
+        charges = [int(bench.json("balance", f"{TAX}/{account}", profile=office)["quanta"])
+                   for account in ("costs", "penalties")]
+        return [bill["row"]["status"] for bill in bills] + charges
+
+    submit("set_rate", "council.dam", "tax.office", kind="waste", since=day(-45), part="10 pct",
+           free="0 EUR")
+    go(day(-45))
+    for n, payer in enumerate(("ines", "omar", "piet"), 1):
+        submit("assess", "tax.office", id=f"W-00{n}", payer=payer, kind="waste", base_day=day(-45),
+               base="3000 EUR")
+    desk.day = due
+    exported = desk.export("--except", "W-002", "--except", "W-003", profile=collector)
+    check(ordered(exported) == {"W-001": 30000} and exported["due"] > str(due),
+          "the direct debit moves to the next business day")
+    desk.bank.receive(day(-2), 30000, desk.ibans["omar"], "W-002")
+    desk.send(exported)
+    desk.bank.receive(day(2), 30000, desk.ibans["piet"], "W-003")
+    go(day(4))
+    equal(state(), ["due", "due", "due", 0, 0], "reminders wait for the statement")
+    book(0, 3)
+    go(day(60))
+    equal(state(), ["paid", "enforcement", "reminded", 1600, 3000],
+          "the direct debit was in time, the transfer after the due date was not")
+    book(-3, -1)
+    equal(state(), ["paid", "paid", "reminded", 800, 0],
+          "a forgotten statement reverses the fee, the penalty and the enforcement")
+
+
+if __name__ == "__main__":
+    harness.main(main)

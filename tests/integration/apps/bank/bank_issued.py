@@ -1,0 +1,223 @@
+"""Bank files with an unregistered list: issued once, holds, amendments and a disaster recovery."""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import time
+from typing import Any
+
+import epochs
+import harness
+import pain_rules
+import play_bank
+from bank_desk import OWN, SOLAR, Desk, bill_july, ordered, read, wallets
+from bank_files import (blocked, edit, files, left, move_account, open_desk, sign, sources,
+                        warnings, withdraw_all)
+from harness import check, equal
+
+
+def orders(report: Any) -> dict[str, Any]:
+    return {order["who"]: order for batch in report["batches"] for order in batch["orders"]}
+
+
+def amended(report: Any) -> list[str]:
+    return [debit.findtext("DbtrAcct/Id/IBAN", "") for file in files(report)
+            for debit in pain_rules.read(file)[1].iter("DrctDbtTxInf")
+            if debit.findtext(".//AmdmntInd") == "true"]
+
+
+def changed_before_file(desk: Desk) -> None:
+    shown = desk.export("--unsigned", desk.path("shown"))
+    equal(orders(shown)["roof"]["iban"], desk.ibans["roof"], "a preview shows the account")
+    move_account(desk, "roof", 1)
+    desk.export("--unsigned", desk.path("never-signed"))
+    sign(desk, desk.path("shown"))
+    report = desk.export(code=1)
+    equal(blocked(report), [("roof", "account_changed")], "an unapproved account stops its file")
+    equal([name[:2] for name in os.listdir(desk.path("out"))], ["DD"], "the other file is written")
+    equal(sources(report), {"issued"}, "as the original")
+    withdraw_all(desk)
+
+
+def issued_once(desk: Desk) -> None:
+    first = desk.export(out="first")
+    elsewhere = desk.export("--directory", desk.path("other-machine"))
+    equal((sources(elsewhere), files(elsewhere)), ({"rebuilt"}, files(first)),
+          "another machine rebuilds the files, and says so")
+    old = move_account(desk, "bakery", 2)
+    edit(desk.people, "Holder roof", "Somebody Else")
+    again = desk.export("--text", "another text")
+    equal((sources(again), files(again)), ({"archive"}, files(first)),
+          "a changed account, name and text leave the issued bytes")
+    equal([orders(again)["bakery"][key] for key in ("iban", "current_iban")],
+          [old, desk.ibans["bakery"]], "the report shows both accounts")
+    transfers, debits = files(desk.export("--edition", "2009"))
+    check(b"pain.008.001.02" in debits and old.encode() in debits and b"Holder roof" in transfers,
+          "another edition has the archived details")
+
+    desk.bench.run("bank", "withdraw", SOLAR, first["batches"][1]["batch"], "home")
+    [rest] = files(desk.export("--only", "collect", "--except", "home"))
+    check(old.encode() in rest and desk.ibans["home"].encode() not in rest,
+          "a withdrawn order leaves the file")
+    [stored] = pathlib.Path(desk.path("other-machine")).rglob("*CT*.xml")
+    edit(str(stored), "457.70", "457.71")
+    equal(blocked(desk.export("--only", "pay", "--directory", desk.path("other-machine"), code=1)),
+          [("", "archive")], "an altered archive is not served")
+    withdraw_all(desk)
+
+
+def killed(desk: Desk) -> None:
+    began = time.monotonic()
+    expected = ordered(desk.export())
+    seconds = time.monotonic() - began
+    for share in (0.3, 0.5, 0.7, 0.9):
+        withdraw_all(desk)
+        with subprocess.Popen([desk.bench.cli, "bank", "export", SOLAR, "--people", desk.people,
+                               "--due", str(desk.day), "--out", desk.path("out"), "--profile",
+                               desk.bench.lab.profile], stdout=subprocess.DEVNULL) as export:
+            time.sleep(share * seconds)
+            export.kill()
+        desk.export(code=(0, 1))  # the killed run's order may still overtake this one
+        report = desk.export()
+        equal((ordered(report), len(files(report)), sources(report)), (expected, 2, {"archive"}),
+              f"an export that is killed after {share:.0%} is completed once")
+    withdraw_all(desk)
+
+
+def shared_account(desk: Desk) -> None:
+    shared = shutil.copy(desk.people, desk.path("shared.csv"))
+    edit(shared, desk.ibans["roof"], desk.ibans["home"])
+    preview = desk.run("export", "--due", str(desk.day), "--dry-run", people=shared).stdout
+    check("same account as home" in preview and desk.ibans["home"] in preview,
+          "a preview names a shared account")
+    check(f"  {'home':24} {'1.62 EUR':>16}  Holder home" in preview,
+          "party, amount and name keep their released columns")
+
+
+def come_back(desk: Desk, report: Any, **reasons: str) -> None:
+    payments = desk.send(report)
+    for party, reason in reasons.items():
+        desk.bank.give_back(payments[desk.ibans[party]], desk.next_day(), reason)
+    desk.book(desk.statement())
+    desk.next_day()
+
+
+def other_contract(desk: Desk) -> None:
+    """All three parties are on hold in the first contract."""
+    other = Desk(desk.bench, "solar.second", OWN, ["bakery", "home", "roof"])
+    rules = shutil.copy(os.path.join(harness.ROOT, "contracts", "solar.rules"), other.path("rules"))
+    edit(rules, f"contract {SOLAR}", f"contract {other.contract}")
+    desk.bench.run("contract", "deploy", rules)
+    bill_july(other)
+    shutil.copy(desk.people, other.people)
+    other.ibans = dict(desk.ibans)
+    move_account(other, "bakery", 9)
+    report = other.export("--dry-run", "--release", "roof")
+    equal((set(ordered(report)), list(left(report, "held"))), ({"bakery", "roof"}, ["home"]),
+          "a hold applies in the signer's other contract, until a new account or a release")
+    desk.bench.run("directory", "store", other.people, "--contract", other.contract, "--owner", OWN)
+
+
+def holds(desk: Desk) -> None:
+    sent = desk.export()
+    come_back(desk, sent, bakery="AC04", home="MD07", roof="AC04")
+    copies = desk.run("export", "--due", sent["due"], "--reprint", "--json", "--out",
+                      desk.path("copies"))
+    equal([read(path) for path in json.loads(copies.stdout)["copies"]], files(sent),
+          "executed files can be reprinted")
+    check("import that statement again" in warnings(desk, "--directory", desk.path("restored"))
+          and "import that statement again" not in warnings(desk),
+          "a directory that lacks the reason of a return says so")
+    other_contract(desk)
+    report = desk.export()
+    held = left(report, "held")
+    equal((ordered(report), set(held)), ({}, {"bakery", "home", "roof"}),
+          "a final return stops debits and transfers")
+    check("has died" in held["home"]["why"] and "is closed" in held["roof"]["why"], "in words")
+    equal(wallets(desk, "home", "roof"), [-162, 45770], "their balances stay")
+
+    old = move_account(desk, "bakery", 3)
+    move_account(desk, "home", 4)
+    edit(desk.people, "M-0002", "M-HEIR")
+    check(f"{play_bank.iban('DE', 9)} in the list of solar.second" in warnings(desk),
+          "another account in the other contract's list is named")
+    report = desk.export()
+    equal(set(ordered(report)), {"bakery", "home"}, "a new account ends the hold")
+    equal(orders(report)["bakery"]["previous_iban"], old, "the change is named")
+    equal(amended(report), [desk.ibans["bakery"]], "the old mandate is amended, the new one is not")
+    come_back(desk, report, bakery="AM04", home="MD01")
+
+    report = desk.export("--release", "roof")
+    equal(set(ordered(report)), {"bakery", "roof"}, "the office can release a party")
+    equal(amended(report), [desk.ibans["bakery"]], "a returned amendment is repeated")
+    come_back(desk, report, bakery="AM04", roof="MS03")
+    edit(desk.people, "M-HEIR", "M-NEW")
+    equal(set(ordered(desk.export("--dry-run"))), {"bakery", "home", "roof"},
+          "a release lasts, and a new mandate ends a hold")
+
+
+def invoice_numbers(desk: Desk) -> None:
+    payments = play_bank.Bank(desk.ibans[OWN])
+    cited = {p.text.split()[0]: {number.removeprefix(SOLAR + "/") for number in p.text.split()[2:]}
+             for batch in desk.export()["batches"] for p in payments.take(batch["file"])}
+    equal(cited, {"bakery": {"roof/1", f"{OWN}/1"}, "home": {"roof/2", f"{OWN}/2"},
+                  "roof": {"roof/1", "roof/2", "roof/3"}}, "each payment cites its invoices")
+    withdraw_all(desk)
+
+
+def after_recovery(desk: Desk) -> None:
+    bench = desk.bench
+    bench.wait_level()
+    bench.kill(bench.nodes[0], 15)
+    sent = desk.export("--node", bench.nodes[1], out="sent")
+    check("recovery" not in sent, "no recovery is reported before there is one")
+    for name in bench.nodes[1:]:
+        bench.kill(name)
+    epoch = epochs.Epoch(bench, 2, bench.lab.path(bench.nodes[0], "data"))
+    epoch.propose()
+    epoch.run()
+
+    recovery = harness.wait_for(
+        lambda: desk.export("--dry-run", profile=bench.role(OWN))["recovery"],
+        "the date of the recovery", holds=lambda found: "resumed_from" in found)
+    equal(recovery["epoch"], 2, "the office learns of the recovery")
+    equal(sorted(desk.export("--dry-run")["recovery"]["lost"]),
+          [batch["batch"] for batch in sent["batches"]], "the lost batches are named")
+    refused = desk.run("export", "--due", str(desk.day), "--except", "home", "--dry-run", code=1)
+    check("other orders" in refused.stderr, "their names are not given to other orders")
+    equal(files(desk.export()), files(sent), "the same due date restores them")
+    desk.next_day()
+    equal(ordered(desk.export()), {}, "and nothing is ordered twice")
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "ballot.rules"))
+    check("vote again" in bench.run("ballot", "status", "city.ballot").stderr,
+          "ballot status warns too")
+
+
+def forgotten(desk: Desk) -> None:
+    directory = ("--directory", desk.path("erasure"))
+    of_list = ("--contract", SOLAR, "--owner", OWN, *directory)
+    desk.bench.run("directory", "store", desk.people, *of_list)
+    desk.export("--only", "collect", "--unsigned", desk.path("abandoned"), *directory)
+    desk.bench.run("directory", "forget", "home", "--force", *of_list)
+    [plan] = json.loads(read(os.path.join(directory[1], SOLAR, "bank-plans.json"))).values()
+    equal([party for party, fingerprint in plan["accounts"].items() if fingerprint], ["bakery"],
+          "an erasure removes the fingerprint of her account")
+
+
+def main(bench: Any, _args: object) -> None:
+    bench.up(3)
+    desk = open_desk(bench)
+    changed_before_file(desk)
+    issued_once(desk)
+    killed(desk)
+    invoice_numbers(desk)
+    after_recovery(desk)
+    withdraw_all(desk)
+    holds(desk)
+    shared_account(desk)
+    forgotten(desk)
+
+
+if __name__ == "__main__":
+    harness.main(main)

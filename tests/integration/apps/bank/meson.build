@@ -1,0 +1,9 @@
+scripts += {
+  'bank': [files('bank.py'), []],
+  'bank_account': [files('bank_account.py'), []],
+  'bank_contracts': [files('bank_contracts.py'), []],
+  'bank_dates': [files('bank_dates.py'), []],
+  'bank_issued': [files('bank_issued.py'), []],
+  'bank_registered': [files('bank_registered.py'), []],
+  'own_contract': [files('own_contract.py'), []],
+}

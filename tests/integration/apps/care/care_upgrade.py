@@ -1,0 +1,130 @@
+"""Care contracts of release 0.3 with a paid and an open claim are upgraded. The paid claim is
+corrected both ways and recovered, and a repaired template reaches the open one."""
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import harness
+from harness import check, equal
+
+from apps.care import story as care
+from apps.care.story import (CARE, CITY, CITY_OFFICER, DAAN, ELS, LINDE, OFFICE, OFFICER, PAYER,
+                             RECOVERY, REGISTERS)
+from apps.common.demo import Failure, Story
+
+AUDITOR = "rijnstad.rekenkamer"
+TEMPLATES = ("mandates", "documents", "care-office", "care", "care-recovery")
+
+
+def rows(story, party, contract, table):
+    return [json.loads(line)["row"]
+            for line in story.run("rows", contract, table, "--json", party=party).splitlines()]
+
+
+def euros(story, party, account):
+    return float(story.run("balance", account, party=party).split(" EUR")[0].split()[-1])
+
+
+def refusal(story, *event, **arguments):
+    try:
+        story.submit(*event, **arguments)
+    except Failure as failure:
+        return str(failure)
+    return "accepted"
+
+
+def file_claims(story):
+    """Returns a paid claim of 270.00 EUR with its lines, and one that a wrong rate has cut."""
+    for template in TEMPLATES:
+        settings = (story.files / f"{template}.yaml").read_text(encoding="utf-8")
+        settings = re.sub(r"(?m)^(  care\.pgb|exact_reads): .*\n", "", settings)
+        story.deploy(f"released/0.3/{template}", story.write(f"old-{template}.yaml", settings))
+    since, before = care.month(story, -1), care.month(story, 0)
+    story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind="formal", rate="6 EUR/h",
+                 since=since)
+    for institution, officer in (OFFICE, OFFICER), (CITY, CITY_OFFICER):
+        story.submit(institution, REGISTERS, "appoint", who=officer, until=before + care.YEAR)
+    story.submit(OFFICE, CARE, "grant", id="B", holder=DAAN, law="Wlz", since=since,
+                 before=before + care.YEAR, amount="1000 EUR", any_period=False, short="partial",
+                 late="hold", hours="cut")
+    claims = []
+    for caregiver, minutes in (LINDE, 60), (ELS, 720):
+        agreement = care.agree(story, DAAN, DAAN, caregiver, "Thuis")
+        _, rate, kind = care.TERMS[caregiver]
+        line = {"day": since, "minutes": minutes, "rate": rate, "care": kind}
+        story.submit(DAAN, CARE, "submit", agreement_id=agreement, budget_id="B", no=1, attempt=1,
+                     since=since, before=before, handed_over=story.today(), lines=[line])
+        claims.append(f"{agreement}/1/1")
+    story.submit(DAAN, CARE, "object", id=claims[0])
+    story.submit(PAYER, CARE, "paid_out", ref="1", caregiver=ELS, amount="270 EUR")
+    return claims[1], line, claims[0]
+
+
+def correct(story, claim, no, line, after, grounds):
+    story.submit(OFFICER, CARE, "correct_claim", id=claim, no=no, lines=[line], grounds=grounds)
+    story.submit(CITY_OFFICER, CARE, "confirm_correction", id=claim, no=no, after=f"{after} EUR")
+
+
+def correct_and_recover(story, claim, line):
+    story.submit(DAAN, CARE, "report_mistake", id=claim, grounds="It was 2 hours, not 12")
+    correct(story, claim, 1, line | {"minutes": 120}, 45, "Hours mistyped")
+    equal([(row["reason"], row["before"], row["after"])
+           for row in rows(story, DAAN, CARE, "correction")],
+          [("Hours mistyped", "270.00 EUR", "45.00 EUR")], "the holder reads the correction")
+    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 949, "the budget has the difference back")
+    debt = {"ref": "R", "debtor": ELS, "why": "error", "matter": claim}
+    check("more than was overpaid"
+          in refusal(story, OFFICER, RECOVERY, "propose", **debt, amount="225.01 EUR"),
+          "a recovery cannot exceed what was overpaid")
+    story.submit(OFFICER, RECOVERY, "propose", **debt, amount="225 EUR")
+    story.submit(CITY_OFFICER, RECOVERY, "decide", ref="R", yes=True)
+    story.submit(PAYER, RECOVERY, "bank_received", ref="2", who=ELS, amount="225 EUR",
+                 booked=story.today())
+
+    correct(story, claim, 2, line | {"minutes": 840}, 315, "It was 14 hours after all")
+    story.submit(ELS, RECOVERY, "follow_correction", ref="R")
+    equal([euros(story, ELS, f"{one}/payable[{ELS}]") for one in (CARE, RECOVERY)], [45, 225],
+          "the caregiver is due the difference, and what she repaid")
+    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 679, "the budget has paid 315.00 once")
+    story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(), whom=[ELS])
+    story.store_list(CARE, PAYER, story.files / "people.csv")
+    out = story.folder / "advices"
+    story.run("letters", "remittance", CARE, "A", "--out", out, party=PAYER)
+    text = subprocess.check_output(["pdftotext", "-layout", out / f"A-{ELS}.pdf", "-"], text=True)
+    check("Correctie 2" in text and "14:00" in text and "45,00" in text,
+          "the remittance advice names the correction")
+
+
+def repair(story, claim):
+    def proposed():
+        story.submit(OFFICER, CARE, "propose", id=claim, allow=[])
+        return next(row["pay"] for row in rows(story, OFFICER, CARE, "claim") if "pay" in row)
+
+    story.submit([OFFICE, CITY, AUDITOR], REGISTERS, "correct_cap", law="Wlz", kind="formal",
+                 rate="60 EUR/h", since=care.month(story, -1))
+    equal(proposed(), "0.00 EUR", "an open claim is still reviewed under the version of its month")
+    for _ in range(2):  # one version for that day, and one for the upgrade's
+        story.run("propose", "upgrades", "care", "--effective", str(care.month(story, -1)),
+                  "--repair")
+    equal(proposed(), "42.00 EUR", "after a repair, the review uses the corrected rate")
+    story.submit(CITY_OFFICER, CARE, "confirm", id=claim, pay="42 EUR")
+    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 637, "and is paid from the budget")
+
+
+def main(bench, _args):
+    story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
+                  Path(bench.build).resolve(), ["--no-pages"])
+    story.found("Europe/Amsterdam", managers=[PAYER])
+    story.register(OFFICE, CITY, PAYER, OFFICER, CITY_OFFICER, DAAN, ELS, AUDITOR)
+    paid, line, objected = file_claims(story)
+    link = story.write("link.yaml", f"name: {RECOVERY}\nuses: {{care.pgb: {CARE}}}\n")
+    for template in TEMPLATES:
+        story.run("propose", "upgrades", template, "--effective", str(story.today()),
+                  *(["--settings", link] if template == "care-recovery" else []))
+    correct_and_recover(story, paid, line)
+    repair(story, objected)
+
+
+if __name__ == "__main__":
+    harness.main(main)

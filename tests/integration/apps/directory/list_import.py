@@ -1,0 +1,201 @@
+"""Lists become events of any contract, once each, with the signer's key alone."""
+import json
+from pathlib import Path
+
+import openpyxl
+
+import harness
+from harness import check, equal
+from template_files import new, write
+
+OFFICE = "pmo.roquefort"
+CLUB = f'''rules 1
+contract club version 1 effective 2026-01-01
+"A club"
+measure EUR to 0.01
+party office = "{OFFICE}"
+party auditor = "enedis"
+party ann = "club.m1"
+record Voter {{ who: party }}
+table roll [id: string(8), who: party] {{ inside: bool }}
+table funded [who: party] {{ amount: EUR }}
+table extra [who: party, no: int] {{ text: string(20), amount: EUR }}
+account cash: EUR
+on donate(amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 1 "Nothing in the state identifies a donation"
+  issue amount into cash
+}}
+on spend(amount: EUR) signed by office and auditor dated day(now, "UTC") {{
+  clause 2 "Two sign"
+  retire amount from cash
+}}
+on enrol(id: string(8), voters: list<Voter by who, max 2>) signed by office dated day(now, "UTC") {{
+  clause 3 "Enrolling"
+  for v in voters {{ set roll[id, v.who] = {{ inside: true }} }}
+}}
+on charge(who: party, text: string(20), amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 5 "The key is computed"
+  require who == ann else "not a member"
+  let free = [1, 2, 3].filter(n, !has(extra[who, n]) || extra[who, n].text == text)
+  set extra[who, free[0]] = {{ text: text, amount: amount }}
+}}
+on pledge(amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 6 "Amounts add up in one row"
+  add amount to funded[office].amount
+}}
+on fund(who: party, amount: EUR) signed by anyone as funder dated day(now, "UTC") {{
+  clause 4 "The signer matters"
+  require funder == office else "not the office"
+  set funded[who] = {{ amount: amount }}
+}}
+'''
+
+
+def importer(bench, contract, event, command="list", profile=None):
+    def run(text, *options, code=0):
+        done = bench.run("import", command, write(bench, "list.csv", text), "--contract", contract,
+                         "--event", event, "--json", *options, code=code,
+                         profile=profile or bench.role(OFFICE))
+        return {**json.loads(done.stdout or "{}"), "stderr": done.stderr}
+    return run
+
+
+def counts(report):
+    return report["accepted"], report["rejected"], report["skipped"]
+
+
+def tax_roll(bench):
+    path = Path(new(bench, "tax", "town.tax", effective="2026-01-01",
+                    parties={"office": OFFICE, "council": OFFICE}))
+    # The test cannot wait a day for its rate to apply.
+    path.write_text(path.read_text("utf-8").replace("since > today()", "since < today()"), "utf-8")
+    bench.run("contract", "deploy", str(path))
+    assess = importer(bench, "town.tax", "assess")
+    day = "01.02.2026"
+    roll = "Roll, 2026\nID;Payer;Owner;Value (€)\nA1;Ann;A. Roy;250.000\nA2;bob;B. Roy;1.200,50\n"
+    check("kind, base_day, base" in assess(roll, code=2)["stderr"], "missing columns are named")
+    options = "--column", "base=Value (€)", "--arg", "kind=Land", "--arg", f"base_day={day}"
+    preview = assess(roll, *options, "--check", code=1)
+    check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
+          and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")
+    check("secret --batch" in preview["stderr"], "and warns that request IDs survive erasure")
+    equal(counts(assess(roll, *options, code=1)), (0, 2, 0), "which then happen")
+    importer(bench, "town.tax", "set_rate")(f"kind;since;part;free\nland;{day};0,5 %;0\n")
+    equal(counts(assess(roll, *options)), (2, 0, 0), "rejected rows are retried")
+    bills = bench.lines("rows", "town.tax", "bill", profile=bench.role(OFFICE))
+    check([b["row"]["amount"] for b in bills] == ["1250.00 EUR", "6.00 EUR"], "the taxes are right")
+    equal(counts(assess(roll, *options)), (0, 0, 2), "accepted ones are skipped")
+
+
+def repetitions(bench):
+    donate = importer(bench, "club", "donate")
+    check("list.csv:3" in donate("amount\n5\nfive\n", code=2)["stderr"], "a bad value stops all")
+    equal(counts(donate("amount\n5\n5\n7\n")), (3, 0, 0), "equal rows are separate events")
+    edited = "Betrag;Notiz\n7,00 €;a\n1;b\n5;c\n5;d\n"
+    donate(edited, "--unsigned", f"{bench.folder}/requests")
+    request = json.loads(Path(bench.folder, "requests").read_text("utf-8"))
+    check(request["events"][0]["args"] == {"amount": "1.00 EUR"}, "--unsigned has the new row")
+    equal(counts(donate(edited)), (1, 0, 3), "order and notation do not make a row new")
+    equal(counts(donate("amount\n7\n", "--batch", "May")), (1, 0, 0), "another batch does")
+    spend = importer(bench, "club", "spend", profile=bench.lab.profile)
+    check("enedis must sign" in spend("amount\n2\n", "--as", OFFICE, code=2)["stderr"],
+          "a missing signer is named")
+    for first, second in ((OFFICE, "enedis"), ("enedis", OFFICE)):
+        spend("amount\n2\n", "--as", first, "--as", second)
+    check("23.00 EUR" in bench.run("balance", "club/cash", profile=bench.role(OFFICE)).stdout,
+          "everything counted once")
+
+
+def skipped_rows(bench):
+    donate = importer(bench, "club", "donate")
+    donate("month;amount\nJanuary;120\nJanuary;80\n")
+    february = "month;amount\nFebruary;85\nFebruary;120\n"
+    [row] = donate(february)["skipped_rows"]
+    check(row["line"] == 3, "the row that equals last month's is named")
+    said = bench.run("import", "list", write(bench, "list.csv", february), "--contract=club",
+                     "--event=donate", profile=bench.role(OFFICE)).stderr
+    check(f'list.csv:3: skipped, recorded on {row["recorded"]}: {{"amount": "120 EUR"}}' in said
+          and "list.csv:2: skipped" in said and "--batch" in said, "with its time and the remedy")
+    fund = importer(bench, "club", "fund")
+    reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
+    check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
+    said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--check")["stderr"]
+    for notice in ("taken for a title", "repeats the header", "has no heading", "EUR is assumed"):
+        check(notice in said, f"a notice says: {notice}")
+
+
+def replaced_rows(bench):
+    charge = importer(bench, "club", "charge")
+    rows = "who;text;amount\nclub.m1;Key;4\nclub.m1;Repair;30\nclub.m1;Repair;12\nclub.m1;Key;4\n"
+    for options in (["--check"], [], ["--check"]):
+        said = charge(rows, *options)["stderr"]
+        check("line 4 replaces line 3" in said and "changes nothing" in said
+              and said.count("replaces") == 1 and "separate" not in said, "replaced rows are named")
+    check("line 6 replaces line 2" in charge(rows + "club.m1;Key;9\n")["stderr"],
+          "also one that was recorded before")
+    said = importer(bench, "club", "pledge")("amount\n5\n5\n7\n")["stderr"]
+    check("replace" not in said and "separate event" in said, "rows that add up are not")
+    check("club.m1" in charge("who;text;amount\n1;Key;4\n", code=1)["stderr"],
+          "a member number gets a hint")
+
+
+def workbooks(bench):
+    path = f"{bench.folder}/list.xlsx"
+
+    def save(rows, number_format, sheet="List"):
+        book = openpyxl.Workbook()
+        book.active.title = sheet
+        for row in rows:
+            book.active.append(row)
+        book.active.cell(len(rows), len(rows[-1])).number_format = number_format
+        book.create_sheet("More").append(["amount"])
+        book.save(path)
+
+    for heading, number_format, sheet, expected in (
+            ("Don en k€", "General", "List", "2500000 EUR"),
+            ("Don", "General", "en k€", "2500000 EUR"),
+            ("Don", '0.0\\ "k€"', "List", "2500000 EUR"),
+            ("Don", '#,##0.0, "k€"', "List", "2500 EUR"),
+            ("Don", '_-* #,##0.00\\ [$€-407]_-;[Red]-0', "List", "2500 EUR"),
+            ("Don", "[$CHF-807] 0", "List", None), ("Don", "0%", "List", None),
+            ("Don", "[h]:mm", "List", None), ("Don en k€", "#,##0,", "List", None),
+            ("Don en k€", '0 "€"', "List", None)):
+        save([[heading], [2500]], number_format, sheet)
+        done = bench.run("import", "list", path, "--contract=club", "--event=donate", "--check",
+                         f"--column=amount={heading}", code=0 if expected else 2,
+                         profile=bench.role(OFFICE))
+        check(f'"{expected}"' in done.stdout if expected else not done.stdout,
+              f"2500 under '{heading}' as {number_format} is {expected or 'refused'}")
+    check("[More]: this sheet is skipped" in done.stderr, "a second sheet is named")
+    save([["kind", "since", "free", "part"], ["land", "2026-03-01", 0, 1.5]], "0%")
+    done = bench.run("import", "list", path, "--contract=town.tax", "--event=set_rate", "--check",
+                     code=(0, 1), profile=bench.role(OFFICE))
+    check('"150 pct"' in done.stdout, "a percentage is read as it is shown")
+    for unit, code in (("Wh", 0), ("kWh", 2)):
+        save([["ts", "c01"], ["2025-11-04T09:00:00Z", 250]], f'0 "{unit}"')
+        done = bench.run("import", "readings", path, "--print", code=code)
+    check("number format" in done.stderr, "a reading's format must agree with its column")
+
+
+def other_events(bench):
+    enrol = importer(bench, "club", "enrol")
+    voters = "id,who\na,zoe\nb,zoe\na,ann\na,bob\n"
+    check("--split" in enrol(voters, code=2)["stderr"], "a group is not split unasked")
+    check(counts(enrol(voters, "--split")) == (3, 0, 0)
+          and len(bench.lines("rows", "club", "roll", profile=bench.role(OFFICE))) == 4,
+          "rows become the items of a list argument")
+    fund = importer(bench, "club", "fund", "members")
+    equal(fund("who,amount\neve,1\n", "--as", OFFICE)["admitted"], 1,
+          "an event that anyone may sign is evaluated for its signer")
+    check("donate" in importer(bench, "club", "give")("a\n", code=2)["stderr"], "events are listed")
+
+
+def main(bench, _args):
+    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
+    for part in (repetitions, skipped_rows, replaced_rows, other_events, tax_roll, workbooks):
+        part(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main)

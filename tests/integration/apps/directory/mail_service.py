@@ -1,0 +1,348 @@
+"""The mail service against a real SMTP server with STARTTLS and a login, under strict reads."""
+import asyncio
+import collections
+import contextlib
+import email
+import email.policy
+import json
+import logging
+import os
+import socket
+import ssl
+import subprocess
+import sys
+from collections.abc import Iterator
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import harness
+import play_bank
+import python_package
+from harness import check, equal, wait_for
+
+from apps.care import story as care
+from apps.common.demo import Story
+
+SOLAR, MANAGER, MAILER, REQUESTS = "solar.roq", "roq.office", "mailer", "registry.requests"
+GATEWAY, MEMBERS = "https://ledger.ville.example", 200
+LANGUAGES = ["en", "Français", "nl-BE", "de"]
+
+
+class Relay:
+    """Refuses member 7, and has member 9 try again once."""
+
+    def __init__(self, folder: Path) -> None:
+        self.certificate, key = folder / "relay.crt", folder / "relay.key"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=r",
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key,
+                        "-out", self.certificate], check=True, capture_output=True)
+        self.tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+        self.tls.load_cert_chain(self.certificate, key)
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            self.port = free.getsockname()[1]
+        self.received: list[Any] = []
+        self.answers = {"m7@members.example": ["550 5.1.1 <m7@members.example> is unknown"],
+                        "m9@members.example": ["450 4.2.0 try again later"]}
+        self.hang_at = 0  # it keeps the message of this number, but does not say so
+
+    async def handle_RCPT(self, _server: Any, _session: Any, envelope: Any, address: str,
+                          _options: Any) -> str:
+        if self.answers.get(address):
+            return self.answers[address].pop()
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
+    async def handle_DATA(self, _server: Any, _session: Any, envelope: Any) -> str:
+        message = email.message_from_bytes(envelope.content, policy=email.policy.default)
+        assert [message["To"]] == envelope.rcpt_tos
+        self.received.append(message)
+        if len(self.received) == self.hang_at:
+            await asyncio.sleep(600)
+        return "250 OK"
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        from aiosmtpd.controller import Controller
+        from aiosmtpd.smtp import AuthResult
+        server = Controller(
+            self, hostname="127.0.0.1", port=self.port, server_hostname="relay", ready_timeout=60,
+            tls_context=self.tls, require_starttls=True, auth_required=True,
+            authenticator=lambda *given: AuthResult(success=given[-1] == (b"ledger", b"secret"),
+                                                    handled=False))
+        server.start()
+        try:
+            yield
+        finally:
+            server.stop()
+
+    def take(self) -> list[Any]:
+        taken, self.received = self.received, []
+        return taken
+
+
+class Mail:
+    def __init__(self, story: Story) -> None:
+        self.story, self.relay = story, Relay(story.folder)
+        self.log = story.folder / "mail.log"
+        self.environment = {**os.environ, "PYTHONPATH": python_package.wheel(str(story.build))}
+        story.write("password", "secret\n").chmod(0o600)
+        self.settings: dict[str, Any] = {
+            "relay": {"host": "127.0.0.1", "port": self.relay.port, "ca_file": "relay.crt",
+                      "username": "ledger", "password_file": "password"},
+            "from": "office@ville.example", "name": "Ville", "gateway": GATEWAY,
+            "profile": "mail.json", "contracts": [SOLAR, care.CARE, care.REGISTERS, REQUESTS],
+            "mailboxes": {"city": "city@ville.example", "office": "care@ville.example"},
+            "directory": "directory", "delivered": f"{harness.ROOT}/contracts", "state": "mail",
+            "interval_s": 1}
+
+    def command(self, *options: str, **changes: object) -> list[str]:
+        config = self.story.write("mail.yaml", json.dumps(self.settings | changes, indent=1))
+        return [sys.executable, "-m", "concordat", "mail", str(config), *options]
+
+    def run(self, *options: str, code: int = 0, **changes: object) -> str:
+        done = subprocess.run(self.command(*options, **changes), env=self.environment, text=True,
+                              capture_output=True, timeout=300)
+        assert done.returncode == code, (done.returncode, done.stdout, done.stderr)
+        return done.stderr if code else done.stdout
+
+    def once(self, **changes: object) -> list[Any]:
+        self.run("--once", code=0, **changes)
+        return self.relay.take()
+
+    def by_post(self) -> list[Any]:
+        return [json.loads(line) for line in self.run("--post", "--json").splitlines()]
+
+    @contextlib.contextmanager
+    def service(self) -> Iterator[None]:
+        """It ends by SIGKILL."""
+        with self.log.open("w") as log:
+            process = subprocess.Popen(self.command(), env=self.environment, stderr=log)
+        try:
+            self.wait_log("messages waiting")
+            yield
+        except AssertionError:
+            print(self.log.read_text()[-2000:])
+            raise
+        finally:
+            process.kill()
+            process.wait()
+
+    def wait_log(self, words: str) -> None:
+        wait_for(self.log.read_text, f"the log says: {words}", lambda text: words in text, 60)
+
+
+def recipients(messages: list[Any]) -> list[str]:
+    return sorted(str(message["To"]) for message in messages)
+
+
+def attachment(message: Any) -> bytes:
+    return bytes(next(message.iter_attachments()).get_content())
+
+
+def members(story: Story) -> Path:
+    address = "1 rue  Haute;12250;Roquefort;FR;FR40303265045;303265045"
+    since = care.month(story, -1)
+    return story.write("members.csv", "\n".join([
+        "member number;name;street;postcode;city;country;vat;register;iban;email;language;meter;"
+        "since", f"organiser;Soleil;{address};{play_bank.iban('FR', 999)};;;;",
+        f"supplier;Courant;{address};;;;;",
+        *(f"{n};Zoe\u0308 {n};{address};{play_bank.iban('FR', n)};m{n}@members.example;"
+          f"{LANGUAGES[n % 4]};{10**13 + n};{since}" for n in range(1, MEMBERS + 1))]) + "\n")
+
+
+def mail_profile(story: Story) -> None:
+    """It has no party's key. The certificate names the lists' owners, and a party with grants."""
+    story.run("keygen", "client", "mail", "--dir", story.folder / "mailer", "--institution-dir",
+              story.folder / "ville/keys", *(f"--party={p}" for p in (MANAGER, care.PAYER, MAILER)))
+    story.write("mail.json", json.dumps(story.profile() | {
+        "cert": "mailer/client.crt", "key": "mailer/client.key", "parties": {}, "governance": {},
+        "officers": {}}))
+    first, second = (f"--key={name}={story.folder}/{name}/keys/governance.key"
+                     for name in ("ville", "energie"))
+    for contract, table in (care.CARE, "timesheet"), (REQUESTS, "waiting"):
+        proposal = story.query("propose", "action", "sight_grant", f"--arg=party={MAILER}",
+                               f"--arg=contract={contract}", f"--arg=place={table}",
+                               f"--arg=until={story.today() + timedelta(30)}", first)["proposal"]
+        story.run("vote", str(proposal["number"]), "yes", second)
+
+
+def set_up(story: Story) -> None:
+    care.set_up(story)  # Noor has a timesheet that waits
+    heading, *rows = (story.files / "people.csv").read_text("utf-8").splitlines()
+    addresses = {care.NOOR: "parent@home.example", care.DAAN: "holder@home.example",
+                 care.ELS: "caregiver@home.example"}
+    story.store_list(care.CARE, care.PAYER, story.write("clients.csv", "\n".join([
+        f"{heading},email", *(f"{row},{addresses.get(row.split(',')[0], '')}" for row in rows)])))
+    story.register(MANAGER, MAILER)
+    story.deploy("community", Path(harness.ROOT, "apps/energy/demo/community.yaml"),
+                 effective=care.month(story, -1))
+    story.run("import", "members", members(story), "--contract", SOLAR, "--register", party=MANAGER)
+    mail_profile(story)
+
+
+def configuration(mail: Mail) -> None:
+    relay = mail.settings["relay"]
+    untrusting = {key: value for key, value in relay.items() if key != "ca_file"}
+    for key, wrong in ("ca_file", untrusting), ("username", relay | {"username": "other"}):
+        said = mail.run("--test", "you@ville.example", code=1, relay=wrong)
+        check(f"relay.{key}" in said and not mail.relay.take(), said.strip())
+    for settings, level in (relay, "ok"), (relay | {"username": "other"}, "problem"):
+        config = mail.command(relay=settings)[-1]
+        path = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
+        command = [f"{mail.story.build}/cli/concordat", "doctor", "--mail-config", config, "--json"]
+        done = subprocess.run(command, env=mail.environment | {"PATH": path}, capture_output=True)
+        [finding] = [f for f in json.loads(done.stdout)["findings"] if f["part"] == "mail"]
+        check(finding["level"] == level and not mail.relay.take(), f"doctor: {finding['text']}")
+    said = mail.run("--post", code=2, relay={"host": "relay.invalid", "tls": "none"})
+    check("tls: none would send" in said, "plain SMTP is only for the loopback interface")
+    mail.run("--test", "you@ville.example", name='É", <x@y.example>\nBcc: =?utf-8?q?=0AX:_1?=')
+    [message] = mail.relay.take()
+    check([one.addr_spec for one in message["From"].addresses] == ["office@ville.example"]
+          and not {"Bcc", "X"} & set(message.keys()), "a name stays text in a header")
+    report = mail.run("--check")
+    check("202 entries" in report and "task approve: 1 rows now\n" in report
+          and "only a part of claim" in report, "--check shows what the profile reads")
+    equal(mail.once(), [], "the first run announces no old rows")
+
+
+def issue_invoices(story: Story) -> dict[str, bytes]:
+    """Their files, by address."""
+    month, out = care.month(story, -1), story.folder / "bills"
+    fees = story.write("fees.csv", "member number;text;amount\n" + "".join(
+        f"{n};Fee;30.00\n" for n in range(1, MEMBERS + 1)))
+    story.run("import", "list", fees, "--contract", SOLAR, "--event=charge",
+              f"--arg=period={month}", party=MANAGER)
+    story.run("community", "close", SOLAR, f"{month:%Y-%m}", party=MANAGER)
+    lines = story.run("bill", SOLAR, f"{month:%Y-%m}", "--out", out, "--json", party=MANAGER)
+    return {f"{bill['party'].rpartition('.')[2]}@members.example":
+            (out / f"{invoice['file']}.pdf").read_bytes()
+            for bill in map(json.loads, lines.splitlines()) for invoice in bill["bought"]}
+
+
+def invoices(mail: Mail) -> None:
+    relay, marker = mail.relay, mail.story.folder / "directory/.backup"
+    marker.touch()
+    os.utime(marker, (0, 0))  # as `concordat-directory-backup init` leaves it
+    relay.hang_at = 60
+    with contextlib.ExitStack() as later:
+        with mail.service():
+            issued = issue_invoices(mail.story)
+            mail.wait_log("no backup has the document yet")
+            marker.touch()
+            mail.wait_log("that the relay is running")
+            later.enter_context(relay.running())
+            wait_for(lambda: len(relay.received) == 60, "60 messages arrive after the outage")
+        with mail.service():
+            wait_for(lambda: mail.log.read_text().count("sent document") == MEMBERS - 60,
+                     "the rest is sent after SIGKILL")
+        messages, relay.hang_at = relay.take(), 0
+        got = {message["To"]: attachment(message) for message in messages}
+        refused = issued.pop("m7@members.example")
+        check(len(got) == 199 and got == issued, "199 of 200 members get their archived invoice")
+        ids = collections.Counter((message["To"], message["Message-ID"]) for message in messages)
+        check(sorted(ids.values()) == [1] * 198 + [2] and len({id_ for _, id_ in ids}) == 199,
+              "the one repeat has the same Message-ID, and all others differ")
+        equal({message["Subject"].split()[0] for message in messages},
+              {"Invoice", "Facture", "Factuur", "Rechnung"}, "each is in its member's language")
+        [item] = mail.by_post()
+        equal((item["party"], item["reason"]), (f"{SOLAR}.m7", "the relay answered 550 5.1.1"),
+              "the refused one is listed")
+        mail.run("--retry", item["id"])
+        [message] = mail.once()
+        check(attachment(message) == refused, "--retry sends it")
+
+
+def ask(story: Story, sender: str, who: str) -> None:
+    story.submit(sender, REQUESTS, "ask", who=who, hash="11" * 32, of=care.REGISTERS,
+                 action="set_cap", from_position=0, until=story.today() + timedelta(9),
+                 key="22" * 32, envelope=["00"])
+
+
+def notices(mail: Mail) -> None:
+    story = mail.story
+    agreement = care.agree(story, care.DAAN, care.DAAN, care.ELS, "Maandagen")
+    with mail.service():
+        care.hand_over(story, care.ELS, agreement, -2, {1})
+        mail.wait_log("sent notice")
+    ask(story, care.ELS, care.OFFICE)
+    care.hand_over(story, care.ELS, agreement, -1, {1})
+    [notice] = mail.once()
+    equal((notice["To"], notice["Subject"], notice.get_content().split()),
+          ("holder@home.example", "Er staat iets voor u klaar",
+           "Goedendag, Er staat iets voor u klaar. Log in om het te zien: "
+           f"{GATEWAY} Met vriendelijke groet, Ville".split()),
+          "two timesheets in a day cause one neutral notice, and a stranger's request none")
+    ask(story, care.OFFICE, care.CITY)
+    equal(recipients(mail.once()), ["city@ville.example"], "a signer's request goes to a mailbox")
+    equal(recipients(mail.once(remind_days=28)), ["parent@home.example"],
+          "a near deadline of an old row causes a notice, to the child's parent")
+
+
+def sensitive_document(mail: Mail) -> None:
+    story = mail.story
+    story.submit(care.PAYER, care.CARE, "bank_order", batch="A", way="pay", due=story.today(),
+                 whom=[care.ELS])
+    story.run("letters", "remittance", care.CARE, "A", "--out", story.folder / "advices",
+              party=care.PAYER)
+    mail.run("--once", code=1, give_up_days=0, relay=mail.settings["relay"] | {"username": "other"})
+    equal([item["reason"] for item in mail.by_post()], ["the relay was unavailable"], "retries end")
+    mail.run("--retry", "all")
+    [notice] = mail.once()
+    check(notice["To"] == "caregiver@home.example" and not notice.is_multipart()
+          and notice["Subject"] == "Er staat iets voor u klaar", "a care document is not attached")
+
+
+def own_presentation(mail: Mail) -> None:
+    task = {"name": "approve", "table": "timesheet", "to": "timesheet.caregiver",
+            "match": {"claim": None, "of_a_later_version": None}}
+    (mail.story.folder / "own").mkdir()
+    mail.story.write("own/care.ui.json",
+                     json.dumps({"match": {"contracts": [care.CARE]}, "tasks": [task]}))
+    check(not mail.once(presentations="own")
+          and [item["party"] for item in mail.by_post()] == [care.LINDE],
+          "an operator's task counts first, and finds its party by TABLE.FIELD")
+
+
+def warnings(mail: Mail) -> None:
+    story, path = mail.story, mail.story.folder / "members.csv"
+    text = path.read_text("utf-8")
+    for old, new in ((play_bank.iban("FR", 4), play_bank.iban("DE", 4)), (";m4@", ";new4@"),
+                     (play_bank.iban("FR", 12), play_bank.iban("DE", 12)), (";m8@", ";new8@"),
+                     ("m12@members.example", ""), ("16;1 rue", "16;2 rue")):
+        text = text.replace(old, new)
+    path.write_text(text, "utf-8")
+    story.store_list(SOLAR, MANAGER, path)
+    bank, address = "Your bank details were changed", "Your e-mail address was changed"
+    equal(sorted((message["To"].split("@")[0], message["Subject"]) for message in mail.once()),
+          [("m12", bank), ("m4", bank), ("m8", address), ("new4", bank), ("new8", address)],
+          "a changed account or address causes a warning, also to the previous address")
+    [item] = mail.by_post()
+    equal((item["party"], item["reason"]), (f"{SOLAR}.m12", "no e-mail address"), "one is listed")
+    mail.run("--posted", "all")
+    check(not mail.once() and not mail.by_post(), "nothing is sent or listed twice")
+    check(b"example" not in (story.folder / "mail/outbox.db").read_bytes(), "no address is stored")
+
+
+def main(bench: Any, _args: Any) -> None:
+    try:
+        import aiosmtpd  # noqa: F401
+    except ImportError:
+        raise harness.Skip("python3-aiosmtpd is not installed") from None
+    logging.getLogger("mail.log").disabled = True
+    story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
+                  Path(bench.build).resolve(), ["--no-pages"])
+    set_up(story)
+    mail = Mail(story)
+    with mail.relay.running():
+        configuration(mail)
+    invoices(mail)
+    with mail.relay.running():
+        notices(mail)
+        warnings(mail)
+        sensitive_document(mail)
+        own_presentation(mail)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,233 @@
+"""A treasurer keeps the books with her own key: journal, VAT, open amounts and statements."""
+import base64
+import collections
+import csv
+import datetime
+import json
+import shutil
+from pathlib import Path
+
+import harness
+import play_bank
+from gateways import Gateway
+from harness import check, equal
+from invoice_office import only_pdf, sign_in, text_of
+from seller_community import DUE, Seller, documents, generated
+
+day = datetime.date.fromisoformat
+
+
+def books(c, *more):
+    return c.lines("community", "books", c.contract, "--people", c.list, *more)[0]
+
+
+def accounts(report):
+    return {a["account"]: a["cents"] for a in report["accounts"]}
+
+
+def vat(report):
+    return {(v["side"], "reverse" if v["reverse_charge"] else v["vat_pct"]):
+            (v["net_cents"], v["vat_cents"]) for v in report["vat"]
+            if v["net_cents"] or v["vat_cents"]}
+
+
+def letters(c, *more):
+    """The PDF files by party."""
+    out = c.home / "letters"
+    shutil.rmtree(out, ignore_errors=True)
+    c.run("letters", "statement", c.contract, "--people", c.list, "--lang=en", "--out", out, *more)
+    return {path.stem.rsplit("-", 1)[1]: path.read_bytes() for path in out.glob("*.pdf")}
+
+
+def bank_entries(c):
+    bank = play_bank.Bank(play_bank.iban("FR", 99))
+    bank.receive(day("2023-01-31"), 3000, "", c.party(5))
+    bank.charge(day("2023-02-01"), 791)
+    gift = bank.receive(day("2023-02-02"), 5000, "", c.party(4))
+    statement = bank.write(str(c.home / "bank.camt"))
+
+    def book(*more):
+        return c.lines("bank", "import", c.contract, statement, "--people", c.list,
+                       "--fees", c.manager, *more)[0]
+
+    def steps(*more):
+        return [(one["what"], one["who"], one["amount"]) for one in book(*more)["booked"]]
+
+    book()
+    skipped = book("--skip", gift.ref)
+    equal((skipped["booked"], skipped["not_skipped"]), ([], [gift.ref]),
+          "--skip leaves a booked payment, and says so")
+    equal([steps("--undo", gift.ref), steps("--undo", gift.ref), steps()],
+          [[("undone", c.party(4), "-50.00 EUR")], [], []], "--undo takes it out once, for good")
+    table = c.home / "bank.csv"
+    table.write_text(f"Date,Amount,Text\n2023-02-02,50.00,{c.party(4)}\n")
+    done = c.run("bank", "import", c.contract, table, "--people", c.list, "--json",
+                 "--column=date=Date", "--column=amount=Amount", "--column=text=Text", "--dry-run",
+                 code=(0, 1))
+    equal(json.loads(done.stdout)["booked"], [], "another format does not book it again")
+    book("--split", f"{gift.ref}={c.party(1)}:20", "--split", f"{gift.ref}={c.party(3)}:30")
+    equal(len(steps("--undo", gift.ref)), 2, "all shares of a split are taken out")
+    equal(steps("--assign", f"{gift.ref}={c.manager}"), [("received", c.manager, "50.00 EUR")],
+          "it can be assigned again")
+    equal(accounts(books(c, "2023-02")), {"bank": 4209, "expenses": 791, "own-money": -5000},
+          "a month with only payments has a journal, and own money is not the members'")
+
+
+def adjustments(c):
+    for who, when, kind, amount, reason in (
+            (5, "2022-12-31", "opening", 100, "Altbestand"),
+            (5, "2023-03-01", "write_off", 12, "=Kulanz"),
+            (4, "2023-03-02", "opening", -40, "Guthaben"),
+            (4, "2023-03-03", "donation", 40, "Spende"),
+            (3, "2023-03-04", "purchase", 11.30, "Nachtrag")):
+        c.submit("adjust", who=c.party(who), day=when, kind=kind, amount=f"{amount:.2f} EUR",
+                 reason=reason, may_owe="true")
+    year = books(c, "2023")
+    equal(vat(year), {("sales", "20"): (-1000, -200), ("purchases", "13"): (1000, 130)},
+          "a write-off and a late purchase count for VAT; balances and donations do not")
+    equal([(p["opening_cents"], p["closing_cents"], p["overdue_cents"]) for p in year["parties"]
+           if p["party"] == c.party(5)], [(10000, 5800, 5800)], "open amounts at both ends")
+
+
+def corrected_rate(c):
+    c.close("2022-Q4")
+    c.submit("set_vat", who=c.party(1), side="used", since="2022-10-01", rate="10 pct")
+    c.submit("set_vat", who=c.party(3), side="made", since="2022-10-01", rate="0 pct",
+             reverse="true")
+    c.close("2022-Q4")
+    net = collections.Counter()
+    for bill in c.bills("2022-Q4").values():
+        for side, key in ("sales", "bought"), ("purchases", "sold"):
+            for line in bill[key][-1]["lines"] if bill[key] else []:
+                net[side, "reverse" if line["reverse_charge"] else line["vat_pct"]] += \
+                    line["net_cents"]
+    report = books(c, "--from=2024-01-01")
+    equal({key: value[0] for key, value in vat(report).items()}, dict(net),
+          "after corrections of the rate, the totals are those of the last documents")
+    equal(sorted(e["number"] for e in report["entries"]),
+          sorted(d["number"] for d in documents(c.bills("2022-Q4"))),
+          "documents count on their date of issue")
+
+
+def orders_under_way(c):
+    before = books(c)
+    c.submit("pay_vat", period="2022-10-01", amount="0.10 EUR")
+    c.list.write_text(c.list.read_text("utf-8").replace("M-5;15.09.2022", ";"), "utf-8")
+    c.run("bank", "export", c.contract, "--people", c.list, "--due", DUE, "--out", c.home,
+          code=(0, 1))
+    after = books(c)
+    check(any(p["being_collected_cents"] for p in after["parties"])
+          and any(p["being_paid_cents"] for p in after["parties"]), "orders are under way")
+    equal((after["entries"], [p["closing_cents"] for p in after["parties"]], after["vat_due"]),
+          (before["entries"], [p["closing_cents"] for p in before["parties"]], before["vat_due"]),
+          "they and declared VAT are not paid yet")
+    debtor = next(p["party"] for p in after["parties"] if p["being_collected_cents"] > 1)
+    for amount, warns in ("-0.01 EUR", True), ("0 EUR", False):
+        c.submit("adjust", who=debtor, day="2023-05-01", kind="sale", amount=amount, reason="Late")
+        said = c.run("bank", "export", c.contract, "--people", c.list, "--due", DUE,
+                     "--only=collect", "--out", c.home, code=(0, 1)).stderr
+        equal(f"from {debtor}, who now owes" in said, warns, "an overtaken debit is named")
+
+
+def ranges_and_files(c):
+    whole = books(c, "--out", c.home / "books", "--lang=en", "--account=members=2000")
+    parts = [books(c, *words, "--lang=en", "--account=members=2000")
+             for words in (["--to=2022-12-31"], ["2023"], ["--from=2024-01-01"])]
+    equal([e for part in parts for e in part["entries"]], whole["entries"], "ranges add up")
+    equal(whole.keys() - books(c, "--summary").keys(), {"entries"}, "a summary has no entries")
+    [journal] = (Path(name) for name in whole["files"] if name.endswith("journal.csv"))
+    rows = list(csv.DictReader(journal.read_text("utf-8-sig").splitlines()))
+    equal(sum(round(100 * (float(row["Debit (EUR)"]) - float(row["Credit (EUR)"])))
+              for row in rows if row["Account"] == "2000"),
+          sum(p["closing_cents"] for p in whole["parties"]), "the journal gives the open amounts")
+    text = c.run("community", "books", c.contract, "--people", c.list).stdout
+    check("Huber 5" in text and "reverse charge" in text, "the summary has names and VAT")
+    for words in (["2023-13"], ["2023", "--to=2023-05-01"], ["--account=x=1"],
+                  ["--from=2023-02-01", "--to=2023-01-01"], ["--from=1.1.2023"]):
+        c.run("community", "books", c.contract, *words, code=2)
+
+
+def statements(c):
+    late = c.party(5)
+    c.submit("remind", period="2022-10-01")
+    reminders = letters(c, "--overdue")
+    equal(list(reminders), [late], "only the overdue member is reminded")
+    text = text_of(reminders[late])
+    check(all(words in text for words in (
+        "Payment reminder", "Altbestand", "Write-off: =Kulanz", "Your payment", "Our reminder of",
+        "Please transfer €58.00 by", c.bills("2022-Q4")[late]["bought"][0]["number"])),
+        "the reminder has the entries since the oldest debt, and the deadline")
+    check("01/10/2022 – 31/12/2022" in text, "an invoice's line has its period")
+    check(letters(c, "--overdue") == reminders, "it is reprinted from the archive")
+    text = text_of(letters(c, "--member", c.party(4))[c.party(4)])
+    check("is under way" in text and "Please transfer" not in text
+          and "We will collect" not in text, "what is being collected is not requested")
+    text = text_of(letters(c, "2023", "--member", late)[late])
+    check("Opening balance €100.00" in text and "Balance on 31 December 2023 €58.00" in text,
+          "a year's statement has both balances")
+    text = text_of(letters(c, "2023", "--member", c.party(4))[c.party(4)])
+    check("Spende" in text and "50.00" not in text, "a payment booked by mistake is left out")
+    c.run("letters", "statement", c.contract, "--member", "nobody", code=2)
+
+
+def at_the_gateway(c, gateway):
+    def job(name, caller, **options):
+        body = {"options": {"contract": c.contract, "lang": "en", **options}}
+        reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
+                            json.dumps(body)).json()
+        assert reply.get("exit") == 0, reply
+        return {file["name"]: base64.b64decode(file["content"]) for file in reply["files"]}
+
+    late = c.party(5)
+    c.run("directory", "store", c.list, "--contract", c.contract)
+    manager, member = sign_in(c, gateway, c.manager), sign_in(c, gateway, late)
+    check(b"Huber 5" in job("community-books", manager, period="2023")[
+        "books-2023-open-amounts.csv"], "the manager downloads the books")
+    check("Payment reminder" in text_of(only_pdf(job("letters", manager, kind="statement",
+                                                     overdue="true"))), "and the reminders")
+    own = only_pdf(job("statement", member, selection="2023", **{"list-of": c.manager}))
+    check(own == letters(c, "2023", "--member", late)[late], "a member downloads her statement")
+    home = c.home / "member"
+    c.bench.run("party", "profile", late, "--dir", str(home))
+    shutil.copy(c.home / f"{late}.key", home)
+    done = c.bench.run("community", "books", c.contract, profile=f"{home}/profile.json", code=1)
+    check("only part of the books" in done.stderr, "her profile is refused the books")
+
+
+def first_version(bench):
+    """It has no adjustments."""
+    def run(*words):
+        return bench.run(*words, profile=bench.role("pmo.roquefort")).stdout
+
+    month = (datetime.date.today().replace(day=1) - datetime.timedelta(40)).replace(day=1)
+    bench.run("contract", "deploy", f"{harness.ROOT}/contracts/released/0.3/community.rules")
+    submit = "submit", "solar.community", "--as", "pmo.roquefort"
+    run(*submit, "admit", "--arg=owner=ann", "--arg=meter=flat")
+    run(*submit, "charge", "--arg=who=ann", f"--arg=period={month}", "--arg=text=Entry",
+        "--arg=amount=10 EUR")
+    run("community", "close", "solar.community", str(month))
+    equal(vat(json.loads(run("community", "books", "solar.community", "--json"))),
+          {("sales", "20"): (1000, 200)}, "version 1 of the contract has books")
+    equal(json.loads(run("letters", "statement", "solar.community", "--json"))["total_cents"], 1200,
+          "and statements")
+
+
+def main(bench, _args):
+    bench.up(3, election_ms=3000, options=["--gateways", "--no-pages"], parties=["glen.office"])
+    c = Seller(bench, "glen", generated(), monthly_fee=150)
+    c.set_up("operator")
+    c.load(c.readings)
+    bank_entries(c)
+    adjustments(c)
+    corrected_rate(c)
+    orders_under_way(c)
+    ranges_and_files(c)
+    statements(c)
+    with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
+                 directory=str(c.home / "directory"), managers=[c.manager]) as gateway:
+        at_the_gateway(c, gateway)
+    first_version(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,124 @@
+"""Runs `deploy/demo energy`. --data chooses the readings:
+
+generated  the demo's own; the guide to bank files then continues on its ledger
+day        one day of more households than a batch of debits holds, with real meter IDs
+real       a real community, whose shares must equal those of plain `deploy/demo`
+"""
+import csv
+import json
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import guide
+import harness
+from harness import check, equal
+
+SCREEN_LINES = 32
+# For the guide: the bank carries out the files that it is given.
+BANK = """bank_executes() { PYTHONPATH=$ROOT/tests/lib python3 -B -c '
+import csv, sys, play_bank
+bank = play_bank.Bank(next(csv.DictReader(open("members.csv")))["iban"])
+for path in sys.argv[1:]:
+    bank.take(path)
+bank.write("statement.xml")' "$@"; }
+"""
+
+
+def demo(bench, program, *options):
+    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/{program}", "--no-build",
+                           "--build", bench.build, "--keep", *options], text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    check(done.returncode == 0, f"{program} succeeds:\n{done.stdout[-4000:]}")
+    return done.stdout
+
+
+def energy(bench, *options):
+    output = demo(bench, "stories/energy.py", "--dir", bench.lab.folder, "--lab-option=--no-pages",
+                  *options)
+    check(len(output.splitlines()) <= SCREEN_LINES, "the output fits one screen")
+    return output
+
+
+def bills(bench, month, contract="solar.roq", profile=None):
+    profile = profile or f"{bench.lab.folder}/as-roq.office/profile.json"
+    lines = bench.run("bill", contract, month, "--json", profile=profile).stdout.splitlines()
+    return {bill["party"]: bill for bill in map(json.loads, lines)}
+
+
+def debts(bench, month):
+    return {party: bill["owed_cents"] + bill["being_collected_cents"]
+            for party, bill in bills(bench, month).items()
+            if bill["owed_cents"] or bill["being_collected_cents"]}
+
+
+def generated(bench):
+    output = energy(bench)
+    story = json.loads(Path(bench.lab.folder, "story.json").read_text())
+    check("kill -9" in output, "the leader is killed during the import")
+    check(all(role["address"] in output and role["hint"] in output
+              for role in story["roles"].values()), "it prints each role's link")
+    equal([Path(name).is_file() for name in re.findall(r"\S+\.(?:pdf|xml)", output)], [True] * 4,
+          "it names two invoices, a debit file and a statement")
+    month = story["months"][-1][:7]
+    equal(len(list(Path(story["documents"], month).glob("*.pdf"))), 34, "each member has a PDF")
+    invoiced = {party: bill["bought_gross_cents"] for party, bill in bills(bench, month).items()
+                if bill["bought"]}
+    equal(debts(bench, month), invoiced, "the first month is paid, and the second is owed")
+    guide.run(bench, "how-to/use/bank-files.md",
+              [(r"(?m)^deploy/demo .*", ""), (r"(?m)^month=.*", f"month={month}-01")], BANK)
+    equal(debts(bench, month), {}, "after the guide, nobody owes anything")
+
+
+def day(bench):
+    """Each of 202 households gets 500 Wh eight times: 4 kWh at 0.145 EUR, with 20 % VAT."""
+    rows = ["time,meter,consumption (Wh),production (Wh)"]
+    for time in (f"2024-02-29T{12 + n // 4}:{n % 4 * 15:02d}:00+01:00" for n in range(8)):
+        rows += [f"{time},0990000000{n:04d},1000,{10100 if n < 10 else ''}" for n in range(202)]
+    path = Path(bench.folder, "one day.csv")
+    path.write_text("\n".join(rows) + "\n")
+    output = energy(bench, "--data", path, "--stamped", "start")
+    check("202 invoices for 141.40 EUR" in output, "all are billed")
+    equal(debts(bench, "2024-02"), {"solar.roq.m101": 70}, "one is left for the manager")
+
+
+def shares(all_bills, points):
+    return {points[party]: bill[side]["local_mwh"] for party, bill in all_bills.items()
+            for side in ("used", "made") if party in points and bill[side]}
+
+
+def real(bench):
+    data = harness.real_readings()
+    energy(bench, "--data", data)
+    with open(f"{bench.lab.folder}/documents/members.csv", encoding="utf-8") as file:
+        points = {f"solar.roq.m{row['member number']}": row["meter"]
+                  for row in csv.DictReader(file) if row["meter"]}
+    plain = Path(re.search(r"lab down --dir (\S+) &&", demo(bench, "demo.py", "--data", data))[1])
+    try:
+        billed = 0
+        for month in ("2022-10", "2022-11", "2022-12"):
+            ours = bills(bench, month)
+            theirs = bills(bench, month, "solar.roquefort", f"{plain}/profile.json")
+            equal(shares(ours, points), shares(theirs, {p: p for p in points.values()}),
+                  f"both demos give each meter the same mWh in {month}")
+            billed += sum(line["mwh"] for bill in ours.values() for invoice in bill["bought"]
+                          for line in invoice["lines"] if line["kind"] == "local")
+            small = [bill["used"]["local_mwh"] for bill in ours.values()
+                     if bill["used"] and not bill["bought"]]
+            check(all(mwh * 14 < 500_000 for mwh in small),
+                  "only shares below half a cent, at 14 cents per kWh, get no invoice")
+            billed += sum(small)
+        equal(billed, 1_344_526_500, "the shares add up to all energy that could be shared")
+    finally:
+        subprocess.run([f"{harness.ROOT}/deploy/lab", "down", "--dir", plain], check=True)
+        shutil.rmtree(plain.parent)
+
+
+def main(bench, args):
+    {"generated": generated, "day": day, "real": real}[args.data](bench)
+
+
+if __name__ == "__main__":
+    harness.main(main, data="generated")

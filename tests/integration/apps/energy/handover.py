@@ -1,0 +1,264 @@
+"""The party that orders a community's payments is replaced as of a future day. The old one exports
+until midnight and the new one afterwards, by command and through a gateway. Reads are strict, and
+each party has only her own key."""
+import base64
+import datetime
+import json
+import subprocess
+import time
+from pathlib import Path
+from typing import Any
+
+import guide
+import harness
+import play_bank
+from bank_desk import ordered
+from contract_versions import ZONE, deploy, month, register, upgrade, write
+from gateways import Gateway
+from harness import check, equal, wait_for
+from wall_clock import Clock
+
+OLD, NEW = "pmo.old", "pmo.new"
+
+
+FIRST_DAY = month(2)
+MIDNIGHT = datetime.datetime.combine(FIRST_DAY, datetime.time(), ZONE)
+
+
+class Community:
+    """One contract and its bank account, managed by command."""
+
+    def __init__(self, bench: Any, name: str, template: str = "solar") -> None:
+        self.bench, self.name = bench, name
+        self.roof, self.home = f"{name}.roof", f"{name}.home"
+        self.people = f"{bench.folder}/{name}.csv"
+        self.ibans = play_bank.write_people(self.people, OLD, [self.roof, self.home])
+        self.bank = play_bank.Bank(self.ibans[OLD])
+        self.paid: list[int] = []
+        deploy(bench, template, name=name, effective=str(month(-1)),
+               parties={"organiser": OLD, "grid": OLD},
+               terms={"vat": "0 pct", "member_fee": "0 EUR/kWh"})
+        self.submit(OLD, "admit", meter=self.roof, price="0.10 EUR/kWh")
+        self.submit(OLD, "admit", meter=self.home)
+
+    def run(self, party: str, *arguments: str, code: Any = 0) -> Any:
+        return self.bench.run(*arguments, profile=self.bench.lab.path(f"{party}.json"), code=code)
+
+    def submit(self, party: str, event: str, code: Any = 0, **args: Any) -> Any:
+        return self.run(party, "submit", self.name, event, "--as", party,
+                        *(f"--arg={name}={value}" for name, value in args.items()), code=code)
+
+    def meter(self, party: str, first: datetime.date, kwh: int, code: Any = 0) -> Any:
+        path = write(self.bench, "readings.csv",
+                     f"start,{self.roof},{self.home}\n{first}T10:00:00Z,{kwh}000,{kwh}000\n"
+                     f"{first}T10:15:00Z,0,0\n")
+        return self.run(party, "import", "readings", path, "--contract", self.name, "--as", party,
+                        "--unit=Wh", "--plausible", code=code)
+
+    def bill(self, party: str, first: datetime.date, kwh: int) -> None:
+        self.meter(party, first, kwh)
+        self.submit(party, "close", period=first)
+
+    def reads(self, party: str) -> bool:
+        return self.roof in self.run(party, "rows", self.name, "producer", code=(0, 1)).stdout
+
+    def bank_files(self, party: str, due: datetime.date) -> list[str]:
+        report = json.loads(self.run(party, "bank", "export", self.name, f"--due={due}", "--json",
+                                     "--people", self.people, "--out", self.people + ".out").stdout)
+        harness.note(f"{party} orders {ordered(report)}")
+        return [batch["file"] for batch in report["batches"]]
+
+    def book(self, party: str, statement: str) -> None:
+        self.run(party, "bank", "import", self.name, statement, "--people", self.people)
+
+    def pay(self, party: str, days: int) -> None:
+        for path in self.bank_files(party, FIRST_DAY + datetime.timedelta(days)):
+            self.paid += [-p.cents for p in self.bank.take(path) if p.iban == self.ibans[self.roof]]
+
+    def reconcile(self, party: str) -> None:
+        self.book(party, self.bank.write(f"{self.people}.{len(self.paid)}.xml"))
+
+    def balance(self, party: str, account: str) -> int:
+        done = self.run(party, "balance", f"{self.name}/{account}", "--json")
+        return int(json.loads(done.stdout)["quanta"])
+
+
+class HostedCommunity(Community):
+    """The same through a gateway's jobs. Only the old party ever stores a list."""
+
+    def __init__(self, bench: Any, name: str, gateway: Gateway, **store: str) -> None:
+        super().__init__(bench, name)
+        self.gateway = gateway
+        self.job(OLD, "directory-store", store, list=self.people)
+
+    def session(self, party: str) -> str:
+        challenge = self.gateway.call("Persons/Challenge", {}).json()["challenge"]
+        ledger = json.loads(Path(self.bench.lab.profile).read_text("utf-8"))["ledger_id"]
+        lines = "concordat/session/v1", ledger, "ville/ville", party, "person", challenge, ""
+        key = self.bench.lab.path(f"{party}.key")
+        signature = subprocess.check_output(
+            ["openssl", "pkeyutl", "-sign", "-rawin", "-inkey", key,
+             "-in", write(self.bench, "challenge", "\n".join(lines))])
+        public = subprocess.check_output(["openssl", "pkey", "-in", key, "-pubout", "-outform=DER"])
+        return str(self.gateway.call("Persons/Open", {
+            "challenge": challenge, "node": "ville/ville", "party": party,
+            "publicKey": base64.b64encode(public[-32:]).decode(),
+            "signature": base64.b64encode(signature).decode()}).json()["session"])
+
+    def job(self, party: str, job: str, options: dict[str, str], **files: str) -> dict[str, str]:
+        """Signs the requests that the job prepares, and returns its other files."""
+        headers = {"content-type": "application/json", "concordat-session": self.session(party)}
+        self.gateway.ask("GET", f"/manager/{self.name}", headers)
+        uploads = [
+            {"role": role, "name": Path(path).name,
+             "content": base64.b64encode(Path(path).read_bytes()).decode()}
+            for role, path in files.items()]
+        answer = self.gateway.ask("POST", f"/desk/{job}", headers, json.dumps(
+            {"options": {"contract": self.name, **options}, "files": uploads}))
+        assert answer.status == 200 and answer.json()["exit"] == 0, answer.body
+        made = {f["name"]: base64.b64decode(f["content"]).decode() for f in answer.json()["files"]}
+        for line in made.pop("requests.jsonl", "").splitlines():
+            events = json.loads(line)["events"]
+            path = write(self.bench, "events.jsonl", "\n".join(map(json.dumps, events)))
+            self.run(party, "submit", events[0]["contract"], "--events", path, "--as", party)
+        return made
+
+    def bank_files(self, party: str, due: datetime.date) -> list[str]:
+        before = self.job(party, "bank-export", {"due": str(due)})  # orders, once signed
+        made = self.job(party, "bank-export", {"due": str(due)})
+        return [write(self.bench, name, text) for name, text in made.items() if name not in before]
+
+    def book(self, party: str, statement: str) -> None:
+        self.job(party, "bank-import", {}, statement=statement)
+
+
+def go(clock: Any, moment: datetime.datetime) -> None:
+    clock.go((moment.timestamp() - time.time()) / 86400)
+
+
+def await_ledger(c: Community, party: str, moment: datetime.datetime) -> None:
+    """The time of blocks follows the clocks by a heartbeat."""
+    def block_time() -> str:
+        done = c.run(party, "submit", c.name, "bank_withdraw", "--as", party, "--arg=batch=none",
+                     "--arg=who=none", "--json", code=1)
+        return str(json.loads(done.stdout)["time"])
+
+    goal = f"{moment.astimezone(datetime.timezone.utc):%Y-%m-%dT%H:%M}"
+    wait_for(block_time, f"a block of {goal}", lambda now: now >= goal)
+
+
+def cross_midnight(clock: Any, c: Community) -> None:
+    bench = c.bench
+    logs = {party: Path(bench.folder, f"{party}.watch") for party in (OLD, NEW)}
+    watchers = []
+    try:
+        for party, log in logs.items():
+            with log.open("w") as out:
+                watchers.append(subprocess.Popen(
+                    [bench.cli, "watch", "--contract", c.name, "--follow", "--json",
+                     "--profile", bench.lab.path(f"{party}.json")], stdout=out))
+        c.submit(OLD, "admit", meter="before.midnight")
+        wait_for(lambda: "before.midnight" in logs[OLD].read_text(), "the old party's watch")
+        equal((c.reads(OLD), c.reads(NEW)), (True, False), "a pending version grants nothing")
+        height = bench.facts()["height"]
+        go(clock, MIDNIGHT + datetime.timedelta(seconds=5))
+        equal((c.reads(OLD), c.reads(NEW), bench.facts()["height"]), (False, True, height),
+              "rights change at midnight, without a block")
+        await_ledger(c, NEW, MIDNIGHT)
+        c.submit(NEW, "admit", meter="after.midnight")
+        c.submit(NEW, "admit", meter=OLD, price="0.27 EUR/kWh")
+        for log in logs.values():
+            wait_for(log.read_text, "a row of the old party", lambda text: '"0.27' in text)
+        equal(["after.midnight" in log.read_text() for log in logs.values()], [False, True],
+              "and so do open watches")
+    finally:
+        for watcher in watchers:
+            watcher.terminate()
+            watcher.wait()
+
+
+def take_over_last_month(c: Community) -> None:
+    change = {"name": c.name, "parties": {"organiser": NEW, "grid": NEW}}
+    check("--repair" in c.meter(NEW, month(1), 400, code=1).stderr,
+          "the last month's readings are the predecessor's, and the refusal names the remedy")
+    check("--repair" in upgrade(c.bench, "solar", month(1), change).stdout,
+          "a version that has begun is replaced only on request")
+    for _ in range(2):
+        upgrade(c.bench, "solar", month(1), change, "--repair")
+    c.meter(NEW, month(1) + datetime.timedelta(1), 40)
+    c.bill(NEW, month(1), 400)
+    c.pay(NEW, 30)
+    equal(c.paid[2:], [4400], "after a repair she imports, corrects, closes and pays that month")
+
+
+def hand_over(clock: Any, communities: list[Community]) -> None:
+    first = communities[0]
+    upgrade(first.bench, "solar", FIRST_DAY, {"parties": {"organiser": NEW, "grid": NEW}})
+    evening = MIDNIGHT - datetime.timedelta(minutes=10)
+    go(clock, evening)
+    await_ledger(first, OLD, evening)
+    for c in communities:
+        c.bill(OLD, month(-1), 100)
+        c.pay(OLD, 10)
+        c.bill(OLD, month(0), 200)
+        equal(c.paid, [1000], f"{c.name}: the old party exports on her last evening")
+    register(first.bench, first.home)
+    for party in OLD, first.home:
+        bill = first.run(party, "bill", first.name, f"{month(0):%Y-%m}", "--member", first.home)
+        check("20.00" in bill.stdout, f"{party} reads a bill while a newer template is pending")
+    first.meter(OLD, month(1), 300)
+    cross_midnight(clock, communities[1])
+    first.run(OLD, "bank", "export", first.name, f"--due={month(3)}", "--people", first.people,
+              "--out", first.people + ".late", code=(1, 2))
+    for c in communities:
+        c.pay(NEW, 20)
+        equal(c.paid, [1000, 2000], f"{c.name}: the new party orders only what is left")
+        c.reconcile(NEW)
+        c.pay(NEW, 25)
+        accounts = "under_way", f"wallet[{c.roof}]", f"wallet[{c.home}]"
+        equal((c.paid, [c.balance(NEW, account) for account in accounts]), ([1000, 2000], [0] * 3),
+              f"{c.name}: she books both batches, and no payment is missed or repeated")
+    take_over_last_month(first)
+
+
+def replace_list(c: HostedCommunity, folder: Path) -> None:
+    Path(c.people).write_text(Path(c.people).read_text("utf-8").replace(OLD, NEW), "utf-8")
+    c.job(NEW, "directory-store", {}, list=c.people)
+    for suffix in "csv", "db":
+        (folder / f"{OLD}.{suffix}").unlink()
+    check(NEW in "".join(c.job(NEW, "directory-get", {}).values()),
+          "the successor stores her own list, and the old one can be deleted")
+    c.run(NEW, "directory", "verify", c.name, "--directory", str(folder.parent))
+
+
+def follow_guide(bench: Any) -> None:
+    deploy(bench, "solar", name="solar.hill", effective=str(month(0)), parties={"organiser": OLD})
+    guide.run(bench, "how-to/govern/hand-over-a-role.md", setup=f"""
+export CONCORDAT_PROFILE={bench.lab.profile}
+move_clock() {{ printf %-20s $(($(date -d "$1" +%s) - $(LD_PRELOAD= date +%s))) 1<>"$CLOCK"; }}
+""")
+
+
+def main(bench: Any, _options: Any) -> None:
+    clock = Clock(bench.build, bench.folder)
+    bench.up()
+    for party in OLD, NEW:
+        register(bench, party)
+    bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+    lists = Path(bench.folder, "lists")
+    lists.mkdir(0o700)
+    profile = json.loads(Path(bench.lab.profile).read_text("utf-8"))
+    profile["nodes"][0].update(institution="ville", gateway="http://127.0.0.1")  # only published
+    public = write(bench, "lab/public.json", json.dumps(profile))
+    with Gateway(bench, profile=public, desk=bench.cli, pages="none",
+                 directory=str(lists)) as gateway:
+        released = f"{harness.ROOT}/contracts/released/0.2/solar.rules"  # upgraded by the same vote
+        signed = HostedCommunity(bench, "signed", gateway, register="true")
+        hand_over(clock, [Community(bench, "office", released),
+                          HostedCommunity(bench, "hosted", gateway), signed])
+        replace_list(signed, lists / signed.name)
+    follow_guide(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,216 @@
+"""An issued invoice never changes: by command, with seals on the ledger, and at a gateway."""
+import base64
+import datetime
+import functools
+import hashlib
+import json
+import re
+import shutil
+from pathlib import Path
+from typing import Any
+
+import harness
+import play_bank
+from gateways import Gateway, Headers
+from harness import check, equal
+from invoice_office import Files, Office, only_pdf, sign_in, text_of
+from seller_community import DUE, documents
+
+OCTOBER, NOVEMBER, DECEMBER = "2022-10", "2022-11", "2022-12"
+ACCOUNT, OTHER_ACCOUNT = play_bank.iban("FR", 99), play_bank.iban("FR", 77)
+
+
+def closing(c: Office) -> None:
+    c.write(NOVEMBER, "--draft")
+    done = c.run("community", "close", c.contract, OCTOBER, "--json")
+    incomplete = json.loads(done.stdout)["incomplete"]
+    check(c.party(1) in incomplete and c.member not in incomplete
+          and "2022-10 is incomplete" in done.stderr, "closing names who lacks readings")
+    c.close(NOVEMBER)
+    c.close(DECEMBER)
+    c.bills(NOVEMBER, "--xlsx", c.home / "table.xlsx")
+    c.edit("Huber 4;Feldweg 1", "Huber 4;")
+    c.write(NOVEMBER)
+    check(not c.issued.exists(), "drafts, tables and incomplete invoices are not archived")
+    c.edit()
+    c.write(NOVEMBER, "--strict", "--directory", c.list / "folder")
+    check("not archived" in c.messages, "a folder that cannot be created causes only a warning")
+
+
+def amounts(c: Office) -> None:
+    out = c.home / "quarter"
+    c.edit(r"M-\d;15.09.2022", ";")
+    bills = c.bills("2022-Q4", "--out", out, "--xml", out, "--lang=en", "--directory", out)
+    c.edit()
+    equal({party: sum(d["payable_cents"] for d in bill["bought"] + bill["sold"])
+           for party, bill in bills.items()},
+          {party: bill["owed_cents"] - bill["credit_cents"] for party, bill in bills.items()},
+          "three months that are closed on one day request or announce each amount once")
+    for d in documents(bills):
+        amount = f"{abs(d['payable_cents']) / 100:.2f}"
+        text = text_of((out / f"{d['file']}.pdf").read_bytes())
+        assert f"DuePayableAmount>{amount}<" in (out / f"{d['file']}.xml").read_text("utf-8"), d
+        assert re.findall(r"transfer €(\d+\.\d\d)", text) == [amount] * (amount != "0.00"), text
+
+
+def reprints(c: Office) -> Files:
+    both = ("--strict", "--xml", c.home / "out")
+    sent = c.write(NOVEMBER, *both, "--lang=de")
+    c.debits, = c.export("collect")["batches"]
+    for change in ("", ""), (ACCOUNT, OTHER_ACCOUNT), (r"\n4;.*", ""), ("Huber 4", "Gruber"):
+        c.edit(*change)
+        check(c.write(NOVEMBER, *both) == sent, f"PDF, HTML and XML survive a debit and {change}")
+    check("--reissue" in c.messages, "the manager is told that the list differs")
+    french = text_of(only_pdf(c.write(NOVEMBER, "--lang=fr", "--csv", c.home / "lines.csv")))
+    check("Facture" in french and "Huber 4" in french
+          and "Huber 4" in (c.home / "lines.csv").read_text("utf-8"),
+          "a translation and the tables have the archived name")
+    [path] = (c.home / "out").glob("*.pdf")
+    said = c.run("bill", c.contract, NOVEMBER, "--member", c.member, "--out", path.parent).stderr
+    check(path.read_bytes() == only_pdf(sent), "a reprint needs no list")
+    check(text_of(Path(f"{path}.old1").read_bytes()) == french and ".old1" in said,
+          "a different file of the same name is kept")
+    return sent
+
+
+def reissue(c: Office, sent: Files) -> None:
+    again = c.write(NOVEMBER, "--reissue")
+    text = text_of(only_pdf(again))
+    check("Gruber" in text and "Neu ausgestellt am" in text, "a reissue is marked")
+    check("Wir ziehen" in text_of(only_pdf(sent)) and "nichts mehr zu zahlen" in text,
+          "it does not request again what has been collected")
+    check(c.write(NOVEMBER, "--reissue") == c.write(NOVEMBER) == again, "it is made once")
+    check({path.read_bytes() for path in c.issued.glob("*.pdf")}
+          == {only_pdf(sent), only_pdf(again)}, "the original stays")
+    for suffix in "pdf", "json":
+        [path] = c.issued.glob(f"*+2*.{suffix}")
+        intact = path.read_bytes()
+        path.write_bytes(intact.replace(b"1", b"2", 1))
+        check(not c.write(NOVEMBER, code=1) and "damaged" in c.messages,
+              f"one altered byte of the {suffix} file is noticed")
+        path.write_bytes(intact)
+
+
+def same_number(c: Office) -> None:
+    """Intact records, as another ledger or this one before a recovery would have left them."""
+    [path] = c.issued.glob("*+2.json")
+    intact = path.read_bytes()
+    record = json.loads(intact)["record"]
+    for change, cause in (({"ledger": "0" * 64}, "another ledger"),
+                          ({"who": c.party(1)}, "recovery"),
+                          ({"facts": record["facts"].replace("net=", "net=1")}, "recovery")):
+        text = json.dumps(record | change, separators=(",", ":"), ensure_ascii=False)
+        seal = hashlib.sha256(f"concordat/archive/v1\n{text}".encode()).hexdigest()
+        path.write_text(f'{{"seal":"{seal}","record":{text}}}\n', "utf-8")
+        check(not c.write(NOVEMBER, code=1) and cause in c.messages, f"not served: {[*change]}")
+    path.write_bytes(intact)
+
+
+def sealed(c: Office) -> None:
+    c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+    c.run("directory", "store", c.list, "--contract", c.contract, "--register")
+    c.write(NOVEMBER, "--unsigned", c.home / "seals.jsonl")
+    [event] = json.loads((c.home / "seals.jsonl").read_text("utf-8"))["events"]
+    equal((len(event["args"]["documents"]), c.seals()), (2, 0), "--unsigned records nothing")
+    c.write(NOVEMBER)
+    equal(c.seals(), 2, "both versions are sealed once the list is registered")
+    c.run("directory", "verify", c.contract)
+    c.run("directory", "verify", c.contract, "--file", *(c.home / "out").glob("*.pdf"))
+    shutil.rmtree(c.issued)
+    check(not c.write(NOVEMBER, code=1) and f"--reissue --member {c.member}" in c.messages,
+          "a sealed invoice that is lost is not made again")
+    c.run("directory", "verify", c.contract, code=1)
+
+
+def run_job(c: Office, gateway: Gateway, name: str, caller: Headers, month: str,
+            **options: str) -> Files:
+    options = {key.replace("_", "-"): value for key, value in options.items()}
+    body = {"options": {"contract": c.contract, "month": month, "lang": "en", **options}}
+    reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
+                        json.dumps(body)).json()
+    assert reply.get("exit") == 0, reply
+    return {file["name"]: base64.b64decode(file["content"]) for file in reply["files"]}
+
+
+def replaced_by_operator(c: Office, gateway: Gateway) -> None:
+    stored = c.directory / c.contract / f"{c.manager}.csv"
+    stored.write_text(c.listed.replace("Huber 4", "Berger"), "utf-8")
+    files = run_job(c, gateway, "bills", sign_in(c, gateway, c.manager), NOVEMBER, member=c.member)
+    check("Gruber" in text_of(only_pdf(files)) and "requests.jsonl" not in files,
+          "a job with an unregistered list reprints, and has nothing to sign")
+
+
+def downloads(c: Office, gateway: Gateway) -> None:
+    job = functools.partial(run_job, c, gateway)
+    member, manager = sign_in(c, gateway, c.member), sign_in(c, gateway, c.manager)
+    for what, files in (("a lost original", job("bill", member, NOVEMBER, list_of=c.manager)),
+                        ("no list", job("bill", member, DECEMBER))):
+        text = text_of(only_pdf(files))
+        check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
+              f"with {what}, her copy asks for no payment")
+    first = only_pdf(job("bill", member, DECEMBER, list_of=c.manager))
+    c.edit("Huber 4", "Moser")
+    c.run("directory", "store", c.list, "--contract", c.contract)
+    printed = job("invoices", manager, DECEMBER, member=c.member)
+    check("Gruber" in text_of(first) and only_pdf(printed) == first
+          and b'"seal"' in printed["requests.jsonl"],
+          "her first download issues the invoice, and the manager's run seals it")
+    check(only_pdf(job("bill", member, DECEMBER)) == first, "so later downloads are the same")
+    check(only_pdf(job("bills", gateway.bearer("office"), DECEMBER, member=c.member)) == first,
+          "also with a token that reads as the issuer")
+    text = text_of(only_pdf(job("invoices", manager, NOVEMBER, member=c.member, reissue="true")))
+    check("Reissued on" in text and "Moser" in text, "a lost invoice can be reissued")
+
+
+def written_off(c: Office) -> None:
+    def verify(*more: str, code: int = 0) -> tuple[int, int]:
+        [result] = c.lines("directory", "verify", c.contract, *more, code=code)[0]["lists"]
+        return result["lost"], len(result["problems"])
+    equal([verify(code=1), verify("--accept-lost"), verify()], [(1, 1), (2, 0), (2, 0)],
+          "a reissue writes off the version that it replaces, and --accept-lost any other")
+
+
+def closed_account(c: Office) -> None:
+    bank = play_bank.Bank(ACCOUNT)
+    [debit] = (p for p in bank.take(c.debits["file"]) if p.iban == play_bank.iban("FR", 4))
+    bank.give_back(debit, DUE + datetime.timedelta(7), "AC04")
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
+    c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
+    c.close("2023-01")
+    text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
+    check("Please transfer €12.00" in text and "direct debit" not in text
+          and "on hold" in c.messages, "a member whose account is closed is asked for a transfer")
+    c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
+          "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
+    check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
+          "a paid invoice is reissued as paid, although a later one is open")
+
+
+def waiting_account(c: Office) -> None:
+    c.edit(ACCOUNT, OTHER_ACCOUNT)
+    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.member = c.party(3)
+    check(not c.write(DECEMBER, "--strict", code=1) and "waiting or disputed" in c.messages,
+          "no invoice is issued while the issuer's changed account waits")
+
+
+def main(bench: Any, _args: Any) -> None:
+    bench.up(3, election_ms=3000, options=["--gateways", "--no-pages"], parties=["vale.office"])
+    c = Office(bench)
+    closing(c)
+    amounts(c)
+    reissue(c, reprints(c))
+    same_number(c)
+    with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
+                 directory=str(c.directory), managers=[c.manager],
+                 tokens={"office": "ville/client/client"}) as gateway:
+        replaced_by_operator(c, gateway)
+        sealed(c)
+        downloads(c, gateway)
+    written_off(c)
+    closed_account(c)
+    waiting_account(c)
+
+
+if __name__ == "__main__":
+    harness.main(main)

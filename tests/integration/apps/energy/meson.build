@@ -1,0 +1,37 @@
+scripts += {
+  'bills': [files('bills.py'), []],
+  'collective': [files('collective.py'), []],
+  'community_3': [files('community.py'), ['--nodes', '3', '--days', '7']],
+  'community_5': [files('community.py'), ['--nodes', '5', '--days', '3']],
+  'community_7': [files('community.py'), ['--nodes', '7', '--days', '2']],
+  'community_books': [files('community_books.py'), []],
+  'community_faults': [files('community.py'), ['--nodes', '3', '--days', '20', '--faults']],
+  'community_year': [files('community_year.py'), []],
+  'demo_energy': [files('demo_energy.py'), []],
+  'demo_energy_day': [files('demo_energy.py'), ['--data', 'day']],
+  'handover': [files('handover.py'), []],
+  'import_files': [files('import_files.py'), []],
+  'import_on_busy_machine': [files('import_on_busy_machine.py'), []],
+  'issued_documents': [files('issued_documents.py'), []],
+  'manager_input': [files('manager_input.py'), []],
+  'member_dates': [files('member_dates.py'), []],
+  'own_community': [files('own_community.py'), []],
+  'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
+  'real_community_demo': [files('demo_energy.py'), ['--data', 'real']],
+  'real_community_seller': [files('seller.py'), ['--data', 'real']],
+  'real_community_setup': [files('own_community.py'), ['--data', 'real']],
+  'real_community_year': [files('community_year.py'), ['--data', 'real']],
+  'seller': [files('seller.py'), []],
+}
+
+# Whole nodes under ThreadSanitizer; other builds have run the same with more days.
+test(
+  'community_threads',
+  test_python,
+  args: [files('community.py'), '--nodes', '3', '--days', '1'],
+  suite: 'threads',
+  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+  depends: [concordat, concordatd],
+  is_parallel: false,
+  timeout: 600,
+)

@@ -1,0 +1,11 @@
+scripts += {
+  'guide_care': [files('guides.py'), ['--page', 'how-to/use/care.md']],
+  'tutorial_settle_a_month': [files('guides.py'), ['--page', 'tutorials/settle-a-month.md']],
+}
+
+subdir('energy')
+subdir('care')
+subdir('tax')
+subdir('bank')
+subdir('directory')
+subdir('city')

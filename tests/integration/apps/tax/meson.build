@@ -1,0 +1,3 @@
+scripts += {
+  'tax_year': [files('tax_year.py'), []],
+}

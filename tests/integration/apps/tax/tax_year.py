@@ -1,0 +1,190 @@
+"""A tax year of the demo's city, by the commands of the guide and with the office's key alone."""
+import datetime
+import os
+import re
+import shutil
+import subprocess
+import time
+from pathlib import Path
+
+import harness
+import play_bank
+from harness import check, equal
+from wall_clock import Clock
+
+from apps.common.demo import Story
+
+TAX, OFFICE, LEA = "taxes.annecy", "annecy.fisc", "annecy.c1001"
+CONTROLLER = "annecy.controle"
+YEAR = datetime.date.today().year + 1
+GUIDE = Path(harness.ROOT, "docs/how-to/use/taxes.md").read_text("utf-8").replace("\\\n", "")
+
+
+class City:
+    def __init__(self, bench):
+        self.bench, self.clock = bench, Clock(bench.build, bench.folder)
+        self.set_clock("04-14")
+        bench.up(3, election_ms=3000, options=["--directory"])
+        files = Path(harness.ROOT, "apps/tax/demo")
+        self.story = Story(files, Path(bench.lab.folder), Path(bench.build).resolve(), [])
+        self.story.register(OFFICE, LEA, "annecy.conseil", "annecy.controle")
+        self.story.deploy("tax")
+        self.work = Path(shutil.copytree(files, f"{bench.folder}/office"))
+        self.bank = play_bank.Bank(play_bank.iban("FR", 1))
+
+    def set_clock(self, day):
+        noon = datetime.datetime.fromisoformat(f"{YEAR}-{day}T12:00+00:00")
+        self.clock.go((noon.timestamp() - time.time()) / 86400)
+
+    def go(self, day):
+        self.set_clock(day)
+        self.bench.wait_for_time(f"{YEAR}-{day}", TAX, OFFICE)
+
+    def run(self, words, code=0, party=OFFICE):
+        done = subprocess.run(
+            f"{os.path.abspath(self.bench.cli)} {words}", shell=True, cwd=self.work, text=True,
+            capture_output=True,
+            env=os.environ | {"CONCORDAT_PROFILE": self.bench.lab.path(f"as-{party}/profile.json"),
+                              "CONCORDAT_DIRECTORY": "directory"})
+        assert done.returncode == code, (words, done)
+        return done.stdout + done.stderr
+
+    def guide(self, start, code=0, party=OFFICE):
+        command = re.search(f"^    concordat ({start}.*)", GUIDE, re.M)[1]
+        return self.run(command.replace("2027", str(YEAR)), code, party)
+
+    def pages(self, name):
+        text = subprocess.check_output(["pdftotext", "-layout", self.work / name, "-"], text=True)
+        return [" ".join(page.replace("−", "-").split()) for page in text.split("\f")[:-1]]
+
+    def letters(self, kind, selection, party=OFFICE):
+        (self.work / "some.pdf").unlink(missing_ok=True)
+        self.run(f"letters {kind} {TAX} {selection} --people people.csv --lang fr --pdf some.pdf",
+                 party=party)
+        return self.pages("some.pdf") if (self.work / "some.pdf").exists() else []
+
+
+def says(page, *phrases):
+    for phrase in phrases:
+        assert phrase in page, f"'{phrase}' is not in: {page}"
+    harness.note("; ".join(phrases))
+
+
+def spring(city):
+    city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
+                      since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
+    city.guide("request import")
+    (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
+    says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
+    check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
+          "a valid account causes no warning")
+    city.guide("directory store")
+    city.guide("letter write tax-notice")
+    lea, omar, _, _ = city.pages("notices.pdf")
+    says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
+    says(omar, "À payer 996,81", "RUM-1002")
+    equal(city.letters("tax-notice", YEAR, LEA), [lea], "a taxpayer prints only her own notice")
+    says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
+    says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
+    return re.search(r"RF\d\d ?TF10 ?01", lea)[0].replace(" ", "")
+
+
+def notice(city, options):
+    shutil.rmtree(city.work / "one", ignore_errors=True)
+    city.run(f"letters tax-notice {TAX} bill:TF-1001 --out one {options}")
+    return (city.work / "one/notice-TF-1001.pdf").read_bytes()
+
+
+def reprints(city):
+    sent = notice(city, "--people people.csv")
+    city.go("04-20")
+    people = (city.work / "people.csv").read_text("utf-8")
+    (city.work / "left.csv").write_text(re.sub(".*Léa Martin.*\n", "", people), "utf-8")
+    (city.work / "renamed.csv").write_text(people.replace("Léa Martin", "Léa Roux"), "utf-8")
+    for changed in "left.csv", "renamed.csv":
+        city.run(f"directory store {changed} --contract {TAX}")
+        check(notice(city, "") == sent, f"a later reprint is the same: {changed}")
+    notice(city, "--reissue")
+    city.guide("directory store")
+    says(*city.pages("one/notice-TF-1001.pdf"), "Léa Roux", f"Réédité le 20 avril {YEAR}")
+    return sent
+
+
+def corrections(city):
+    story, both = city.story, [OFFICE, "annecy.controle"]
+    city.go("05-04")
+    story.submit(LEA, TAX, "spread", id="TF-1001", parts=[{"no": n} for n in (1, 2, 3)])
+    story.submit(LEA, TAX, "object", id="TF-1001", grounds="A NUL stops no print run\0")
+    story.submit(both, TAX, "relieve", id="TF-1001", amount="20 EUR", reason="<b>Cave",
+                 upholds=True)
+    says(*city.letters("tax-notice", "bill:TF-1001"), "À payer 600,00", f"29 mai {YEAR} 186,67",
+         f"29 juillet {YEAR} 206,66", f"dégrèvement le 4 mai {YEAR} : <b>Cave")
+    story.submit(both, TAX, "supplement", id="TF10", of="TF-1002", amount="40 EUR", reason="Abri")
+    [supplement] = city.letters("tax-notice", f"{YEAR}-05-04")
+    says(supplement, "complète l’avis TF-1002", "À payer 40,00")
+
+
+def summer(city, reference):
+    city.guide("bank export")
+    [order] = city.work.glob("bank/*.xml")
+    equal([debit.cents for debit in city.bank.take(str(order))], [99681, 48980, 7905],
+          "one file debits what is due from those with a mandate")
+    [debited] = city.letters("tax-notice", "bill:TF-1002")
+    says(debited, "-996,81", "À payer 0,00")
+    check("RUM-1002" not in debited and debited.count("996,81") == 2,  # the tax, and its debit
+          "a notice does not ask again for what is being debited")
+    city.go("06-04")
+    day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
+    city.bank.receive(day, 10000, account, f"taxe {reference[:4].lower()} tf10 01 merci")
+    city.bank.receive(day, 1111, account, f"{reference[:4]} TF10 02")
+    city.bank.charge(day, 450)
+    city.bank.write(str(city.work / "statement.xml"))
+    says(city.guide("bank import", code=1), "@fees", "names nothing")  # not TF10 or TF-1002
+    city.go("06-06")
+    city.guide("letter write tax-reminder")
+    [reminder] = city.pages("reminders.pdf")
+    says(reminder, "Léa Martin", "Frais de relance 7,50", "Déjà payé -100,00",
+         "Échéances suivantes -413,33", "À payer 94,17")
+    city.run(f"letters tax-reminder {TAX} --original --out sent")
+    equal(city.pages("sent/reminder-TF-1001-1.pdf"), [reminder], "the archive has the reminder")
+    check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
+    says(*city.letters("tax-notice", "bill:TF-1002"), "Déjà payé -996,81", "À payer 0,00")
+
+
+def corrected_list(city):
+    """Office and controller each sign the list with their own key."""
+    city.go("08-20")
+    (city.work / "corrections.csv").write_text(
+        "id;no;base;reason\nTF-1001;1;1 200,00;Surface\nTF-1003;1;1 880,00;Garage\n")
+    says(city.guide(r"request import \S+ corrections.csv"), "only the values were checked")
+    city.guide(f"request sign corrections.jsonl --as {OFFICE}")
+    says(city.guide("submit corrections.jsonl", code=2), "line 1", "1 of 2 signatures")
+    signed = (city.work / "corrections.jsonl").read_text()
+    (city.work / "forged.jsonl").write_text(signed.replace("Garage", "Abri"))
+    says(city.run(f"sign forged.jsonl --as {CONTROLLER}", 2, CONTROLLER), "line 2", "changed")
+    says(city.guide(f"request sign corrections.jsonl --as {CONTROLLER}", party=CONTROLLER),
+         "Surface")
+    for _ in range(2):
+        city.guide("submit corrections.jsonl", party=CONTROLLER)
+    supplement, lower, higher = city.letters("tax-notice", f"{YEAR}-08-20")
+    says(lower, "rectifiée de 600,00 € à 290,00 €. Motif : Surface", "base 1 200,00")
+    check("excédent" not in higher, "only a lowered tax speaks of a refund")
+    check("Majorations" not in lower, "the lower tax was paid in time for the first penalty")
+    says(higher, "de 489,80 € à 520,80 €", "avis COR100001")
+    says(supplement, "complète l’avis TF-1003. Motif : Garage", "À payer 31,00")
+    equal(city.letters("tax-notice", "bill:COR100001"), [supplement], "also if printed alone")
+    says(*city.letters("tax-reminder", "bill:TF-1001"), "Motif : Surface")
+
+
+def main(bench, _args):
+    city = City(bench)
+    reference = spring(city)
+    sent = reprints(city)
+    corrections(city)
+    check(notice(city, "--original") == sent, "the original outlives a reissue and a relief")
+    summer(city, reference)
+    corrected_list(city)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,165 @@
+"""What an author meets at a ledger (the rest is in tests/vectors/authoring.py): the right form of
+an argument before anything is sent, the row that a fault missed, the sentence that refuses an
+upgrade, and a text that needs a higher level."""
+import json
+import os
+
+import harness
+from harness import check, equal
+
+CLUB = "village.club"
+OFFICE = "pmo.roquefort"
+TEXT = f"""rules 1
+contract {CLUB} version 1 effective 2020-01-01
+measure EUR to 0.01
+measure EUR/kWh to 0.00001
+party office = "{OFFICE}"
+table member [who: party] max 500 {{ since: date, price?: EUR/kWh }}
+table rate [since: date] {{ price: EUR }}
+table notice [who: party] {{ until: date, answered: bool }}
+account purse [who: party]: EUR overdraft 50 EUR
+account bank: EUR overdraft unlimited
+on admit(who: party, since: date, price?: EUR/kWh) signed by office dated since {{
+  if has(price) {{ set member[who] = {{ since: since, price: price }} }}
+  else {{ set member[who] = {{ since: since }} }}
+}}
+on fee(who: party, d: date) signed by office dated d {{
+  transfer rate[<= d].price from purse[who] to bank
+}}
+"""
+SECOND = TEXT.replace("version 1 effective 2020-01-01", "version 2 effective 2020-01-01 replaces 1")
+
+
+def write(bench: harness.Bench, name: str, text: str) -> str:
+    path = os.path.join(bench.folder, name)
+    with open(path, "w", encoding="utf-8") as f:
+        f.write(text)
+    return path
+
+
+def records(bench: harness.Bench) -> int:
+    return int(bench.json("balance", f"{CLUB}/bank")["at"]["size"])
+
+
+def right_form(bench: harness.Bench) -> None:
+    before = records(bench)
+    for args, wanted in (
+        ({"price": "0,12 EUR/kWh"}, "decimals follow a point: 0.12 EUR/kWh"),
+        ({"price": "0.12"}, "a number with its unit: 0.12 EUR/kWh"),
+        ({"price": "12 ct/kWh"}, "a number with its unit: 0.12 EUR/kWh"),
+        ({"since": "23.12.2026"}, "a date is written 2026-12-23"),
+    ):
+        args = {"who": "ann", "since": "2026-01-01", **args}
+        typed = [word for name, value in args.items() for word in ("--arg", f"{name}={value}")]
+        lines = ["--events", write(bench, "events.jsonl", json.dumps({"args": args}) + "\n")]
+        said = [bench.run(command, CLUB, "admit", "--as", OFFICE, *how, code=2).stderr
+                for command in ("submit", "simulate") for how in (typed, lines)]
+        check(all(wanted in text for text in said), f"submit and simulate: {said[0].strip()}")
+    table = write(bench, "members.csv",
+                  "who;since;price\nann;soon;\nbob;2026-01-01;12 beans/kWh\n")
+    said_of_list = bench.run("import", "members", table, "--contract", CLUB, code=2).stderr
+    check("members.csv:2: args.since: date expected" in said_of_list
+          and "members.csv:3: args.price: EUR/kWh expected; an amount is a number with its unit"
+          in said_of_list, f"import members: {said_of_list}")
+    equal(records(bench), before, "none of it was sent")
+
+
+def missing_row(bench: harness.Bench) -> None:
+    fee = [CLUB, "fee", "--as", OFFICE, "--arg", "who=ann", "--arg", "d=2026-08-31"]
+    wanted = "there is no rate[<= 2026-08-31]"
+    check(wanted in bench.run("simulate", *fee, code=1).stdout, "a dry run names the row")
+    position = str(bench.json("submit", *fee, code=1)["outcomes"][0]["position"])
+    told = bench.json("explain", position)
+    check(wanted in told["words"], "so does the explanation of the record")
+    check("rate" not in json.dumps([told["outcome"], told["effects"], told["trace"]]),
+          "and nothing that is recorded")
+    german = bench.run("explain", position, "--lang", "de").stdout
+    check("es gibt kein rate[<= 2026-08-31]" in german, "in German too")
+    both = bench.json("submit", CLUB, "admit", "--as", OFFICE, "--arg", "who=eve", "--arg",
+                      "since=2026-01-01", "--and", f"{CLUB}.fee", *fee[4:], code=1)["outcomes"]
+    first, second = (bench.json("explain", str(one["position"]))["words"] for one in both)
+    check("there is no" not in first and wanted in second, "of an atomic request, the one at fault")
+
+
+def upgrade(bench: harness.Bench, old: str) -> None:
+    for text in (SECOND.replace("answered: bool", "answered: int"), TEXT + "// again\n",
+                 SECOND.replace("replaces 1", "")):
+        new = write(bench, "new.rules", text)
+        foretold = json.loads(bench.run("rules", "check", new, "--against", old, "--json",
+                                        code=1).stdout.splitlines()[-1])["refused"]
+        tried = bench.run("contract", "deploy", new, "--dry-run", code=1).stdout
+        refused = bench.json("contract", "deploy", new, code=1)["outcomes"][0]["why"]
+        check(foretold == refused and refused in tried,
+              f"check --against and a dry run say what the ledger says: {refused}")
+
+
+def needs_level(bench: harness.Bench, grown: str) -> None:
+    before = records(bench)
+    request = os.path.join(bench.folder, "grown.request")
+    for command in (["contract", "deploy", grown], ["contract", "deploy", grown, "--out", request],
+                    ["propose", "contract", grown], ["contract", "check", grown, "--ledger"]):
+        said = bench.run(*command, code=1).stderr
+        check("needs level 2" in said and "concordat upgrade raise" in said,
+              f"{' '.join(command[:2])}: {said.splitlines()[-1]}")
+    check(records(bench) == before and not os.path.exists(request), "nothing was signed")
+    euro = write(bench, "euro.rules", TEXT.replace("50 EUR", "50 €"))
+    check("euros are written EUR" in bench.run("contract", "deploy", euro, code=1).stderr,
+          "a mistake is told in the best words, whatever the level")
+    with open(bench.lab.path("genesis.json"), encoding="utf-8") as f:
+        description = {**json.load(f), "contracts": [grown]}
+    with open(bench.lab.path("other.json"), "w", encoding="utf-8") as f:
+        json.dump(description, f)
+    create = ["genesis", "create", "--from", f.name, "--out", bench.lab.path("other.bin")]
+    said = bench.run(*create, "--level", "1", code=2).stderr
+    check("needs level 2" in said and "--level 2" in said, f"a genesis of level 1: {said.strip()}")
+    bench.run(*create, "--level", "2")
+
+
+def names_released(bench: harness.Bench, release: str) -> None:
+    """The refusal names the file to deploy first, and the ledger accepts that file."""
+    current = os.path.join(harness.ROOT, "contracts", "market.rules")
+    released = os.path.join(harness.ROOT, "contracts", "released", release, "market.rules")
+    for command in (["contract", "deploy"], ["propose", "contract"]):
+        check(released in bench.run(*command, current, code=1).stderr,
+              f"{' '.join(command)} names the contract of release {release}")
+    notices = bench.run("contract", "deploy", released).stderr.splitlines()
+    check(all("market.access was left out" in line for line in notices),
+          "which deploys without a hint")
+
+
+def names_latest_release(bench: harness.Bench) -> None:
+    """The same for a contract that release 0.2 did not have."""
+    released = os.path.join(bench.folder, "released")
+    os.symlink(os.path.join(harness.ROOT, "contracts", "released"), released)
+    bench.run("contract", "deploy", f"{released}/0.3/community.rules")
+    with open(f"{released}/0.4/community.rules", encoding="utf-8") as f:
+        later = f.read().replace("version 2 effective 2026-07-01 replaces 1",
+                                 "version 3 effective 2026-07-01 replaces 2")
+    refused = bench.run("contract", "deploy", write(bench, "community.rules", later), code=1)
+    check(f"{released}/0.4/community.rules" in refused.stderr,
+          "contract deploy names the contract of release 0.4")
+
+
+def test(bench: harness.Bench, args: object) -> None:
+    """The tools of an author and a ledger say the same."""
+    bench.up()
+    old = write(bench, "club.rules", TEXT)
+    grown = write(bench, "grown.rules", SECOND + "define twice(n: int): int = 2 * n\n")
+    bench.run("contract", "deploy", old)
+    right_form(bench)
+    missing_row(bench)
+    upgrade(bench, old)
+    if bench.level == 1:
+        needs_level(bench, grown)
+        names_released(bench, "0.1")
+        bench.raise_level()
+        bench.wait_migrated()  # a paused node would still report level 1
+        names_released(bench, "0.2")
+        names_released(bench, "0.3")
+    names_latest_release(bench)
+    bench.run("contract", "deploy", grown)
+    harness.note("a ledger of level 2 takes the text that needs it")
+
+
+if __name__ == "__main__":
+    harness.main(test)

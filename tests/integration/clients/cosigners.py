@@ -1,0 +1,57 @@
+"""A request of two parties goes around as a file: sent too early, or with a signature less, nothing
+is entered; with both it is accepted."""
+import json
+import os
+
+import harness
+import lab_client
+from harness import check, equal
+from party_keys import register
+
+OFFICE, CITY = "zorgkantoor.midden", "gemeente.dam"
+
+
+def one_less(bench, path):
+    """What whoever carries the file could send: the same body with either signature alone."""
+    access = lab_client.Access(bench.lab.folder, bench.folder)
+    line = lab_client.Line(access, bench.nodes[0])
+    for without in (0, 1):
+        with open(path, "rb") as f:
+            envelope = access.ledger.Envelope.FromString(f.read())
+        check(len(envelope.signatures) == 2, "two have signed")
+        del envelope.signatures[without]
+        try:
+            line.submit(envelope.SerializeToString(), 20)
+        except lab_client.Refused as error:
+            check(error.reason == "NOT_A_SIGNER", f"with one of them it is refused: {error}")
+        else:
+            raise AssertionError("it was entered with one signature of two")
+
+
+def main(bench, args):
+    """Office and city sign a holiday together."""
+    del args
+    bench.up(3)
+    register(bench, OFFICE, "social")
+    register(bench, CITY, "ville")
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "care-office.rules"))
+    path = os.path.join(bench.folder, "request")
+    holiday = ("submit", "care.office", "set_holiday", "--as", OFFICE, "--arg",
+               "free_day=2099-05-05", "--arg", "name=liberation")
+    alone = bench.run(*holiday, code=(1, 2))
+    check(CITY in alone.stderr and "--out" in alone.stderr,
+          f"who sends it alone is told what to do: {alone.stderr.strip()}")
+    early = bench.run(*holiday, "--save", path, code=1)
+    check(f"waits for the signature of {CITY}" in early.stdout, early.stdout.strip())
+    again = bench.run("submit", path, code=(1, 2))
+    check("NOT_A_SIGNER" in again.stderr, "sent too early it is refused")
+    [shown] = json.loads(bench.run("sign", path, "--as", CITY).stdout)["events"]
+    equal(shown["arguments"], {"free_day": "2099-05-05", "name": "liberation"},
+          "the second signer sees every argument")
+    one_less(bench, path)
+    done = bench.run("submit", path)
+    check("accepted" in done.stdout, "and with both signatures it is accepted")
+
+
+if __name__ == "__main__":
+    harness.main(main)

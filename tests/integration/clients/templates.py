@@ -1,0 +1,126 @@
+"""Contracts made from templates are proposed, verified by voters, and upgraded in batches."""
+import hashlib
+import json
+import re
+from pathlib import Path
+
+import harness
+from harness import check, equal
+from template_files import MANAGER, RELEASED, key, new, write
+
+
+def propose(bench, path):
+    return str(bench.json("propose", "contract", path, *key(bench, "ville"))["proposal"]["number"])
+
+
+def show(bench, number):
+    command = "proposal", "show", number, "--lang", "en"
+    profile = bench.role(MANAGER)
+    return (bench.json(*command, profile=profile)["difference"]["provenance"],
+            bench.run(*command, profile=profile).stdout)
+
+
+def vote(bench, *numbers, code=0):
+    return bench.run("vote", *numbers, "yes", *key(bench, "social"), code=code)
+
+
+def upgrade(bench, template, *options, effective="2024-02-01", code=0):
+    lines = bench.lines("propose", "upgrades", template, "--effective", effective, *options,
+                        *key(bench, "ville"), code=code)
+    return ([line["state"] for line in lines if "detail" in line],
+            [str(line["proposal"]["number"]) for line in lines if "proposal" in line])
+
+
+def submit(bench, action, **args):
+    pairs = [f"--arg={k}={v if isinstance(v, str) else json.dumps(v)}" for k, v in args.items()]
+    bench.run("submit", "solar.hill", action, "--as", MANAGER, *pairs, profile=bench.role(MANAGER))
+
+
+def vat_of(bench, month):
+    submit(bench, "metering", start=f"{month}-10T10:00:00Z",
+           made=[{"meter": "roof", "energy": "100 kWh"}],
+           used=[{"meter": "home", "energy": "100 kWh"}])
+    submit(bench, "close", period=f"{month}-01")
+    bill = bench.json("bill", "solar.hill", month, "--member", "home", profile=bench.role(MANAGER))
+    return {float(line["vat_pct"]) for invoice in bill["bought"] for line in invoice["lines"]}
+
+
+def community(bench):
+    number = propose(bench, new(
+        bench, f"{RELEASED}/solar.rules", "solar.hill", effective="2024-01-01",
+        zone="Europe/Vienna", parties={"grid": MANAGER}, terms={"vat": "19 pct"}))
+    origin, text = show(bench, number)
+    check({"key": "terms.vat", "value": "19 pct"} in origin["settings"] and
+          "delivered template solar, version 4, with these settings (5)" in text and
+          "clause" not in text,
+          "voters read the template and its settings")
+    vote(bench, number)
+    submit(bench, "admit", meter="roof", price="0.10 EUR/kWh")
+    submit(bench, "admit", meter="home")
+    change = "--settings", write(bench, "vat.yaml", "terms: {vat: 10 pct}")
+    equal(upgrade(bench, "solar", *change, "--dry-run"), (["ready"], []), "a dry run only lists")
+    wrong = "--settings", write(bench, "wrong.yaml", "terms: {vat: 200 pct}")
+    equal(upgrade(bench, "solar", *wrong, "--strict", code=1), (["failed"], []),
+          "--strict proposes no value outside the template's limits")
+    _, numbers = upgrade(bench, "solar", *change)
+    check("terms.vat: 19 pct, 10 pct from 2024-02-01" in show(bench, *numbers)[1],
+          "an upgrade to the current template is verified, and keeps the old rate")
+    vote(bench, *numbers)
+    equal((vat_of(bench, "2024-01"), vat_of(bench, "2024-02")), ({19}, {10}),
+          "the manager alone bills January at the old rate and February at the new one")
+    equal(upgrade(bench, "solar", *change), (["current"], []), "repeating it proposes nothing")
+    equal(upgrade(bench, f"{RELEASED}/solar.rules", effective="2024-03-01", code=1),
+          (["failed"], []), "an older template is refused")
+
+
+def warnings(bench):
+    number = propose(bench, new(bench, f"{RELEASED}/tax.rules", "town.tax",
+                                parties={"controller": "tax.office"}, terms={"penalty": "200 %"}))
+    origin, text = show(bench, number)
+    check("without a second person" in text, "voters see merged signatures")
+    check("terms.penalty: 200 pct violates" in text and len(origin["violations"]) == 1,
+          "and a value outside the limits, even with an earlier release's template")
+    bench.run("withdraw", number, *key(bench, "ville"))
+    path = Path(new(bench, "transfer", "forged"))
+    clean = path.read_text("utf-8")
+    head, rest = re.split(r"(?<=Checksum: )\w+", clean.replace("amount > 0", "amount >= 0"))
+    for status, warning, source in [
+            ("modified", "differs from", head + hashlib.sha256(rest.encode()).hexdigest() + rest),
+            ("unknown", "does not deliver", re.sub(r"(?<=SHA-256: )\w+", "0" * 64, clean)),
+            ("none", "has no tests", clean[clean.index("rules 1"):])]:
+        number = propose(bench, write(bench, path.name, source))
+        origin, text = show(bench, number)
+        check(origin == {"status": status, "has_tests": False} and warning in text,
+              f"provenance '{status}' warns voters")
+        bench.run("withdraw", number, *key(bench, "ville"))
+
+
+def batches(bench):
+    for i in range(9):
+        bench.run("contract", "deploy", new(bench, "transfer", f"club.n{i}"))
+    change = "--settings", write(bench, "zone.yaml", "zone: Europe/Berlin")
+    states, numbers = upgrade(bench, "transfer", *change)
+    check(states == ["ready"] * 8 + ["deferred"], "a batch stops at the limit of open proposals")
+    equal(upgrade(bench, "transfer", *change), (["pending"] * 8 + ["deferred"], []),
+          "open proposals are not repeated")
+    equal(show(bench, numbers[0])[0]["policy"], "template", "the read policy is rendered along")
+    check("proposal 999: the vote was rejected" in vote(bench, "999", *numbers, code=1).stderr,
+          "one command votes on several proposals, and names a rejected vote")
+    bench.run("contract", "policy", "club.n8", write(
+        bench, "own.access", 'access 1 for version 1\nallow "Own" on account wallet to office\n'))
+    equal(upgrade(bench, "transfer", *change, code=1), (["current"] * 8 + ["failed"], []),
+          "the other votes counted, and a separately voted policy is not overwritten")
+    states, numbers = upgrade(bench, "transfer", *change, "--replace-policy", "--contract=club.n8")
+    check(states == ["ready"] and len(numbers) == 1, "unless that is requested")
+
+
+def main(bench, _options):
+    bench.up()
+    community(bench)
+    warnings(bench)
+    bench.raise_level()
+    batches(bench)
+
+
+if __name__ == "__main__":
+    harness.main(main, level=2)

@@ -1,0 +1,11 @@
+"""Follows one of the ledger's tutorials. --page is its path from docs/."""
+import guide
+import harness
+
+
+def main(bench, args):
+    guide.run_in_checkout(bench, args.page)
+
+
+if __name__ == "__main__":
+    harness.main(main, page="tutorials/quickstart.md")

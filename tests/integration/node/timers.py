@@ -1,0 +1,116 @@
+"""A timer is refused for lack of money: operators are told, it is fired again, and the ledger can
+still be audited, exported, erased in, backed up and recovered. A timer waits a minute at least, and
+so does this test."""
+import json
+import os
+import urllib.request
+
+import backups
+import epochs
+import harness
+from harness import check, equal, wait_for
+from party_keys import register
+
+BONUS = "test.bonus"
+AT_HOME = ("--node", "ville")
+TEXT = os.path.join(harness.ROOT, "tests", "unit", "ledger", "bonus.rules")
+
+
+def tell(bench, event, *arguments):
+    words = [word for argument in arguments for word in ("--arg", argument)]
+    return bench.json("submit", BONUS, event, "--as", "teller", *words)["outcomes"][0]["position"]
+
+
+def wait_timers(bench, states):
+    return wait_for(lambda: bench.lines("timers"), f"the timers become {states}",
+                    lambda timers: [t["state"] for t in timers] == states, 180)
+
+
+def profile_of(bench, institution):
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        text = f.read().replace("ville/client/", f"{institution}/client/")
+    with open(bench.lab.path(institution + ".json"), "w", encoding="utf-8") as f:
+        f.write(text)
+    return f.name
+
+
+def operators_are_told(bench, officer):
+    facts = bench.wait_alarm("ville", "timer-refused")
+    alarm = next(a for a in facts["alarms"] if a["code"] == "timer-refused")
+    check(f"2 timers of {BONUS}" in alarm["text"] and "timer retry" in alarm["remedy"],
+          f"status: {alarm['text']}")
+    url = f"http://{bench.lab.node('ville')['metrics']}/metrics"
+    with urllib.request.urlopen(url, timeout=60) as page:
+        lines = page.read().decode().splitlines()
+    check(any('alarm="timer-refused"' in line and line.endswith(" 1") for line in lines),
+          "Prometheus is told")
+    said = bench.run("timers", BONUS, "--refused", *AT_HOME, profile=officer).stdout
+    check('"whom":["ann","bob"]' in said and "budget would stand at -1.00 EUR" in said,
+          f"an officer at home reads why:\n{said}")
+    told = bench.lines("timers", profile=profile_of(bench, "energie"))
+    check(len(told) == 2 and not any({"event", "args", "outcome"} & set(t) for t in told) and
+          "ann" not in json.dumps(told), "whom it does not concern learns that, and when")
+
+
+def outlives_the_nodes(bench, officer):
+    kept = bench.lines("timers", *AT_HOME, profile=officer)
+    folder = os.path.join(bench.folder, "backups")
+    check(backups.verify(bench, backups.take(bench, "ville", folder)["backup"])["proved"],
+          "a backup with a kept timer is proved")
+    bench.wait_level()
+    for name in bench.nodes:
+        bench.kill(name)
+    epoch = epochs.Epoch(bench, 2, bench.lab.path("ville", "data"))
+    epoch.propose()
+    epoch.sign("energie")
+    for name in bench.nodes:
+        epoch.begin(name)
+    epoch.start()
+    bench.wait_alarm("ville", "timer-refused", 120)
+    found = bench.lines("timers", *AT_HOME, profile=officer)
+    check(found == kept, "a recovered ledger has it, too")
+
+
+def test(bench, _args):
+    bench.up(3, options=["--metrics", "--zone", "UTC"])  # as the contract has it
+    officer = bench.officer()
+    register(bench, "teller", "ville")
+    bench.run("contract", "deploy", TEXT)
+    tell(bench, "fill", "amount=4 EUR")
+    promised = tell(bench, "promise", "name=july", 'whom=["ann","bob"]')
+    tell(bench, "promise", "name=mistake", 'whom=["x","y","z"]')
+    equal(len(bench.lines("timers", BONUS)), 2, "two timers are listed")
+    bench.run("timers", "no.such", code=1)
+    july, mistake = (str(t["position"]) for t in wait_timers(bench, ["refused"] * 2))
+    operators_are_told(bench, officer)
+
+    bench.run("erase", str(promised))
+    retry = ["timers", "retry", BONUS, july, "--as"]
+    bench.run(*retry, "ville.officer", "--dry-run", code=1)
+    tell(bench, "fill", "amount=1 EUR")
+    bench.run(*retry, "ville.officer", "--dry-run")
+    check("officer of ville" in bench.run(*retry, "energie.officer", code=1).stdout,
+          "an institution without a party in the contract does not fire it")
+    fired = bench.json(*retry, "ville.officer")["outcomes"][0]["position"] + 1
+    equal(wait_timers(bench, ["refused"])[0]["position"], int(mistake), "it fires by itself")
+    bench.run(*retry, "ville.officer", code=1)
+    for who in ("ann", "bob"):
+        equal(bench.json("balance", f"{BONUS}/bonus[{who}]", profile=officer)["amount"],
+              "2.50 EUR", f"{who} has 2.50 EUR, although the promise was erased meanwhile")
+    check(bench.json("explain", str(fired), profile=officer)["recomputed"], "it is explained")
+    check(bench.json("audit", profile=officer)["ok"], "an audit holds while one is still kept")
+    outlives_the_nodes(bench, officer)
+
+    bench.run("timers", "abandon", BONUS, "--all")
+    bench.wait_well()
+    equal(bench.lines("timers"), [], "the other one is given up, and the alarm ends")
+    exported = os.path.join(bench.folder, "exported")
+    bench.run("export", exported, profile=officer)
+    check(bench.json("audit", exported)["ok"], "so does that of an export")
+    bench.wait_level()
+    bench.kill("social", 15)
+    check(bench.json("audit", bench.lab.path("social", "data2"))["ok"], "and that of a node's disk")
+
+
+if __name__ == "__main__":
+    harness.main(test, strict_reads=False)

@@ -1,0 +1,126 @@
+"""Each institution exchanges its authority: renewed clients get in and old ones do not, and the
+nodes are connected all along."""
+import os
+import signal
+import subprocess
+import time
+
+import grpc
+import harness
+import lab_client
+from ca_renewal import next_authority, renew_node
+from harness import check, note, wait_for
+
+
+def read(*path):
+    with open(os.path.join(*path), "rb") as f:
+        return f.read()
+
+
+def clients(bench, access, certificate):
+    """A connection to each node with that certificate of ville's client."""
+    cas = [read(bench.lab.path(n, d), "ca.crt") for n in bench.nodes for d in ("keys", "next")]
+    access.credentials = grpc.ssl_channel_credentials(
+        b"".join(cas), read(bench.lab.path("ville", "client", "client.key")), certificate)
+    return [lab_client.Line(access, node) for node in access.nodes]
+
+
+def refuses(line):
+    try:
+        line.status(5)
+    except lab_client.Refused:
+        return True
+    return False
+
+
+def links_lost(bench):
+    return sum(bench.log(name).count(" is down: ") for name in bench.nodes)
+
+
+def exchange(bench, access):
+    """All three of them, one after another."""
+    old = read(bench.lab.path("ville", "client", "client.crt"))
+    term, lost = bench.facts()["term"], links_lost(bench)
+    for name in bench.nodes:
+        next_authority(bench, name, "keys", "next")
+    told = bench.lab.profile + ".authorities"
+    os.remove(told)
+    bench.run("node", "list")
+    check(os.path.exists(told), "a command learns the next authorities from an answer")
+    for name in bench.nodes:
+        renew_node(bench, name, "next")
+    opened = clients(bench, access, old)
+    for line in opened:
+        line.status(20)
+    note("until an authority ends, its clients go on")
+    for name in bench.nodes:
+        bench.run("authority", "end", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
+    wait_for(lambda: [refuses(line) for line in opened],
+             "then no node answers them, on open connections", all, 10)
+    check(all(refuses(line) for line in clients(bench, access, old)), "nor on new ones")
+    for line in clients(bench, access, read(bench.lab.path("ville", "client", "client.crt"))):
+        line.status(20)
+    note("renewed clients get in at every node")
+    facts = bench.facts()
+    check(facts["term"] == term and links_lost(bench) == lost,
+          "no link between nodes was lost, and nobody was elected")
+    check(not facts["alarms"], f"nothing is left to mend {facts['alarms']}")
+
+
+def away(bench):
+    """A node that was off meanwhile knows the others by their keys."""
+    bench.kill("social", signal.SIGTERM)
+    for name in ("ville", "energie"):
+        next_authority(bench, name, "next", "later")
+        renew_node(bench, name, "later")
+        bench.run("authority", "end", bench.lab.path(name, "next", "ca.crt"), "--as", name)
+    bench.start("social")
+    bench.wait_level(30)
+    note("a node that was off while two authorities were exchanged is level again")
+    last = bench.run("authority", "end", bench.lab.path("ville", "later", "ca.crt"), "--as",
+                     "ville", code=1)
+    check("add the next one first" in last.stdout, "the last authority stays")
+
+
+class Watch:
+    """A command that runs all along, with the certificate and authorities of its start."""
+
+    def __init__(self, bench):
+        self.path = os.path.join(bench.folder, "watched")
+        with open(self.path, "wb") as out:
+            self.process = subprocess.Popen(
+                [bench.cli, "watch", "--follow", "--json", "--profile", bench.lab.profile],
+                stdout=out, stderr=subprocess.STDOUT)
+
+    def wait(self, position, seconds=20):
+        deadline = time.time() + seconds
+        while time.time() < deadline:
+            with open(self.path, "rb") as f:
+                lines = f.read().splitlines()
+            if lines and f'"position":{position},'.encode() in lines[-1]:
+                return True
+            time.sleep(0.1)
+        print(b"\n".join(lines[-3:]).decode())
+        return False
+
+
+def main(bench, args):
+    """A ledger at level 2 exchanges all authorities."""
+    del args
+    bench.up(3)
+    watch = Watch(bench)
+    try:
+        exchange(bench, lab_client.Access(bench.lab.folder, bench.folder))
+        away(bench)
+        check(watch.wait(bench.facts()["size"] - 1),
+              "who has watched since then sees the last record")
+    finally:
+        watch.process.kill()
+        watch.process.wait()
+    newest = "later" if os.path.exists(bench.lab.path(bench.nodes[0], "later")) else "next"
+    bench.run("audit", bench.nodes[0], profile=bench.officer(newest))
+    note("the audit finds nothing wrong")
+
+
+if __name__ == "__main__":
+    harness.main(main, strict_reads=False)

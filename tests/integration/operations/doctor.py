@@ -1,0 +1,268 @@
+"""`concordat doctor` on a healthy installation and on broken ones, and the gateway's own checks."""
+import contextlib
+import http.client
+import http.server
+import json
+import os
+import shutil
+import signal
+import subprocess
+import threading
+import time
+import urllib.request
+from pathlib import Path
+
+import harness
+from bank_desk import OWN, SOLAR
+from directory_office import Office
+from harness import check, equal, wait_for
+
+DAY_S = 86400
+
+
+class Installation:
+    """The lab's machine `ville`, with a backup, a people list and credentials of their own."""
+
+    def __init__(self, bench):
+        self.bench, self.root = bench, Path(bench.lab.folder)
+        self.home, self.diagnosed = self.root / "ville", 0
+        self.node, self.gateway = self.home / "node.yaml", self.home / "gateway/gateway.yaml"
+        self.metrics = f"127.0.0.1:{harness.lab_module.free_ports(1, 0)[0]}"
+        programs = ":".join(f"{bench.build}/{folder}" for folder in ("server", "gateway"))
+        self.environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"}
+        self.office = Office(bench)
+        self.office.store()
+        (marker := self.office.directory / ".backup").touch()
+        os.utime(marker, (time.time(), time.time()))
+        for name in ("signup", "gateway/staff/anna"):
+            self.issue(name)
+        self.write("gateway/staff/anna/token", "a" * 64).chmod(0o600)
+        registrar = json.loads((self.home / "registrar.json").read_text())
+        self.write("registrar.json", json.dumps(
+            registrar | {"cert": "signup/client.crt", "key": "signup/client.key"}))
+        bench.run("backup", str(self.home / "backups"), "--config", str(self.node))
+        bench.run("backup", "verify", str(self.home / "backups"))
+        self.node.write_text(self.node.read_text() + "backups: backups\n")
+        lines = [line for line in self.gateway.read_text().splitlines()
+                 if not line.startswith("directory:")]
+        self.gateway.write_text("\n".join([
+            *lines, f"metrics: {self.metrics}", "token_dir: staff",
+            f"directory: {self.office.directory}", ""]))
+        bench.kill("ville/gateway")
+        bench.start("ville/gateway")
+        wait_for(lambda: not self.problems(), "a healthy installation")
+
+    def write(self, name, text):
+        (self.home / name).write_text(text)
+        return self.home / name
+
+    def shifted(self, seconds):
+        """Runs the command that follows with a wrong clock."""
+        return ("env", f"LD_PRELOAD={self.bench.build}/tests/faulty/wrong_clock.so",
+                f"CLOCK={self.write('clock', str(seconds))}")
+
+    def issue(self, folder, *options, days_ago=0):
+        subprocess.run([*self.shifted(-days_ago * DAY_S), self.bench.cli, "keygen", "client",
+                        Path(folder).name, "--institution-dir", self.home / "keys",
+                        "--dir", self.home / folder, *options], check=True, capture_output=True)
+
+    def doctor(self, *options, before=()):
+        return subprocess.run([*before, self.bench.cli, "doctor", "--node-config", self.node,
+                               "--gateway-config", self.gateway, "--profile", self.bench.role(OWN),
+                               *options], env=self.environment, capture_output=True, text=True)
+
+    def problems(self, before=()):
+        done = self.doctor("--json", before=before)
+        found = [f for f in json.loads(done.stdout)["findings"] if f["level"] == "problem"]
+        assert done.returncode == bool(found) and all(f["remedy"] for f in found), done
+        # A busy machine's disk may really be slow.
+        return [f"{f['part']}: {f['text']}; {f['remedy']}" for f in found
+                if "-slow" not in f["text"]]
+
+    def names(self, part, *words, before=()):
+        def hits(found):
+            return [f for f in found if f.startswith(part + ":") and all(w in f for w in words)]
+
+        # The doctor waits only seconds for a node, which a busy machine may exceed.
+        harness.note(hits(wait_for(lambda: self.problems(before), f"{part}: {words}", hits))[0])
+        self.diagnosed += 1
+
+    @contextlib.contextmanager
+    def keeping(self, *names):
+        """Restores these files afterwards."""
+        kept = {path: (path.read_bytes(), path.stat()) for path in (self.home / n for n in names)}
+        try:
+            yield
+        finally:
+            for path, (content, facts) in kept.items():
+                path.write_bytes(content)
+                path.chmod(facts.st_mode)
+                os.utime(path, ns=(facts.st_atime_ns, facts.st_mtime_ns))
+
+    @contextlib.contextmanager
+    def edited(self, path, old, new):
+        with self.keeping(path):
+            text = (self.home / path).read_text()
+            assert old in text, (old, text)
+            self.write(path, text.replace(old, new, 1))
+            yield
+
+    def metric(self, name):
+        with urllib.request.urlopen(f"http://{self.metrics}/metrics") as reply:
+            return dict(line.rsplit(" ", 1) for line in reply.read().decode().splitlines())[name]
+
+
+def healthy(it):
+    report = json.loads(it.doctor("--json").stdout)["findings"]
+    equal({f["part"] for f in report if f["level"] == "ok"},
+          {"profile", "peers", "ledger", "clock", "node", "backups", "registrar", "tokens",
+           "gateway", "proxy", "lists"}, "every part of a healthy installation is tried")
+    off = " ".join(f["remedy"] for f in report if f["level"] == "off")
+    check("person_quota_mib" in off and "BACKUP_KEY" in off and "sign_out_s" in off,
+          "protections that are off are listed with their settings")
+    check("remedy: set `signed_changes: true`" in it.doctor().stdout, "also for people")
+
+
+def configuration(it):
+    for config, part in (it.node, "node"), (it.gateway, "gateway"):
+        with it.edited(config, "institution:", "instituion:"):
+            it.names(part, f"{config.name}:", "instituion")
+    with it.keeping("node/node.key"):
+        (it.home / "node/node.key").chmod(0o644)
+        it.names("node", "node.key", "chmod")
+    with it.edited(it.gateway, it.metrics, it.bench.lab.node("energie/gateway")["listen"]):
+        it.names("gateway", "has no metrics")
+    with it.edited(it.gateway, "pages: none\n", f"pages: {it.home}/site\n"):
+        (it.home / "site").mkdir()
+        it.write("site/index.html", "<title>Ville</title>")
+        with it.edited(it.gateway, "registrar:", "#"):
+            it.names("sign-up", "needs a registrar")
+    it.names("clock", "ahead of", before=it.shifted(600))
+
+
+def credentials(it):
+    with it.keeping("signup/client.crt"):
+        it.issue("signup", "--renew", days_ago=826)
+        it.names("registrar", "has expired", "certificate renew")
+        done = subprocess.run([f"{it.bench.build}/gateway/concordat-gateway", "--check",
+                               "--config", it.gateway], capture_output=True, text=True, check=True)
+        check("in order" not in done.stdout and "has expired" in done.stderr, "--check warns too")
+        os.kill(it.bench.lab.pid("ville/gateway"), signal.SIGHUP)
+        wait_for(lambda: it.metric('concordat_gateway_credential_problems{setting="registrar"}'),
+                 "the gateway's metric", lambda value: value == "1")
+        check("WARN  registrar: " in it.bench.log("ville/gateway"), "and its log has the cause")
+    with it.keeping("gateway/staff/anna/client.crt"):
+        it.issue("gateway/staff/anna", "--renew", "--days=12")
+        it.names("tokens", "anna/client.crt expires within 12 days")
+    with it.keeping("signup/client.key"):
+        shutil.copy(it.home / "client/client.key", it.home / "signup/client.key")
+        it.names("registrar", "signup/client.crt is refused")
+    key = it.home / "gateway/registrar/officer.key"
+    with it.keeping(key):
+        key.write_bytes(subprocess.check_output(["openssl", "pkcs8", "-topk8", "-in", key,
+                                                 "-passout", "pass:secret"]))
+        it.names("registrar", "is encrypted")
+    with it.keeping("node/node.crt"):
+        it.bench.run("keygen", "node", "ville", "--institution-dir", str(it.home / "keys"),
+                     "--dir", str(it.home / "node"), "--renew", "--days=3")
+        it.names("node", "node.crt expires within 3 days")
+    it.bench.run("client", "revoke", str(it.home / "gateway/staff/anna/client.crt"),
+                 "--as", "ville.officer")
+    it.names("tokens", "anna/client.crt is refused")
+    it.issue("gateway/staff/anna", "--force")
+
+
+def renewal(it):
+    def certificates(*options):
+        lines = it.bench.lines("certificate", "renew", str(it.home), "--institution-dir",
+                               str(it.home / "keys"), *options)
+        return {os.path.relpath(line["file"], it.home): line["expires"] for line in lines}
+
+    certificates("--days=5")
+    soon = certificates("--dry-run")
+    check({"node/node.crt", "signup/client.crt", "gateway/staff/anna/client.crt"} <= set(soon),
+          f"{len(soon)} certificates are listed")
+    check("expires within 5 days" in it.bench.run("status", code=(0, 1)).stderr, "status warns")
+    later = certificates()
+    check(all(later[file] > day for file, day in soon.items()), "one command renews them all")
+    equal(it.bench.run("status", code=(0, 1)).stderr, "", "and the warning ends")
+    wait_for(it.problems, "no problem remains", lambda found: not found)
+
+
+def stored_data(it):
+    with it.edited(it.node, "backups: backups", "backups: signup"):
+        it.names("backups", "signup", "concordat-backup")
+    with it.edited(it.node, "backups: backups", "backups: unverified"):
+        it.bench.run("backup", str(it.home / "unverified"), "--config", str(it.node))
+        it.names("backups", "is not verified")
+        [manifest] = it.home.glob("unverified/*/backup.json")
+        manifest.write_text(json.dumps(json.loads(manifest.read_text()) | {"ledger_id": "00" * 32}))
+        it.names("backups", "of another ledger")
+    it.names("backups", "4 days old", before=it.shifted(4 * DAY_S))
+    marker = it.office.directory / ".backup"
+    with it.keeping(marker):
+        os.utime(marker, (1, 1))
+        it.names("backups", "is overdue")
+        marker.unlink()
+        it.names("backups", "are in no backup")
+    with it.keeping(index := it.office.stored.with_suffix(".db")):
+        os.truncate(index, 5000)
+        it.names("lists", SOLAR, OWN)
+    with it.edited(it.gateway, str(it.office.directory), str(it.home / "lost")):
+        it.names("lists", "lost cannot be read")
+        check(not (it.home / "lost").exists(), "the doctor creates no folder")
+
+
+def proxies(it):
+    listen = it.bench.lab.node("ville/gateway")["listen"]
+
+    class Proxy(http.server.BaseHTTPRequestHandler):
+        """It takes no upload, and may serve another site."""
+        other_site = False
+
+        def do_GET(self):
+            upstream = http.client.HTTPConnection(listen)
+            upstream.request("GET", self.path)
+            self.answer(200, b"Welcome" if self.other_site else upstream.getresponse().read())
+
+        def do_POST(self):
+            self.rfile.read(int(self.headers["content-length"]))
+            self.answer(413, b"<h1>Too large</h1>")
+
+        def answer(self, status, body):
+            self.send_response_only(status)
+            self.end_headers()
+            self.wfile.write(body)
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        with it.edited(it.root / "profile.json", listen, f"127.0.0.1:{server.server_port}"):
+            it.names("proxy", "refuses uploads")
+            Proxy.other_site = True
+            it.names("proxy", "is not a gateway of this ledger")
+        with it.edited(it.root / "profile.json", f"http://{listen}", f"https://{listen}"):
+            it.names("proxy", "does not answer")
+        server.shutdown()
+
+
+def outages(it):
+    it.bench.kill("social")
+    it.names("peers", "node social does not answer")
+    it.bench.kill("ville")
+    it.names("gateway", "does not reach its node")
+    wait_for(lambda: any("no quorum" in one for one in it.problems()), "no quorum is named")
+    it.bench.kill("ville/gateway")
+    it.names("gateway", "is not running")
+
+
+def main(bench, _args):
+    bench.level = 3
+    bench.up(3, 3000, ["--gateways", "--no-pages"])
+    it = Installation(bench)
+    for part in healthy, configuration, credentials, stored_data, proxies, renewal, outages:
+        part(it)
+    check(it.diagnosed >= 20, f"{it.diagnosed} broken installations are diagnosed")
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,54 @@
+"""Unpacks the ledgers of earlier releases in tests/compat."""
+import json
+import os
+import socket
+import tarfile
+import time
+
+import harness
+import process_clock
+
+PLACE = ("127.77.144.1", 7100)
+
+
+def alone():
+    """Addresses stand in the ledger, so one at a time opens it on this machine."""
+    place = socket.socket()
+    while True:
+        try:
+            place.bind(PLACE)
+            return place
+        except OSError:
+            time.sleep(0.1)
+
+
+def unpack(bench, path):
+    """The ledger as it was left, at the hour at which it was left: keys and certificates hold."""
+    with tarfile.open(path) as tar:
+        tar.extraction_filter = lambda member, _: member  # modes as they were: keys are private
+        tar.extractall(bench.lab.folder)
+    said = json.loads(read(bench.lab.path("said.json")))
+    clock = process_clock.Clock(bench, 0)
+    clock.ahead = said["made"] + 60 - int(time.time())
+    clock.set(clock.ahead)
+    os.environ.update(word.split("=", 1) for word in clock.within[1:])  # for all that is started
+    daemon = harness.lab_module.binary(bench.build, "concordatd")
+    names = [n["name"] for n in json.loads(read(bench.lab.profile))["nodes"]]
+    bench.lab.facts = {"concordat": bench.cli, "concordatd": daemon,
+                       "nodes": {name: {} for name in names}}
+    bench.lab.save()
+    return said, clock
+
+
+def read(path):
+    with open(path, encoding="utf-8") as f:
+        return f.read()
+
+
+def crc32c(data):
+    crc = 0xffffffff
+    for octet in data:
+        crc ^= octet
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
+    return (crc ^ 0xffffffff).to_bytes(4, "big")
