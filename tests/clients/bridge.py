@@ -106,15 +106,15 @@ class Town:
         wait_for(place, lambda: self.rows(f"sensor[bike.{place}]")[0]["row"]["seq"] == seq)
 
     def rows(self, table):
-        return self.bench.lines("rows", CONTRACT, table, profile=self.bench.role(CITY))
+        return self.bench.lines("row", "list", CONTRACT, table, profile=self.bench.role(CITY))
 
 
 def found(bench):
     bench.up(3, election_ms=2000)
     for party in GATEWAY, FIRM:
         home = f"{bench.folder}/{party}"
-        bench.run("party", "profile", party, "--dir", home)
-        bench.run("keygen", "party", party, "--out", f"{home}/{party}.key")
+        bench.run("party", "write-profile", party, "--dir", home)
+        bench.run("key", "new", party, "--out", f"{home}/{party}.key")
         bench.run("party", "add", party, "--key", f"{home}/{party}.key.pub", "--as=ville.officer")
     bench.run("contract", "deploy", new(bench, "trigger", CONTRACT, effective="2026-01-01",
                                         parties={"city": CITY}, terms={"behind": 7200}))

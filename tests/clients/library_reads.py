@@ -122,7 +122,8 @@ def requests(clients):
     own = entry_has(party=CLERK, request_id="02" * 16, args=args, effects=[], request_sifted=False)
     clients.expect("a client sees its own rejected request, and nobody else's", own,
                    actions=["complain"])
-    check(own({"entries": bench.lines("watch", "--action", "complain", profile=clients.profile)}),
+    check(own({"entries": bench.lines("ledger", "watch", "--action", "complain",
+                                      profile=clients.profile)}),
           "so does the command")
     equal(http_entries(bench, actions=["complain"]), [], "a call without `requests` is unchanged")
     left = clients.submit("leave", PILOT, who=SKIPPER, **args)
@@ -148,7 +149,7 @@ def http_entries(bench, **fields):
 
 def named_effects(clients, position):
     profile = clients.bench.role(PILOT)
-    [entry] = clients.bench.lines("watch", "--from", str(position), profile=profile)
+    [entry] = clients.bench.lines("ledger", "watch", "--from", str(position), profile=profile)
     _, clause, line, _, _, at, legal = entry["effects"][4]
     who = {"who": SKIPPER}
     purse, pilotage = {"family": "purse", "keys": who}, {"family": "pilotage", "keys": {}}
@@ -163,7 +164,7 @@ def named_effects(clients, position):
               {"kind": "del", "line": line + 1, "table": "berth", "keys": who}]
     clients.expect("every kind of effect has named fields", entry_has(named_effects=named),
                    among=("python", "node", "c"), position=position, profile=profile)
-    [deployed] = clients.bench.lines("watch", "--contract", "ledger", profile=profile)
+    [deployed] = clients.bench.lines("ledger", "watch", "--contract", "ledger", profile=profile)
     clients.expect("a governance effect keeps its values", contract="ledger", holds=entry_has(
         named_effects=[{"kind": "governance", "name": "contract",
                         "values": deployed["effects"][0][1:]}]))
@@ -186,7 +187,7 @@ def recovery(bench, clients):
     [kept] = clients.expect("before the backup", gives(start), actions=["pay"], position=start,
                             cursor="early")["entries"]
     bench.wait_level()
-    bench.run("backup", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
+    bench.run("backup", "new", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
     paid = clients.submit("pay", who="lost", amount="1 EUR")
     clients.submit("ring")  # the filter skips it
     [lost] = clients.expect("after it", gives(paid), actions=["pay"], position=paid,

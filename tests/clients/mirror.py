@@ -251,7 +251,7 @@ def erasure(bench, ledger, copies):
         assert [(party, json.loads(args)["memo"]) for party, args, _ in copy.select(query)] \
             == [(DESK, SECRET)] * 2
     assert stored()
-    bench.run("erase", str(last))
+    bench.run("erasure", "new", "request", str(last))
     for copy in copies:
         copy.reach(last + 1)
         equal(copy.select(query), [(None, None, True)] * 2, f"{copy.name} follows an erasure")
@@ -288,7 +288,7 @@ def partial_view(bench, complete):
 
 def recovery(bench, ledger, copies):
     bench.wait_level()
-    bench.run("backup", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
+    bench.run("backup", "new", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
     send(ledger, [lend(tool="lost in the recovery")])
     for copy in copies:
         copy.run()

@@ -45,7 +45,7 @@ class Operators:
         for folder in ("data", "node"):
             shutil.rmtree(Path(i, folder), ignore_errors=True)
         self.names[i] = name
-        self.run("keygen", "node", name, "--institution-dir", f"{i}/{self.ca}", "--dir",
+        self.run("node", "keygen", name, "--institution-dir", f"{i}/{self.ca}", "--dir",
                  f"{i}/node", "--host", "127.0.0.1")
         keys = self.configure(i, node=name, bootstrap=None)
         return {"peer": keys["listen_peer"], "client": keys["listen_client"],
@@ -65,13 +65,13 @@ class Operators:
         self.configure(i, bootstrap="nodes.txt")
         self.bench.start(i)
         self.settle()
-        wait_for(lambda: self.run("policy", "--verified", "--node", i, code=(0, 1, 3),
+        wait_for(lambda: self.run("ledger", "get-policy", "--verified", "--node", i, code=(0, 1, 3),
                                   profile=first_day()),
                  f"{i}2 proves its keys from the genesis", succeeded)
 
     def rotate_governance_key(self, i):
         key = f"{i}/keys/governance.key"
-        self.run("keygen", "party", f"ledger.{i}", "--out", f"{key}.new")
+        self.run("key", "new", f"ledger.{i}", "--out", f"{key}.new")
         self.run("key", "add", f"ledger.{i}", "--key", f"{key}.new.pub", "--as", i)
         self.run("key", "revoke", f"ledger.{i}", "--key", f"{key}.pub", "--as", i)
         os.rename(key, f"{key}.revoked")
@@ -80,38 +80,38 @@ class Operators:
     def use_ca(self, ca):
         self.ca = ca
         for i in self.all:
-            self.run("keygen", "client", "lab", "--institution-dir", f"{i}/{ca}", "--dir",
+            self.run("certificate", "new", "lab", "--institution-dir", f"{i}/{ca}", "--dir",
                      f"{i}/client", "--renew")
 
     def rotate_cas(self, ca):
         old = self.ca
         for i in self.all:
-            self.run("keygen", "authority", "--institution-dir", f"{i}/{old}", "--dir", f"{i}/{ca}")
-            self.run("authority", "add", f"{i}/{ca}/ca.crt", "--as", i)
+            self.run("ca", "keygen", "--institution-dir", f"{i}/{old}", "--dir", f"{i}/{ca}")
+            self.run("ca", "add", f"{i}/{ca}/ca.crt", "--as", i)
         self.use_ca(ca)
         for i in self.all:
-            self.run("keygen", "node", self.names[i], "--institution-dir", f"{i}/{ca}", "--dir",
+            self.run("node", "keygen", self.names[i], "--institution-dir", f"{i}/{ca}", "--dir",
                      f"{i}/node", "--renew")
             subprocess.run([harness.lab_module.binary(self.bench.build, "concordatd"), "--config",
                             f"{i}/node.yaml", "--reload"], check=True, capture_output=True)
-            self.run("authority", "end", f"{i}/{old}/ca.crt", "--as", i)
+            self.run("ca", "revoke", f"{i}/{old}/ca.crt", "--as", i)
         self.settle()
 
     def backup(self, folder):
         self.settle()
-        self.run("backup", folder, "--config", f"{self.all[0]}/node.yaml")
+        self.run("backup", "new", folder, "--config", f"{self.all[0]}/node.yaml")
 
     def propose(self, epoch, source, *options, key="governance.key", code=0):
         nodes = [{"institution": i, "name": f"{i}.e{epoch}", **self.new_machine(i, f"{i}.e{epoch}")}
                  for i in self.all]
         Path("nodes.json").write_text(json.dumps({"nodes": nodes}))
-        return self.run("recover", "propose", source, "--nodes", "nodes.json", "--institution",
+        return self.run("recovery", "propose", source, "--nodes", "nodes.json", "--institution",
                         self.all[0], "--out", f"recovery{epoch}", "--epoch", str(epoch), *options,
                         *(f"--key={i}/keys/{key}" for i in self.all[:2]), code=code)
 
     def recover(self, epoch, source):
         for i in self.all:
-            self.run("recover", "start", f"recovery{epoch}", source, "--data", f"{i}/data",
+            self.run("recovery", "start", f"recovery{epoch}", source, "--data", f"{i}/data",
                      *(["--trust"] if i == self.all[0] else []))
         for i in self.all:
             self.bench.start(i)
@@ -131,7 +131,7 @@ def visit(bench, client, profile, seconds=PATIENCE):
         "cli": [[bench.cli, *words, "--profile", profile] for words in (
             [*PAY, "--deadline", str(seconds)], ["explain", KEPT],
             ["receipt", "get", "--position", KEPT, "--out", "receipt"],
-            ["policy", "--verified", "--out", "policy"],
+            ["ledger", "get-policy", "--verified", "--out", "policy"],
             ["receipt", "verify", "receipt", "--policy", "policy"])]}
     for command in commands[client]:
         done = subprocess.run(command, capture_output=True, text=True, timeout=3 * PATIENCE)
@@ -157,25 +157,26 @@ def clients_follow(ops, clients, when):
 
 def history_is_kept(ops, when):
     for name in ops.names.values():
-        ops.run("explain", KEPT, "--node", name, profile="cli.json")
-        erased = ops.run("explain", ERASED, "--node", name, profile="cli.json", code=1)
+        ops.run("request", "explain", KEPT, "--node", name, profile="cli.json")
+        erased = ops.run("request", "explain", ERASED, "--node", name, profile="cli.json", code=1)
         check("erased" in erased.stderr, f"{when}: {name} explains all but the erased record")
-    ops.run("erase", "status", ERASED, "--wait", "30", "--out", "erased", profile="cli.json")
-    ops.run("policy", "--out", "policy", profile="cli.json")
-    check("3 of 3" in ops.run("erase", "verify", "erased", "--policy", "policy").stdout,
+    ops.run("erasure", "status", ERASED, "--wait", "30", "--out", "erased", profile="cli.json")
+    ops.run("ledger", "get-policy", "--out", "policy", profile="cli.json")
+    check("3 of 3" in ops.run("erasure", "verify", "erased", "--policy", "policy").stdout,
           f"{when}: the former nodes' erasure confirmations are kept")
 
 
 def change_members(ops):
     """Four institutions need three signatures, but the tree head after a departure only two."""
     origin = json.loads(Path("cli.json").read_text())["origin"]
-    ops.run("keygen", "institution", "harbour", "--origin", origin, "--dir", "harbour")
+    ops.run("institution", "keygen", "harbour", "--origin", origin, "--dir", "harbour")
     ops.run("institution", "add", "harbour", "--authority", "harbour/ca.crt", "--governance-key",
             "harbour/governance.key.pub")
     ops.settle()
-    ops.run("policy", "--verified", profile="cli.json")
+    ops.run("ledger", "get-policy", "--verified", profile="cli.json")
     ops.run("institution", "remove", "harbour")
-    wait_for(lambda: ops.run("policy", "--verified", profile="cli.json", code=(0, 1)).stdout,
+    wait_for(lambda: ops.run("ledger", "get-policy", "--verified", profile="cli.json",
+                             code=(0, 1)).stdout,
              "a client follows the departure of an institution",
              lambda policy: "quorum" in policy and "harbour" not in policy)
 
@@ -203,7 +204,7 @@ def recoveries(ops, clients):
 
 def named_nodes(ops):
     profile = json.loads(Path(first_day()).read_text())
-    ops.run("explain", KEPT, "--node", "energie2", profile="first-day.json")
+    ops.run("request", "explain", KEPT, "--node", "energie2", profile="first-day.json")
     profile["nodes"] = [{**profile["nodes"][1], "name": "ville2"}]
     Path("swapped.json").write_text(json.dumps(profile))
     refused = ops.run("status", "--node", "ville2", profile="swapped.json", code=3)
@@ -247,8 +248,9 @@ def main(bench, args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     bench.run(*PAY)
     ops.backup("oldest")
-    bench.run("erase", ERASED)  # also compacts the log, so new nodes install a snapshot
-    bench.run("erase", "status", ERASED, "--wait", str(PATIENCE), timeout=2 * PATIENCE)
+    bench.run("erasure", "new", "request",
+              ERASED)  # also compacts the log, so new nodes install a snapshot
+    bench.run("erasure", "status", ERASED, "--wait", str(PATIENCE), timeout=2 * PATIENCE)
     for i in ops.all[:2]:
         ops.rotate_governance_key(i)
     change_members(ops)

@@ -48,9 +48,9 @@ class Operator:
     def exchange(self, name):
         """The node of this institution gets a certificate of a new authority."""
         keys, made = self.bench.lab.path(name, "keys"), self.bench.lab.path(name, "next")
-        self.command("keygen", "authority", "--institution-dir", keys, "--dir", made)
-        self.command("authority", "add", os.path.join(made, "ca.crt"), "--as", name)
-        self.command("keygen", "node", name, "--institution-dir", made, "--dir",
+        self.command("ca", "keygen", "--institution-dir", keys, "--dir", made)
+        self.command("ca", "add", os.path.join(made, "ca.crt"), "--as", name)
+        self.command("node", "keygen", name, "--institution-dir", made, "--dir",
                      self.bench.lab.path(name, "node"), "--renew")
         os.kill(self.bench.lab.pid(name), signal.SIGHUP)
         self.bench.wait_log(name, "certificate reloaded", 120)
@@ -87,7 +87,7 @@ def found(bench):
         profile = json.load(f)
     for name in ("anna", "ben"):
         key = profile["parties"][name] = bench.lab.path(name + ".key")
-        bench.run("keygen", "party", name, "--out", key)
+        bench.run("key", "new", name, "--out", key)
         bench.run("party", "add", name, "--key", key + ".pub", "--as", "ville.officer")
     with open(bench.lab.profile, "w", encoding="utf-8") as f:
         json.dump(profile, f)

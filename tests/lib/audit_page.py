@@ -12,7 +12,7 @@ BROWSER = ["chromium-headless-shell", "--no-sandbox", "--disable-gpu", "--disabl
 
 def audit(bench, *source, code=0, timeout=600, profile=None):
     began = time.time()
-    told = bench.json("audit", *source, code=code, timeout=timeout, profile=profile)
+    told = bench.json("ledger", "audit", *source, code=code, timeout=timeout, profile=profile)
     return told, time.time() - began
 
 

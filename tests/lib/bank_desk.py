@@ -51,8 +51,8 @@ class Desk:
                               people or self.people, **options)
 
     def export(self, *arguments: str, out: str = "out", **options: Any) -> Any:
-        return json.loads(self.run("export", "--due", str(self.day), "--out", self.path(out),
-                                   "--json", *arguments, **options).stdout)
+        return json.loads(self.run("ledger", "export", "--due", str(self.day),
+                                   "--out", self.path(out), "--json", *arguments, **options).stdout)
 
     def book(self, *arguments: str, **options: Any) -> Any:
         return json.loads(self.run("import", "--json", *arguments, **options).stdout)
@@ -61,10 +61,10 @@ class Desk:
         return self.bank.write(self.path(f"{len(self.bank.entries)}-{len(days)}.xml"), **days)
 
     def balance(self, account: str) -> int:
-        return int(self.bench.json("balance", f"{self.contract}/{account}")["quanta"])
+        return int(self.bench.json("account", "show", f"{self.contract}/{account}")["quanta"])
 
     def records(self) -> int:
-        return int(self.bench.json("balance", f"{self.contract}/under_way")["at"]["size"])
+        return int(self.bench.json("account", "show", f"{self.contract}/under_way")["at"]["size"])
 
     def send(self, exported: Any, **options: Any) -> Payments:
         return {p.iban: p for b in exported["batches"]
@@ -95,7 +95,7 @@ def register(bench, *parties):
     home = HOMES[parties[0]]
     keys = {party: bench.lab.path(f"{party}.key") for party in parties}
     for party, key in keys.items():
-        bench.run("keygen", "party", party, "--out", key)
+        bench.run("key", "new", party, "--out", key)
         bench.run("party", "add", party, "--key", key + ".pub", "--as", f"{home}.officer")
     with open(bench.lab.profile, encoding="utf-8") as f:
         profile = json.load(f)

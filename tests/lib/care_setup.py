@@ -69,10 +69,10 @@ class Care:
                 for key, row in self.rows(owner, table).items()]
 
     def rows(self, contract, table):
-        return {tuple(r["key"]): r["row"] for r in self.bench.lines("rows", contract, table)}
+        return {tuple(r["key"]): r["row"] for r in self.bench.lines("row", "list", contract, table)}
 
     def balance(self, account):
-        return self.bench.json("balance", f"{CARE}/{account}")["amount"]
+        return self.bench.json("account", "show", f"{CARE}/{account}")["amount"]
 
 
 def register_parties(bench):
@@ -80,7 +80,7 @@ def register_parties(bench):
         profile = json.load(f)
     for party in (OFFICE, CITY, COURT, PAYER, *PEOPLE):
         path = os.path.join(bench.folder, party + ".key")
-        bench.run("keygen", "party", party, "--out", path)
+        bench.run("key", "new", party, "--out", path)
         bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
         profile["parties"][party] = path
     with open(bench.lab.profile, "w", encoding="utf-8") as f:

@@ -136,25 +136,25 @@ class Consortium:
         for name in names:
             folder = self.folder / name
             node = Node(name, folder / "node", *new_addresses())
-            self.run("found", "keys", name, "--origin", ORIGIN, "--host", HOST, "--dir", folder,
-                     "--client-port", node.client.split(":")[1],
+            self.run("founding", "keygen", name, "--origin", ORIGIN, "--host", HOST,
+                     "--dir", folder, "--client-port", node.client.split(":")[1],
                      "--peer-port", node.peer.split(":")[1], "--officer", "clerk",
                      "--no-passphrase", *([] if self.institutions else ["--party", PARTY]),
                      *keys_options(name))
             self.institutions.append(Institution(name, folder, folder / "institution", node))
-        self.run("found", "join", *[f"{name}/{name}-founder.json" for name in names],
+        self.run("founding", "join", *[f"{name}/{name}-founder.json" for name in names],
                  "--zone", "Europe/Paris", "--level", level,
                  "--contract", f"{harness.ROOT}/contracts/transfer.rules")
         for name in names:
-            self.run("found", "sign", "genesis.bin", "--dir", name, "--yes")
+            self.run("founding", "sign", "genesis.bin", "--dir", name, "--yes")
         for name in names:
-            self.run("found", "finish", *[f"{other}.sig" for other in names], "--dir", name,
+            self.run("founding", "finish", *[f"{other}.sig" for other in names], "--dir", name,
                      *finish_options(name))
         shutil.copytree(self.institutions[0].node.folder, self.folder / "template",
                         ignore=shutil.ignore_patterns("*.key*", "*.crt", "*.json"))
 
     def certify(self, owner, node, *options):
-        self.run("keygen", "node", node.name, "--institution-dir", owner.ca, "--dir", node.folder,
+        self.run("node", "keygen", node.name, "--institution-dir", owner.ca, "--dir", node.folder,
                  "--host", HOST, *options)
 
     def new_node(self, owner, name, addresses):
@@ -182,7 +182,7 @@ class Consortium:
         request = self.new_path("request")
         self.run(*words, "--out", request, profile=signers[0].profile)
         for signer in signers[1:]:
-            self.run("sign", request, "--key", signer.governance_key)
+            self.run("request", "sign", request, "--key", signer.governance_key)
         eventually(lambda: self.run("submit", request, profile=signers[0].profile))
 
     def wait_healthy(self):

@@ -23,7 +23,7 @@ def write(bench: Any, name: str, text: str) -> str:
 def register(bench: Any, party: str) -> str:
     """Returns a profile that signs in with the party's key, and has no certificate."""
     key = bench.lab.path(f"{party}.key")
-    bench.run("keygen", "party", party, "--out", key)
+    bench.run("key", "new", party, "--out", key)
     bench.run("party", "add", party, "--key", key + ".pub", "--as", "ville.officer")
     lab = json.loads(Path(bench.lab.profile).read_text("utf-8"))
     profile = {name: lab[name] for name in ("ledger_id", "origin", "nodes", "ca") if name in lab}
@@ -36,8 +36,8 @@ def upgrade(bench: Any, template: str, day: datetime.date, settings: Any, *optio
             code: int = 0) -> Any:
     """The lab's profile has all governance keys, so a proposal passes at once."""
     path = write(bench, "change.yaml", json.dumps(settings))
-    return bench.run("propose", "upgrades", template, f"--effective={day}", f"--settings={path}",
-                     *options, code=code)
+    return bench.run("proposal", "new", "upgrades", template, f"--effective={day}",
+                     f"--settings={path}", *options, code=code)
 
 
 def deploy(bench: Any, template: str, **settings: Any) -> None:

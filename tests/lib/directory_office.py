@@ -26,9 +26,10 @@ class Office:
         """Each gets a person's profile."""
         for party in parties:
             key, folder = self.bench.lab.path(f"{party}.key"), self.bench.lab.path(party)
-            self.bench.run("keygen", "party", party, "--out", key)
+            self.bench.run("key", "new", party, "--out", key)
             self.bench.run("party", "add", party, "--key", key + ".pub", "--as", "ville.officer")
-            shutil.copy(key, self.bench.json("party", "profile", party, "--dir", folder)["key"])
+            shutil.copy(key, self.bench.json("party", "write-profile", party,
+                                             "--dir", folder)["key"])
             self.profiles[party] = f"{folder}/profile.json"
 
     def run(self, *words: object, by: str = "", code: int = 0) -> Any:
@@ -49,7 +50,7 @@ class Office:
         return str(done.stderr)
 
     def names(self, reader: str) -> Any:
-        return self.json("directory", "names", SOLAR, by=reader)
+        return self.json("directory", "list-names", SOLAR, by=reader)
 
     def verify(self, code: int = 0) -> Any:
         return self.json("directory", "verify", SOLAR, "--owner", self.owner, code=code)["lists"][0]

@@ -18,7 +18,7 @@ class Epoch:
         for name in bench.nodes:
             with open(bench.lab.path(name, "node.yaml"), encoding="utf-8") as f:
                 self.configs[name] = f.read()
-            bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(name, "keys"),
+            bench.run("node", "keygen", name, "--institution-dir", bench.lab.path(name, "keys"),
                       "--dir", bench.lab.path(name, f"node{number}"), "--host", "127.0.0.1")
             said = dict(line.split(": ", 1) for line in self.configs[name].splitlines()
                         if ": " in line)
@@ -37,15 +37,15 @@ class Epoch:
 
     def propose(self, *arguments, **options):
         first = self.bench.nodes[0]
-        return self.bench.json("recover", "propose", self.source, "--nodes",
+        return self.bench.json("recovery", "propose", self.source, "--nodes",
                                self.bench.lab.path("nodes.json"), "--institution", first, "--key",
                                self.key(first), "--out", self.document, *arguments, **options)
 
     def sign(self, name, **options):
-        return self.bench.run("recover", "sign", self.document, "--key", self.key(name), **options)
+        return self.bench.run("recovery", "sign", self.document, "--key", self.key(name), **options)
 
     def begin(self, name, *arguments, source=None, document=None, **options):
-        return self.bench.run("recover", "start", document or self.document, source or self.source,
+        return self.bench.run("recovery", "start", document or self.document, source or self.source,
                               "--data", self.data(name), "--json", *arguments, **options)
 
     def configure(self):
@@ -84,8 +84,8 @@ class Epoch:
 
 def watch_on(bench, last, **options):
     """Goes on behind a record that was seen."""
-    return bench.run("watch", "--from", str(last["position"] + 1), "--digest", last["digest"],
-                     "--json", **options)
+    return bench.run("ledger", "watch", "--from", str(last["position"] + 1),
+                     "--digest", last["digest"], "--json", **options)
 
 
 def burn(bench, folder):

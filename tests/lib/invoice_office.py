@@ -42,18 +42,18 @@ class Office(Seller):
         """Her files, from an empty folder."""
         out = self.home / "out"
         shutil.rmtree(out, ignore_errors=True)
-        self.messages = self.run("bill", self.contract, month, "--people", self.list, "--member",
-                                 self.member, "--out", out, *more, code=code).stderr
+        self.messages = self.run("invoice", "write", self.contract, month, "--people", self.list,
+                                 "--member", self.member, "--out", out, *more, code=code).stderr
         return {path.name: path.read_bytes() for path in out.glob("*")}
 
     def seals(self) -> int:
-        return len(self.lines("rows", "registry.directory", "issued"))
+        return len(self.lines("row", "list", "registry.directory", "issued"))
 
 
 def sign_in(c: Office, gateway: Gateway, party: str) -> Headers:
     key, signed = c.home / f"{party}.key", c.home / "challenge"
     if not key.exists():
-        c.bench.run("keygen", "party", party, "--out", str(key))
+        c.bench.run("key", "new", party, "--out", str(key))
         c.bench.run("party", "add", party, "--key", f"{key}.pub", "--as", "ville.officer")
     request = {"party": party, "node": "ville/ville",
                "challenge": gateway.call("Persons/Challenge", {}).json()["challenge"]}

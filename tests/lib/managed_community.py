@@ -31,12 +31,13 @@ class Community:
     def approve(self, institution):
         self.bench.run("party", "add", self.manager, "--as", f"{institution}.officer",
                        "--key", f"{self.home}/{self.manager}.key.pub")
-        number = str(self.bench.json("propose", "contract", f"{self.home}/{self.name}.rules",
+        number = str(self.bench.json("proposal", "new", "contract",
+                                     f"{self.home}/{self.name}.rules",
                                      *key(self.bench, institution))["proposal"]["number"])
         origin = self.bench.json("proposal", "show", number)["difference"]["provenance"]
         check((origin["status"], origin["policy"]) == ("verified", "template"),
               "voters can verify the contract and its read policy")
-        self.bench.run("vote", number, "yes", *key(self.bench, "energie"))
+        self.bench.run("proposal", "vote", number, "yes", *key(self.bench, "energie"))
 
     def fill_in(self):
         header, organiser, supplier = self.list.read_text("utf-8").splitlines()
@@ -56,13 +57,13 @@ class Community:
 
     def settle(self, vat):
         self.fill_in()
-        done = self.run("import", "members", self.list, "--contract", self.contract)
+        done = self.run("community", "import", "members", self.list, "--contract", self.contract)
         check("not used" not in done.stderr, "every column of the blank list is understood")
-        self.run("import", "readings", self.home / "october.csv", "--contract", self.contract,
-                 "--points", self.list, "--as", self.manager)
+        self.run("community", "import", "readings", self.home / "october.csv",
+                 "--contract", self.contract, "--points", self.list, "--as", self.manager)
         self.run("submit", self.contract, "close", "--as", self.manager, "--arg=period=2022-10-01")
-        bills = self.run("bill", self.contract, "2022-10", "--people", self.list, "--strict",
-                         "--out", self.home, "--json").stdout
+        bills = self.run("invoice", "write", self.contract, "2022-10", "--people", self.list,
+                         "--strict", "--out", self.home, "--json").stdout
         self.run("bank", "export", self.contract, "--people", self.list, "--only", "collect",
                  "--due", datetime.date.today() + datetime.timedelta(30), "--out", self.home)
         self.check_results([json.loads(line) for line in bills.splitlines()], vat)

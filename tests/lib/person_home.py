@@ -13,7 +13,7 @@ class Home:
 
     def __init__(self, town, party, *options):
         self.cli, self.folder = town.bench.cli, os.path.join(town.bench.folder, party)
-        said = town.bench.json("party", "profile", party, "--dir", self.folder, *options)
+        said = town.bench.json("party", "write-profile", party, "--dir", self.folder, *options)
         shutil.copy(town.profile["parties"][party], said["key"])
 
     def start(self, *words):
@@ -27,8 +27,8 @@ class Home:
         return said
 
     def looks(self, code=0):
-        nodes = json.loads(self.run("looks", "--json", "--deadline", "1" if code else "20",
-                                    code=code))["nodes"]
+        nodes = json.loads(self.run("access-log", "show", "--json",
+                                    "--deadline", "1" if code else "20", code=code))["nodes"]
         return sorted((n["node"], x["reader"], x["kind"]) for n in nodes for x in n["looks"])
 
 

@@ -101,10 +101,10 @@ def check_pages(readers, letters):
 def certify_foreigner(bench):
     """The city takes part in another ledger, with the same authority."""
     keys = bench.lab.path("foreign-keys")
-    bench.run("keygen", "institution", "ville", "--origin", "another.example/ledger", "--dir", keys)
+    bench.run("institution", "keygen", "ville", "--origin", "another.example/ledger", "--dir", keys)
     for name in ("ca.crt", "ca.key"):
         shutil.copy(bench.lab.path("ville", "keys", name), keys)
-    bench.run("keygen", "client", "visitor", "--institution-dir", keys, "--dir",
+    bench.run("certificate", "new", "visitor", "--institution-dir", keys, "--dir",
               bench.lab.path("foreign"))
 
 

@@ -31,7 +31,7 @@ def plan(bench, *arguments, sources, code=0):
     """The plan; the sources are afterwards what they were, and nothing is left behind."""
     before = [sums(source) for source in sources]
     with tempfile.TemporaryDirectory(dir=bench.folder) as scratch:
-        done = subprocess.run([bench.cli, "recover", "plan", *sources, *arguments, "--json"],
+        done = subprocess.run([bench.cli, "recovery", "plan", *sources, *arguments, "--json"],
                               capture_output=True, text=True, timeout=120,
                               env={**os.environ, "TMPDIR": scratch})
         left = os.listdir(scratch)
@@ -61,11 +61,11 @@ def wait_signed(data, size, name="signed"):
 
 def readable(bench, data, size):
     """One disk is enough to audit all records, and to take them home with their proofs."""
-    audited = bench.json("audit", data)
+    audited = bench.json("ledger", "audit", data)
     check(audited["size"] == audited["cosigned_size"] == size, f"an audit of it shows all {size}")
     export = os.path.join(bench.folder, "quiet-export")
-    bench.run("export", export, data)
-    audited = bench.json("audit", export)
+    bench.run("ledger", "export", export, data)
+    audited = bench.json("ledger", "audit", export)
     check(audited["size"] == audited["cosigned_size"] == size, "and so does an export")
 
 

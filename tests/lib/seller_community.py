@@ -76,7 +76,7 @@ class Seller(Community):
 
     def set_up(self, shares):
         self.by_operator = shares == "operator"
-        self.bench.run("party", "profile", self.manager, "--dir", str(self.home))
+        self.bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / f"{self.name}.yaml").write_text(
             f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=AT", "--fee=0,01",
@@ -96,8 +96,8 @@ class Seller(Community):
         check("not used" not in self.admit().stderr, "every column of the blank list is understood")
 
     def admit(self, code=0):
-        return self.run("import", "members", self.list, "--contract", self.contract, "--json",
-                        code=code)
+        return self.run("community", "import", "members", self.list, "--contract", self.contract,
+                        "--json", code=code)
 
     def load(self, readings, *more, code=0):
         def wh(mwh):
@@ -107,16 +107,16 @@ class Seller(Community):
             f"{local_time(t).isoformat()},{meter_id(m)},{wh(v[0]) * (m[0] == 'c')},"
             f"{wh(v[0]) * (m[0] == 'p')},{wh(v[1])}\n"
             for t, row in readings.items() for m, v in row.items()))
-        return self.run("import", "readings", path, "--contract", self.contract, *COLUMNS, *more,
-                        "--points", self.list, "--as", self.manager, "--unit=Wh", "--json",
-                        "--stamped=start", "--plausible", code=code)
+        return self.run("community", "import", "readings", path, "--contract", self.contract,
+                        *COLUMNS, *more, "--points", self.list, "--as", self.manager, "--unit=Wh",
+                        "--json", "--stamped=start", "--plausible", code=code)
 
     def close(self, period, *more):
         return self.lines("community", "close", self.contract, period, *more)[0]
 
     def bills(self, period, *more, code=0):
         return {bill["party"]: bill for bill in self.lines(
-            "bill", self.contract, period, "--people", self.list, *more, code=code)}
+            "invoice", "write", self.contract, period, "--people", self.list, *more, code=code)}
 
     def submit(self, event, **args):
         self.run("submit", self.contract, event, "--as", self.manager,

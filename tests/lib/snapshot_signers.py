@@ -35,7 +35,7 @@ def start(bench, *names):
 
 def rotate_head_key(bench, name):
     keys = bench.lab.path(name, "next")
-    bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(name, "keys"),
+    bench.run("node", "keygen", name, "--institution-dir", bench.lab.path(name, "keys"),
               "--dir", keys, "--host", "127.0.0.1")
     bench.run("node", "update", name, "--head-key", f"{keys}/head.key.pub")
     pay(bench, "--receipt", f"{keys}/receipt", "--node", name)

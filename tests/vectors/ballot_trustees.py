@@ -39,4 +39,4 @@ with tempfile.TemporaryDirectory() as folder:
     clauses = CONTRACT.read_text("utf-8").partition('\ntest "')[0]
     example = "\n  ".join(['test "four trustees" from 2026-01-01 {', *STEPS])
     path.write_text(f"{clauses}\n{example}\n}}\n", "utf-8")
-    sys.exit(subprocess.call([sys.argv[1], "rules", "test", path]))
+    sys.exit(subprocess.call([sys.argv[1], "contract", "test", path]))

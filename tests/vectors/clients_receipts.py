@@ -180,19 +180,19 @@ def receipt(bench, position):
 
 def make(bench, _args):
     found(bench)
-    stranger = bench.run("policy").stdout
+    stranger = bench.run("ledger", "get-policy").stdout
     bench.down()
     os.rename(bench.lab.folder, bench.lab.folder + ".other")
     found(bench)
     first = receipt(bench, 0)
     submit(bench, "remind")
     old = [receipt(bench, pay(bench, amount)) for amount in ("12.34", "0", "1")]
-    policies = {"level1": bench.run("policy").stdout}
+    policies = {"level1": bench.run("ledger", "get-policy").stdout}
     bench.run("upgrade", "raise")
     new = [receipt(bench, pay(bench, amount)) for amount in ("12.34", "0", "1", "2")]
-    while not (timers := [e for e in bench.lines("watch") if e["kind"] == "timer"]):
+    while not (timers := [e for e in bench.lines("ledger", "watch") if e["kind"] == "timer"]):
         time.sleep(2)
-    policies["level2"] = bench.run("policy").stdout
+    policies["level2"] = bench.run("ledger", "get-policy").stdout
     cases = [{"name": name, "policy": policy, "receipt": text} for name, policy, text in [
         ("the first record", "level1", first),
         ("level 1: accepted", "level1", old[0]),

@@ -66,8 +66,9 @@ def monthly_admissions():
 
 
 def is_accepted(path, lines):
-    done = subprocess.run([sys.argv[1], "rules", "run", path, "-"], capture_output=True, text=True,
-                          input="".join(json.dumps(line, default=str) + "\n" for line in lines))
+    done = subprocess.run([sys.argv[1], "contract", "run", path, "-"], capture_output=True,
+                          text=True, input="".join(json.dumps(line, default=str) + "\n"
+                                                   for line in lines))
     ends = [json.loads(line)["outcome"]["end"] for line in done.stdout.splitlines()]
     assert ends, done.stderr
     return set(ends) == {"accepted"}
@@ -79,7 +80,7 @@ def optional_tests():
     source = re.sub(r"(?m)^( *)//\+ ", r"\1", re.sub(r"(?ms)^test .*?^}\n", "", source))
     with tempfile.NamedTemporaryFile("w", suffix=".rules", encoding="utf-8") as file:
         print(source, end="", file=file, flush=True)
-        assert "overpaid" in subprocess.check_output([sys.argv[1], "rules", "test", file.name],
+        assert "overpaid" in subprocess.check_output([sys.argv[1], "contract", "test", file.name],
                                                      text=True)
 
 

@@ -22,7 +22,7 @@ def play(name: str, now: str, events: list[Event], until: str,
 
 def play_lines(name: str, lines: list[dict[str, Any]], refused: int) -> list[dict[str, Any]]:
     text = "".join(json.dumps(line) + "\n" for line in lines)
-    done = subprocess.run([sys.argv[1], "rules", "run", f"{sys.argv[2]}/{name}.rules", "-"],
+    done = subprocess.run([sys.argv[1], "contract", "run", f"{sys.argv[2]}/{name}.rules", "-"],
                           input=text, capture_output=True, text=True, check=True)
     results = [json.loads(line) for line in done.stdout.splitlines()]
     others = [r["outcome"] for r in results if r["outcome"]["end"] != "accepted"]

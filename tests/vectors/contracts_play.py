@@ -41,7 +41,7 @@ def read_lines(path: Path) -> list[tuple[int, Line]]:
 def play(concordat: str, text: Path, lines: list[Line]) -> list[list[Line]]:
     """For each line its results: the timers that fired before it, then that of its event."""
     stream = "".join(f"{json.dumps(line)}\n{json.dumps(MARK)}\n" for line in lines)
-    done = subprocess.run([concordat, "rules", "run", text, "-"], input=stream,
+    done = subprocess.run([concordat, "contract", "run", text, "-"], input=stream,
                           capture_output=True, text=True, check=False)
     results: list[list[Line]] = [[]]
     for printed in done.stdout.splitlines():

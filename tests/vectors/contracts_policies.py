@@ -17,7 +17,7 @@ def run_tests(contract, policy):
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "own.rules").write_text(contract, encoding="utf-8")
         Path(folder, "own.access").write_text(policy, encoding="utf-8")
-        return subprocess.run([sys.argv[1], "rules", "test", f"{folder}/own.access"],
+        return subprocess.run([sys.argv[1], "contract", "test", f"{folder}/own.access"],
                               capture_output=True, text=True, check=False)
 
 

@@ -62,7 +62,7 @@ def refused(cause, template, settings, *more):
 
 def results(contract, events):
     lines = "".join(json.dumps(event) + "\n" for event in events)
-    out = run("rules", "run", contract, write("events.jsonl", lines)).stdout
+    out = run("contract", "run", contract, write("events.jsonl", lines)).stdout
     return [{**json.loads(line), "digest": None} for line in out.splitlines()]
 
 

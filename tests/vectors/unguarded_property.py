@@ -109,7 +109,7 @@ def one_text(concordat: str, rng: random.Random, counts: dict[str, int]) -> list
             for i, body in enumerate(bodies)))
         f.flush()
         told = [json.loads(text) for text in subprocess.check_output(
-            [concordat, "rules", "check", f.name]).splitlines()[3::2]]
+            [concordat, "contract", "check", f.name]).splitlines()[3::2]]
         plays = "".join(
             line("reset", {"ts": rng.sample(range(3), rng.randint(1, 3)), "n": rng.randrange(3),
                            "us": rng.sample(range(9), rng.randint(0, 9)),
@@ -117,7 +117,7 @@ def one_text(concordat: str, rng: random.Random, counts: dict[str, int]) -> list
             line(f"e{i}", {"a": rng.randrange(3), "b": rng.randrange(3),
                            "l": rng.choices(range(3), k=rng.randint(0, 3))})
             for i in range(EVENTS) for _ in range(PLAYS))
-        results = subprocess.check_output([concordat, "rules", "run", f.name, "-"],
+        results = subprocess.check_output([concordat, "contract", "run", f.name, "-"],
                                           input=plays.encode()).splitlines()[1::2]
     wrong = []
     for i, body in enumerate(bodies):

@@ -94,7 +94,7 @@ def examples(bench, page):
     prints(in_c, "./first")
     prints(example(page, "python", "page.py"), PYTHON, "page.py")
     prints(example(page, "js", "page.mjs"), "node", "page.mjs")
-    members = [row["key"][0] for row in bench.lines("rows", "solar.roquefort", "member")]
+    members = [row["key"][0] for row in bench.lines("row", "list", "solar.roquefort", "member")]
     check({"c01", "c02", "c03"} <= set(members), "the command finds each language's first event")
 
 
@@ -122,9 +122,9 @@ def expired_certificate():
 
 def wrong_steps(bench):
     """A row of the table -> [(what differs from a good payment, words of the message)]."""
-    run(bench.cli, "keygen", "institution", "ville", "--origin", "other.example", "--dir", "other")
-    run(bench.cli, "keygen", "client", "lab", "--institution-dir", "other", "--dir", "foreign")
-    run(bench.cli, "keygen", "party", "stranger", "--out", "stranger.key")
+    run(bench.cli, "institution", "keygen", "ville", "--origin", "other.example", "--dir", "other")
+    run(bench.cli, "certificate", "new", "lab", "--institution-dir", "other", "--dir", "foreign")
+    run(bench.cli, "key", "new", "stranger", "--out", "stranger.key")
     stranger = profile_with("stranger", parties={"pmo.roquefort": "stranger.key"})
     return {
         "certificate of another ledger": [
@@ -203,7 +203,7 @@ def errors(bench, page, languages):
     again = both({"prepared": 120}) + both({"id": "unknown"})
     check(all("position" in told for told in again), "what is sent again is recorded")
     bench.wait_level()
-    balance = bench.json("balance", "transfer.roquefort/wallet[bob]")["amount"]
+    balance = bench.json("account", "show", "transfer.roquefort/wallet[bob]")["amount"]
     check(balance == "4.00 EUR", f"once, and no wrong step has paid: {balance}")
 
 

@@ -38,7 +38,7 @@ def write(bench: harness.Bench, name: str, text: str) -> str:
 
 
 def records(bench: harness.Bench) -> int:
-    return int(bench.json("balance", f"{CLUB}/bank")["at"]["size"])
+    return int(bench.json("account", "show", f"{CLUB}/bank")["at"]["size"])
 
 
 def right_form(bench: harness.Bench) -> None:
@@ -57,7 +57,8 @@ def right_form(bench: harness.Bench) -> None:
         check(all(wanted in text for text in said), f"submit and simulate: {said[0].strip()}")
     table = write(bench, "members.csv",
                   "who;since;price\nann;soon;\nbob;2026-01-01;12 beans/kWh\n")
-    said_of_list = bench.run("import", "members", table, "--contract", CLUB, code=2).stderr
+    said_of_list = bench.run("community", "import", "members", table, "--contract", CLUB,
+                             code=2).stderr
     check("members.csv:2: args.since: date expected" in said_of_list
           and "members.csv:3: args.price: EUR/kWh expected; an amount is a number with its unit"
           in said_of_list, f"import members: {said_of_list}")
@@ -69,15 +70,16 @@ def missing_row(bench: harness.Bench) -> None:
     wanted = "there is no rate[<= 2026-08-31]"
     check(wanted in bench.run("simulate", *fee, code=1).stdout, "a dry run names the row")
     position = str(bench.json("submit", *fee, code=1)["outcomes"][0]["position"])
-    told = bench.json("explain", position)
+    told = bench.json("request", "explain", position)
     check(wanted in told["words"], "so does the explanation of the record")
     check("rate" not in json.dumps([told["outcome"], told["effects"], told["trace"]]),
           "and nothing that is recorded")
-    german = bench.run("explain", position, "--lang", "de").stdout
+    german = bench.run("request", "explain", position, "--lang", "de").stdout
     check("es gibt kein rate[<= 2026-08-31]" in german, "in German too")
     both = bench.json("submit", CLUB, "admit", "--as", OFFICE, "--arg", "who=eve", "--arg",
                       "since=2026-01-01", "--and", f"{CLUB}.fee", *fee[4:], code=1)["outcomes"]
-    first, second = (bench.json("explain", str(one["position"]))["words"] for one in both)
+    first, second = (bench.json("request", "explain", str(one["position"]))["words"]
+                     for one in both)
     check("there is no" not in first and wanted in second, "of an atomic request, the one at fault")
 
 
@@ -85,7 +87,7 @@ def upgrade(bench: harness.Bench, old: str) -> None:
     for text in (SECOND.replace("answered: bool", "answered: int"), TEXT + "// again\n",
                  SECOND.replace("replaces 1", "")):
         new = write(bench, "new.rules", text)
-        foretold = json.loads(bench.run("rules", "check", new, "--against", old, "--json",
+        foretold = json.loads(bench.run("contract", "check", new, "--against", old, "--json",
                                         code=1).stdout.splitlines()[-1])["refused"]
         tried = bench.run("contract", "deploy", new, "--dry-run", code=1).stdout
         refused = bench.json("contract", "deploy", new, code=1)["outcomes"][0]["why"]
@@ -97,7 +99,8 @@ def needs_level(bench: harness.Bench, grown: str) -> None:
     before = records(bench)
     request = os.path.join(bench.folder, "grown.request")
     for command in (["contract", "deploy", grown], ["contract", "deploy", grown, "--out", request],
-                    ["propose", "contract", grown], ["contract", "check", grown, "--ledger"]):
+                    ["proposal", "new", "contract", grown],
+                    ["contract", "check", grown, "--ledger"]):
         said = bench.run(*command, code=1).stderr
         check("needs level 2" in said and "concordat upgrade raise" in said,
               f"{' '.join(command[:2])}: {said.splitlines()[-1]}")
@@ -109,7 +112,7 @@ def needs_level(bench: harness.Bench, grown: str) -> None:
         description = {**json.load(f), "contracts": [grown]}
     with open(bench.lab.path("other.json"), "w", encoding="utf-8") as f:
         json.dump(description, f)
-    create = ["genesis", "create", "--from", f.name, "--out", bench.lab.path("other.bin")]
+    create = ["genesis", "new", "--from", f.name, "--out", bench.lab.path("other.bin")]
     said = bench.run(*create, "--level", "1", code=2).stderr
     check("needs level 2" in said and "--level 2" in said, f"a genesis of level 1: {said.strip()}")
     bench.run(*create, "--level", "2")
@@ -119,7 +122,7 @@ def names_released(bench: harness.Bench, release: str) -> None:
     """The refusal names the file to deploy first, and the ledger accepts that file."""
     current = os.path.join(harness.ROOT, "contracts", "market.rules")
     released = os.path.join(harness.ROOT, "contracts", "released", release, "market.rules")
-    for command in (["contract", "deploy"], ["propose", "contract"]):
+    for command in (["contract", "deploy"], ["proposal", "new", "contract"]):
         check(released in bench.run(*command, current, code=1).stderr,
               f"{' '.join(command)} names the contract of release {release}")
     notices = bench.run("contract", "deploy", released).stderr.splitlines()

@@ -45,7 +45,7 @@ def main(bench, args):
     check(f"waits for the signature of {CITY}" in early.stdout, early.stdout.strip())
     again = bench.run("submit", path, code=(1, 2))
     check("NOT_A_SIGNER" in again.stderr, "sent too early it is refused")
-    [shown] = json.loads(bench.run("sign", path, "--as", CITY).stdout)["events"]
+    [shown] = json.loads(bench.run("request", "sign", path, "--as", CITY).stdout)["events"]
     equal(shown["arguments"], {"free_day": "2099-05-05", "name": "liberation"},
           "the second signer sees every argument")
     one_less(bench, path)

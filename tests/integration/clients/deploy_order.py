@@ -23,14 +23,14 @@ def founding(bench):
     path.write_text(json.dumps({**spec, "contracts": [MANDATES, OFFICE, RECOVERY]}),
                     encoding="utf-8")
     for level in "2", "3":
-        done = bench.run("genesis", "create", "--from", str(path), "--out", str(out), "--level",
+        done = bench.run("genesis", "new", "--from", str(path), "--out", str(out), "--level",
                          level)
         check(NOTICE in done.stderr, f"a genesis of level {level} can have care-recovery")
         out.unlink()
     care = [f"{CONTRACTS}/care.rules", f"{CONTRACTS}/documents.rules", OFFICE]
     for contracts, code in (care, 2), ([*care, MANDATES], 0):
         path.write_text(json.dumps({**spec, "contracts": contracts, "level": 3}), encoding="utf-8")
-        done = bench.run("genesis", "create", "--from", str(path), "--out", str(out), code=code)
+        done = bench.run("genesis", "new", "--from", str(path), "--out", str(out), code=code)
         check(("'registry.mandates' is not on the ledger" in done.stderr) == (code != 0),
               "at level 3, a genesis needs the contracts that its contracts use, in any order")
 

@@ -47,15 +47,17 @@ class Fund:
 
     def set_policy(self, text):
         """Without the checks of `propose policy`."""
-        self.bench.run("propose", "action", "policy_set", "--arg=contract=fund", "--arg=version=1",
-                       f"--arg=policy={text}")
+        self.bench.run("proposal", "new", "action", "policy_set", "--arg=contract=fund",
+                       "--arg=version=1", f"--arg=policy={text}")
 
     def leaks(self, party, position):
         """The ways in which a party learns of south's budget for ann."""
-        reads = {"rows": ("rows", "fund", "award"), "balance": ("balance", "fund/left[2]"),
-                 "statement": ("statement", "fund/left[2]"), "pool": ("statement", "fund/pool"),
-                 "watch": ("watch", "--contract", "fund"),
-                 "explain": ("explain", str(position))}
+        reads = {"rows": ("row", "list", "fund", "award"),
+                 "balance": ("account", "show", "fund/left[2]"),
+                 "statement": ("statement", "show", "fund/left[2]"),
+                 "pool": ("statement", "show", "fund/pool"),
+                 "watch": ("ledger", "watch", "--contract", "fund"),
+                 "explain": ("request", "explain", str(position))}
         found = set()
         for name, words in reads.items():
             done = self.run(party, *words, "--json", code=(0, 1))
@@ -73,7 +75,8 @@ def below_level_4(bench, template):
     check("exact_reads: a read policy with `access 2` needs feature level 4"
           in render(bench, template, code=2).stderr, "the setting is refused at level 3")
     strict = write(bench, "strict.access", "access 2 for version 1\n" + EXACT.splitlines()[1])
-    check("needs feature level 4" in bench.run("contract", "policy", "fund", strict, code=1).stderr,
+    check("needs feature level 4" in bench.run("contract", "set-policy", "fund", strict,
+                                               code=1).stderr,
           "and so is such a policy")
     return strict
 
@@ -96,7 +99,7 @@ def main(bench, _options):
     bench.raise_level()
     equal(fund.leaks("north", other), set(), "level 4 enforces the stored policy")
     render(bench, template)
-    bench.run("propose", "policy", "fund", f"{bench.folder}/out.access")
+    bench.run("proposal", "new", "policy", "fund", f"{bench.folder}/out.access")
     shown = bench.run("proposal", "show", "2", "--lang", "en").stdout
     check("north no longer reads all of these" in shown and "events: grant" in shown
           and "data: table award, account pool, account left" in shown, "voters see the loss")

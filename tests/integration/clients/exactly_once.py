@@ -206,7 +206,7 @@ def cents(bill):
 def read_payments(bench):
     """Payer -> bill -> [(position, amount)]."""
     paid = collections.defaultdict(lambda: collections.defaultdict(list))
-    for record in bench.lines("watch", "--contract", CONTRACT):
+    for record in bench.lines("ledger", "watch", "--contract", CONTRACT):
         if record["end"] != "accepted":
             raise AssertionError(f"a payment is not accepted: {record}")
         (_, _, _, _, (payer,), _, (bill,), amount), = record["effects"]
@@ -223,7 +223,7 @@ def faults_of(bench, payer, paid):
         elif paid[bill] != [(told[bill], f"{cents(bill) / 100:.2f} EUR")]:
             found.append(f"bill {bill} is {paid[bill]}; the payer was told position {told[bill]}")
     owed = sum(map(cents, range(payer.order)))
-    balance = int(bench.json("balance", f"{CONTRACT}/wallet[{payer.name}]")["quanta"])
+    balance = int(bench.json("account", "show", f"{CONTRACT}/wallet[{payer.name}]")["quanta"])
     if balance != -owed:
         found.append(f"the balance is off by {balance + owed} cents")
     return found
@@ -298,7 +298,7 @@ def main(bench, args):
     nemesis = Nemesis(bench, Access(bench.lab.folder, bench.folder), net, {})
     town = Town(bench, net, wheel)
     try:
-        town.found(args.payers, len(bench.lines("watch")))
+        town.found(args.payers, len(bench.lines("ledger", "watch")))
         for number in range(args.rounds):
             one_round(town, nemesis, args, number)
         careless = town.program("careless", "payer.py", PLACES[0], ["sent"], "careless", None,

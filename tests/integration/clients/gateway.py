@@ -372,7 +372,7 @@ def of_lab(town: Town) -> None:
         "--oauth2-bearer", token, "--json", "", node["gateway"] + "/concordat.v1.Operator/Status"
     ))["ledgerId"]).hex() for node in town.profile["nodes"]), "the lab has a gateway for each node")
     folder = os.path.join(town.bench.folder, "lea")
-    town.bench.run("party", "profile", "lea", "--dir", folder)
+    town.bench.run("party", "write-profile", "lea", "--dir", folder)
     with open(os.path.join(folder, "profile.json"), encoding="utf-8") as f:
         equal(json.load(f)["nodes"], town.profile["nodes"], "a person's profile names them")
 

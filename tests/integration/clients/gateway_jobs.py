@@ -171,7 +171,7 @@ def settings(town: Town) -> None:
 def keys(town: Town) -> None:
     bench = town.bench
     new = bench.lab.path("new.key")
-    bench.run("keygen", "party", "lea", "--out", new)
+    bench.run("key", "new", "lea", "--out", new)
     public = town.read("new.key.pub").decode().strip()
     old = town.read(town.profile["parties"]["lea"] + ".pub").decode().strip()
     with with_desk(town) as gateway:
@@ -200,7 +200,8 @@ def handed(town: Town, ended: str, session: str) -> None:
         write(lab.path("session"), text + "\n")
         profile = write(lab.path("handed.json"), json.dumps({
             **own, "nodes": town.profile["nodes"][:nodes], "person": "lea", "session": "session"}))
-        done = town.bench.run("balance", f"{PAY}/wallet[{party}]", profile=profile, code=code)
+        done = town.bench.run("account", "show", f"{PAY}/wallet[{party}]", profile=profile,
+                              code=code)
         return str(done.stdout + done.stderr)
     check("5.00 EUR" in balance("lea", session, 1, 0) and
           "OTHERS_DATA" in balance("tom", session, 1, 1) and

@@ -112,10 +112,11 @@ def furnish(bench):
         PEM, serialization.PrivateFormat.PKCS8,
         serialization.BestAvailableEncryption(b"open sesame")))
     bench.run("contract", "deploy", os.path.join(VECTORS, "kinds.rules"))
-    bench.run("keygen", "institution", "ville", "--origin", profile["origin"], "--dir", path("x"))
-    bench.run("keygen", "client", "app", "--institution-dir", path("x"), "--dir", path("x", "app"))
+    bench.run("institution", "keygen", "ville", "--origin", profile["origin"], "--dir", path("x"))
+    bench.run("certificate", "new", "app", "--institution-dir", path("x"),
+              "--dir", path("x", "app"))
     write(path("expired.crt"), expired(path(profile["cert"]), path("ville", "keys")))
-    bench.run("keygen", "client", "chief", "--officer", "--dir", path("chief"),
+    bench.run("certificate", "new", "chief", "--officer", "--dir", path("chief"),
               "--institution-dir", path(bench.nodes[-1], "keys"))
     bare = {name: profile[name] for name in ("origin", "ledger_id", "nodes", "ca")}
     for name, content in {

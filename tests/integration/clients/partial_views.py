@@ -27,7 +27,7 @@ def replies(reader, **fields):
 def own_profile(town, party):
     folder = os.path.join(town.bench.folder, party)
     if not os.path.exists(folder):
-        town.bench.run("party", "profile", party, "--dir", folder)
+        town.bench.run("party", "write-profile", party, "--dir", folder)
         shutil.copy(town.bench.lab.path(town.profile["parties"][party]), f"{folder}/{party}.key")
     return os.path.join(folder, "profile.json")
 
@@ -46,14 +46,14 @@ def stream(gateway, headers=None, **request):
 
 def trial_balance(town, _gateway):
     bench = town.bench
-    seen = bench.json("trial-balance", profile=bench.role(DESK))
+    seen = bench.json("account", "check", profile=bench.role(DESK))
     totals = {t["contract"]: (t["sum"], t.get("sifted")) for t in seen["totals"]}
     check(seen["balanced"] and seen["sifted"] and totals[LIBRARY] == (-8000, True) and
           totals[PAY] == (0, None), "only contracts that are fully visible are checked")
-    done = bench.run("trial-balance", profile=bench.role(DESK))
+    done = bench.run("account", "check", profile=bench.role(DESK))
     check("sum to -80.00 EUR (not checked)" in done.stdout and "sum to 0.00 EUR\n" in done.stdout
           and NOTICE in done.stderr, "sums are printed in their unit, with a notice")
-    done = bench.run("trial-balance", "--json", profile=bench.officer())
+    done = bench.run("account", "check", "--json", profile=bench.officer())
     check("sifted" not in done.stdout and not done.stderr, "a complete view is not marked")
     page = town.certified("energie", "ville", "officer").ask("Query/TrialBalance", page_size=1)
     none = town.certified("social", "social", "client").ask("Query/TrialBalance")
@@ -98,7 +98,8 @@ def notices(town, _gateway):
                   profile=bench.officer(node=node))
         check("2.00 EUR" in Path(out + ".effects").read_text(),
               f"an officer of {node} gets the content of a receipt from her own node")
-    check(bench.json("explain", gift, profile=lea)["sifted"], "an explanation is marked in JSON")
+    check(bench.json("request", "explain", gift, profile=lea)["sifted"],
+          "an explanation is marked in JSON")
 
 
 def validation(town, gateway):
@@ -116,7 +117,8 @@ def validation(town, gateway):
     equal((stream(gateway, contract="none"), stream(gateway, fromPosition=size + 1)),
           ((404, "NOT_FOUND"), (400, "BAD_REQUEST")), "the gateway answers with an error")
     for option, value in (("--contract", "town.libary"), ("--from", "99999")):
-        said = town.bench.run("watch", option, value, code=1, profile=own_profile(town, "lea"))
+        said = town.bench.run("ledger", "watch", option, value, code=1,
+                              profile=own_profile(town, "lea"))
         check(value in said.stderr, said.stderr.strip())
     future = town.clerk.start(WATCH, from_position=size + 1)
     next(future)
@@ -149,7 +151,7 @@ def many_balances(town, gateway):
     accounts = [{"contract": LIBRARY, "place": f"deposit[{i:064}]"} for i in range(256)]
     answer = gateway.call("Query/Balances", {"accounts": accounts}, gateway.bearer("desk"))
     equal(len(answer.json().get("balances", ())), 256, "256 names of 64 characters fit")
-    said = town.bench.run("balances", *(f"{LIBRARY}/{a['place']}" for a in accounts),
+    said = town.bench.run("account", "compare", *(f"{LIBRARY}/{a['place']}" for a in accounts),
                           profile=town.bench.role(DESK)).stdout
     equal(said.count("0.00 EUR"), 256, "also in the CLI")
     for wrong in ([{"contract": LIBRARY, "place": "deposit", "keys": ["\1" * 100000]}],
@@ -166,14 +168,16 @@ def large_record(town, gateway):
               "--arg", f"numbers={list(range(count))}", "--arg", f"text={text}", profile=desk)
     pay(town, 1)
     town.settle()
-    before, large, after = bench.lines("watch", "--from", str(at - 1), profile=desk)
+    before, large, after = bench.lines("ledger", "watch", "--from", str(at - 1), profile=desk)
     effects = large["effects"]
     check([e[4]["text"] for e in effects] == [text] * count + ["private"] and
           (before["action"], after["action"]) == ("pay", "pay"), "the CLI prints one entry")
-    equal([e["effects"] for e in bench.lines("watch", "--from", str(at), profile=lea)],
+    equal([e["effects"] for e in bench.lines("ledger", "watch", "--from", str(at), profile=lea)],
           [effects[:-1]], "a person gets her part of it")
-    equal(bench.json("explain", str(at), profile=desk)["effects"], effects, "explain has all")
-    check("ccepted" in bench.run("explain", str(at), profile=desk).stdout, "and works as text")
+    equal(bench.json("request", "explain", str(at), profile=desk)["effects"], effects,
+          "explain has all")
+    check("ccepted" in bench.run("request", "explain", str(at), profile=desk).stdout,
+          "and works as text")
     out = os.path.join(bench.folder, "large")
     bench.run("receipt", "get", "--position", str(at), "--content", out, profile=desk)
     equal(json.loads(Path(out + ".effects").read_bytes()), effects, "so has a receipt")

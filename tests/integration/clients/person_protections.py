@@ -69,7 +69,7 @@ def node_log(town):
     equal(eva.ask("Query/Balance", account={"contract": MEALS, "place": "credit[tom]"}),
           "OTHERS_DATA", "a read is denied")
     Reader(town, "social").open("court").start("Persons/Close")  # a service party
-    bench.run("keygen", "party", "mia", "--out", bench.lab.path("mia.key"))
+    bench.run("key", "new", "mia", "--out", bench.lab.path("mia.key"))
     bench.run("party", "add", "mia", "--key", bench.lab.path("mia.key.pub"), "--as",
               "ville.officer", "--node", "social")
     eva.start("Persons/Close")
@@ -158,7 +158,7 @@ def quota(town):
     with open(rows, "w", encoding="utf-8") as f:
         f.write("debtor,creditor,amount\n" + "".join(f"tom,shop{n},0.01 EUR\n" for n in range(300)))
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        importing = pool.submit(bench.run, "import", "list", rows, "--contract", PAY, "--event",
+        importing = pool.submit(bench.run, "request", "import", rows, "--contract", PAY, "--event",
                                 "pay", "--as", "pmo.roquefort")
         while not importing.done():
             assert refusal(town, tom, "tom", *large)[0] == "RATE_LIMITED"

@@ -19,15 +19,17 @@ def household(town, lea):
                       {"debtor": "lea", "creditor": "eva", "amount": 777})
     town.enter("nurse", MEALS, "put_diet", {"child": "lea", "no": 2, "text": "no fish"},
                {"child": "tom", "no": 2, "text": "no eggs"})
-    check("777.00" in lea.run("statement", PAY + "/wallet[lea]"), "a household reads its statement")
-    lea.run("policy", "--out", "policy")
-    lea.run("statement", PAY + "/wallet[lea]", "--prove", "proof")
+    check("777.00" in lea.run("statement", "show", PAY + "/wallet[lea]"),
+          "a household reads its statement")
+    lea.run("ledger", "get-policy", "--out", "policy")
+    lea.run("statement", "show", PAY + "/wallet[lea]", "--prove", "proof")
     said = lea.run("statement", "verify", "proof", "--policy", "policy")
     check("nothing followed" in said and "-77700" in said, "and proves it complete")
-    said = lea.run("rows", MEALS, "diet") + lea.run("watch", "--json")
+    said = lea.run("row", "list", MEALS, "diet") + lea.run("ledger", "watch", "--json")
     check(said.count("no fish") == 2 and "no eggs" not in said and '"tom"' not in said,
           "rows and records are its own alone")
-    check("OTHERS_DATA" in lea.run("balance", PAY + "/wallet[eva]", code=1), "so are balances")
+    check("OTHERS_DATA" in lea.run("account", "show", PAY + "/wallet[eva]", code=1),
+          "so are balances")
     Reader(town, "ville").open("eva").start("Ledger/Watch", until_now=True).next()
     equal(lea.looks(), [], "nobody has looked: not she, nor who reads a payment of his own")
     for _ in range(3):
@@ -49,7 +51,7 @@ def household(town, lea):
                     ("social", "auditor/court", "explanation"), ("social", "person/nurse", "rows"),
                     ("ville", "ville/client/lab", "balance"),
                     ("ville", "ville/client/lab", "simulation")], f"it sees who looked: {looks}")
-    check("person/nurse" in lea.run("looks"), "also as a table")
+    check("person/nurse" in lea.run("access-log", "show"), "also as a table")
 
 
 def looks_of_filters(town, lea):
@@ -148,15 +150,16 @@ def endings(town, lea):
          lambda: town.grant(*GRANTS[2], days=-2))
     town.agree("setting_change", name="closed_books", value="false")
     town.certified("ville", "energie", "client").start("Query/Balance", account=WALLET)
-    check("OTHERS_DATA" in lea.run("balance", PAY + "/wallet[eva]", code=1)
-          and "no eggs" not in lea.run("watch", "--json")
-          and "reads are not logged" in lea.run("looks"),
+    check("OTHERS_DATA" in lea.run("account", "show", PAY + "/wallet[eva]", code=1)
+          and "no eggs" not in lea.run("ledger", "watch", "--json")
+          and "reads are not logged" in lea.run("access-log", "show"),
           "open books are not open to persons")
     ends(Reader(town, "ville").open("lea"), "revoked", lambda: town.bench.run(
         "key", "revoke", "lea", "--key", town.profile["parties"]["lea"] + ".pub", "--as",
         "ville.officer"))
     town.settle()
-    check("KEY_REVOKED" in lea.run("balance", PAY + "/wallet[lea]", code=1), "and none opens again")
+    check("KEY_REVOKED" in lea.run("account", "show", PAY + "/wallet[lea]", code=1),
+          "and none opens again")
 
 
 def main(bench, args):
@@ -175,7 +178,7 @@ def main(bench, args):
     persons_rule.fill(town, draw)
     persons_rule.compare(town, draw, args.reads)
     persons_table.check_table(town)
-    Home(town, "court", "--auditor").run("audit", "ville")
+    Home(town, "court", "--auditor").run("ledger", "audit", "ville")
     long_table(town)
     opening(town)
     restart(town, lea)

@@ -14,7 +14,7 @@ LEA = "lea.martin"
 
 
 def person(d, party, folder):
-    d.bench.run("party", "profile", party, "--dir", folder)
+    d.bench.run("party", "write-profile", party, "--dir", folder)
     pem = lab_client.serialization
     key = pathlib.Path(folder, party + ".key")
     key.touch(0o600)
@@ -44,7 +44,7 @@ def having(lines, **fields):
 
 
 def plan(bench, profile, party, name, *options):
-    return json.loads(bench.run("erase", "party", party, name, "--json", *options,
+    return json.loads(bench.run("erasure", "new", "party", party, name, "--json", *options,
                                 profile=profile).stdout.splitlines()[0])
 
 
@@ -83,14 +83,15 @@ def bad_files(bench, officer, lines, foreign):
                            ([dict(lines[0], ledger_id="00")], "another ledger"),
                            ([lines[0], own, own], "out of order"), ([lines[0], 7], "edited:2")):
         write(items)
-        done = bench.run("erase", "party", LEA, "edited", profile=officer, code=2)
+        done = bench.run("erasure", "new", "party", LEA, "edited", profile=officer, code=2)
         check(message in done.stderr, f"a bad file is refused: {message}")
 
 
 def strict_erasure(d, officer, lea, claimed):
     bench, social = d.bench, staff(d, "social", "voter", "--officer")
     for profile in (social, staff(d, "ville", "library")):
-        done = bench.run("erase", "party", LEA, "first", "--dry-run", profile=profile, code=1)
+        done = bench.run("erasure", "new", "party", LEA, "first", "--dry-run", profile=profile,
+                         code=1)
         check("OTHERS_DATA" in done.stderr, "only her institution's officer may check her records")
     for party, profile in (("mother", officer), ("agency", social)):
         lines = export(bench, person(d, party, party), party + ".jsonl")
@@ -122,7 +123,7 @@ def main(bench, args):
         dict(id="next-" + h, holder=h, law="Wlz", since=day(300), before=day(600), amount="9 EUR",
              any_period=True, short="partial", late="reject", hours="cut")
         for h in (LEA, "ward1"))) - 1
-    bench.run("propose", "action", "sight_grant", *(f"--arg={a}" for a in (
+    bench.run("proposal", "new", "action", "sight_grant", *(f"--arg={a}" for a in (
         f"party={LEA}", "contract=care.office", "place=cap", f"until={day(9)}")))
     patiently(d.person(OFFICE), "Query/Rows", contract=CARE, place="budget")
     lea, officer = person(d, LEA, "lea"), staff(d, "ville", "dpo", "--officer")
@@ -148,7 +149,7 @@ def main(bench, args):
         strict_erasure(d, officer, lea, claimed)
     else:
         first = plan(bench, officer, LEA, "first")
-        bench.run("vote", "2", "yes", profile=staff(d, "social", "voter"))
+        bench.run("proposal", "vote", "2", "yes", profile=staff(d, "social", "voter"))
         second = plan(bench, officer, LEA, "first", "--dry-run")
         check(second["already_erased"] == first["erase"] and second["erase"] == first["later"][:1],
               "at level 2 each run proposes the next request")

@@ -30,14 +30,14 @@ def below_level_3(bench):
     for name in "mandates", "documents", "care-office", "care":
         done = bench.run("contract", "deploy", f"{RELEASED}/{name}.rules")
     check("care.access was left out" in done.stderr, "level 2 leaves a policy out and says so")
-    done = bench.run("propose", "policy", "care.pgb", f"{RELEASED}/care.access", code=1)
+    done = bench.run("proposal", "new", "policy", "care.pgb", f"{RELEASED}/care.access", code=1)
     check("need feature level 3" in done.stderr, "and refuses an explicit one")
 
 
 def vote_for_deployed_contract(bench):
-    done = bench.run("propose", "policy", "care.pgb", f"{CONTRACTS}/care.access", code=1)
+    done = bench.run("proposal", "new", "policy", "care.pgb", f"{CONTRACTS}/care.access", code=1)
     check("for version 4, but care.pgb is at version 2" in done.stderr, "the version must match")
-    done = bench.run("propose", "policy", "care.pgb", f"{RELEASED}/care.access",
+    done = bench.run("proposal", "new", "policy", "care.pgb", f"{RELEASED}/care.access",
                      *key(bench, "ville"))
     check("sensitive data" in done.stderr and "the officers of" in done.stderr,
           "without strict reads, a warning names the readers of sensitive data")
@@ -46,14 +46,14 @@ def vote_for_deployed_contract(bench):
     check("gelezen door: filing[this.id].caregiver" in shown and "define funds(" in shown,
           "voters see rules and definitions")
     bench.run("contract", "get", "care.pgb", "--policy", code=1)
-    bench.run("vote", "1", "yes", *key(bench, "social"))
+    bench.run("proposal", "vote", "1", "yes", *key(bench, "social"))
     check(bench.run("contract", "get", "care.pgb", "--policy").stdout
           == bench.run("proposal", "show", "1", "--policy").stdout
           == (RELEASED / "care.access").read_text(encoding="utf-8"), "the voted policy is stored")
     rights = bench.run("contract", "show", "care.pgb", "--rights", profile=bench.role("enedis"))
     check("looks up: registry.mandates/latest" in rights.stdout, "any client sees the lookups")
     bench.run(*remedy)
-    check(not bench.run("contract", "policy", "care.pgb", f"{RELEASED}/care.access").stderr,
+    check(not bench.run("contract", "set-policy", "care.pgb", f"{RELEASED}/care.access").stderr,
           "the command in the warning ends it")
 
 
@@ -73,18 +73,18 @@ def own_contract(bench):
     check("which is not deployed" in bench.run("contract", "deploy", rules, "--dry-run").stderr,
           "an import that is not deployed yet is a warning")
     write(bench, "library.access", POLICY, encoding="utf-8-sig", newline="\r\n")
-    bench.run("propose", "contract", rules)
+    bench.run("proposal", "new", "contract", rules)
     equal(bench.json("contract", "get", "town.library")["policy"], POLICY,
           "a policy saved on Windows is stored like a clean one")
     check("Borrowers read their fines" in bench.run("proposal", "show", "3").stdout,
           "a contract proposal shows its policy")
-    bench.run("propose", "action", "policy_set", "--arg", "contract=town.library",
+    bench.run("proposal", "new", "action", "policy_set", "--arg", "contract=town.library",
               "--arg", "version=1", "--arg", "policy=nonsense", *key(bench, "ville"))
     check("is invalid" in bench.run("proposal", "show", "4", "--lang", "en").stdout,
           "voters are warned of a policy that bypassed the check")
     write(bench, "library.rules", LIBRARY.replace("1 effective 2020-01-01",
                                                   "2 effective 2020-01-01 replaces 1"))
-    check("lose access" in bench.run("propose", "contract", rules, "--no-policy").stderr
+    check("lose access" in bench.run("proposal", "new", "contract", rules, "--no-policy").stderr
           and "No read policy" in bench.run("proposal", "show", "5", "--lang", "en").stdout,
           "proposer and voters learn that an upgrade drops the policy")
 
@@ -93,7 +93,7 @@ def founding(bench):
     spec = json.loads(Path(bench.lab.path("genesis.json")).read_text(encoding="utf-8"))
     spec["contracts"] = [shutil.copy(CONTRACTS / "transfer.rules", bench.folder)]
     write(bench, "transfer.access", POLICY)
-    create = ("genesis", "create", "--from", write(bench, "lab/other.json", json.dumps(spec)),
+    create = ("genesis", "new", "--from", write(bench, "lab/other.json", json.dumps(spec)),
               "--out", f"{bench.folder}/other.genesis")
     check("has no table 'fine'" in bench.run(*create, "--level", "3", "--draft", code=2).stderr,
           "a faulty policy stops a genesis at level 3")

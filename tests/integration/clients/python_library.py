@@ -246,7 +246,7 @@ def persons(bench, ledger):
 def officer_of_last(bench):
     """What a profile needs for an officer whose node is not the first that it asks."""
     folder = bench.lab.path("chief")
-    bench.run("keygen", "client", "chief", "--officer", "--force", "--dir", folder,
+    bench.run("certificate", "new", "chief", "--officer", "--force", "--dir", folder,
               "--institution-dir", bench.lab.path(bench.nodes[-1], "keys"))
     return {"cert": f"{folder}/officer.crt", "key": f"{folder}/officer.key"}
 
@@ -260,20 +260,21 @@ def officers(bench, ledger):
     chief = officer_of_last(bench)
     with opened(bench, **chief) as officer:
         profile = officer._nodes.profile.name
-        right = bench.json("trial-balance", "--node", bench.nodes[-1], profile=profile)["lines"]
-        whole = bench.lines("watch", "--node", bench.nodes[-1], profile=profile)
-        check(len(bench.lines("watch", "--node", bench.nodes[0], profile=profile)) < len(whole),
+        right = bench.json("account", "check", "--node", bench.nodes[-1], profile=profile)["lines"]
+        whole = bench.lines("ledger", "watch", "--node", bench.nodes[-1], profile=profile)
+        check(len(bench.lines("ledger", "watch", "--node", bench.nodes[0],
+                              profile=profile)) < len(whole),
               "--node chooses freely")
         equal([e.position for e in officer.watch(follow=False)][:len(whole)],
               [e["position"] for e in whole], "an officer's watch begins at its own node")
     with opened(bench, **chief) as officer:
         check(len(officer.call("Query/TrialBalance").lines) == len(right) > 0 and
-              bench.json("trial-balance", profile=profile)["lines"] == right, "and its lists")
+              bench.json("account", "check", profile=profile)["lines"] == right, "and its lists")
     change("closed_books", "false")
     first = pay(ledger, "open").send().position
     with opened(bench, **chief) as officer, subprocess.Popen(
-            [os.path.join(bench.build, "cli", "concordat"), "watch", "--profile", profile, "--json",
-             "--follow", "--from", str(first), "--deadline", str(PATIENCE_S)],
+            [os.path.join(bench.build, "cli", "concordat"), "ledger", "watch", "--profile", profile,
+             "--json", "--follow", "--from", str(first), "--deadline", str(PATIENCE_S)],
             stdout=subprocess.PIPE) as command:
         try:
             watch = officer.watch(from_position=first)
@@ -296,7 +297,7 @@ def officer_without_its_node(bench):
         with raises(c.Unavailable):
             officer.call("Query/TrialBalance", {"local": True})
         for seconds in (1, 4, 16, 64):  # until the first node has had the time to answer
-            said = bench.run("watch", "--deadline", str(seconds), code=3,
+            said = bench.run("ledger", "watch", "--deadline", str(seconds), code=3,
                              profile=officer._nodes.profile.name).stderr
             if "only at a node of" in said:
                 break
@@ -347,11 +348,11 @@ def trust(bench):
             ledger.status()
 
     made, node = bench.lab.path("social", "next"), bench.lab.path("social", "node")
-    bench.run("keygen", "authority", "--institution-dir", bench.lab.path("social", "keys"),
+    bench.run("ca", "keygen", "--institution-dir", bench.lab.path("social", "keys"),
               "--dir", made)
-    bench.run("authority", "add", os.path.join(made, "ca.crt"), "--as", "social")
+    bench.run("ca", "add", os.path.join(made, "ca.crt"), "--as", "social")
     os.remove(os.path.join(node, "node.crt"))  # the next one names no host, which gRPC would want
-    bench.run("keygen", "node", "social", "--institution-dir", made, "--dir", node, "--renew")
+    bench.run("node", "keygen", "social", "--institution-dir", made, "--dir", node, "--renew")
     os.kill(bench.lab.pid("social"), signal.SIGHUP)
     bench.wait_log("social", "certificate reloaded", PATIENCE_S)
     deadline = time.monotonic() + PATIENCE_S

@@ -284,7 +284,7 @@ def statements(town: Town, model: Model) -> None:
     bench, postings = town.bench, model.postings[("purse", "a")]
 
     def numbers(*options: str) -> list[int]:
-        return [p["number"] for p in bench.lines("statement", ODD + "/purse[a]", *options)]
+        return [p["number"] for p in bench.lines("statement", "show", ODD + "/purse[a]", *options)]
     every = list(range(1, len(postings) + 1))
     equal(numbers("--newest-first", "--limit", "3"), every[:-4:-1], "the last three postings")
     since, until = postings[len(every) // 3][1], postings[2 * len(every) // 3][1]
@@ -294,8 +294,8 @@ def statements(town: Town, model: Model) -> None:
     equal(numbers("--all", "--to", str(postings[9][0])),
           [n for n in every if postings[n - 1][0] < postings[9][0]], "to a position")
     proof, policy = (os.path.join(bench.folder, name) for name in ("proof", "policy"))
-    bench.run("statement", ODD + "/purse", "--key", "a", *span, "--prove", proof)
-    bench.run("policy", "--out", policy)
+    bench.run("statement", "show", ODD + "/purse", "--key", "a", *span, "--prove", proof)
+    bench.run("ledger", "get-policy", "--out", policy)
     proved = bench.json("statement", "verify", proof, "--policy", policy)
     check((proved["first_position"], proved["last_position"]) ==
           (postings[right[0] - 2][0], postings[right[-1]][0]),
@@ -308,14 +308,14 @@ def statements(town: Town, model: Model) -> None:
               [n for n in every if days[n - 1] == day], f"{day} is a day of the ledger's zone")
     for words in (("--since", "2026-07-01 08:30"), ("--until", "31.07.2026"), ("--key", "a"),
                   ("--since", "2026-07-02", "--until", "2026-07-01")):
-        check(words[0] in bench.run("statement", ODD + "/purse[a]", *words, code=2).stderr,
+        check(words[0] in bench.run("statement", "show", ODD + "/purse[a]", *words, code=2).stderr,
               f"refused: {' '.join(words)}")
 
 
 def export(town: Town, model: Model) -> None:
     """It lists each account with the records that posted to it."""
     folder = os.path.join(town.bench.folder, "export")
-    town.bench.run("export", folder, "ville", profile=town.bench.officer())
+    town.bench.run("ledger", "export", folder, "ville", profile=town.bench.officer())
     lines = [line for path in pathlib.Path(folder).rglob("*.js")
              for line in path.read_text(encoding="utf-8").splitlines()
              if line.startswith(f'A("{ODD}"')]
@@ -344,21 +344,22 @@ def commands(town: Town, model: Model) -> None:
             (("entry", "--key", 'a"b', "--from", "{1},{2}".format(*own[2]["key"])), own[2:]),
             ((place("entry", 'a"b'), "--before", json.dumps(own[2]["key"][1:])), own[:2]),
             (("entry", "--key", ""), [row for row in rows if row["key"][0] == ""])):
-        equal(bench.lines("rows", ODD, *words), right, f"rows {' '.join(words)}: {len(right)}")
+        equal(bench.lines("row", "list", ODD, *words), right,
+              f"rows {' '.join(words)}: {len(right)}")
     names = [f"{ODD}/{place('purse', text)}" for text in TEXTS]
-    told = bench.json("balances", *names, "school.meals/credit[tom]", code=1)["balances"]
+    told = bench.json("account", "compare", *names, "school.meals/credit[tom]", code=1)["balances"]
     check([b.get("quanta") for b in told] ==
           [*(sum(p[2] for p in model.postings[("purse", text)]) for text in TEXTS), None]
           and told[-1]["refused"] == "OTHERS_DATA", "balances lists what is refused")
-    equal(bench.run("balance", ODD + "/purse", "--key", " a").stdout.strip(),
+    equal(bench.run("account", "show", ODD + "/purse", "--key", " a").stdout.strip(),
           told[TEXTS.index(" a")]["amount"], "balance takes a key with a blank")
-    shown = bench.lines("watch", "--contract", ODD, "--contract", PAY, "--end", "fault")
+    shown = bench.lines("ledger", "watch", "--contract", ODD, "--contract", PAY, "--end", "fault")
     check([e["position"] for e in shown] == [e.position for e in model.records if e.end == 3] != [],
           "watch: the faults")
-    shown = bench.lines("watch", "--account", ODD + "/fund", "--party", "tom", "--action", "pay",
-                        "--action", "mint")
+    shown = bench.lines("ledger", "watch", "--account", ODD + "/fund", "--party", "tom",
+                        "--action", "pay", "--action", "mint")
     check([e["action"] for e in shown] == ["mint"] * len(TEXTS) + ["pay"], "an account or a party")
-    said = bench.run("watch", "--account", "school.meals/credit[tom]", code=1).stderr
+    said = bench.run("ledger", "watch", "--account", "school.meals/credit[tom]", code=1).stderr
     check("OTHERS_DATA" in said, "an account of others is refused")
 
 

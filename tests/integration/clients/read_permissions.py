@@ -34,7 +34,7 @@ def fill(bench):
     for name in ("transfer", "care-office"):
         bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", name + ".rules"))
     for name in ("ville", "energie"):
-        bench.run("keygen", "client", "chief", "--officer", "--institution-dir",
+        bench.run("certificate", "new", "chief", "--officer", "--institution-dir",
                   bench.lab.path(name, "keys"), "--dir", bench.lab.path(name, "officer"))
     paid = bench.json("submit", PAY, "pay", "--as", "pmo.roquefort", "--arg", "debtor=c01", "--arg",
                       "creditor=c07", "--arg", "amount=48.13 EUR")

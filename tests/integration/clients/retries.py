@@ -75,7 +75,7 @@ def main(bench, _args):
     bench.up(3, options=["--head-interval-ms", "600000"])
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     os.chdir(bench.lab.folder)
-    bench.run("keygen", "party", OFFICE, "--out", "next.key")
+    bench.run("key", "new", OFFICE, "--out", "next.key")
     bench.run("key", "add", OFFICE, "--key", "next.key.pub", "--as", "ville.officer")
     profile = json.loads(Path(bench.lab.profile).read_text())
     profile["parties"][OFFICE] = "next.key"

@@ -80,7 +80,7 @@ def against_evaluator(bench: harness.Bench, path: str) -> int:
              for args, why in members(schema, event["arguments"])]
     lines = [json.dumps({"event": event["name"], "by": event["signers"]["parties"] or ["a"],
                          "now": NOW, "args": args}) for event, args, _ in cases]
-    told = command(bench, "rules", "run", path, "-", given="\n".join(lines))
+    told = command(bench, "contract", "run", path, "-", given="\n".join(lines))
     clocks = [e["name"] for e in schema["events"] if e["signers"]["kind"] == "clock"]
     outcomes = [o for line in told.split("\n")[:-1]
                 if (o := json.loads(line)["outcome"])["event"] not in clocks]

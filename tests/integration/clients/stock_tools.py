@@ -231,9 +231,10 @@ def fill(tools):
     again = submit_by_shell(tools, "kept")[1]
     check(first["outcomes"][0]["end"] == "END_ACCEPTED" and again == {**first, "duplicate": True},
           "docs/examples/submit.sh pays, and run again it gets the same answer")
-    bench.run("erase", erased)
-    bench.run("erase", "status", erased, "--wait", "110")
-    bench.run("propose", "contract", contract(bench, "version 2 effective 2099-01-01 replaces 1"),
+    bench.run("erasure", "new", "request", erased)
+    bench.run("erasure", "status", erased, "--wait", "110")
+    bench.run("proposal", "new", "contract", contract(bench,
+                                                      "version 2 effective 2099-01-01 replaces 1"),
               "--key", "energie=" + bench.lab.path("energie", "keys", "governance.key"))
     return request, first["outcomes"][0]["position"], erased
 

@@ -149,7 +149,7 @@ def propose_next_version(d):
         f"replaces {version - 1}", f"replaces {version}", 1)
     with open(d.bench.lab.path("next.rules"), "w", encoding="utf-8") as f:
         f.write(source)
-    d.bench.run("propose", "contract", f.name, "--key",
+    d.bench.run("proposal", "new", "contract", f.name, "--key",
                 "energie=" + d.bench.lab.path("energie", "keys", "governance.key"))
     d.votes += 1
 
@@ -197,7 +197,7 @@ def certificates(d):
     bench, lab = d.bench, d.bench.lab
     d.certificate("social", "office", "--renew")
     d.certificate("ville", "parent", "--request")
-    bench.run("keygen", "sign-request", lab.path("parent", "client.csr"), "--party", "mother",
+    bench.run("certificate", "sign", lab.path("parent", "client.csr"), "--party", "mother",
               "--institution-dir", lab.path("ville", "keys"))
     tokens = {name: f"{name}/client" for name in ("office", "parent", "plain")}
     with Gateway(bench, "ville", tokens=tokens) as gateway:
@@ -210,7 +210,7 @@ def certificates(d):
     check(reader.ask("Query/Balance", account=AVAIL).quanta > 0, "a certificate names 64 parties")
     for options in (["--party=a,b"], ["--party=ledger.ville"], [*many, "--party=a", "--party=b"],
                     ["--party=a", "--request"]):
-        said = bench.run("keygen", "client", "x", "--dir", lab.path("x"), "--institution-dir",
+        said = bench.run("certificate", "new", "x", "--dir", lab.path("x"), "--institution-dir",
                          lab.path("ville", "keys"), *options, code=(1, 2)).stderr
         check("--party" in said, said.strip())
 
@@ -224,7 +224,7 @@ def operations(d):
           .outcomes and reader.ask("Persons/Keys", party="reviewer").keys and
           len(reader.ask("Ledger/Watch", actions=["party_add"], until_now=True)) == 1,
           "an officer follows the institution's own registrations")
-    bench.run("backup", lab.path("backups"), "--config", lab.path("energie", "node.yaml"),
+    bench.run("backup", "new", lab.path("backups"), "--config", lab.path("energie", "node.yaml"),
               profile=officer)
     d.grant("reviewer", "ledger", "blocks")
     d.grant("reviewer", CARE, "claim")
@@ -232,7 +232,7 @@ def operations(d):
         done = bench.run(*command, "--node", "energie", profile=officer, code=(1, 2, 3))
         check("sight_grant" in done.stdout + done.stderr, f"{command[0]} needs an own grant")
     granted = d.certificate("energie", "review", "--party", "reviewer")
-    bench.run("audit", profile=profile_of(d, granted))
+    bench.run("ledger", "audit", profile=profile_of(d, granted))
     check(Reader(d, "energie", granted).ask("Query/Rows", contract=CARE, place="claim").rows and
           not reader.ask("Query/Rows", contract=CARE, place="claim").rows,
           "a grant is for one party, not for its institution")

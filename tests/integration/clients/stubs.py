@@ -116,7 +116,7 @@ def main(bench: harness.Bench, _args: Any) -> None:
         runs = {language.__name__: pool.submit(language, bench, list(schemas),
                                                json.dumps(list(calls.values())))
                 for language in (python, typescript)}
-    everything = bench.lines("watch", "--node", bench.nodes[0], profile=bench.officer())
+    everything = bench.lines("ledger", "watch", "--node", bench.nodes[0], profile=bench.officer())
     records = {r["position"]: r for r in everything}
     for language, future in sorted(runs.items(), key=lambda r: isinstance(r[1].exception(),
                                                                           harness.Skip)):

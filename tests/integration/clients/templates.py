@@ -10,7 +10,8 @@ from template_files import MANAGER, RELEASED, key, new, write
 
 
 def propose(bench, path):
-    return str(bench.json("propose", "contract", path, *key(bench, "ville"))["proposal"]["number"])
+    return str(bench.json("proposal", "new", "contract", path,
+                          *key(bench, "ville"))["proposal"]["number"])
 
 
 def show(bench, number):
@@ -21,11 +22,11 @@ def show(bench, number):
 
 
 def vote(bench, *numbers, code=0):
-    return bench.run("vote", *numbers, "yes", *key(bench, "social"), code=code)
+    return bench.run("proposal", "vote", *numbers, "yes", *key(bench, "social"), code=code)
 
 
 def upgrade(bench, template, *options, effective="2024-02-01", code=0):
-    lines = bench.lines("propose", "upgrades", template, "--effective", effective, *options,
+    lines = bench.lines("proposal", "new", "upgrades", template, "--effective", effective, *options,
                         *key(bench, "ville"), code=code)
     return ([line["state"] for line in lines if "detail" in line],
             [str(line["proposal"]["number"]) for line in lines if "proposal" in line])
@@ -41,7 +42,8 @@ def vat_of(bench, month):
            made=[{"meter": "roof", "energy": "100 kWh"}],
            used=[{"meter": "home", "energy": "100 kWh"}])
     submit(bench, "close", period=f"{month}-01")
-    bill = bench.json("bill", "solar.hill", month, "--member", "home", profile=bench.role(MANAGER))
+    bill = bench.json("invoice", "write", "solar.hill", month, "--member", "home",
+                      profile=bench.role(MANAGER))
     return {float(line["vat_pct"]) for invoice in bill["bought"] for line in invoice["lines"]}
 
 
@@ -80,7 +82,7 @@ def warnings(bench):
     check("without a second person" in text, "voters see merged signatures")
     check("terms.penalty: 200 pct violates" in text and len(origin["violations"]) == 1,
           "and a value outside the limits, even with an earlier release's template")
-    bench.run("withdraw", number, *key(bench, "ville"))
+    bench.run("proposal", "withdraw", number, *key(bench, "ville"))
     path = Path(new(bench, "transfer", "forged"))
     clean = path.read_text("utf-8")
     head, rest = re.split(r"(?<=Checksum: )\w+", clean.replace("amount > 0", "amount >= 0"))
@@ -92,7 +94,7 @@ def warnings(bench):
         origin, text = show(bench, number)
         check(origin == {"status": status, "has_tests": False} and warning in text,
               f"provenance '{status}' warns voters")
-        bench.run("withdraw", number, *key(bench, "ville"))
+        bench.run("proposal", "withdraw", number, *key(bench, "ville"))
 
 
 def batches(bench):
@@ -106,7 +108,7 @@ def batches(bench):
     equal(show(bench, numbers[0])[0]["policy"], "template", "the read policy is rendered along")
     check("proposal 999: the vote was rejected" in vote(bench, "999", *numbers, code=1).stderr,
           "one command votes on several proposals, and names a rejected vote")
-    bench.run("contract", "policy", "club.n8", write(
+    bench.run("contract", "set-policy", "club.n8", write(
         bench, "own.access", 'access 1 for version 1\nallow "Own" on account wallet to office\n'))
     equal(upgrade(bench, "transfer", *change, code=1), (["current"] * 8 + ["failed"], []),
           "the other votes counted, and a separately voted policy is not overwritten")

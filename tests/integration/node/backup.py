@@ -78,8 +78,9 @@ def interrupted_one(bench, node, folder):
     """Killed in the middle: it does not count, and the next one removes it."""
     other = folder + "-killed"
     process = subprocess.Popen(
-        [bench.cli, "backup", other, "--config", bench.lab.path(node, "node.yaml"), "--rate", "1",
-         "--profile", bench.lab.profile], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        [bench.cli, "backup", "new", other, "--config", bench.lab.path(node, "node.yaml"),
+         "--rate", "1", "--profile", bench.lab.profile], stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL)
     deadline = time.time() + 30
     while not glob.glob(os.path.join(other, "new", "state", "*.sst")) and time.time() < deadline:
         time.sleep(0.01)
@@ -165,7 +166,7 @@ def encrypted(bench, node, folder):
     is_refused(bench, folder, "is encrypted")
     is_refused(bench, folder, "another key", "--key", keys[1])
     check("64 hexadecimal" in verify(bench, folder, "--key", keys[2], code=2)["text"], "no key")
-    for command in (["audit"], ["recover", "plan"]):
+    for command in (["audit"], ["recovery", "plan"]):
         done = bench.run(*command, folder, code=(1, 2))
         check("backup decrypt" in done.stdout + done.stderr, f"{command[0]} says what to do")
     for name, change in (("longer", lambda data: data + b"0"), ("cut", lambda data: data[:-1]),
@@ -175,16 +176,16 @@ def encrypted(bench, node, folder):
             f.write(change(content_of(second["backup"])["genesis"][0]))
         is_refused(bench, copy, "genesis is not the one that was saved", *key)
     bench.run("backup", "decrypt", folder, folder + "-plain", *key)
-    bench.run("recover", "plan", folder + "-plain")
+    bench.run("recovery", "plan", folder + "-plain")
 
 
 def used(bench, backup, folder):
     """As a source of the other commands, and in the list."""
-    audited = bench.json("audit", backup)
+    audited = bench.json("ledger", "audit", backup)
     check(audited["ok"] and audited["cosigned_size"] > 0, "audit takes it")
     out = os.path.join(bench.folder, "export")
-    bench.run("export", out, folder)
-    check(bench.json("audit", out)["ok"], "export takes it")
+    bench.run("ledger", "export", out, folder)
+    check(bench.json("ledger", "audit", out)["ok"], "export takes it")
     listed = bench.json("backup", "list", folder, "--proved-within", "1")
     check(listed["last_proved"] and any(b["proved"] for b in listed["backups"]),
           f"{len(listed['backups'])} are listed, with the age of the last proof")
@@ -198,7 +199,7 @@ def leaves_node(bench, node, folder):
     data = bench.lab.path(node, "data")
     bench.kill(node, signal.SIGTERM)
     before = {f: os.stat(f).st_ctime_ns for f in files_of(data)}
-    bench.run("backup", folder, "--data", data)
+    bench.run("backup", "new", folder, "--data", data)
     equal({f: os.stat(f).st_ctime_ns for f in files_of(data)}, before,
           f"none of the {len(before)} files of the node was touched")
     check(verify(bench, folder)["proved"], "and that backup is proved by the heads on its disk")
@@ -210,7 +211,7 @@ def lost_log(bench, node, folder, old_log):
 
     def refuses(words):
         before = sorted(os.listdir(folder))
-        done = bench.run("backup", folder, "--data", os.path.dirname(log), code=(1, 2))
+        done = bench.run("backup", "new", folder, "--data", os.path.dirname(log), code=(1, 2))
         check(words in done.stderr and sorted(os.listdir(folder)) == before, done.stderr.strip())
 
     shutil.rmtree(log)

@@ -27,7 +27,7 @@ def audits(bench, said):
     sources = {"the export": bench.lab.path("export"),
                **{name + "'s data": bench.lab.path(name, "data") for name in bench.nodes}}
     for what, source in sources.items():
-        told = bench.json("audit", source, "--policy", policy)
+        told = bench.json("ledger", "audit", source, "--policy", policy)
         check(told["ok"] and told["heads"] > 0, f"{what}: {told['records']} records are right")
         if what in ("the export", bench.nodes[0] + "'s data"):
             check(told["size"] == said["head"]["size"], "up to the recorded head")
@@ -132,17 +132,19 @@ def same_commands(bench, said):
 def goes_on(bench, clock, said):
     """A request signed in part by the old build, a timer that it set, a new request."""
     request = bench.lab.path("proofs", "deploy.request")
-    bench.run("sign", request, "--key", bench.lab.path("energie", "keys", "governance.key"))
+    bench.run("request", "sign", request, "--key",
+              bench.lab.path("energie", "keys", "governance.key"))
     bench.run("submit", request)
     clock.set(clock.ahead + 2 * HOUR)
     paid = bench.json("submit", "transfer.roquefort", "pay", "--as", "pmo.roquefort", "--arg",
                       "debtor=lea", "--arg", "creditor=mill", "--arg", "amount=1.00 EUR",
                       "--receipt", os.path.join(bench.folder, "new.receipt"))
     check(paid["outcomes"][0]["end"] == "accepted", "the ledger goes on")
-    check(not bench.lines("rows", "forms.example", "member[eve]"), "a timer that waited has fired")
+    check(not bench.lines("row", "list", "forms.example", "member[eve]"),
+          "a timer that waited has fired")
     height, _ = bench.wait_level()
     check(height > said["head"]["height"], f"all nodes have the same digest at height {height}")
-    told = bench.json("audit", bench.nodes[0])
+    told = bench.json("ledger", "audit", bench.nodes[0])
     check(told["ok"], f"and the audit of all {told['records']} records finds nothing wrong")
 
 

@@ -73,7 +73,7 @@ def cosignatures_missing(bench):
     """Two nodes get head keys that the ledger does not know, so they commit but cannot cosign."""
     for name in bench.nodes[1:]:
         keys = os.path.join(bench.folder, name)
-        bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(name, "keys"),
+        bench.run("node", "keygen", name, "--institution-dir", bench.lab.path(name, "keys"),
                   "--dir", keys)
         bench.kill(name, signal.SIGTERM)
         shutil.copy(os.path.join(keys, "head.key"), bench.lab.path(name, "node"))

@@ -74,7 +74,7 @@ def test(bench, _args):
     def enter(words, clauses, gone, wallet, what):
         code = 1 if any(clauses) else 0
         outcomes = bench.json("submit", *words, code=code)["outcomes"]
-        books = [bench.json("balance", place, profile=auditor)["quanta"] for place in
+        books = [bench.json("account", "show", place, profile=auditor)["quanta"] for place in
                  (f"{BONUS}/gone", f"{MONEY}/wallet[ann]", f"{MONEY}/from_bonus")]
         check([o.get("clause", "") for o in outcomes] == clauses and
               books == [gone, wallet, -wallet], f"{what}: {books}")
@@ -92,7 +92,7 @@ def test(bench, _args):
     bench.run("contract", "deploy", text_file(bench, BONUS, (BONUS, "other.village")))
     enter(payment(3, "ann", "1", "other.village") + taking(3), ["0.7", "2"], 350, 350,
           "a payer that the receiver does not name")
-    equal(bench.json("balance", "other.village/gone")["quanta"], 0, "keeps its money")
+    equal(bench.json("account", "show", "other.village/gone")["quanta"], 0, "keeps its money")
     said = bench.run("submit", *payment(3, "bob", "1"), "--and", MONEY + ".admit", "--arg",
                      "who=bob", code=2).stderr
     check(f"'{BOARD}' has to sign as well" in said, "whom only the second event needs is named")

@@ -85,15 +85,15 @@ def decide(case, paid, refused):
     bench = case.bench
     bench.kill("social")
     bench.leader()
-    bench.run("erase", paid, *case.governor("ville"), "--note", "File 118")
-    check("no erasure of record" in bench.run("erase", "status", paid, code=1).stderr,
+    bench.run("erasure", "new", "request", paid, *case.governor("ville"), "--note", "File 118")
+    check("no erasure of record" in bench.run("erasure", "status", paid, code=1).stderr,
           "one institution alone has only proposed it")
     check("erased for good" in bench.run("proposal", "show", "1").stdout, "who votes is told")
-    bench.run("vote", "1", "yes", *case.governor("energie"))
-    bench.run("erase", refused)
+    bench.run("proposal", "vote", "1", "yes", *case.governor("energie"))
+    bench.run("erasure", "new", "request", refused)
     for name in ("ville", "energie"):
         bench.wait_log(name, "nothing that was erased", 120)
-    told = bench.json("erase", "status", paid, code=1)
+    told = bench.json("erasure", "status", paid, code=1)
     equal([n["node"].split("/")[-2] for n in told["nodes"] if not n["confirmed"]], ["social"],
           "the node that is down has not confirmed")
     bench.start("social")
@@ -101,12 +101,12 @@ def decide(case, paid, refused):
 
 def certificate(case, position):
     bench, path, policy = case.bench, case.path("erased.txt"), case.path("policy.txt")
-    told = bench.json("erase", "status", position, "--wait", "110", "--out", path)
-    bench.run("policy", "--out", policy)
-    check(bench.json("erase", "verify", path, "--policy", policy) == told and
+    told = bench.json("erasure", "status", position, "--wait", "110", "--out", path)
+    bench.run("ledger", "get-policy", "--out", policy)
+    check(bench.json("erasure", "verify", path, "--policy", policy) == told and
           [n["confirmed"] >= told["decided_at"] for n in told["nodes"]] == [True] * 3,
           "the certificate names who confirmed when")
-    print(bench.run("erase", "verify", path, "--policy", policy).stdout, end="")
+    print(bench.run("erasure", "verify", path, "--policy", policy).stdout, end="")
     with open(path, encoding="utf-8") as f:
         text = f.read()
     for changed, words in ((text.replace(f"records {position}", "records 0"), "not one of this"),
@@ -114,7 +114,7 @@ def certificate(case, position):
                            (re.sub("ledger .{8}", "ledger 00000000", text), "another ledger")):
         with open(path, "w", encoding="utf-8") as f:
             f.write(changed)
-        done = bench.run("erase", "verify", path, "--policy", policy, code=1)
+        done = bench.run("erasure", "verify", path, "--policy", policy, code=1)
         check(words in done.stdout + done.stderr, f"changed, it fails: {words}")
     return told
 
@@ -124,14 +124,14 @@ def under_fire(case, number):
     bench.wait_well()
     position, word = case.claim()
     load = snapshot_load.start_load(bench, bench.nodes, 3, f"fire{number}", clients=1, events=1)
-    bench.run("erase", position)
+    bench.run("erasure", "new", "request", position)
     time.sleep(case.random.uniform(0, 3))
     victims = case.random.sample(bench.nodes, case.random.choice((1, 1, 3)))
     for step in (bench.kill, bench.start):
         for name in victims:
             step(name)
     snapshot_load.end_load(load)
-    bench.run("erase", "status", position, "--wait", "110")
+    bench.run("erasure", "status", position, "--wait", "110")
     return word
 
 
@@ -139,18 +139,18 @@ def copies(case, words, kept, old):
     bench, export = case.bench, case.path("export")
     bench.wait_well()
     made, plain = case.back_up()
-    bench.run("export", export, plain)
+    bench.run("ledger", "export", export, plain)
     for name, folder in (("a later backup", plain), ("its proof", case.proof), ("export", export)):
         check(not holders(folder, *words) and holders(folder, kept),
               f"{name} has nothing of them, and the claim that was not erased")
     backups.take(bench, "ville", case.backups, "--key", case.key)
     check(os.path.exists(made) and not os.path.exists(old), "the backup from before is removed")
     for source in (export, plain):
-        told = bench.run("audit", source).stdout
+        told = bench.run("ledger", "audit", source).stdout
         check("erased, hash proved" in told and "nothing is wrong" in told,
               f"the audit says 'erased, hash proved', {told.splitlines()[0]}")
-    bench.run("recover", "plan", export, plain)
-    told = bench.json("audit", "ville", profile=bench.officer())
+    bench.run("recovery", "plan", export, plain)
+    told = bench.json("ledger", "audit", "ville", profile=bench.officer())
     check(told["ok"] and len(told["erased"]) == len(words), "the audit of a node passes")
     return export
 
@@ -164,9 +164,9 @@ def recovered(case, words, export):
     epoch.propose()
     epoch.run()
     position, word = case.claim()
-    bench.run("erase", position)
-    bench.run("erase", "status", position, "--wait", "110")
-    told = bench.json("audit", "ville", profile=bench.officer())
+    bench.run("erasure", "new", "request", position)
+    bench.run("erasure", "status", position, "--wait", "110")
+    told = bench.json("ledger", "audit", "ville", profile=bench.officer())
     check(told["ok"] and len(told["erased"]) == len(words) + 1 and
           not case.stopped("ville", word, *words), "a recovered ledger has none, and erases more")
 
@@ -182,7 +182,8 @@ def main(bench, args):
     care_setup.prepare(case.care)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     (paid, one), (refused, other), (_, kept) = case.claim("AG-a"), case.claim(), case.claim()
-    books = json.dumps(bench.lines("rows", care_setup.CARE, "claim")), case.care.balance("avail[A]")
+    books = json.dumps(bench.lines("row", "list", care_setup.CARE,
+                                   "claim")), case.care.balance("avail[A]")
     old = before(case, (one, other))
     decide(case, paid, refused)
     told = certificate(case, refused)
@@ -190,11 +191,13 @@ def main(bench, args):
     for name in bench.nodes:
         found = case.stopped(name, *words)
         check(not found, f"{name} has nothing of {len(words)} claims {found}")
-    check(bench.wait_level() and bench.json("erase", "status", refused) == told,
+    check(bench.wait_level() and bench.json("erasure", "status", refused) == told,
           "all digests agree, and each node says what it said")
-    check(books == (json.dumps(bench.lines("rows", care_setup.CARE, "claim")), "29977.50 EUR") and
+    check(books == (json.dumps(bench.lines("row", "list", care_setup.CARE, "claim")),
+                    "29977.50 EUR") and
           case.care.balance("avail[A]") == books[1], "rows and balances are as they were")
-    check("was erased" in bench.run("explain", paid, code=1).stderr, "explain says that it is gone")
+    check("was erased" in bench.run("request", "explain", paid, code=1).stderr,
+          "explain says that it is gone")
     recovered(case, words, copies(case, words, kept, old))
 
 

@@ -30,7 +30,7 @@ def height(bench):
 def backup(bench, name):
     folder, node = pathlib.Path(bench.folder, name), bench.nodes[0]
     pay(bench, "--node", node, "--receipt", f"{folder}.receipt")
-    bench.run("backup", str(folder), "--config", bench.lab.path(node, "node.yaml"))
+    bench.run("backup", "new", str(folder), "--config", bench.lab.path(node, "node.yaml"))
     return next(folder.glob("*/backup.json")).parent
 
 
@@ -110,17 +110,19 @@ def forgeries(bench, source, policy):
 
 def audit_and_export(bench, source, base):
     work, export = f"{bench.folder}/audit", f"{bench.folder}/export"
-    full = bench.json("audit", str(source))
-    short = bench.json("audit", str(source), "--from-snapshot", "--from", work)
+    full = bench.json("ledger", "audit", str(source))
+    short = bench.json("ledger", "audit", str(source), "--from-snapshot", "--from", work)
     equal((full["snapshot_height"], full["blocks"]), (0, full["height"]), "the default replays all")
     equal((short["digest"], short["blocks"]), (full["digest"], full["height"] - base),
           "an audit from the snapshot replays only the later blocks")
-    check(f"snapshot at height {base}" in bench.run("audit", str(source), "--from", work).stdout,
+    check(f"snapshot at height {base}" in bench.run("ledger", "audit", str(source),
+                                                    "--from", work).stdout,
           "a resumed audit still says where it started")
-    equal(bench.json("export", export, str(source), "--from-snapshot")["snapshot_height"], base,
-          "an export starts there too")
-    equal(bench.json("audit", export)["digest"], full["digest"], "and passes a full audit")
-    equal(bench.json("audit", str(source), "--from-snapshot", "--ledger-id", "0" * 64,
+    equal(bench.json("ledger", "export", export, str(source), "--from-snapshot")["snapshot_height"],
+          base, "an export starts there too")
+    equal(bench.json("ledger", "audit", export)["digest"], full["digest"],
+          "and passes a full audit")
+    equal(bench.json("ledger", "audit", str(source), "--from-snapshot", "--ledger-id", "0" * 64,
                      code=1)["kind"], "genesis", "another ledger's snapshot is refused")
 
 
@@ -128,7 +130,7 @@ def recovery(bench, source, minority, base):
     a, b, c = bench.nodes
     stop(bench, a, b, c, how=signal.SIGTERM)
     data = bench.lab.path(a, "data")
-    equal(bench.json("audit", data, "--from-snapshot")["snapshot_height"], base,
+    equal(bench.json("ledger", "audit", data, "--from-snapshot")["snapshot_height"], base,
           "a stopped node's data directory serves as a source")
     epoch = epochs.Epoch(bench, 2, str(source))
     epoch.propose()
@@ -161,7 +163,7 @@ def main(bench, args):
     check("replaying from genesis" in done.stderr, "a backup without a snapshot is replayed")
     first = daily(bench, go_to_day)
     old_policy, policy = f"{bench.folder}/old.policy", f"{bench.folder}/new.policy"
-    bench.run("policy", "--out", old_policy)
+    bench.run("ledger", "get-policy", "--out", old_policy)
     for name in bench.nodes[1:]:
         rotate_head_key(bench, name)
     bench.wait_well()
@@ -169,7 +171,7 @@ def main(bench, args):
     equal([snapshots(bench, name) for name in bench.nodes], [[first, base]] * 3,
           "a day's first block takes a snapshot only after growth by a tenth")
     source = backup(bench, "backups")
-    bench.run("policy", "--out", policy)
+    bench.run("ledger", "get-policy", "--out", policy)
     equal(verify(bench, source)["snapshot_height"], base, "verified through two key rotations")
     equal(verify(bench, source, "--policy", policy)["snapshot_height"], base, "and by a policy")
     check("the snapshot at" in verify(bench, source, "--policy", old_policy, code=1)["text"],

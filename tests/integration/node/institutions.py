@@ -19,7 +19,7 @@ def holds(bench, *receipts):
     """By the policy that the ledger has now."""
     policy = os.path.join(bench.folder, "policy")
     with open(policy, "w", encoding="utf-8") as f:
-        f.write(bench.run("policy").stdout)
+        f.write(bench.run("ledger", "get-policy").stdout)
     for path in receipts:
         bench.run("receipt", "verify", path, "--policy", policy)
     with open(policy, encoding="utf-8") as f:
@@ -29,7 +29,7 @@ def holds(bench, *receipts):
 def join(bench):
     keys = bench.lab.path(NEW, "keys")
     os.makedirs(bench.lab.path(NEW), mode=0o700)
-    bench.run("keygen", "institution", NEW, "--origin", harness.lab_module.ORIGIN, "--dir", keys,
+    bench.run("institution", "keygen", NEW, "--origin", harness.lab_module.ORIGIN, "--dir", keys,
               "--officer", "officer")
     said = ["institution", "add", NEW, "--authority", os.path.join(keys, "ca.crt"),
             "--governance-key", os.path.join(keys, "governance.key.pub")]
@@ -48,8 +48,8 @@ def join(bench):
 def get_in(bench, code):
     """With a certificate of the fourth institution, at each node."""
     folder = os.path.join(bench.folder, "client")
-    bench.run("keygen", "client", "desk", "--institution-dir", bench.lab.path(NEW, "keys"), "--dir",
-              folder, "--force")
+    bench.run("certificate", "new", "desk", "--institution-dir", bench.lab.path(NEW, "keys"),
+              "--dir", folder, "--force")
     kept = {}
 
     def change(profile):
@@ -79,7 +79,7 @@ def main(bench, args):
     bench.up(3)
     bench.institutions = list(bench.nodes)
     bench.made = os.path.join(bench.folder, "party.key.pub")
-    bench.run("keygen", "party", "party", "--out", bench.made[:-4])
+    bench.run("key", "new", "party", "--out", bench.made[:-4])
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
     first = receipt(bench, "first", 0)
     join(bench)
@@ -94,7 +94,7 @@ def main(bench, args):
     note("its clients get in nowhere")
     third = receipt(bench, "third", bench.facts()["size"] - 1)
     check("group majority 2 " in holds(bench, first, second, third), "all receipts hold")
-    bench.run("audit", bench.nodes[0], profile=bench.officer())
+    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer())
     note("the audit finds nothing wrong")
 
 

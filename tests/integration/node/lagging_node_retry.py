@@ -61,7 +61,7 @@ def main(bench, _args):
         check(again.duplicate and again.outcomes[0].position == paid.outcomes[0].position,
               "with the others it says what was recorded")
 
-    bench.run("keygen", "party", "nobody", "--out", key + ".nobody")
+    bench.run("key", "new", "nobody", "--out", key + ".nobody")
     for path, reason in ((key + ".nobody", "UNKNOWN_KEY"), (revoked, "KEY_REVOKED")):
         access.use_key(path)
         envelope, _, _ = access.pay("lea", "mill", 500, random.Random(2))

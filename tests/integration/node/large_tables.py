@@ -91,8 +91,8 @@ def main(bench, args):
         now, peak = transfer_load.memory_mb(bench, node)
         check(peak <= MEMORY_MB, f"{node}: {now} MB now, {peak} MB at most, under {MEMORY_MB}")
     own = bench.nodes[0]  # blocks are for officers of the institution that runs the node
-    timed(bench, "audit", own, "--deadline", "60")
-    timed(bench, "export", os.path.join(bench.folder, "export"), own, "--deadline", "60")
+    timed(bench, "ledger", "audit", own, "--deadline", "60")
+    timed(bench, "ledger", "export", os.path.join(bench.folder, "export"), own, "--deadline", "60")
     done = subprocess.run(["du", "-sm", os.path.join(bench.folder, "export")], capture_output=True,
                           text=True, check=True)
     print(f"the export takes {done.stdout.split()[0]} MiB")

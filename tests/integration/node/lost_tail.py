@@ -18,7 +18,7 @@ def pay(bench):
 
 
 def balance(bench):
-    return bench.run("balance", "transfer.roquefort/wallet[mill]", "--deadline", "60",
+    return bench.run("account", "show", "transfer.roquefort/wallet[mill]", "--deadline", "60",
                      profile=bench.role(PARTY)).stdout.strip()
 
 
@@ -59,15 +59,15 @@ def only_one_intact_copy(bench):
     content[end - 20] ^= 1
     path.write_bytes(content)
 
-    plan = bench.run("recover", "plan", *(bench.lab.path(n, "data") for n in bench.nodes), code=1)
+    plan = bench.run("recovery", "plan", *(bench.lab.path(n, "data") for n in bench.nodes), code=1)
     check("a part of this disk is lost" in plan.stdout + plan.stderr, "the plan shows the loss")
     bench.start(victim)
     bench.start(lagging)
     expect_no_quorum(bench, (victim, lagging), victim)
     bench.kill(victim)
     bench.start(victim)
-    read = bench.run("balance", "transfer.roquefort/wallet[mill]", "--deadline", "5", code=3,
-                     profile=bench.role(PARTY))
+    read = bench.run("account", "show", "transfer.roquefort/wallet[mill]", "--deadline", "5",
+                     code=3, profile=bench.role(PARTY))
     equal(read.stdout, "", "after a restart, the damaged node still helps to elect nobody")
 
     bench.start(intact)

@@ -17,8 +17,8 @@ def key(bench, institution):
 def agree(bench, number, action, *arguments):
     """One proposes, a second one votes, and it is in force."""
     words = [w for a in arguments for w in ("--arg", a)]
-    bench.run("propose", "action", action, *words, "--key", key(bench, "energie"))
-    bench.run("vote", str(number), "yes", "--key", key(bench, "ville"))
+    bench.run("proposal", "new", "action", action, *words, "--key", key(bench, "energie"))
+    bench.run("proposal", "vote", str(number), "yes", "--key", key(bench, "ville"))
     state = bench.json("proposal", "show", str(number))["state"]
     check(state == "executed", f"{action} {' '.join(arguments)}: {state}")
 
@@ -38,7 +38,7 @@ def pay(bench, amount):
 
 
 def balance(bench, *options):
-    return bench.json("balance", f"{CONTRACT}/wallet[mill]", *options)["amount"]
+    return bench.json("account", "show", f"{CONTRACT}/wallet[mill]", *options)["amount"]
 
 
 def add_measure(bench):
@@ -50,12 +50,12 @@ def add_measure(bench):
     agree(bench, 1, "measure_add", f"line={LINE}")
     check("contracts can count in one more measure" in bench.run("proposal", "show", "1").stdout,
           "whoever votes reads in plain words what about")
-    shown = bench.json("setting", "list")["measures"]
+    shown = bench.json("ledger", "list-settings")["measures"]
     check(shown[-1]["line"] == LINE and shown[-1]["added_height"] > 0 and
           shown[0]["added_height"] == 0, "it stands behind those of the genesis")
-    check(LINE in bench.run("setting", "list").stdout, "people see it, too")
-    twice = bench.run("propose", "action", "measure_add", "--arg", "line=measure chf to 1", "--key",
-                      key(bench, "energie"), code=1)
+    check(LINE in bench.run("ledger", "list-settings").stdout, "people see it, too")
+    twice = bench.run("proposal", "new", "action", "measure_add", "--arg", "line=measure chf to 1",
+                      "--key", key(bench, "energie"), code=1)
     check("differ in capitals alone" in twice.stdout + twice.stderr, "none that is much like it")
     bench.run("contract", "check", text, code=1)
     bench.run("contract", "check", text, "--ledger")
@@ -66,12 +66,12 @@ def add_measure(bench):
 
 def change_zone(bench):
     equal(bench.facts()["zone"], "Europe/Paris", "the genesis has named the zone")
-    wrong = bench.run("propose", "action", "setting_change", "--arg", "name=zone", "--arg",
+    wrong = bench.run("proposal", "new", "action", "setting_change", "--arg", "name=zone", "--arg",
                       "value=Berlin", "--key", key(bench, "energie"), code=1)
     check("Europe/Vienna, " in wrong.stdout + wrong.stderr,
           "a wrong one gets examples")
     agree(bench, 2, "setting_change", "name=zone", "value=Europe/Berlin")
-    settings = {s["name"]: s["value"] for s in bench.json("setting", "list")["settings"]}
+    settings = {s["name"]: s["value"] for s in bench.json("ledger", "list-settings")["settings"]}
     check(settings["zone"] == "Europe/Berlin", "another zone is in force")
 
 
@@ -89,7 +89,7 @@ def main(bench, _args):
     zones = [bench.status(n)[1]["zone"] for n in bench.nodes]
     check(zones == ["Europe/Berlin"] * 3, f"each node has it, one that was away as well: {zones}")
     equal(balance(bench, "--node", away, "--local"), "13.50 CHF", "and counts in francs")
-    bench.run("audit", bench.nodes[0], profile=bench.officer())
+    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer())
     note("the audit from the genesis finds nothing wrong")
 
 

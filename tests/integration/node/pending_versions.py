@@ -110,9 +110,10 @@ def repair(bench: Any) -> None:
 def repeated_list(bench: Any) -> None:
     def imports(party: str, rows: str) -> list[int]:
         profile = bench.lab.path(f"{party}.json")
-        bench.run("import", "list", write(bench, "list.csv", "id\n" + rows), "--contract", c.name,
-                  "--event=enter", "--as", party, profile=profile)
-        records = bench.run("watch", "--contract", c.name, "--json", profile=profile).stdout
+        bench.run("request", "import", write(bench, "list.csv", "id\n" + rows),
+                  "--contract", c.name, "--event=enter", "--as", party, profile=profile)
+        records = bench.run("ledger", "watch", "--contract", c.name,
+                            "--json", profile=profile).stdout
         return [int(json.loads(line)["args"]["id"]) for line in records.splitlines()]
 
     c = Club(bench, "lists")
@@ -139,11 +140,11 @@ def files(bench: Any) -> None:
 
 def rights(bench: Any) -> None:
     def reads(party: str) -> bool:
-        return "fee" in bench.run("rows", "club", "note", code=(0, 1),
+        return "fee" in bench.run("row", "list", "club", "note", code=(0, 1),
                                   profile=bench.lab.path(f"{party}.json")).stdout
 
     def open_notes(version: int) -> Any:
-        return bench.run("contract", "policy", "club", write(
+        return bench.run("contract", "set-policy", "club", write(
             bench, "open.access",
             f'access 1 for version {version}\nallow "Open" on table note to everybody\n'))
 

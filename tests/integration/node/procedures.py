@@ -119,7 +119,7 @@ class Sequence:
         return f"{node.name}, stopped {'before' if stop_first else 'after'} the decision"
 
     def renew_client(self, owner):
-        self.ledger.run("keygen", "client", "people", "--institution-dir", owner.ca, "--renew",
+        self.ledger.run("certificate", "new", "people", "--institution-dir", owner.ca, "--renew",
                         "--dir", owner.folder / "client")
 
     def rotate_ca(self):
@@ -127,12 +127,12 @@ class Sequence:
         run = self.ledger.run
         for owner in owners:
             old, owner.ca = owner.ca, self.ledger.new_path(f"{owner.name}/ca")
-            run("keygen", "authority", "--institution-dir", old, "--dir", owner.ca)
-            run("authority", "add", owner.ca / "ca.crt", "--as", owner.name, profile=owner.profile)
+            run("ca", "keygen", "--institution-dir", old, "--dir", owner.ca)
+            run("ca", "add", owner.ca / "ca.crt", "--as", owner.name, profile=owner.profile)
             self.ledger.certify(owner, owner.node, "--renew")
             run("--config", owner.node.config, "--reload", program=self.ledger.daemon)
             self.renew_client(owner)
-            run("authority", "end", old / "ca.crt", "--as", owner.name, profile=owner.profile)
+            run("ca", "revoke", old / "ca.crt", "--as", owner.name, profile=owner.profile)
         return ", ".join(owner.name for owner in owners)
 
     def rotate_node_keys(self):
@@ -143,7 +143,7 @@ class Sequence:
             self.ledger.certify(owner, keys)
             self.ledger.decide(self.majority(), "node", "update", node.name, *keys.key_options())
             # As in the guide, a read makes sure that the node itself has applied the change.
-            self.ledger.run("policy", "--node", node.name, profile=owner.profile)
+            self.ledger.run("ledger", "get-policy", "--node", node.name, profile=owner.profile)
             node.stop()
             shutil.copytree(keys.folder, node.folder, dirs_exist_ok=True)
             self.ledger.start(node)
@@ -157,7 +157,7 @@ class Sequence:
             party, key = f"ledger.{owner.name}", owner.governance_key
         signer = f"{owner.name}.clerk" if party == PARTY else owner.name
         new = self.ledger.new_path("key")
-        self.ledger.run("keygen", "party", party, "--out", new)
+        self.ledger.run("key", "new", party, "--out", new)
         for verb, path in (("add", new), ("revoke", key)):
             self.ledger.run("key", verb, party, "--key", f"{path}.pub", "--as", signer,
                             profile=owner.profile)
@@ -170,8 +170,8 @@ class Sequence:
         name = f"guild{self.random.randrange(10**6)}"
         folder = self.ledger.folder / name
         new = Institution(name, folder, folder / "institution")
-        self.ledger.run("keygen", "institution", name, "--origin", ORIGIN, "--dir", new.ca)
-        self.ledger.run("keygen", "client", "people", "--institution-dir", new.ca,
+        self.ledger.run("institution", "keygen", name, "--origin", ORIGIN, "--dir", new.ca)
+        self.ledger.run("certificate", "new", "people", "--institution-dir", new.ca,
                         "--dir", folder / "client")
         self.ledger.decide(self.majority(), "institution", "add", name, "--ca", new.ca / "ca.crt",
                            "--governance-key", f"{new.governance_key}.pub")
@@ -204,14 +204,15 @@ class Sequence:
         proposer, *voters = self.majority()
         answer = self.ledger.run(*words, "--json", profile=proposer.profile).splitlines()[-1]
         for voter in voters:
-            self.ledger.run("vote", json.loads(answer)["proposal"]["number"], "yes",
+            self.ledger.run("proposal", "vote", json.loads(answer)["proposal"]["number"], "yes",
                             profile=voter.profile)
         return proposer
 
     def erase(self):
         position = self.expected.erased
         proposer = self.vote("erase", position)
-        self.ledger.run("erase", "status", position, "--wait", PATIENCE_S, profile=proposer.profile)
+        self.ledger.run("erasure", "status", position, "--wait", PATIENCE_S,
+                        profile=proposer.profile)
         self.expected.erased += 1
         return f"record {position}"
 
@@ -256,7 +257,8 @@ class Sequence:
         owner = self.anyone()
         target = owner.folder / "backups"
         self.assert_balance(owner.node)
-        self.ledger.run("backup", target, "--config", owner.node.config, profile=owner.profile)
+        self.ledger.run("backup", "new", target, "--config", owner.node.config,
+                        profile=owner.profile)
         self.ledger.run("backup", "verify", target)
         self.backup = (target, replace(self.expected), [i.ca for i in self.institutions])
         return owner.node.name
@@ -291,12 +293,12 @@ class Sequence:
              "client": i.node.client, "certificate": str(i.node.folder / "node.crt"),
              "head_key": str(i.node.folder / "head.key.pub")} for i in self.institutions]}))
         proposer, *signers = self.majority()
-        self.ledger.run("recover", "propose", source, "--nodes", nodes, "--out", document,
+        self.ledger.run("recovery", "propose", source, "--nodes", nodes, "--out", document,
                         "--institution", proposer.name, "--key", proposer.governance_key, *options)
         for signer in signers:
-            self.ledger.run("recover", "sign", document, "--key", signer.governance_key)
+            self.ledger.run("recovery", "sign", document, "--key", signer.governance_key)
         for node in (i.node for i in self.institutions):
-            self.ledger.run("recover", "start", document, source, "--data", node.folder / "data")
+            self.ledger.run("recovery", "start", document, source, "--data", node.folder / "data")
             self.ledger.start(node)
         self.backup = None  # of the previous epoch
         return f"from {description}"
@@ -335,12 +337,12 @@ class Sequence:
 
     def assert_balance(self, node):
         """Afterwards that node has every acknowledged payment."""
-        balance = self.ledger.run("balance", f"transfer.roquefort/wallet[{PARTY}]", *DEADLINE,
-                                  "--node", node.name, profile=self.daily)
+        balance = self.ledger.run("account", "show", f"transfer.roquefort/wallet[{PARTY}]",
+                                  *DEADLINE, "--node", node.name, profile=self.daily)
         assert f"{self.expected.payments}.00" in balance.split(), (self.expected, balance)
 
     def explain(self, profile, *options):
-        text = self.ledger.run("explain", self.expected.erased, *DEADLINE, *options,
+        text = self.ledger.run("request", "explain", self.expected.erased, *DEADLINE, *options,
                                profile=profile)
         payer = self.expected.first_payer + self.expected.erased - self.expected.first
         assert f"payer-{payer}-x" in text, text
@@ -360,7 +362,7 @@ class Sequence:
         receipt, policy = f"{profile}.receipt", f"{profile}.policy"
         self.ledger.run("receipt", "get", "--position", self.expected.erased, "--out", receipt,
                         *DEADLINE, profile=profile)
-        self.ledger.run("policy", "--out", policy, profile=profile)
+        self.ledger.run("ledger", "get-policy", "--out", policy, profile=profile)
         self.ledger.run("receipt", "verify", receipt, "--policy", policy)
 
     def verify(self):
@@ -373,7 +375,7 @@ class Sequence:
             self.assert_balance(node)
             self.explain(self.daily, "--node", node.name)
         for position in range(self.expected.first, self.expected.erased):
-            self.ledger.run("erase", "status", position, "--wait", PATIENCE_S,
+            self.ledger.run("erasure", "status", position, "--wait", PATIENCE_S,
                             profile=self.home.profile)
         assert self.ledger.wait_healthy()["level"] == self.expected.level
 

@@ -20,7 +20,7 @@ def in_seconds(seconds):
 
 
 def wait_ended(bench, seconds=20):
-    wait_for(lambda: bench.lines("proposals"), "proposals end at their closing date",
+    wait_for(lambda: bench.lines("proposal", "list"), "proposals end at their closing date",
              lambda proposals: not proposals, seconds)
 
 
@@ -42,8 +42,8 @@ def vote_offline(bench, number, institution):
     path = os.path.join(bench.folder, "vote.request")
     ledger = bench.facts()["ledger_id"]
     env = {"PATH": os.environ["PATH"], "HOME": "/nonexistent"}
-    done = subprocess.run([bench.cli, "vote", str(number), "yes", "--ledger", ledger, "--key",
-                           key(bench, institution), "--save", path],
+    done = subprocess.run([bench.cli, "proposal", "vote", str(number), "yes", "--ledger", ledger,
+                           "--key", key(bench, institution), "--save", path],
                           env=env, capture_output=True, text=True)
     check(done.returncode == 0 and f"proposal {number}, yes" in done.stdout,
           f"signed offline: {done.stdout.strip()}{done.stderr.strip()}")
@@ -68,8 +68,8 @@ def in_their_language(bench):
 
 def decide(bench, text):
     """A vote that was signed offline makes it law, in that very block."""
-    opened = bench.json("propose", "contract", text, "--key", key(bench, "energie"), "--note",
-                        "Solar power for all")["proposal"]
+    opened = bench.json("proposal", "new", "contract", text, "--key", key(bench, "energie"),
+                        "--note", "Solar power for all")["proposal"]
     check(opened["number"] == 1 and opened["state"] == "open" and opened["needed"] == 2,
           "one institution proposes, two are needed")
     check(not bench.lines("contract", "list"), "nothing is in force yet")
@@ -80,14 +80,14 @@ def decide(bench, text):
     bench.run("submit", vote_offline(bench, 1, "ville"))
     equal([c["name"] for c in bench.lines("contract", "list")], [CONTRACT],
           "the second yes puts it in force")
-    late = bench.run("vote", "1", "no", "--key", key(bench, "energie"), code=1)
+    late = bench.run("proposal", "vote", "1", "no", "--key", key(bench, "energie"), code=1)
     check("has ended" in late.stdout, "it has ended, for ever")
 
 
 def let_pass(bench, text):
     """Nobody else votes: the ledger itself ends it, though no request comes."""
-    height = bench.json("propose", "contract", text, "--key", key(bench, "energie"), "--closes",
-                        in_seconds(5))["height"]
+    height = bench.json("proposal", "new", "contract", text, "--key", key(bench, "energie"),
+                        "--closes", in_seconds(5))["height"]
     shown = bench.json("proposal", "show", "2")
     changed = [p["part"] for p in shown["difference"]["parts"]]
     check(shown["difference"]["replaces"] == 1 and len(changed) == 2 and
@@ -109,7 +109,7 @@ def live_a_month(bench):
         bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", f"meter={member}")
     bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", "meter=p01", "--arg",
               "price=0.1 EUR/kWh")
-    bench.run("import", "readings", path, "--contract", CONTRACT, "--as", "enedis")
+    bench.run("community", "import", "readings", path, "--contract", CONTRACT, "--as", "enedis")
     bench.run("submit", CONTRACT, "close", "--as", "pmo.roquefort", "--arg", "period=2022-10-01")
 
 
@@ -119,7 +119,8 @@ def try_on(bench, text):
         dearer = f.read().replace("= 0.00500 EUR/kWh", "= 0.50000 EUR/kWh")
     with open(text, "w", encoding="utf-8") as f:
         f.write(dearer)
-    bench.run("propose", "contract", text, "--key", key(bench, "energie"), "--trial", "2022-10")
+    bench.run("proposal", "new", "contract", text, "--key", key(bench, "energie"),
+              "--trial", "2022-10")
     bench.wait_level()
     seen = [bench.json("proposal", "show", "3", "--loss", "1.00 EUR", "--node", n)["trial"]
             for n in bench.nodes]
@@ -132,11 +133,11 @@ def try_on(bench, text):
           "groups under five stay hidden")
     check(bench.json("proposal", "show", "3", "--no-trial")["trial"] is None,
           "who is in a hurry reads it without the trial")
-    bench.run("withdraw", "3", "--key", key(bench, "energie"))
+    bench.run("proposal", "withdraw", "3", "--key", key(bench, "energie"))
 
 
 def propose_node(bench, *change, **options):
-    return bench.run("propose", "node", *change, "--key", key(bench, "energie"), **options)
+    return bench.run("proposal", "new", "node", *change, "--key", key(bench, "energie"), **options)
 
 
 def nodes_too(bench):
@@ -144,25 +145,25 @@ def nodes_too(bench):
     no = propose_node(bench, "demote", "ville", code=1)
     check("voters would be left" in no.stderr, "what cannot be is not proposed")
     keys = os.path.join(bench.folder, "extra")
-    bench.run("keygen", "node", "extra", "--institution-dir", bench.lab.path("ville", "keys"),
+    bench.run("node", "keygen", "extra", "--institution-dir", bench.lab.path("ville", "keys"),
               "--dir", keys)
     propose_node(bench, "add", "extra", "--institution", "ville", "--peer", "127.0.0.1:1",
                  "--client", "127.0.0.1:2", "--certificate", os.path.join(keys, "node.crt"),
                  "--head-key", os.path.join(keys, "head.key.pub"))
-    bench.run("vote", "4", "no", "--key", key(bench, "ville"))
-    bench.run("vote", "4", "yes", "--key", key(bench, "ville"))
+    bench.run("proposal", "vote", "4", "no", "--key", key(bench, "ville"))
+    bench.run("proposal", "vote", "4", "yes", "--key", key(bench, "ville"))
     nodes = {n["name"]: n for n in bench.json("node", "list")["nodes"]}
     check(nodes["extra"]["wish"] == "standby", "a node comes by a vote")
     propose_node(bench, "promote", "extra")
     shown = bench.json("proposal", "show", "5")["difference"]
     check(shown["voters"] == {"before": 3, "after": 4}, "what it means for the quorum is told")
-    bench.run("vote", "5", "yes", "--key", key(bench, "ville"))
+    bench.run("proposal", "vote", "5", "yes", "--key", key(bench, "ville"))
     propose_node(bench, "demote", "social")
-    done = bench.run("vote", "6", "yes", "--key", key(bench, "ville"), "--deadline", "2",
-                     code=(1, 3))
+    done = bench.run("proposal", "vote", "6", "yes", "--key", key(bench, "ville"),
+                     "--deadline", "2", code=(1, 3))
     check("CHANGE_PENDING" in done.stderr and "extra" in done.stderr,
           f"the last vote waits until the leader consents: {done.stderr.strip()}")
-    bench.run("withdraw", "6", "--key", key(bench, "energie"))
+    bench.run("proposal", "withdraw", "6", "--key", key(bench, "energie"))
     bench.run("node", "remove", "extra")
 
 
@@ -177,13 +178,13 @@ def main(bench, _args):
     try_on(bench, second)
     nodes_too(bench)
     bench.wait_level()
-    seen = [bench.run("proposals", "--all", "--json", "--local", "--node", n).stdout
+    seen = [bench.run("proposal", "list", "--all", "--json", "--local", "--node", n).stdout
             for n in bench.nodes]
-    states = [p["state"] for p in bench.lines("proposals", "--all")]
+    states = [p["state"] for p in bench.lines("proposal", "list", "--all")]
     check(states == ["executed", "expired", "withdrawn", "executed", "executed", "withdrawn"],
           f"all have ended: {states}")
     check(len(set(seen)) == 1, "every node shows the same")
-    bench.run("audit", bench.nodes[0], profile=bench.officer())
+    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer())
     note("the audit finds nothing wrong")
 
 

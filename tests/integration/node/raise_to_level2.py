@@ -73,7 +73,7 @@ def test(bench, _args):
             check(tree_heads.proved(bench, "receipt", receipt, policy),
                   f"a receipt of {when} the raise, by the {whose} policy")
     # Before the kill: a node does not sync its table of earlier heads.
-    told = bench.json("audit")
+    told = bench.json("ledger", "audit")
     check(told["ok"] and told["heads"] > 1, f"an audit holds {told['heads']} heads of both forms")
 
     for name in nodes:
@@ -89,7 +89,7 @@ def test(bench, _args):
     check(names_ledger(last.receipt), "after all were killed they go on signing")
     statement(bench, client, away, new)
     grown(bench, client, away, before, new)
-    told = bench.json("audit")
+    told = bench.json("ledger", "audit")
     check(told["ok"] and told["cosigned_size"] > last.outcomes[0].position,
           "an audit after the restart reaches a head that covers the last payment")
     bench.wait_well()  # on a busy machine an alarm comes and goes; one that accuses a node stays

@@ -21,7 +21,7 @@ CLOCK = os.path.join(harness.ROOT, "tests", "unit", "ledger", "clock.rules")
 def commands_catch_key_mistakes(bench, api):
     for command in (["party", "add", "eva", "--key", INVALID, "--as", "ville.officer"],
                     ["key", "add", "ledger.ville", "--key", INVALID, "--as", "ville"],
-                    ["propose", "action", "keys_restore", "--arg", "institution=social",
+                    ["proposal", "new", "action", "keys_restore", "--arg", "institution=social",
                      "--arg", "key=" + OFF_CURVE.hex()]):
         check("not a valid Ed25519" in bench.run(*command, code=2).stderr,
               f"{' '.join(command[:2])} refuses an invalid key")
@@ -40,7 +40,7 @@ def revoke_own_key(bench, name, code=0):
 
 def an_untested_successor_is_reported(bench):
     key = bench.lab.path("successor.key")
-    bench.run("keygen", "party", "successor", "--out", key)
+    bench.run("key", "new", "successor", "--out", key)
     bench.run("key", "add", "ledger.social", "--key", key + ".pub", "--as", "social")
     check("has proved that it works" in revoke_own_key(bench, "social").stderr,
           "a governance key that revokes itself gets a warning")
@@ -85,13 +85,14 @@ def one_vote_erases_a_list(bench, positions):
         return "--key", f"{name}={bench.lab.path(name, 'keys', 'governance.key')}"
 
     *erased, kept = positions
-    shown = bench.run("erase", *reversed(erased), erased[0], *key("ville")).stdout
+    shown = bench.run("erasure", "new", "request", *reversed(erased), erased[0],
+                      *key("ville")).stdout
     check(",".join(erased) in shown, "voters see the positions")
-    bench.run("erase", "status", *erased, code=1)
-    bench.run("vote", "1", "yes", *key("energie"))
-    states = bench.lines("erase", "status", *erased, "--wait", "110")
+    bench.run("erasure", "status", *erased, code=1)
+    bench.run("proposal", "vote", "1", "yes", *key("energie"))
+    states = bench.lines("erasure", "status", *erased, "--wait", "110")
     equal([str(s["position"]) for s in states if s["complete"]], erased, "all are erased")
-    check(f"record {kept}" in bench.run("erase", "status", *positions, code=1).stderr,
+    check(f"record {kept}" in bench.run("erasure", "status", *positions, code=1).stderr,
           "a request that is not erased is named")
 
 
@@ -107,7 +108,8 @@ def test(bench, _args):
                                 f"name={name}", "--arg", "after=3600s")["outcomes"][0]["position"])
                  for name in "abcd"]
     commands_catch_key_mistakes(bench, api)
-    check("needs feature level 3" in bench.run("erase", *positions, code=2).stderr,
+    check("needs feature level 3" in
+          bench.run("erasure", "new", "request", *positions, code=2).stderr,
           "level 2 erases one request at a time")
     set_timers(bench, api, 8000)
     a_limit_is_announced(bench)
@@ -118,7 +120,8 @@ def test(bench, _args):
     set_timers(bench, api, 4000)
     payments_pass_a_backlog(bench, api, clock, 12004)
     an_untested_successor_is_reported(bench)
-    check(bench.json("audit", profile=bench.officer())["ok"], "an audit replays all of it")
+    check(bench.json("ledger", "audit", profile=bench.officer())["ok"],
+          "an audit replays all of it")
 
 
 if __name__ == "__main__":

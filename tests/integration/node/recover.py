@@ -48,7 +48,7 @@ def refusals(bench, epoch):
     with open(other, "wb") as f:
         f.write(text.replace(ledger, bytes(32)))
     refused(epoch, "another ledger", document=other)
-    done = bench.run("recover", "propose", epoch.source, "--nodes", bench.lab.path("nodes.json"),
+    done = bench.run("recovery", "propose", epoch.source, "--nodes", bench.lab.path("nodes.json"),
                      "--institution", bench.nodes[0], "--key", epoch.key(bench.nodes[0]),
                      "--out", other + "2", code=1)
     check("another document for epoch 2" in done.stderr and not os.path.exists(other + "2"),
@@ -59,17 +59,17 @@ def after(bench, acknowledged, receipt, size, policy):
     """All that was acknowledged is there, old proofs hold, and business goes on."""
     sample = acknowledged[::max(1, len(acknowledged) // 20)]
     for request in sample:
-        bench.run("outcome", recovery_load.PARTY, request)
+        bench.run("request", "show", recovery_load.PARTY, request)
     check(sample, f"{len(sample)} of {len(acknowledged)} acknowledged requests were asked for")
     bench.run("receipt", "verify", receipt, "--policy", policy)
     with open(policy, encoding="utf-8") as f:
-        equal(bench.run("policy", "--at", str(size)).stdout, f.read(),
+        equal(bench.run("ledger", "get-policy", "--at", str(size)).stdout, f.read(),
               "the ledger tells the old policy, under which old receipts stay valid")
     new = os.path.join(bench.folder, "new.receipt")
-    bench.run("policy", "--out", policy + ".new")
+    bench.run("ledger", "get-policy", "--out", policy + ".new")
     recovery_load.pay(bench, "afterwards", "--receipt", new)
     bench.run("receipt", "verify", new, "--policy", policy + ".new")
-    said = bench.json("audit", profile=bench.officer())
+    said = bench.json("ledger", "audit", profile=bench.officer())
     check(said["cosigned_size"] == said["size"] == bench.facts()["epoch_size"] + 2,
           "business goes on, cosigned by the new nodes, and an audit from genesis is clean")
 
@@ -121,8 +121,8 @@ def main(bench, _args):
     recovery_load.pay(bench, "early", "--receipt", early)
     size = bench.facts()["size"]
     policy = os.path.join(bench.folder, "policy.txt")
-    bench.run("policy", "--out", policy)
-    seen = bench.lines("watch")[-1]
+    bench.run("ledger", "get-policy", "--out", policy)
+    seen = bench.lines("ledger", "watch")[-1]
     acknowledged = burn(bench, survivor, os.path.join(bench.folder, "acks.txt"))
     epoch = Epoch(bench, 2, source)
     epoch.propose()

@@ -14,7 +14,7 @@ from harness import check, equal, note
 
 def kept(bench, request):
     """Whether the ledger has an answer to it."""
-    return bench.run("outcome", recovery_load.PARTY, request, code=(0, 1)).returncode == 0
+    return bench.run("request", "show", recovery_load.PARTY, request, code=(0, 1)).returncode == 0
 
 
 def from_backup(bench, backup, receipt, late, seen):
@@ -36,7 +36,7 @@ def from_disk(bench, disk, late):
     """A better disk turns up: the next document goes on from there, without the epoch before."""
     burn(bench, "second")
     epoch = Epoch(bench, 3, disk)
-    said = bench.run("recover", "plan", disk, os.path.join(bench.folder, "second", bench.nodes[0]),
+    said = bench.run("recovery", "plan", disk, os.path.join(bench.folder, "second", bench.nodes[0]),
                      code=1).stdout
     check("of epoch 2: they share 2 records" in said, "the plan tells how two epochs differ")
     epoch.propose("--epoch", "3")
@@ -57,7 +57,7 @@ def from_export(bench):
     recovery_load.pay(bench, "third", "--receipt", os.path.join(bench.folder, "third.receipt"))
     size = bench.size()
     export = os.path.join(bench.folder, "export")
-    bench.run("export", export, profile=bench.officer())
+    bench.run("ledger", "export", export, profile=bench.officer())
     burn(bench, "third")
     epoch = Epoch(bench, 4, export)
     epoch.propose()
@@ -69,7 +69,7 @@ def from_nothing(bench):
     """Where there is no block yet, a document would begin a log that nobody could join."""
     first = bench.nodes[0]
     bench.kill(first)
-    said = bench.run("recover", "propose", bench.lab.path(first, "data"), "--nodes", "nodes.json",
+    said = bench.run("recovery", "propose", bench.lab.path(first, "data"), "--nodes", "nodes.json",
                      "--institution", first, "--out", bench.lab.path("nothing.request"), code=2)
     check("has no block yet" in said.stderr, f"nothing to recover: {said.stderr.strip()}")
     bench.start(first)
@@ -82,17 +82,17 @@ def main(bench, _args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     recovery_load.pay(bench, "early")
     backup = os.path.join(bench.folder, "backups")
-    bench.run("backup", backup, "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
+    bench.run("backup", "new", backup, "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
     receipt = os.path.join(bench.folder, "late.receipt")
     late = recovery_load.pay(bench, "late", "--receipt", receipt)
-    seen = bench.lines("watch")[-1]
+    seen = bench.lines("ledger", "watch")[-1]
     burn(bench, "first")
     from_backup(bench, backup, receipt, late, seen)
     from_disk(bench, os.path.join(bench.folder, "first", bench.nodes[0]), late)
     from_export(bench)
     membership.add(bench, bench.nodes[0], "newcomer")
     bench.wait_level()
-    said = bench.json("audit", "newcomer", profile=bench.officer())
+    said = bench.json("ledger", "audit", "newcomer", profile=bench.officer())
     equal(said["size"], bench.size(), "a node that joins later has the whole ledger")
 
 

@@ -32,7 +32,7 @@ def quiet(bench, data, size):
 
 def running(bench, data):
     """A node that runs is not looked at."""
-    done = bench.run("recover", "plan", data, code=3)
+    done = bench.run("recovery", "plan", data, code=3)
     check("the node runs; stop it first" in done.stderr, "a node that runs is named")
 
 
@@ -100,7 +100,7 @@ def damaged(bench, best, poor, backup):
           f"{by[best]['records']}: {by[unlogged]['why']}")
     check(by[backup]["kind"] == "backup" and by[backup]["records"] > 0,
           f"a backup has {by[backup]['records']}")
-    said = bench.run("recover", "plan", best).stdout
+    said = bench.run("recovery", "plan", best).stdout
     check(f"concordat ledger audit {best}" in said and "recovery propose" in said,
           "it says what to do now")
 
@@ -134,7 +134,7 @@ def interrupted(bench):
         with open(os.path.join(source, name), "wb") as f:
             f.truncate(size)
     with tempfile.TemporaryDirectory(dir=bench.folder) as scratch:
-        with subprocess.Popen([bench.cli, "recover", "plan", source], stderr=subprocess.DEVNULL,
+        with subprocess.Popen([bench.cli, "recovery", "plan", source], stderr=subprocess.DEVNULL,
                               env={**os.environ, "TMPDIR": scratch}) as process:
             while process.poll() is None and \
                     not glob.glob(os.path.join(scratch, "*", "0", "000001.sst")):
@@ -153,7 +153,7 @@ def main(bench, _args):
     both = [pay(bench, "early", "--receipt", early)] + [pay(bench, f"m{i}") for i in range(4)]
     bench.wait_level()
     backup = os.path.join(bench.folder, "backups")
-    bench.run("backup", backup, "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
+    bench.run("backup", "new", backup, "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
     running(bench, data[0])
     quiet(bench, data, bench.facts()["size"])
     bench.wait_level()
@@ -161,7 +161,7 @@ def main(bench, _args):
     behind = bench.facts()["size"]
     acknowledged = [pay(bench, "late", "--receipt", late)] + [pay(bench, f"n{i}") for i in range(4)]
     export = os.path.join(bench.folder, "export")
-    bench.run("export", export, profile=bench.officer())
+    bench.run("ledger", "export", export, profile=bench.officer())
     acknowledged += killed_at_work(bench, os.path.join(bench.folder, "acks.txt"))
     shutil.rmtree(data[0])
     survivors(bench, data[1], data[2], export, (early, late, both, acknowledged, behind))

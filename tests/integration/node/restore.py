@@ -24,7 +24,7 @@ class Case:
         self.data = bench.lab.path(self.node, "data")
         self.client = bench.role(PARTY)
         self.backups = self.path("backups")
-        made = bench.json("party", "profile", PERSON, "--dir", self.path("person"))
+        made = bench.json("party", "write-profile", PERSON, "--dir", self.path("person"))
         profile = json.loads(pathlib.Path(bench.lab.profile).read_text())
         shutil.copy(bench.lab.path(profile["parties"][PERSON]), made["key"])
 
@@ -42,7 +42,8 @@ class Case:
                               capture_output=True, text=True, timeout=120)
 
     def access_log(self, node):
-        said = self.bench.json("looks", "--node", node, profile=self.path("person", "profile.json"))
+        said = self.bench.json("access-log", "show", "--node", node,
+                               profile=self.path("person", "profile.json"))
         return said["nodes"][0]["looks"]
 
 
@@ -123,7 +124,7 @@ def damaged_state(case, size):
               for folder in ("state", "checkpoints/0*/state")]
     for table in {os.stat(path).st_ino: path for path in tables}.values():
         flip(table, 100)
-    said = bench.run("recover", "plan", case.data, code=(1, 2, 3)).stderr
+    said = bench.run("recovery", "plan", case.data, code=(1, 2, 3)).stderr
     check("checksum" in said, f"the plan finds a flipped byte: {said.strip()}")
     source = plan(bench, sources=[case.data, case.path("early")], code=1)[1][case.data]
     check(not source["readable"] and "ends before that log begins" in source["why"],
@@ -171,7 +172,7 @@ def access_log_restored(case, logged):
 def rekeyed_while_stopped(case):
     bench, node, keys = case.bench, case.bench.nodes[2], case.path("next")
     bench.kill(node, signal.SIGTERM)
-    bench.run("keygen", "node", node, "--institution-dir", bench.lab.path(node, "keys"), "--dir",
+    bench.run("node", "keygen", node, "--institution-dir", bench.lab.path(node, "keys"), "--dir",
               keys, "--host", "127.0.0.1")
     bench.run("node", "update", node, "--certificate", f"{keys}/node.crt", "--head-key",
               f"{keys}/head.key.pub")
@@ -195,7 +196,7 @@ def main(bench, _args):
     pay(bench, PERSON)
     take_snapshot(case)
     pay(bench, "after-snapshot", "--node", case.node)
-    bench.run("balance", f"{CONTRACT}/wallet[{PERSON}]", "--node", case.node,
+    bench.run("account", "show", f"{CONTRACT}/wallet[{PERSON}]", "--node", case.node,
               profile=bench.officer())
     bench.kill(case.node, signal.SIGTERM)
     pay(bench, "while-stopped")
@@ -219,7 +220,7 @@ def main(bench, _args):
     damaged_state(case, size)
     recovered(case)
     access_log_restored(case, logged)
-    bench.run("outcome", PARTY, late, profile=case.client)
+    bench.run("request", "show", PARTY, late, profile=case.client)
     rekeyed_while_stopped(case)
 
 

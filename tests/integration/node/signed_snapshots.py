@@ -29,7 +29,7 @@ def erase(bench, running):
     purged = "nothing that was erased up to"
     before = {name: bench.log(name).count(purged) for name in running}
     pay(bench)
-    bench.run("erase", str(bench.status(bench.leader())[1]["size"] - 1))
+    bench.run("erasure", "new", "request", str(bench.status(bench.leader())[1]["size"] - 1))
     wait_for(lambda: all(bench.log(n).count(purged) > before[n] for n in running),
              "compaction")
 

@@ -22,7 +22,7 @@ def tell(bench, event, *arguments):
 
 
 def wait_timers(bench, states):
-    return wait_for(lambda: bench.lines("timers"), f"the timers become {states}",
+    return wait_for(lambda: bench.lines("timer", "list"), f"the timers become {states}",
                     lambda timers: [t["state"] for t in timers] == states, 180)
 
 
@@ -44,16 +44,16 @@ def operators_are_told(bench, officer):
         lines = page.read().decode().splitlines()
     check(any('alarm="timer-refused"' in line and line.endswith(" 1") for line in lines),
           "Prometheus is told")
-    said = bench.run("timers", BONUS, "--refused", *AT_HOME, profile=officer).stdout
+    said = bench.run("timer", "list", BONUS, "--refused", *AT_HOME, profile=officer).stdout
     check('"whom":["ann","bob"]' in said and "budget would stand at -1.00 EUR" in said,
           f"an officer at home reads why:\n{said}")
-    told = bench.lines("timers", profile=profile_of(bench, "energie"))
+    told = bench.lines("timer", "list", profile=profile_of(bench, "energie"))
     check(len(told) == 2 and not any({"event", "args", "outcome"} & set(t) for t in told) and
           "ann" not in json.dumps(told), "whom it does not concern learns that, and when")
 
 
 def outlives_the_nodes(bench, officer):
-    kept = bench.lines("timers", *AT_HOME, profile=officer)
+    kept = bench.lines("timer", "list", *AT_HOME, profile=officer)
     folder = os.path.join(bench.folder, "backups")
     check(backups.verify(bench, backups.take(bench, "ville", folder)["backup"])["proved"],
           "a backup with a kept timer is proved")
@@ -67,7 +67,7 @@ def outlives_the_nodes(bench, officer):
         epoch.begin(name)
     epoch.start()
     bench.wait_alarm("ville", "timer-refused", 120)
-    found = bench.lines("timers", *AT_HOME, profile=officer)
+    found = bench.lines("timer", "list", *AT_HOME, profile=officer)
     check(found == kept, "a recovered ledger has it, too")
 
 
@@ -79,13 +79,13 @@ def test(bench, _args):
     tell(bench, "fill", "amount=4 EUR")
     promised = tell(bench, "promise", "name=july", 'whom=["ann","bob"]')
     tell(bench, "promise", "name=mistake", 'whom=["x","y","z"]')
-    equal(len(bench.lines("timers", BONUS)), 2, "two timers are listed")
-    bench.run("timers", "no.such", code=1)
+    equal(len(bench.lines("timer", "list", BONUS)), 2, "two timers are listed")
+    bench.run("timer", "list", "no.such", code=1)
     july, mistake = (str(t["position"]) for t in wait_timers(bench, ["refused"] * 2))
     operators_are_told(bench, officer)
 
-    bench.run("erase", str(promised))
-    retry = ["timers", "retry", BONUS, july, "--as"]
+    bench.run("erasure", "new", "request", str(promised))
+    retry = ["timer", "retry", BONUS, july, "--as"]
     bench.run(*retry, "ville.officer", "--dry-run", code=1)
     tell(bench, "fill", "amount=1 EUR")
     bench.run(*retry, "ville.officer", "--dry-run")
@@ -95,21 +95,24 @@ def test(bench, _args):
     equal(wait_timers(bench, ["refused"])[0]["position"], int(mistake), "it fires by itself")
     bench.run(*retry, "ville.officer", code=1)
     for who in ("ann", "bob"):
-        equal(bench.json("balance", f"{BONUS}/bonus[{who}]", profile=officer)["amount"],
+        equal(bench.json("account", "show", f"{BONUS}/bonus[{who}]", profile=officer)["amount"],
               "2.50 EUR", f"{who} has 2.50 EUR, although the promise was erased meanwhile")
-    check(bench.json("explain", str(fired), profile=officer)["recomputed"], "it is explained")
-    check(bench.json("audit", profile=officer)["ok"], "an audit holds while one is still kept")
+    check(bench.json("request", "explain", str(fired), profile=officer)["recomputed"],
+          "it is explained")
+    check(bench.json("ledger", "audit", profile=officer)["ok"],
+          "an audit holds while one is still kept")
     outlives_the_nodes(bench, officer)
 
-    bench.run("timers", "abandon", BONUS, "--all")
+    bench.run("timer", "abandon", BONUS, "--all")
     bench.wait_well()
-    equal(bench.lines("timers"), [], "the other one is given up, and the alarm ends")
+    equal(bench.lines("timer", "list"), [], "the other one is given up, and the alarm ends")
     exported = os.path.join(bench.folder, "exported")
-    bench.run("export", exported, profile=officer)
-    check(bench.json("audit", exported)["ok"], "so does that of an export")
+    bench.run("ledger", "export", exported, profile=officer)
+    check(bench.json("ledger", "audit", exported)["ok"], "so does that of an export")
     bench.wait_level()
     bench.kill("social", 15)
-    check(bench.json("audit", bench.lab.path("social", "data2"))["ok"], "and that of a node's disk")
+    check(bench.json("ledger", "audit", bench.lab.path("social", "data2"))["ok"],
+          "and that of a node's disk")
 
 
 if __name__ == "__main__":

@@ -54,7 +54,7 @@ def exchange(bench, access):
         line.status(20)
     note("until an authority ends, its clients go on")
     for name in bench.nodes:
-        bench.run("authority", "end", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
+        bench.run("ca", "revoke", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
     wait_for(lambda: [refuses(line) for line in opened],
              "then no node answers them, on open connections", all, 10)
     check(all(refuses(line) for line in clients(bench, access, old)), "nor on new ones")
@@ -73,11 +73,11 @@ def away(bench):
     for name in ("ville", "energie"):
         next_authority(bench, name, "next", "later")
         renew_node(bench, name, "later")
-        bench.run("authority", "end", bench.lab.path(name, "next", "ca.crt"), "--as", name)
+        bench.run("ca", "revoke", bench.lab.path(name, "next", "ca.crt"), "--as", name)
     bench.start("social")
     bench.wait_level(30)
     note("a node that was off while two authorities were exchanged is level again")
-    last = bench.run("authority", "end", bench.lab.path("ville", "later", "ca.crt"), "--as",
+    last = bench.run("ca", "revoke", bench.lab.path("ville", "later", "ca.crt"), "--as",
                      "ville", code=1)
     check("add the next one first" in last.stdout, "the last authority stays")
 
@@ -89,7 +89,8 @@ class Watch:
         self.path = os.path.join(bench.folder, "watched")
         with open(self.path, "wb") as out:
             self.process = subprocess.Popen(
-                [bench.cli, "watch", "--follow", "--json", "--profile", bench.lab.profile],
+                [bench.cli, "ledger", "watch", "--follow", "--json",
+                 "--profile", bench.lab.profile],
                 stdout=out, stderr=subprocess.STDOUT)
 
     def wait(self, position, seconds=20):
@@ -118,7 +119,7 @@ def main(bench, args):
         watch.process.kill()
         watch.process.wait()
     newest = "later" if os.path.exists(bench.lab.path(bench.nodes[0], "later")) else "next"
-    bench.run("audit", bench.nodes[0], profile=bench.officer(newest))
+    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer(newest))
     note("the audit finds nothing wrong")
 
 

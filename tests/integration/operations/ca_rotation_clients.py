@@ -50,7 +50,7 @@ def exchange(bench):
     for name in bench.nodes:
         ca_renewal.renew_node(bench, name, "next")
     for name in bench.nodes:
-        bench.run("authority", "end", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
+        bench.run("ca", "revoke", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
 
 
 def import_through_exchange(bench):
@@ -113,7 +113,7 @@ def too_late(bench):
     for name in bench.nodes:
         last = membership.replace_live(bench, name, "next").name
     bench.run("receipt", "get", "--position", str(bench.facts()["size"] - 1), "--node", last)
-    bench.run("policy", "--verified")
+    bench.run("ledger", "get-policy", "--verified")
     known = forget(bench)
     bench.kill(last, 15)
     for name in bench.nodes:
@@ -128,7 +128,8 @@ def too_late(bench):
           f"a profile that no node can convince is told the remedy, once: {said.strip()}")
     with open(bench.lab.profile + ".authorities", "w", encoding="utf-8") as f:
         json.dump(known, f)
-    check(not bench.run("policy", "--local", "--node", last).stderr, "and gets in with it")
+    check(not bench.run("ledger", "get-policy", "--local", "--node", last).stderr,
+          "and gets in with it")
 
 
 def main(bench, args):

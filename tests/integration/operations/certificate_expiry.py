@@ -20,7 +20,7 @@ AUTHORITY, CERTIFICATE = "authority-expiring", "certificate-expiring"
 
 
 def renew(bench, node, institution_dir, *options):
-    bench.run("keygen", "node", node, "--institution-dir", institution_dir, "--dir",
+    bench.run("node", "keygen", node, "--institution-dir", institution_dir, "--dir",
               bench.lab.path(node, "node"), "--renew", *options)
     os.kill(bench.lab.pid(node), signal.SIGHUP)
 
@@ -28,10 +28,10 @@ def renew(bench, node, institution_dir, *options):
 def short_authority(bench, days):
     """The only authority of energie ends in so many days."""
     keys, made = bench.lab.path("energie", "keys"), bench.lab.path("energie", "short")
-    bench.run("keygen", "authority", "--institution-dir", keys, "--dir", made, "--days", str(days))
-    bench.run("authority", "add", os.path.join(made, "ca.crt"), "--as", "energie")
+    bench.run("ca", "keygen", "--institution-dir", keys, "--dir", made, "--days", str(days))
+    bench.run("ca", "add", os.path.join(made, "ca.crt"), "--as", "energie")
     renew(bench, "energie", made)
-    bench.run("authority", "end", os.path.join(keys, "ca.crt"), "--as", "energie")
+    bench.run("ca", "revoke", os.path.join(keys, "ca.crt"), "--as", "energie")
 
 
 def asked(bench):
@@ -84,9 +84,9 @@ def mend(bench, alarms):
     check("`concordat node keygen social --institution-dir keys/social --dir node --renew`" in
           alarms[CERTIFICATE]["remedy"], f"and: {alarms[CERTIFICATE]['remedy']}")
     made = bench.lab.path("energie", "next")
-    bench.run("keygen", "authority", "--institution-dir", bench.lab.path("energie", "short"),
+    bench.run("ca", "keygen", "--institution-dir", bench.lab.path("energie", "short"),
               "--dir", made)
-    bench.run("authority", "add", os.path.join(made, "ca.crt"), "--as", "energie")
+    bench.run("ca", "add", os.path.join(made, "ca.crt"), "--as", "energie")
     renew(bench, "energie", made)
     renew(bench, "social", bench.lab.path("social", "keys"))
     wait(bench, (), "", "what was mended is over")

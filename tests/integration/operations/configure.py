@@ -134,11 +134,11 @@ def follow_the_ledger(op):
           "certificates are renewed before they expire")
     equal(op.run(), "", "once")
     new_ca = ville.folder / "ca-2"
-    ledger.run("keygen", "authority", "--institution-dir", ville.ca, "--dir", new_ca)
-    ledger.run("authority", "add", new_ca / "ca.crt", "--as", "ville", profile=ville.profile)
+    ledger.run("ca", "keygen", "--institution-dir", ville.ca, "--dir", new_ca)
+    ledger.run("ca", "add", new_ca / "ca.crt", "--as", "ville", profile=ville.profile)
     ledger.run("certificate", "renew", ville.folder, "--institution-dir", new_ca)
     ledger.run("--config", ville.node.config, "--reload", program=ledger.daemon)
-    ledger.run("authority", "end", ville.ca / "ca.crt", "--as", "ville", profile=ville.profile)
+    ledger.run("ca", "revoke", ville.ca / "ca.crt", "--as", "ville", profile=ville.profile)
     op.run(text=op.right + "tokens: {later: {}}\n")
     equal(op.read("gateway/ville.crt"), op.read("ca-2/ca.crt"), "the gateway trusts the new CA")
     eventually(lambda: equal(op.problems(), [], "old and new credentials work after a rotation"))
@@ -215,7 +215,7 @@ def main(bench, _args):
             ledger.start(institution.node)
         ledger.wait_healthy()
         ville = ledger.institutions[0]
-        ledger.run("backup", "backups", "--config", ville.node.config, profile=ville.profile)
+        ledger.run("backup", "new", "backups", "--config", ville.node.config, profile=ville.profile)
         check("no records yet" in ledger.run("backup", "verify", "backups"),
               "the first backup of a new ledger is verified")
         op = Operator(bench, ledger)

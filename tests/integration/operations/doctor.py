@@ -40,7 +40,7 @@ class Installation:
         registrar = json.loads((self.home / "registrar.json").read_text())
         self.write("registrar.json", json.dumps(
             registrar | {"cert": "signup/client.crt", "key": "signup/client.key"}))
-        bench.run("backup", str(self.home / "backups"), "--config", str(self.node))
+        bench.run("backup", "new", str(self.home / "backups"), "--config", str(self.node))
         bench.run("backup", "verify", str(self.home / "backups"))
         self.node.write_text(self.node.read_text() + "backups: backups\n")
         lines = [line for line in self.gateway.read_text().splitlines()
@@ -62,7 +62,7 @@ class Installation:
                 f"CLOCK={self.write('clock', str(seconds))}")
 
     def issue(self, folder, *options, days_ago=0):
-        subprocess.run([*self.shifted(-days_ago * DAY_S), self.bench.cli, "keygen", "client",
+        subprocess.run([*self.shifted(-days_ago * DAY_S), self.bench.cli, "certificate", "new",
                         Path(folder).name, "--institution-dir", self.home / "keys",
                         "--dir", self.home / folder, *options], check=True, capture_output=True)
 
@@ -163,10 +163,10 @@ def credentials(it):
                                                  "-passout", "pass:secret"]))
         it.names("registrar", "is encrypted")
     with it.keeping("node/node.crt"):
-        it.bench.run("keygen", "node", "ville", "--institution-dir", str(it.home / "keys"),
+        it.bench.run("node", "keygen", "ville", "--institution-dir", str(it.home / "keys"),
                      "--dir", str(it.home / "node"), "--renew", "--days=3")
         it.names("node", "node.crt expires within 3 days")
-    it.bench.run("client", "revoke", str(it.home / "gateway/staff/anna/client.crt"),
+    it.bench.run("certificate", "revoke", str(it.home / "gateway/staff/anna/client.crt"),
                  "--as", "ville.officer")
     it.names("tokens", "anna/client.crt is refused")
     it.issue("gateway/staff/anna", "--force")
@@ -193,7 +193,7 @@ def stored_data(it):
     with it.edited(it.node, "backups: backups", "backups: signup"):
         it.names("backups", "signup", "concordat-backup")
     with it.edited(it.node, "backups: backups", "backups: unverified"):
-        it.bench.run("backup", str(it.home / "unverified"), "--config", str(it.node))
+        it.bench.run("backup", "new", str(it.home / "unverified"), "--config", str(it.node))
         it.names("backups", "is not verified")
         [manifest] = it.home.glob("unverified/*/backup.json")
         manifest.write_text(json.dumps(json.loads(manifest.read_text()) | {"ledger_id": "00" * 32}))

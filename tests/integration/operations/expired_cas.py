@@ -16,15 +16,15 @@ REFUSED = (1, 2, 3)
 
 
 def renew_client(bench, authority, days=825):
-    bench.run("keygen", "client", "lab", "--institution-dir", bench.lab.path("ville", authority),
+    bench.run("certificate", "new", "lab", "--institution-dir", bench.lab.path("ville", authority),
               "--dir", bench.lab.path("ville", "client"), "--renew", "--days", str(days))
 
 
 def add_authority(bench, name, made="next", code=0):
     made = bench.lab.path(name, made)
-    bench.run("keygen", "authority", "--institution-dir", bench.lab.path(name, "keys"), "--dir",
+    bench.run("ca", "keygen", "--institution-dir", bench.lab.path(name, "keys"), "--dir",
               made)
-    return bench.run("authority", "add", os.path.join(made, "ca.crt"), "--as", name, "--deadline",
+    return bench.run("ca", "add", os.path.join(made, "ca.crt"), "--as", name, "--deadline",
                      "5", code=code)
 
 
@@ -74,7 +74,7 @@ def main(bench, args):
     bench.wait_level(30)
     equal(bench.facts()["size"], size + 4, "the authorities are all that was recorded")
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
-    bench.run("audit", bench.nodes[0])
+    bench.run("ledger", "audit", bench.nodes[0])
     note("the ledger goes on, and the audit finds nothing wrong")
 
 

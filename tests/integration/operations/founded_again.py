@@ -47,7 +47,7 @@ def found_again(bench, level):
         shutil.rmtree(bench.lab.path(name, "data"))
     genesis, sig = bench.lab.path("genesis.bin"), bench.lab.path("genesis.sig")
     os.unlink(sig)
-    bench.run("genesis", "create", "--from", bench.lab.path("genesis.json"), "--out", genesis)
+    bench.run("genesis", "new", "--from", bench.lab.path("genesis.json"), "--out", genesis)
     sign = [["genesis", "sign", genesis, "--institution", name, "--sig", sig, "--key",
              bench.lab.path(name, "keys", "governance.key")] for name in bench.nodes]
     if level == 1:
@@ -89,8 +89,9 @@ def accuse(bench, client, accuser, frames):
 def exported(bench):
     """What the ledger gives out as a whole holds by its own policy, too."""
     folder = os.path.join(bench.folder, "export")
-    bench.run("export", folder, profile=bench.officer())
-    check(bench.json("audit", folder, "--policy", os.path.join(folder, "policy"))["heads"] > 0,
+    bench.run("ledger", "export", folder, profile=bench.officer())
+    check(bench.json("ledger", "audit", folder,
+                     "--policy", os.path.join(folder, "policy"))["heads"] > 0,
           "an export and its heads hold by the policy that names the ledger")
 
 

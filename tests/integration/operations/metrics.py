@@ -123,8 +123,8 @@ def work(bench):
     """Requests of several kinds, good ones and others."""
     bench.run("contract", "deploy", "contracts/transfer.rules")
     pay(bench)
-    bench.run("trial-balance")
-    bench.run("outcome", "pmo.roquefort", "0" * 32, code=1)
+    bench.run("account", "check")
+    bench.run("request", "show", "pmo.roquefort", "0" * 32, code=1)
 
 
 def agrees(bench):
@@ -193,7 +193,7 @@ def a_taken_port_stops_nobody(bench):
 
 def renew(bench, name, *days, within=()):
     """A new certificate for the same key, and the node takes it."""
-    subprocess.run([*within, bench.cli, "keygen", "node", name, "--institution-dir",
+    subprocess.run([*within, bench.cli, "node", "keygen", name, "--institution-dir",
                     bench.lab.path(name, "keys"), "--dir", bench.lab.path(name, "node"),
                     "--host", "127.0.0.1", "--renew", *days], check=True, capture_output=True)
     os.kill(bench.lab.pid(name), signal.SIGHUP)

@@ -122,7 +122,7 @@ def watch_outlasts_its_node(bench):
     first, second = bench.nodes[:2]
     path = os.path.join(bench.folder, "seen")
     with open(path, "wb") as seen:
-        watch = subprocess.Popen([bench.cli, "watch", "--follow", "--json", "--profile",
+        watch = subprocess.Popen([bench.cli, "ledger", "watch", "--follow", "--json", "--profile",
                                   bench.lab.profile], stdout=seen)
 
     def paid(wanted, seconds):
@@ -160,7 +160,7 @@ def audit_leaves_nothing(bench):
     folder = os.path.join(bench.folder, "tmp")
     for number in (signal.SIGHUP, signal.SIGTERM):
         os.mkdir(folder)
-        audit = subprocess.Popen([bench.cli, "audit", "--profile", bench.officer()],
+        audit = subprocess.Popen([bench.cli, "ledger", "audit", "--profile", bench.officer()],
                                  env=dict(os.environ, TMPDIR=folder), stdout=subprocess.DEVNULL,
                                  stderr=subprocess.DEVNULL)
         while not glob.glob(f"{folder}/*/**/CURRENT", recursive=True) and audit.poll() is None:

@@ -12,7 +12,7 @@ from harness import Skip, check, equal, note
 
 MODULE = "/usr/lib/softhsm/libsofthsm2.so"
 PIN = "grün 4711"
-PROPOSE = ["propose", "action", "setting_change", "--arg", "name=strict_reads", "--arg"]
+PROPOSE = ["proposal", "new", "action", "setting_change", "--arg", "name=strict_reads", "--arg"]
 
 
 class Token:
@@ -87,13 +87,13 @@ def found(c, token, level):
 def vote(c, token):
     hall, grid, _ = (i.profile for i in c.institutions)
     c.run(*PROPOSE, "value=true", profile=grid)
-    c.run("vote", 1, "yes", "--key", "hall=" + token.uri("council"), profile=hall)
+    c.run("proposal", "vote", 1, "yes", "--key", "hall=" + token.uri("council"), profile=hall)
     equal(c.json("proposal", "show", 1, profile=hall)["state"], "executed", "its vote counts")
 
 
 def rotate(c, token):
     hall = c.institutions[0].profile
-    c.run("keygen", "party", "next", "--pkcs11", token.uri())
+    c.run("key", "new", "next", "--pkcs11", token.uri())
     c.run("key", "add", "ledger.hall", "--key", token.uri("next", None), "--as", "hall",
           profile=hall)
     hall.write_text(json.dumps({**json.loads(hall.read_text()),
@@ -109,14 +109,14 @@ def rotate(c, token):
 def person(c, token):
     hall = c.institutions[0].profile
     token.generate("card", "EC:edwards25519", "--always-auth")
-    c.run("party", "profile", "lea", "--dir", "lea", profile=hall)
-    c.run("keygen", "party", "lea", "--out", "lea/lea.key", "--pkcs11", token.uri("card"))
+    c.run("party", "write-profile", "lea", "--dir", "lea", profile=hall)
+    c.run("key", "new", "lea", "--out", "lea/lea.key", "--pkcs11", token.uri("card"))
     c.run("party", "add", "lea", "--key", "lea/lea.key.pub", "--as", "hall.clerk", profile=hall)
     check("transfer" in c.run("contract", "list", profile="lea/profile.json"),
           "a person signs in with a key that demands the PIN for each signature")
 
     token.write("lea/lea.key", token.uri("card", None) + "\n")
-    code, screen = typed(c, PIN, "looks", "--profile", c.folder / "lea/profile.json")
+    code, screen = typed(c, PIN, "access-log", "show", "--profile", c.folder / "lea/profile.json")
     equal((code, screen.count("PIN of")), (0, 1), "she types the PIN once for several signatures")
 
     quirks = os.path.join(os.path.dirname(os.path.abspath(c.cli)),
@@ -139,7 +139,7 @@ def prompts(c, token):
           profile=c.institutions[1].profile)
     keys = [f"--key={token.uri(name, None)}" for name in ("next", "officer-clerk")]
     for pin, expected in (("0000", 1), (PIN, 0)):
-        code, screen = typed(c, pin, "sign", request, *keys)
+        code, screen = typed(c, pin, "request", "sign", request, *keys)
         assert code == expected and screen.count("PIN of") == 1, screen
     note("one prompt serves two keys, and a wrong PIN gets no second one")
 
@@ -161,7 +161,7 @@ def mistakes(c, token):
         token.uri("next", None): "no terminal",
         token.uri("next", "two"): "one line",
     }.items():
-        refused(c, text, "sign", "request", "--key", uri)
+        refused(c, text, "request", "sign", "request", "--key", uri)
     for option in ("governanse=" + token.uri(), token.uri("next")):
         refused(c, "KEY=URI", "found", "keys", "new", "--origin", "a.example/b", "--host",
                 "localhost", "--no-passphrase", "--pkcs11", option)

@@ -72,7 +72,7 @@ def keys_change(bench):
     new = {}
     for name in ("officer2", "governance2"):
         new[name] = os.path.join(bench.folder, name + ".key")
-        bench.run("keygen", "party", name, "--out", new[name])
+        bench.run("key", "new", name, "--out", new[name])
     old = {"officer": bench.lab.path("ville", "keys", "officer-officer.key.pub"),
            "governance": bench.lab.path("ville", "keys", "governance.key.pub")}
     last = bench.run("key", "revoke", "ledger.ville", "--key", old["governance"], "--as", "ville",
@@ -98,13 +98,13 @@ def main(bench, args):
     check_cut(opened, SECONDS + 30, "a certificate has ended")
     stolen, path = certify(bench, "laptop", 86400)
     opened = lines(access, stolen)
-    other = bench.run("client", "revoke", path, "--as", "ville.officer")
+    other = bench.run("certificate", "revoke", path, "--as", "ville.officer")
     check("accepted" in other.stdout, "another institution's officer revokes only his own")
     lines(access, stolen)
-    bench.run("client", "revoke", path, "--as", "energie.officer")
+    bench.run("certificate", "revoke", path, "--as", "energie.officer")
     check_cut(opened, 30, "a certificate was revoked")
     keys_change(bench)
-    bench.run("audit", bench.nodes[0], profile=bench.officer())
+    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer())
     note("the audit finds nothing wrong")
 
 

@@ -130,7 +130,7 @@ def reloads(bench, manager, name):
     """A reload has an answer: what is refused changes nothing, and says why."""
     config, folder = bench.lab.path(name, "node.yaml"), bench.lab.path(name, "node")
     keys, certificate = bench.lab.path(name, "keys"), os.path.join(folder, "node.crt")
-    bench.run("keygen", "node", name, "--institution-dir", keys, "--dir", folder, "--host",
+    bench.run("node", "keygen", name, "--institution-dir", keys, "--dir", folder, "--host",
               "127.0.0.1", "--days", "20", "--renew")
     code, text = manager.reload()
     check(code == 0 and "certificate reloaded" in text, f"a renewed certificate: {text}")
@@ -140,7 +140,7 @@ def reloads(bench, manager, name):
     equal(manager.reload()[0], 0, "also while the node is switching its state")
     bench.wait_alarm(name, "certificate-expiring")
     other = os.path.join(bench.folder, "other")
-    bench.run("keygen", "node", name, "--institution-dir", keys, "--dir", other)
+    bench.run("node", "keygen", name, "--institution-dir", keys, "--dir", other)
     shutil.copy(certificate, certificate + ".kept")
     shutil.copy(os.path.join(other, "node.crt"), certificate)
     code, text = manager.reload()

@@ -36,9 +36,9 @@ def install(town: Town, machine: Any) -> str:
     public["ca"] = [name + ".crt" for name in bench.nodes]
     for name in bench.nodes:
         machine.copy(lab.path(name, "keys", "ca.crt"), f"{ETC}{name}.crt")
-    bench.run("keygen", "party", "ledger.ville.desk", "--out", etc + "desk.key")
+    bench.run("key", "new", "ledger.ville.desk", "--out", etc + "desk.key")
     bench.run("party", "add", "ledger.ville.desk", "--key", etc + "desk.key.pub", "--as", "ville")
-    bench.run("keygen", "client", "registrar", "--institution-dir", lab.path("ville", "keys"),
+    bench.run("certificate", "new", "registrar", "--institution-dir", lab.path("ville", "keys"),
               "--dir", etc)
     machine.write(ETC + "profile.json", json.dumps(public))
     machine.write(ETC + "registrar.json", json.dumps({
@@ -74,7 +74,7 @@ def main(bench: Any, _: Any) -> None:
         gateway = Gateway(bench)  # not started: the way to the machine's
         gateway.port = int(wait_for(lambda: re.search(
             r"listening on \S+:(\d+) ", machine.run(*journal).stdout), "it listens")[1])
-        bench.run("keygen", "party", "lea", "--out", bench.lab.path("new.key"))
+        bench.run("key", "new", "lea", "--out", bench.lab.path("new.key"))
         answer = gateway.ask(
             "POST", "/desk/key-add",
             {"content-type": "application/json", **Caller(town, gateway).open("lea").headers()},

@@ -19,7 +19,7 @@ class Nodes(ledger.Ledger):
         for party in ledger.OFFICE, ledger.CITY, ledger.COURT, ledger.AUDITOR, PAYER:
             self.role(party)
         for template in ledger.SETTINGS:
-            town.council.run("propose", "contract", rendered / f"{template}.rules")
+            town.council.run("proposal", "new", "contract", rendered / f"{template}.rules")
 
     def role(self, party: str) -> Role:
         if party not in self.roles:
@@ -39,7 +39,7 @@ class Nodes(ledger.Ledger):
             request = first.home / f"{self.events}.request"
             first.run(*words, "--save", request, codes=(1,))
             for other in others:
-                other.run("sign", request, "--as", other.name)
+                other.run("request", "sign", request, "--as", other.name)
             words = ["submit", str(request)]
         done = first.run(*words, "--json", codes=(0, 1))
         if done.returncode == 0:
@@ -47,11 +47,13 @@ class Nodes(ledger.Ledger):
         return str(json.loads(done.stdout)["outcomes"][0]["why"] if done.stdout else done.stderr)
 
     def rows(self, reader: str, contract: str, table: str, key: str = "") -> dict[str, Row]:
-        lines = self.role(reader).lines("rows", contract, table, *[f"--prefix={key}"] * bool(key))
+        lines = self.role(reader).lines("row", "list", contract, table,
+                                        *[f"--prefix={key}"] * bool(key))
         return {line["key"][-1]: line["row"] for line in lines}
 
     def balances(self, reader: str, contract: str, accounts: list[str]) -> list[int]:
-        [answer] = self.role(reader).lines("balances", *(f"{contract}/{a}" for a in accounts))
+        [answer] = self.role(reader).lines("account", "compare",
+                                           *(f"{contract}/{a}" for a in accounts))
         return [cents_of(balance["amount"]) for balance in answer["balances"]]
 
     def hand_over(self, day: date) -> None:
@@ -60,8 +62,9 @@ class Nodes(ledger.Ledger):
         for template in ledger.WITH_OFFICE:
             path.write_text(json.dumps({"name": ledger.SETTINGS[template]["name"],
                                         "parties": {"office": ledger.NEW_OFFICE}}))
-            self.town.council.run("propose", "upgrades", self.templates / f"{template}.rules",
-                                  "--settings", path, f"--effective={day}")
+            self.town.council.run("proposal", "new", "upgrades",
+                                  self.templates / f"{template}.rules", "--settings", path,
+                                  f"--effective={day}")
 
     def payer(self, accounts: dict[str, str]) -> Role:
         payer = self.role(PAYER)

@@ -202,7 +202,7 @@ class Nodes(Ledger):
         for table in TABLES:
             reader = bank if table.startswith("bank_") else office
             self.rows[table] = {tuple(row["key"]): row["row"]
-                                for row in reader.lines("rows", CONTRACT, table)}
+                                for row in reader.lines("row", "list", CONTRACT, table)}
         bills = self.rows["bill"]
         accounts = [("owed", key[0], part) for key in bills for part in PARTS]
         accounts += {("revenue", bill["kind"], bill["year"]) for bill in bills.values()}
@@ -215,7 +215,7 @@ class Nodes(Ledger):
             some = accounts[start:start + 256]
             names = [f"{CONTRACT}/{family}" + (f"[{','.join(map(str, key))}]" if key else "")
                      for family, *key in some]
-            [reply] = reader.lines("balances", *names)
+            [reply] = reader.lines("account", "compare", *names)
             for account, balance in zip(some, reply["balances"], strict=True):
                 self.balances[account] = cents(balance["amount"])
 
@@ -228,11 +228,11 @@ class Nodes(Ledger):
                 continue
             request = self.write("request")
             self.role(signers[0]).run(*words, "--save", request, codes=(1,))
-            self.role(signers[1]).run("sign", request, "--as", self.party(signers[1]))
+            self.role(signers[1]).run("request", "sign", request, "--as", self.party(signers[1]))
             self.role(signers[1]).run("submit", request, codes=(code,))
 
     def submit_list(self, signers, event, rows):
-        words = ["import", "list", self.write("csv", rows), "--contract", CONTRACT,
+        words = ["request", "import", self.write("csv", rows), "--contract", CONTRACT,
                  "--event", event, "--as", self.party(signers[0])]
         if len(signers) == 1:
             self.role(signers[0]).do(*words)
@@ -240,7 +240,7 @@ class Nodes(Ledger):
         requests = self.write("jsonl")
         self.role(signers[0]).run(*words, "--unsigned", requests)
         for signer in signers:
-            self.role(signer).run("sign", requests, "--as", self.party(signer))
+            self.role(signer).run("request", "sign", requests, "--as", self.party(signer))
         self.role(signers[-1]).do("submit", requests)
 
     def hand_over(self, party):
@@ -248,7 +248,7 @@ class Nodes(Ledger):
         self.catch_up()
         self.roles[party] = self.town.enrol(party, self.institution)
         settings = self.write("yaml", {"name": CONTRACT, "parties": {"office": party}})
-        self.town.council.run("propose", "upgrades", self.template, "--settings", settings,
+        self.town.council.run("proposal", "new", "upgrades", self.template, "--settings", settings,
                               "--effective", self.today + DAY)
         self.parties["office"] = party
 
@@ -272,9 +272,9 @@ def opened(city, args):
     if args.nodes:
         with town.founded(city.first_day, args) as place:
             yield Nodes(city, place, args.contract)
-            if failed := place.council.lines("timers", "--refused"):
+            if failed := place.council.lines("timer", "list", "--refused"):
                 raise Failure("no timer fails", failed)
         return
-    with subprocess.Popen([CLI, "rules", "run", args.contract, "-"], text=True,
+    with subprocess.Popen([CLI, "contract", "run", args.contract, "-"], text=True,
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         yield Offline(city, process, args.verbose)

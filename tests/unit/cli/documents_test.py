@@ -294,7 +294,7 @@ class Invitations(Documents):
         codes = write_list("codes.csv", [
             dict(party=party, code=CODE, address=f"https://a.example/#/join/{link or party}/{CODE}")
             for party in parties])
-        return run(CONCORDAT, "letters", "invitation", codes, *options, **more)
+        return run(CONCORDAT, "letter", "write", "invitation", codes, *options, **more)
 
     def test_four_languages(self):
         self.write(["ann", "bob", "lea", "roof"], "--people", write_list("list.csv", PEOPLE),
@@ -309,12 +309,12 @@ class Invitations(Documents):
 
     def test_volumes(self):
         codes = write_list("many.csv", [dict(party=f"p{i}", code=CODE) for i in range(1001)])
-        done = run(CONCORDAT, "letters", "invitation", codes, "--pdf", "many.pdf", "--json")
+        done = run(CONCORDAT, "letter", "write", "invitation", codes, "--pdf", "many.pdf", "--json")
         self.assertEqual(json.loads(done.stdout)["files"], ["many.pdf", "many-2.pdf"])
         self.assertRegex(run("pdfinfo", "many.pdf").stdout, r"Pages: +1000\n")
         self.has(pages("many-2.pdf")[0], "p1000")
         codes = write_list("few.csv", [dict(party="p0", code=CODE)])
-        done = run(CONCORDAT, "letters", "invitation", codes, "--pdf", "many.pdf")
+        done = run(CONCORDAT, "letter", "write", "invitation", codes, "--pdf", "many.pdf")
         self.assertIn("many-2.pdf is left from an earlier run", done.stderr)
 
     def test_mistakes(self):

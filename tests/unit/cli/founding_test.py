@@ -75,12 +75,12 @@ def names_of(certificate):
 
 def certificates(folder):
     keys, node = f"{folder}/keys", f"{folder}/node"
-    run("keygen", "institution", "ville", "--origin", ORIGIN, "--dir", keys)
-    run("keygen", "node", "ville", "--institution-dir", keys, "--dir", node, "--host", "a.example",
+    run("institution", "keygen", "ville", "--origin", ORIGIN, "--dir", keys)
+    run("node", "keygen", "ville", "--institution-dir", keys, "--dir", node, "--host", "a.example",
         "--host", "10.0.0.1", "--host", "::1")
     before = names_of(f"{node}/node.crt")
     check(len(before) == 4, f"a certificate names all hosts: {before}")
-    renew = ["keygen", "node", "ville", "--institution-dir", keys, "--dir", node, "--renew"]
+    renew = ["node", "keygen", "ville", "--institution-dir", keys, "--dir", node, "--renew"]
     run(*renew)
     check(names_of(f"{node}/node.crt") == before, "renewed without --host it names the same")
     run(*renew, "--host", "b.example")
@@ -90,39 +90,39 @@ def certificates(folder):
 
 def requests(folder):
     keys, node = f"{folder}/keys", f"{folder}/apart"
-    run("keygen", "node", "apart", "--request", "--institution", "ville", "--origin", ORIGIN,
+    run("node", "keygen", "apart", "--request", "--institution", "ville", "--origin", ORIGIN,
         "--dir", node, "--host", "apart.example")
     check(not os.path.exists(f"{node}/node.crt"), "a request brings no certificate")
-    out = run("keygen", "sign-request", f"{node}/node.csr", "--institution-dir", keys)
+    out = run("certificate", "sign", f"{node}/node.csr", "--institution-dir", keys)
     check("apart.example" in out and f"concordat://{ORIGIN}/ville/node/apart" in out,
           "who signs a request sees for whom")
     check("apart.example" in names_of(f"{node}/node.crt"), "the certificate names the host")
     subprocess.run(["openssl", "verify", "-CAfile", f"{keys}/ca.crt", f"{node}/node.crt"],
                    check=True, capture_output=True)
-    run("keygen", "node", "apart", "--institution-dir", keys, "--dir", node, "--renew")
+    run("node", "keygen", "apart", "--institution-dir", keys, "--dir", node, "--renew")
     foreign = f"{folder}/foreign.csr"
     subprocess.run(["openssl", "req", "-new", "-newkey", "ec", "-pkeyopt",
                     "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=other", "-addext",
                     "subjectAltName=DNS:other.example", "-keyout", f"{folder}/foreign.key", "-out",
                     foreign], check=True, capture_output=True)
-    sign = ["keygen", "sign-request", foreign, "--institution-dir", keys]
+    sign = ["certificate", "sign", foreign, "--institution-dir", keys]
     check("--node NAME" in run(*sign, code=2), "another tool's request needs a name")
     run(*sign, "--node", "other")
     check("other.example" in names_of(f"{folder}/foreign.crt"), "and keeps its hosts")
-    run("keygen", "client", "chief", "--officer", "--request", "--institution", "ville", "--origin",
-        ORIGIN, "--dir", node)
-    ask = ["keygen", "sign-request", f"{node}/officer.csr", "--institution-dir", keys]
+    run("certificate", "new", "chief", "--officer", "--request", "--institution", "ville",
+        "--origin", ORIGIN, "--dir", node)
+    ask = ["certificate", "sign", f"{node}/officer.csr", "--institution-dir", keys]
     check("--officer" in run(*ask, code=1), "an officer's certificate is not signed unawares")
     run(*ask, "--officer")
-    run("keygen", "client", "x", "--request", "--institution", "energie", "--origin", ORIGIN,
+    run("certificate", "new", "x", "--request", "--institution", "energie", "--origin", ORIGIN,
         "--dir", node)
-    check("energie" in run("keygen", "sign-request", f"{node}/client.csr", "--institution-dir",
+    check("energie" in run("certificate", "sign", f"{node}/client.csr", "--institution-dir",
                            keys, code=1), "nor one of another institution")
 
 
 def passphrases(folder):
     key, secret = f"{folder}/anna.key", f"{folder}/secret"
-    code, _ = typed("keygen", "party", "anna", "--out", key, "--passphrase", answers=[
+    code, _ = typed("key", "new", "anna", "--out", key, "--passphrase", answers=[
         ("New passphrase", "größer"), ("again", "kleiner"),
         ("differ(.|\n)*New passphrase", "größer"), ("again", "größer")])
     check(code == 0, "a passphrase is asked for twice, until both are the same")
@@ -139,10 +139,10 @@ def passphrases(folder):
 def description(folder, contract=None):
     """Keys of three institutions, and the description of their ledger."""
     for n in NAMES:
-        run("keygen", "institution", n, "--origin", ORIGIN, "--dir", f"{folder}/{n}")
-        run("keygen", "node", n, "--institution-dir", f"{folder}/{n}", "--dir", f"{folder}/{n}",
+        run("institution", "keygen", n, "--origin", ORIGIN, "--dir", f"{folder}/{n}")
+        run("node", "keygen", n, "--institution-dir", f"{folder}/{n}", "--dir", f"{folder}/{n}",
             "--host", "127.0.0.1")
-    run("keygen", "party", "office", "--out", f"{folder}/office.key")
+    run("key", "new", "office", "--out", f"{folder}/office.key")
     spec = {
         "origin": ORIGIN, "zone": "Europe/Paris",
         "institutions": [{"name": n, "ca": [f"{n}/ca.crt"],
@@ -161,7 +161,7 @@ def description(folder, contract=None):
 
 
 def create(folder, out, code=0):
-    return run("genesis", "create", "--from", f"{folder}/genesis.json", "--out", f"{folder}/{out}",
+    return run("genesis", "new", "--from", f"{folder}/genesis.json", "--out", f"{folder}/{out}",
                "--level", "1", code=code)
 
 
@@ -204,7 +204,7 @@ def founded_twice(folder):
     signing("real", 0, "--never-ran")
     signing("trial", 1)
     for n in NAMES:
-        run("keygen", "node", n, "--institution-dir", f"{folder}/{n}", "--dir", f"{folder}/{n}",
+        run("node", "keygen", n, "--institution-dir", f"{folder}/{n}", "--dir", f"{folder}/{n}",
             "--force")
     create(folder, "fresh.bin")
     signing("fresh")
@@ -234,7 +234,7 @@ def levels(folder):
             spec = json.load(f)
         with open(f"{folder}/level.json", "w", encoding="utf-8") as f:
             json.dump({**spec, **members}, f)
-        run("genesis", "create", "--from", "level.json", "--out", "level.bin", *options, cwd=folder)
+        run("genesis", "new", "--from", "level.json", "--out", "level.bin", *options, cwd=folder)
         doc = json.loads(run("genesis", "show", "level.bin", cwd=folder))
         return doc["level"], doc["draft"]
 
@@ -247,17 +247,17 @@ def levels(folder):
     check(made("--level", "3") == (3, False), "level 3 is there for founders on release 0.3")
     check(made() == (4, False), "a description of the first release founds at level 4")
     for options, told in ((["--level", "2"], False), ([], True)):
-        said = run("genesis", "create", "--from", "level.json", "--out", "told.bin", *options,
+        said = run("genesis", "new", "--from", "level.json", "--out", "told.bin", *options,
                    cwd=folder)
         check(("level: 1" in said) == told, "the level is explained only when it is the default")
-    check("1 to 4" in run("genesis", "create", "--from", "level.json", "--level", "5", "--draft",
+    check("1 to 4" in run("genesis", "new", "--from", "level.json", "--level", "5", "--draft",
                           cwd=folder, code=2), "an unknown level")
     sign("level")
     with open(f"{folder}/level.bin", "rb") as f:
         marked = f.read().replace(b"\2\0\0\0\4\0", b"\2\0\0\0\4\1", 1)  # version, level, draft
     with open(f"{folder}/draft.bin", "wb") as f:
         f.write(marked)
-    said = run("found", "show", f"{folder}/draft.bin")
+    said = run("founding", "show", f"{folder}/draft.bin")
     check("level 4" in said and "DRAFT" in said, "a document that bears the mark keeps it")
     sign("draft")  # a second ledger with these keys: heads say of which ledger they are
 
@@ -270,8 +270,8 @@ def found(folder, secret):
 
     def keys(name, *more, code=0, **options):
         os.makedirs(f"{folder}/{name}", exist_ok=True)
-        return run("found", "keys", name, "--origin", ORIGIN, "--host", f"{name}.example", *more,
-                   cwd=f"{folder}/{name}", code=code, **options)
+        return run("founding", "keygen", name, "--origin", ORIGIN, "--host", f"{name}.example",
+                   *more, cwd=f"{folder}/{name}", code=code, **options)
 
     check("--no-passphrase" in keys("ville", code=2), "without a terminal it says what to do")
     keys("ville", "--host", "Not.A.Name", "--no-passphrase", code=2)
@@ -281,7 +281,7 @@ def found(folder, secret):
     keys("social", "--no-passphrase")
     check("new folder" in keys("social", "--no-passphrase", code=2), "each ledger has own keys")
     files = [f"{n}/founding/{n}-founder.json" for n in NAMES]
-    join = ["found", "join", *files, "--zone", "Europe/Paris", "--contract", "till.rules"]
+    join = ["founding", "join", *files, "--zone", "Europe/Paris", "--contract", "till.rules"]
     check("ville" in run(*join, files[0], cwd=folder, code=1), "who is there twice is named")
     run(*join, "--level", "1", "--out", "first.bin", cwd=folder)
     out = run(*join, cwd=folder)
@@ -296,7 +296,7 @@ def found(folder, secret):
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
         f.write(WRONG)
     check('"pays"' in run(*join, "--out", "bad.bin", cwd=folder, code=2), "or whose example fails")
-    sign = ["found", "sign", "../genesis.bin"]
+    sign = ["founding", "sign", "../genesis.bin"]
     check("--passphrase-file" in run(*sign, "--yes", cwd=f"{folder}/ville", code=2),
           "an encrypted key without a terminal: it says what to do")
     check(typed(*sign, cwd=f"{folder}/ville", answers=[
@@ -304,10 +304,10 @@ def found(folder, secret):
           "on a terminal it is asked for")
     os.unlink(f"{folder}/ville/ville.sig")
     for n in NAMES:
-        said = run("found", "sign", "../genesis.bin", "--yes", cwd=f"{folder}/{n}",
+        said = run("founding", "sign", "../genesis.bin", "--yes", cwd=f"{folder}/{n}",
                    env=dict(os.environ, CONCORDAT_PASSPHRASE_FILE=secret))
         check(fingerprint in said, "who signs sees the fingerprints")
-    finish = ["found", "finish", "ville.sig", "../energie/energie.sig"]
+    finish = ["founding", "finish", "ville.sig", "../energie/energie.sig"]
     check("social" in run(*finish, cwd=f"{folder}/ville", code=1), "who has not signed is named")
     run(*finish, "../social/social.sig", cwd=f"{folder}/ville")
     with open(f"{folder}/ville/founding/profile.json", encoding="utf-8") as f:
@@ -328,7 +328,7 @@ def finished_again(home, finish):
         with open(f"{home}/founding/{name}", "a", encoding="utf-8") as f:
             f.write("log_level: warn\n")
     node, gateway = read("node/node.yaml"), read("gateway/gateway.yaml")
-    run("keygen", "authority", "--institution-dir=founding/institution", "--dir=ca-2", cwd=home)
+    run("ca", "keygen", "--institution-dir=founding/institution", "--dir=ca-2", cwd=home)
     run("certificate", "renew", "--institution-dir=ca-2", cwd=home)
     finish = [*finish, "--gateway", "https://ville.example"]
     check("copy the current one" in run(*finish, cwd=home, code=2), "a missing CA is named")
@@ -362,7 +362,7 @@ def gateway_urls(home, finish):
 
 def exchanged(folder, files, join):
     """Who joins the files puts in another key: its owner refuses to sign."""
-    run("keygen", "party", "x", "--out", f"{folder}/x.key")
+    run("key", "new", "x", "--out", f"{folder}/x.key")
     with open(f"{folder}/x.key.pub", encoding="utf-8") as f:
         other = f.read().strip()
     with open(f"{folder}/{files[1]}", encoding="utf-8") as f:
@@ -373,7 +373,7 @@ def exchanged(folder, files, join):
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
         f.write(CONTRACT)
     run(*[a if a != files[1] else "forged.json" for a in join], "--out", "forged.bin", cwd=folder)
-    said = run("found", "sign", "../forged.bin", "--yes", cwd=f"{folder}/energie", code=1)
+    said = run("founding", "sign", "../forged.bin", "--yes", cwd=f"{folder}/energie", code=1)
     check("do not sign" in said, "a key that was exchanged is noticed by its owner")
 
 

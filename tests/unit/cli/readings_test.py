@@ -35,7 +35,7 @@ WRONG = [["--stamped", "middle"], ["--dates", "ymd"], ["--decimal", "dot"], ["--
 
 
 def show(text, *options):
-    done = subprocess.run([CONCORDAT, "import", "readings", "-", "--print", *options],
+    done = subprocess.run([CONCORDAT, "community", "import", "readings", "-", "--print", *options],
                           input=text.encode(), capture_output=True, timeout=60)
     return done.returncode, done.stdout.decode(), done.stderr.decode()
 

@@ -25,7 +25,7 @@ def deploy(bench: Any) -> None:
     profile = json.loads(Path(bench.lab.profile).read_text("utf-8"))
     for party in SIGNERS:
         path = profile["parties"][party] = str(Path(bench.folder) / f"{party}.key")
-        bench.run("keygen", "party", party, "--out", path)
+        bench.run("key", "new", party, "--out", path)
         bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
     Path(bench.lab.profile).write_text(json.dumps(profile), "utf-8")
     for officer in ("g1", "g2"):

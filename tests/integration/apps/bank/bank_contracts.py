@@ -33,7 +33,7 @@ def deploy(bench: Any) -> None:
         profile = json.load(f)
     for party in SIGNERS:
         path = profile["parties"][party] = os.path.join(bench.folder, party + ".key")
-        bench.run("keygen", "party", party, "--out", path)
+        bench.run("key", "new", party, "--out", path)
         bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
     with open(bench.lab.profile, "w", encoding="utf-8") as f:
         json.dump(profile, f)

@@ -57,8 +57,8 @@ def main(bench, _args):
         desk.book(statement, "--own", desk.own, profile=gateway)
 
     def state():
-        bills = bench.lines("rows", TAX, "bill", profile=office)
-        charges = [int(bench.json("balance", f"{TAX}/{account}", profile=office)["quanta"])
+        bills = bench.lines("row", "list", TAX, "bill", profile=office)
+        charges = [int(bench.json("account", "show", f"{TAX}/{account}", profile=office)["quanta"])
                    for account in ("costs", "penalties")]
         return [bill["row"]["status"] for bill in bills] + charges
 

@@ -19,11 +19,12 @@ TEMPLATES = ("mandates", "documents", "care-office", "care", "care-recovery")
 
 def rows(story, party, contract, table):
     return [json.loads(line)["row"]
-            for line in story.run("rows", contract, table, "--json", party=party).splitlines()]
+            for line in story.run("row", "list", contract, table,
+                                  "--json", party=party).splitlines()]
 
 
 def euros(story, party, account):
-    return float(story.run("balance", account, party=party).split(" EUR")[0].split()[-1])
+    return float(story.run("account", "show", account, party=party).split(" EUR")[0].split()[-1])
 
 
 def refusal(story, *event, **arguments):
@@ -90,7 +91,7 @@ def correct_and_recover(story, claim, line):
     story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(), whom=[ELS])
     story.store_list(CARE, PAYER, story.files / "people.csv")
     out = story.folder / "advices"
-    story.run("letters", "remittance", CARE, "A", "--out", out, party=PAYER)
+    story.run("letter", "write", "remittance", CARE, "A", "--out", out, party=PAYER)
     text = subprocess.check_output(["pdftotext", "-layout", out / f"A-{ELS}.pdf", "-"], text=True)
     check("Correctie 2" in text and "14:00" in text and "45,00" in text,
           "the remittance advice names the correction")
@@ -105,7 +106,7 @@ def repair(story, claim):
                  rate="60 EUR/h", since=care.month(story, -1))
     equal(proposed(), "0.00 EUR", "an open claim is still reviewed under the version of its month")
     for _ in range(2):  # one version for that day, and one for the upgrade's
-        story.run("propose", "upgrades", "care", "--effective", str(care.month(story, -1)),
+        story.run("proposal", "new", "upgrades", "care", "--effective", str(care.month(story, -1)),
                   "--repair")
     equal(proposed(), "42.00 EUR", "after a repair, the review uses the corrected rate")
     story.submit(CITY_OFFICER, CARE, "confirm", id=claim, pay="42 EUR")
@@ -120,7 +121,7 @@ def main(bench, _args):
     paid, line, objected = file_claims(story)
     link = story.write("link.yaml", f"name: {RECOVERY}\nuses: {{care.pgb: {CARE}}}\n")
     for template in TEMPLATES:
-        story.run("propose", "upgrades", template, "--effective", str(story.today()),
+        story.run("proposal", "new", "upgrades", template, "--effective", str(story.today()),
                   *(["--settings", link] if template == "care-recovery" else []))
     correct_and_recover(story, paid, line)
     repair(story, objected)

@@ -17,7 +17,7 @@ def main(bench: Any, _args: Any) -> None:
 
     def advices(*options: str) -> dict[str, bytes]:
         out = Path(tempfile.mkdtemp(dir=bench.folder))
-        story.run("letters", "remittance", CARE, "A", "--out", out, *options, party=PAYER)
+        story.run("letter", "write", "remittance", CARE, "A", "--out", out, *options, party=PAYER)
         return {path.name: path.read_bytes() for path in out.iterdir()}
 
     story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(),

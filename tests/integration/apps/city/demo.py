@@ -18,7 +18,7 @@ def check_results(bench, lab, done):
     check(all("//localhost:" in url for url in gateways), "its addresses allow passkeys")
     people = f"--people={lab}/ville/gateway/directory/solar.roquefort/pmo.roquefort.csv"
     profile = f"{lab}/profile.json"
-    bench.run("bill", "solar.roquefort", month, people, "--strict", profile=profile)
+    bench.run("invoice", "write", "solar.roquefort", month, people, "--strict", profile=profile)
     export = bench.json("bank", "export", "solar.roquefort", people, "--dry-run", "--only=collect",
                         f"--due={date.today() + timedelta(30)}", profile=profile)
     equal(len(export["batches"][0]["orders"]), 29,

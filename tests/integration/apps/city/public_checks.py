@@ -83,7 +83,7 @@ def unentitled(story):
         request, receipt = ((story.folder / "permits" / name).read_bytes()
                             for name in ("request", "receipt"))
         position = receipt.split(b"\nindex ")[1].split()[0].decode()
-        outcome = story.query("explain", position, party=ISSUER)["outcome"]
+        outcome = story.query("request", "explain", position, party=ISSUER)["outcome"]
         parts = {"salt": salt, "request": request,
                  "outcome": json.dumps(outcome, separators=(",", ":")).encode(), "receipt": receipt}
         said = verify(story, "altered.txt", write(story, "own", parts), code=1)

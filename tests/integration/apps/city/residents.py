@@ -33,7 +33,7 @@ class Contract:
                               profile=self.profile(*signers.split())).stdout
 
     def balance(self, who, family):
-        return self.bench.run("balance", f"{self.name}/{family}[{who}]",
+        return self.bench.run("account", "show", f"{self.name}/{family}[{who}]",
                               profile=self.profile(who)).stdout
 
 
@@ -70,7 +70,8 @@ def documents(register):
     register.submit(CITY, "change", id="PERMIT-42", no=1, what="revoke", from_day=day,
                     reason="error")
     check("REVOKED" in verify(real, 1), "and the city revokes it by that id")
-    entry, = register.bench.lines("watch", "--action", "change", profile=register.profile(CITY))
+    entry, = register.bench.lines("ledger", "watch", "--action", "change",
+                                  profile=register.profile(CITY))
     changed, = (effect[4] for effect in entry["effects"] if effect[0] == "emit")
     check((changed["id"], changed["issuer"]) == ("PERMIT-42", CITY), "which the event names")
 
@@ -97,7 +98,7 @@ def main(bench, args):
     bench.up(apart=True)
     for party in (CITY, COURT, BOARD, BANK, MARKET, "bob", "eve"):
         key = bench.lab.path("parties", party + ".key")
-        bench.run("keygen", "party", party, "--out", key)
+        bench.run("key", "new", party, "--out", key)
         bench.run("party", "add", party, "--key", key + ".pub", "--as", "ville.officer")
     currency(Contract(bench, "local", "money.cigalon"))
     Contract(bench, "mandates", "registry.mandates")

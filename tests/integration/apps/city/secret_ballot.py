@@ -81,7 +81,8 @@ def parts(text):
 
 
 def records(e):
-    return len(e.story.run("watch", "--contract", CONTRACT, party="ville.box").splitlines())
+    return len(e.story.run("ledger", "watch", "--contract", CONTRACT,
+                           party="ville.box").splitlines())
 
 
 def set_up(story):
@@ -188,7 +189,7 @@ def voting(e):
         assert answer["tracker"] == tracker(ballot)
     answer = ask(e, "cast", "energie", ballot=ballot, receipt=True)
     e.story.run("receipt", "verify", e.story.write("ballot.receipt", answer["receipt"]), "--policy",
-                e.story.write("ledger.policy", e.story.run("policy")))
+                e.story.write("ledger.policy", e.story.run("ledger", "get-policy")))
     fails("only a closed election", e.trustee, "count", "ville")
 
 
@@ -212,7 +213,8 @@ def counting(e):
     assert e.trustee("count", "ville")["phase"] == "closed"
     assert pin.exists()
     # The third trustee passes the first one's partial decryption off as her own.
-    rows = e.story.run("rows", CONTRACT, "message[parks,5,1]", "--json", party="social.trustee")
+    rows = e.story.run("row", "list", CONTRACT, "message[parks,5,1]",
+                       "--json", party="social.trustee")
     forged = dict(id=e.name, step=5, tool=e.status()["tool"],
                   parts=[json.loads(line)["row"]["text"] for line in rows.splitlines()])
     fails("not possible", e.story.submit, "ville.trustee", CONTRACT, "post", **forged)
@@ -241,14 +243,14 @@ def paper(e):
         fails(words, e.run, "paper", totals(*votes), "--ballots=3", party=CLERK)
     request = e.folder / "paper.request"
     fails("", e.run, "paper", totals(0, 0, 3), "--ballots=3", "--save", request, party=CLERK)
-    e.story.run("sign", request, "--as", OBSERVER, party=OBSERVER)
+    e.story.run("request", "sign", request, "--as", OBSERVER, party=OBSERVER)
     e.story.run("submit", request, party=OBSERVER)
     assert outcome() == [(4, 0, False, False), (3, 3, True, False), (2, 0, True, False)]
     before = records(e)
     e.run("paper", totals(0, 0, 3), "--ballots=3", party=CLERK)
     fails("give --reason", e.run, "paper", totals(0, 0, 1), "--ballots=3", party=CLERK)
     assert records(e) == before
-    e.story.run("ballot", "paper", CONTRACT, e.name, totals(0, 0, 1), "--ballots=3",
+    e.story.run("ballot", "enter-paper", CONTRACT, e.name, totals(0, 0, 1), "--ballots=3",
                 "--reason=Miscounted", "--as", CLERK, "--as", OBSERVER)
     assert outcome() == [(4, 0, True, True), (3, 1, False, True), (2, 0, True, False)]
     shown = e.run("status")
@@ -264,7 +266,7 @@ def exports(e):
         public += base64.b64decode(part["data"])
     for name in INSTITUTIONS:
         path = e.folder / f"{name}.bel"
-        report = json.loads(e.run("export", path, "--node", name, "--json"))
+        report = json.loads(e.run("ledger", "export", path, "--node", name, "--json"))
         assert [one["box"] for one in report["discarded"]] == ["social.box"] * 4
         assert path.read_bytes() == public and report["counted"] == len(VOTES)
     fails("exists", e.run, "export", path)
@@ -301,7 +303,7 @@ def tampering(e):
 
 
 def privacy(e):
-    ledger = "".join(e.story.run("watch", "--json", party=party)
+    ledger = "".join(e.story.run("ledger", "watch", "--json", party=party)
                      for party in ("registre.lac", "ville.box"))
     logs = "".join(path.read_text() for path in e.story.folder.glob("**/log.txt"))
     archive = (e.folder / "ville.bel").read_text()

@@ -53,7 +53,7 @@ def replaced_by_operator(office: Office) -> None:
 
 def searched(office: Office) -> None:
     def found(reader: str, text: str) -> list[str]:
-        reply = office.json("directory", "names", SOLAR, "--search", text, by=reader)
+        reply = office.json("directory", "list-names", SOLAR, "--search", text, by=reader)
         return sorted(reply["names"])
 
     for text in ("dachs rose", "ROSÉ", "ros, da", "Rose\u0301"):
@@ -63,13 +63,15 @@ def searched(office: Office) -> None:
           "every word must begin a word of the name")
     equal((found("home", "dachs"), found("home", "bakery")), (["roof"], []),
           "a member finds her supplier, but not a stranger")
-    asked = office.json("directory", "names", SOLAR, "--party=bakery", "--party=roof", by="home")
+    asked = office.json("directory", "list-names", SOLAR, "--party=bakery", "--party=roof",
+                        by="home")
     equal(sorted(asked["names"]), ["home", OWN, "roof"], "nor by the stranger's party name")
 
 
 def filtered(office: Office) -> None:
     def meters(*conditions: str, by: str = OWN) -> list[str]:
-        rows = office.bench.lines("rows", SOLAR, "member", *(f"--where={c}" for c in conditions),
+        rows = office.bench.lines("row", "list", SOLAR, "member",
+                                  *(f"--where={c}" for c in conditions),
                                   profile=office.profiles[by])
         return [row["key"][0] for row in rows]
 
@@ -78,7 +80,7 @@ def filtered(office: Office) -> None:
     equal(meters("meter=bakery", by="home"), [], "a filter shows no hidden row")
     for condition, cause in (("meter==roof", "is no condition"), ("metre=roof", "metre"),
                              ("since>soon", "since")):
-        done = office.bench.run("rows", SOLAR, "member", "--where", condition, code=(1, 2),
+        done = office.bench.run("row", "list", SOLAR, "member", "--where", condition, code=(1, 2),
                                 profile=office.profiles[OWN])
         check(cause in done.stderr, f"{condition} is refused")
 
@@ -129,7 +131,8 @@ def personal_export(office: Office) -> None:
     before = office.files()
     office.store(file=office.with_addresses())
     bills, out = Path(office.desk.path("bills")), Path(office.desk.path("export.jsonl"))
-    office.run("bill", SOLAR, "2026-07", "--out", bills, "--pdf", office.desk.path("all.pdf"))
+    office.run("invoice", "write", SOLAR, "2026-07", "--out", bills,
+               "--pdf", office.desk.path("all.pdf"))
     office.run("party", "export", "--no-access-log", "--out", out, by="home")
     exported = [json.loads(line) for line in out.read_bytes().splitlines()]
     equal([line["details"].get("city") for line in exported if line["type"] == "list_row"],

@@ -75,7 +75,7 @@ def commitments(office: Office) -> None:
         texts = [f"concordat directory {kind} 1", SOLAR, "roof", proof["salt"], *values]
         return hashlib.sha256("".join(text + "\0" for text in texts).encode()).hexdigest()
 
-    entry, = office.bench.lines("rows", REGISTRY, f'entry["{OWN}","{SOLAR}","roof"]')
+    entry, = office.bench.lines("row", "list", REGISTRY, f'entry["{OWN}","{SOLAR}","roof"]')
     equal((proof["values"], entry["row"]["iban"], entry["row"]["details"]),
           (account, digest("account", account), digest("details", [name, *[""] * 11, *account])),
           "the ledger has the documented commitments")
@@ -85,7 +85,8 @@ def seen_by_others(office: Office) -> None:
     """The home cannot read the entry of the roof, whose name is on her bill."""
     def seller() -> tuple[str, set[str]]:
         page = Path(office.desk.path("bill.html"))
-        office.run("bill", SOLAR, "2026-07", "--member", "home", "--html", page, by="home")
+        office.run("invoice", "write", SOLAR, "2026-07", "--member", "home", "--html", page,
+                   by="home")
         printed = re.findall("Holder roof|Rosa Dach", page.read_text("utf-8"))
         return office.names("home")["names"]["roof"], set(printed)
 
@@ -112,7 +113,7 @@ def changed_account(office: Office) -> None:
     sign(office, requests)
     equal(sorted(office.paid()), ["bakery", "home"], "once signed she waits, and others are paid")
     for reader, expected in ((CHECKER, [(old, new)]), ("roof", [(old, new)]), ("home", [])):
-        accounts = office.json("directory", "waiting", SOLAR, by=reader)["accounts"]
+        accounts = office.json("directory", "list-waiting", SOLAR, by=reader)["accounts"]
         equal([(a["old_iban"], a["iban"]) for a in accounts], expected, f"what {reader} sees")
     confirm(office, "roof", OWN, code=1)
     confirm(office, "roof", "home", code=1)
@@ -138,9 +139,9 @@ def corrected_typo(office: Office) -> None:
     office.run("directory", "dispute", SOLAR, "home", by="home")
     typo, new = office.move_account("home", 55)
     office.store()
-    proof = office.json("directory", "waiting", SOLAR, "--reader", "home")
+    proof = office.json("directory", "list-waiting", SOLAR, "--reader", "home")
     equal([a["old_iban"] for a in proof["accounts"]], [valid], "a typo is no previous account")
-    bill = office.run("bill", SOLAR, "2026-07", "--member", "bakery", "--html",
+    bill = office.run("invoice", "write", SOLAR, "2026-07", "--member", "bakery", "--html",
                       office.desk.path("bill.html"))
     check(new not in bill.stderr, "another member's bill does not mention it")
     for iban, code in ((typo, 1), (new, 0)):
@@ -166,7 +167,7 @@ def seven_days(office: Office, clock: Clock) -> None:
 def restored(office: Office) -> None:
     residents = office.with_residents(1)
     office.store(file=residents)
-    waiting, = office.json("directory", "waiting", SOLAR)["accounts"]
+    waiting, = office.json("directory", "list-waiting", SOLAR)["accounts"]
     traces = b"Resident 0", waiting["iban"].encode(), bytes.fromhex(waiting["proof"]["salt"])
     backup = office.files()
     office.restore({})
@@ -256,7 +257,7 @@ def imported_members(office: Office) -> None:
     def run(account: int, *options: object) -> Any:
         file = office.variant(f"Member number,Meter,Name,IBAN\norganiser,,Club,\n"
                               f"1,14000000000001,Ida,{play_bank.iban('FR', account)}\n".encode())
-        return office.json("import", "members", file, "--contract", contract, *options)
+        return office.json("community", "import", "members", file, "--contract", contract, *options)
 
     check("directory" not in run(1, "--check"), "an import stores no list by default")
     requests = Path(office.desk.path("import.jsonl"))
@@ -264,7 +265,7 @@ def imported_members(office: Office) -> None:
     sign(office, requests.read_bytes().splitlines())
     later = run(2)
     equal((later["there"], later["directory"]["changed"]), (1, 1), "and so does each later import")
-    equal([a["party"] for a in office.json("directory", "waiting", contract)["accounts"]],
+    equal([a["party"] for a in office.json("directory", "list-waiting", contract)["accounts"]],
           [f"{contract}.m1"], "whose changed account waits")
 
 

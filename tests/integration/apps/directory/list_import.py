@@ -82,7 +82,7 @@ def tax_roll(bench):
     equal(counts(assess(roll, *options, code=1)), (0, 2, 0), "which then happen")
     importer(bench, "town.tax", "set_rate")(f"kind;since;part;free\nland;{day};0,5 %;0\n")
     equal(counts(assess(roll, *options)), (2, 0, 0), "rejected rows are retried")
-    bills = bench.lines("rows", "town.tax", "bill", profile=bench.role(OFFICE))
+    bills = bench.lines("row", "list", "town.tax", "bill", profile=bench.role(OFFICE))
     check([b["row"]["amount"] for b in bills] == ["1250.00 EUR", "6.00 EUR"], "the taxes are right")
     equal(counts(assess(roll, *options)), (0, 0, 2), "accepted ones are skipped")
 
@@ -102,7 +102,8 @@ def repetitions(bench):
           "a missing signer is named")
     for first, second in ((OFFICE, "enedis"), ("enedis", OFFICE)):
         spend("amount\n2\n", "--as", first, "--as", second)
-    check("23.00 EUR" in bench.run("balance", "club/cash", profile=bench.role(OFFICE)).stdout,
+    check("23.00 EUR" in bench.run("account", "show", "club/cash",
+                                   profile=bench.role(OFFICE)).stdout,
           "everything counted once")
 
 
@@ -112,7 +113,7 @@ def skipped_rows(bench):
     february = "month;amount\nFebruary;85\nFebruary;120\n"
     [row] = donate(february)["skipped_rows"]
     check(row["line"] == 3, "the row that equals last month's is named")
-    said = bench.run("import", "list", write(bench, "list.csv", february), "--contract=club",
+    said = bench.run("request", "import", write(bench, "list.csv", february), "--contract=club",
                      "--event=donate", profile=bench.role(OFFICE)).stderr
     check(f'list.csv:3: skipped, recorded on {row["recorded"]}: {{"amount": "120 EUR"}}' in said
           and "list.csv:2: skipped" in said and "--batch" in said, "with its time and the remedy")
@@ -161,19 +162,19 @@ def workbooks(bench):
             ("Don", "[h]:mm", "List", None), ("Don en k€", "#,##0,", "List", None),
             ("Don en k€", '0 "€"', "List", None)):
         save([[heading], [2500]], number_format, sheet)
-        done = bench.run("import", "list", path, "--contract=club", "--event=donate", "--check",
+        done = bench.run("request", "import", path, "--contract=club", "--event=donate", "--check",
                          f"--column=amount={heading}", code=0 if expected else 2,
                          profile=bench.role(OFFICE))
         check(f'"{expected}"' in done.stdout if expected else not done.stdout,
               f"2500 under '{heading}' as {number_format} is {expected or 'refused'}")
     check("[More]: this sheet is skipped" in done.stderr, "a second sheet is named")
     save([["kind", "since", "free", "part"], ["land", "2026-03-01", 0, 1.5]], "0%")
-    done = bench.run("import", "list", path, "--contract=town.tax", "--event=set_rate", "--check",
-                     code=(0, 1), profile=bench.role(OFFICE))
+    done = bench.run("request", "import", path, "--contract=town.tax", "--event=set_rate",
+                     "--check", code=(0, 1), profile=bench.role(OFFICE))
     check('"150 pct"' in done.stdout, "a percentage is read as it is shown")
     for unit, code in (("Wh", 0), ("kWh", 2)):
         save([["ts", "c01"], ["2025-11-04T09:00:00Z", 250]], f'0 "{unit}"')
-        done = bench.run("import", "readings", path, "--print", code=code)
+        done = bench.run("community", "import", "readings", path, "--print", code=code)
     check("number format" in done.stderr, "a reading's format must agree with its column")
 
 
@@ -182,7 +183,7 @@ def other_events(bench):
     voters = "id,who\na,zoe\nb,zoe\na,ann\na,bob\n"
     check("--split" in enrol(voters, code=2)["stderr"], "a group is not split unasked")
     check(counts(enrol(voters, "--split")) == (3, 0, 0)
-          and len(bench.lines("rows", "club", "roll", profile=bench.role(OFFICE))) == 4,
+          and len(bench.lines("row", "list", "club", "roll", profile=bench.role(OFFICE))) == 4,
           "rows become the items of a list argument")
     fund = importer(bench, "club", "fund", "members")
     equal(fund("who,amount\neve,1\n", "--as", OFFICE)["admitted"], 1,

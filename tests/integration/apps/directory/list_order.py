@@ -29,7 +29,7 @@ class Office:
         self.town = district.District(bench, election_ms=1000)
         self.town.cosigned = False
         self.town.register("ville", "clerk", "other")
-        bench.run("keygen", "party", OFFICE, "--out", str(self.folder / "office.key"))
+        bench.run("key", "new", OFFICE, "--out", str(self.folder / "office.key"))
         bench.run("party", "add", OFFICE, "--key", str(self.folder / "office.key.pub"), "--as",
                   "ville.officer")
         (self.folder / "queue.rules").write_text(SOURCE)

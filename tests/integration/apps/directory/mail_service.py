@@ -153,7 +153,7 @@ def members(story: Story) -> Path:
 
 def mail_profile(story: Story) -> None:
     """It has no party's key. The certificate names the lists' owners, and a party with grants."""
-    story.run("keygen", "client", "mail", "--dir", story.folder / "mailer", "--institution-dir",
+    story.run("certificate", "new", "mail", "--dir", story.folder / "mailer", "--institution-dir",
               story.folder / "ville/keys", *(f"--party={p}" for p in (MANAGER, care.PAYER, MAILER)))
     story.write("mail.json", json.dumps(story.profile() | {
         "cert": "mailer/client.crt", "key": "mailer/client.key", "parties": {}, "governance": {},
@@ -161,10 +161,10 @@ def mail_profile(story: Story) -> None:
     first, second = (f"--key={name}={story.folder}/{name}/keys/governance.key"
                      for name in ("ville", "energie"))
     for contract, table in (care.CARE, "timesheet"), (REQUESTS, "waiting"):
-        proposal = story.query("propose", "action", "sight_grant", f"--arg=party={MAILER}",
+        proposal = story.query("proposal", "new", "action", "sight_grant", f"--arg=party={MAILER}",
                                f"--arg=contract={contract}", f"--arg=place={table}",
                                f"--arg=until={story.today() + timedelta(30)}", first)["proposal"]
-        story.run("vote", str(proposal["number"]), "yes", second)
+        story.run("proposal", "vote", str(proposal["number"]), "yes", second)
 
 
 def set_up(story: Story) -> None:
@@ -177,7 +177,8 @@ def set_up(story: Story) -> None:
     story.register(MANAGER, MAILER)
     story.deploy("community", Path(harness.ROOT, "apps/energy/demo/community.yaml"),
                  effective=care.month(story, -1))
-    story.run("import", "members", members(story), "--contract", SOLAR, "--register", party=MANAGER)
+    story.run("community", "import", "members", members(story), "--contract", SOLAR,
+              "--register", party=MANAGER)
     mail_profile(story)
 
 
@@ -211,10 +212,11 @@ def issue_invoices(story: Story) -> dict[str, bytes]:
     month, out = care.month(story, -1), story.folder / "bills"
     fees = story.write("fees.csv", "member number;text;amount\n" + "".join(
         f"{n};Fee;30.00\n" for n in range(1, MEMBERS + 1)))
-    story.run("import", "list", fees, "--contract", SOLAR, "--event=charge",
+    story.run("request", "import", fees, "--contract", SOLAR, "--event=charge",
               f"--arg=period={month}", party=MANAGER)
     story.run("community", "close", SOLAR, f"{month:%Y-%m}", party=MANAGER)
-    lines = story.run("bill", SOLAR, f"{month:%Y-%m}", "--out", out, "--json", party=MANAGER)
+    lines = story.run("invoice", "write", SOLAR, f"{month:%Y-%m}", "--out", out,
+                      "--json", party=MANAGER)
     return {f"{bill['party'].rpartition('.')[2]}@members.example":
             (out / f"{invoice['file']}.pdf").read_bytes()
             for bill in map(json.loads, lines.splitlines()) for invoice in bill["bought"]}
@@ -283,7 +285,7 @@ def sensitive_document(mail: Mail) -> None:
     story = mail.story
     story.submit(care.PAYER, care.CARE, "bank_order", batch="A", way="pay", due=story.today(),
                  whom=[care.ELS])
-    story.run("letters", "remittance", care.CARE, "A", "--out", story.folder / "advices",
+    story.run("letter", "write", "remittance", care.CARE, "A", "--out", story.folder / "advices",
               party=care.PAYER)
     mail.run("--once", code=1, give_up_days=0, relay=mail.settings["relay"] | {"username": "other"})
     equal([item["reason"] for item in mail.by_post()], ["the relay was unavailable"], "retries end")

@@ -134,14 +134,15 @@ class Community:
         return dict(days)
 
     def run(self, contract: str, *options: str, **how: Any) -> Any:
-        return self.bench.run("bill", contract, self.month, "--lang", "fr", *options, **how)
+        return self.bench.run("invoice", "write", contract, self.month, "--lang", "fr", *options,
+                              **how)
 
     def bills(self, contract: str, *options: str, **how: Any) -> Json:
         said = self.run(contract, "--json", "--people", self.people, *options, **how).stdout
         return {bill["party"]: bill for bill in map(json.loads, said.splitlines())}
 
     def cents(self, account: str) -> Any:
-        return self.bench.json("balance", account)["quanta"]
+        return self.bench.json("account", "show", account)["quanta"]
 
     def client(self, institution: str) -> str:
         with open(self.bench.lab.profile, encoding="utf-8") as f:
@@ -153,7 +154,7 @@ class Community:
 
     def profile(self, party: str) -> str:
         """Of a person, who has nothing but her key."""
-        said = self.bench.json("party", "profile", party, "--dir", self.path(party))
+        said = self.bench.json("party", "write-profile", party, "--dir", self.path(party))
         with open(self.bench.lab.profile, encoding="utf-8") as f:
             shutil.copy(self.bench.lab.path(json.load(f)["parties"][party]), said["key"])
         return os.path.join(self.path(party), "profile.json")
@@ -407,7 +408,7 @@ def set_prices(town: Community, contract: str) -> None:
 def settle(town: Community, contract: str, revision: int, sellers: tuple[str, ...]) -> None:
     """From the second revision on, the fee of c03 is taken back."""
     lines: list[Json] = []
-    for row in town.bench.lines("rows", SHARES, "supply"):
+    for row in town.bench.lines("row", "list", SHARES, "supply"):
         _, producer, member = row["key"]
         lines += [{"kind": "local", "payer": member, "payee": producer, "tariff": "day",
                    "vat": "vat", "energy": row["row"]["energy"]}]
@@ -467,7 +468,7 @@ def small_month(town: Community, contract: str, energy: str) -> None:
 
 def other_months(town: Community) -> None:
     later = str(town.first + datetime.timedelta(days=100))[:7]
-    bills = town.bench.lines("bill", SOLAR, later, "--member", "c01", "--member", "c02")
+    bills = town.bench.lines("invoice", "write", SOLAR, later, "--member", "c01", "--member", "c02")
     equal([(b["accounts"][0]["opening_cents"], b["accounts"][0]["moves"]) for b in bills],
           [(town.cents(f"{SOLAR}/wallet[{c}]"), []) for c in ("c01", "c02")],
           "what was posted before a month is its opening balance")
@@ -477,7 +478,7 @@ def other_months(town: Community) -> None:
     town.enter("sun.past", "metering", GRID, *(
         {"start": (midnight + datetime.timedelta(minutes=15 * i)).isoformat() + "Z", "made": [],
          "used": [{"meter": "c01", "energy": "1 Wh"}]} for i in range(-92, 92)))
-    days = town.bench.json("bill", "sun.past", "2024-03")["used"]["days"]
+    days = town.bench.json("invoice", "write", "sun.past", "2024-03")["used"]["days"]
     check([(d["day"], d["gaps"]) for d in days] == [("2024-03-30", 4), ("2024-03-31", 0)],
           "92 quarter-hours are all of the day on which summer time begins")
 
@@ -498,7 +499,8 @@ def two_months(town: Community) -> None:
     requested = []
     for month in (before, town.first):
         folder = town.path(f"two-{month}")
-        town.bench.run("bill", name, str(month), "--people", town.people, "--xml", folder)
+        town.bench.run("invoice", "write", name, str(month), "--people", town.people,
+                       "--xml", folder)
         requested.append(sum(to_cents(xml_text(path, "DuePayableAmount"))
                              for path in Path(folder).glob("*-c01-*")))
     equal(requested, [260, 1260], "no month requests the debt of another")
@@ -573,7 +575,8 @@ def mistakes(town: Community) -> None:
                                  ("cannot write", 2, ("--xlsx", town.path("no/such.xlsx"))),
                                  ("no.csv", 2, ("--people", town.path("no.csv")))):
         check(words in town.run(SOLAR, *options, code=code).stderr, words)
-    check("2026-07" in town.bench.run("bill", SOLAR, "07/2026", code=2).stderr, "a month's form")
+    check("2026-07" in town.bench.run("invoice", "write", SOLAR, "07/2026", code=2).stderr,
+          "a month's form")
     check("keeps no bills" in town.run(SHARES, code=2).stderr, "shares alone are no bills")
     town.deploy("solar.rules", "sun.odd", words={"price, EUR, half_up": "price, EUR, up"})
     small_month(town, "sun.odd", "1.01 kWh")

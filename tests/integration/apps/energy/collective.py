@@ -51,7 +51,7 @@ def main(bench: Any, args: Any) -> None:
     desk = Desk(bench, "energy.bill", OWN, MEMBERS + PRODUCERS)
     settle(desk, PRODUCERS[1:])
     settle(desk, PRODUCERS[:1])
-    invoices = bench.lines("rows", "energy.bill", f"invoice[{MONTH},c40]")
+    invoices = bench.lines("row", "list", "energy.bill", f"invoice[{MONTH},c40]")
     check([(r["row"]["no"], r["row"]["gross"], r["row"]["substitutes"]) for r in invoices]
           == [(41, "0.16 EUR", 1)] * 10, "each seller numbers its own; the substitute is marked")
     desk.submit(OWN, *[("pay_tax", {"period": str(MONTH), "seller": p, "tax": "vat",

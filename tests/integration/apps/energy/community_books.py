@@ -18,7 +18,7 @@ day = datetime.date.fromisoformat
 
 
 def books(c, *more):
-    return c.lines("community", "books", c.contract, "--people", c.list, *more)[0]
+    return c.lines("community", "report", c.contract, "--people", c.list, *more)[0]
 
 
 def accounts(report):
@@ -35,7 +35,8 @@ def letters(c, *more):
     """The PDF files by party."""
     out = c.home / "letters"
     shutil.rmtree(out, ignore_errors=True)
-    c.run("letters", "statement", c.contract, "--people", c.list, "--lang=en", "--out", out, *more)
+    c.run("letter", "write", "statement", c.contract, "--people", c.list, "--lang=en", "--out", out,
+          *more)
     return {path.stem.rsplit("-", 1)[1]: path.read_bytes() for path in out.glob("*.pdf")}
 
 
@@ -140,11 +141,11 @@ def ranges_and_files(c):
     equal(sum(round(100 * (float(row["Debit (EUR)"]) - float(row["Credit (EUR)"])))
               for row in rows if row["Account"] == "2000"),
           sum(p["closing_cents"] for p in whole["parties"]), "the journal gives the open amounts")
-    text = c.run("community", "books", c.contract, "--people", c.list).stdout
+    text = c.run("community", "report", c.contract, "--people", c.list).stdout
     check("Huber 5" in text and "reverse charge" in text, "the summary has names and VAT")
     for words in (["2023-13"], ["2023", "--to=2023-05-01"], ["--account=x=1"],
                   ["--from=2023-02-01", "--to=2023-01-01"], ["--from=1.1.2023"]):
-        c.run("community", "books", c.contract, *words, code=2)
+        c.run("community", "report", c.contract, *words, code=2)
 
 
 def statements(c):
@@ -167,7 +168,7 @@ def statements(c):
           "a year's statement has both balances")
     text = text_of(letters(c, "2023", "--member", c.party(4))[c.party(4)])
     check("Spende" in text and "50.00" not in text, "a payment booked by mistake is left out")
-    c.run("letters", "statement", c.contract, "--member", "nobody", code=2)
+    c.run("letter", "write", "statement", c.contract, "--member", "nobody", code=2)
 
 
 def at_the_gateway(c, gateway):
@@ -188,9 +189,9 @@ def at_the_gateway(c, gateway):
     own = only_pdf(job("statement", member, selection="2023", **{"list-of": c.manager}))
     check(own == letters(c, "2023", "--member", late)[late], "a member downloads her statement")
     home = c.home / "member"
-    c.bench.run("party", "profile", late, "--dir", str(home))
+    c.bench.run("party", "write-profile", late, "--dir", str(home))
     shutil.copy(c.home / f"{late}.key", home)
-    done = c.bench.run("community", "books", c.contract, profile=f"{home}/profile.json", code=1)
+    done = c.bench.run("community", "report", c.contract, profile=f"{home}/profile.json", code=1)
     check("only part of the books" in done.stderr, "her profile is refused the books")
 
 
@@ -206,9 +207,10 @@ def first_version(bench):
     run(*submit, "charge", "--arg=who=ann", f"--arg=period={month}", "--arg=text=Entry",
         "--arg=amount=10 EUR")
     run("community", "close", "solar.community", str(month))
-    equal(vat(json.loads(run("community", "books", "solar.community", "--json"))),
+    equal(vat(json.loads(run("community", "report", "solar.community", "--json"))),
           {("sales", "20"): (1000, 200)}, "version 1 of the contract has books")
-    equal(json.loads(run("letters", "statement", "solar.community", "--json"))["total_cents"], 1200,
+    equal(json.loads(run("letter", "write", "statement", "solar.community",
+                         "--json"))["total_cents"], 1200,
           "and statements")
 
 

@@ -215,14 +215,15 @@ class Year:
                                          if today >= ANNOUNCED else today)
                 if since <= today:
                     f.write(f"{point};{f'0.{price}' if point[0] == 'p' else ''};{since}\n")
-        done = self.bench.json("import", "members", path, "--contract", CONTRACT)
+        done = self.bench.json("community", "import", "members", path, "--contract", CONTRACT)
         same(done["admitted"], sum(since == today for since in self.meters.since.values())
              + (today == ANNOUNCED), "changes in the list of members")
 
     def load(self, day: Day, readings: Readings, *options: str) -> dict[str, Any]:
         report: dict[str, Any] = self.bench.lines(
-            "import", "readings", self.meters.write(readings), "--contract", CONTRACT, "--points",
-            self.meters.points, "--as", GRID, *options, profile=self.bench.role(GRID))[-1]
+            "community", "import", "readings", self.meters.write(readings), "--contract", CONTRACT,
+            "--points", self.meters.points, "--as", GRID, *options,
+            profile=self.bench.role(GRID))[-1]
         self.books.share(day, readings)
         return report
 
@@ -244,8 +245,8 @@ class Year:
         self.books.close(month)
         out = os.path.join(self.bench.folder, "bills")
         bills = {b["party"]: b for b in self.bench.lines(
-            "bill", CONTRACT, f"{month:%Y-%m}", "--people", self.people, "--lang", "de", "--out",
-            out, "--strict")}
+            "invoice", "write", CONTRACT, f"{month:%Y-%m}", "--people", self.people, "--lang", "de",
+            "--out", out, "--strict")}
         sales = self.books.of_month(self.books.days, month)
         used = self.books.of_month(self.books.used, month)
         same({p for p in bills if p[0] == "c"}, set(used), f"households with a bill of {month}")
@@ -308,15 +309,15 @@ class Year:
             self.books.at_bank -= cents
         self.books.at_bank += self.books.under_way
         self.coming, self.books.under_way = [], 0
-        same(self.bench.json("balance", f"{CONTRACT}/at_bank")["quanta"], -self.bank.balance(),
-             "the bank's balance in the ledger")
+        same(self.bench.json("account", "show", f"{CONTRACT}/at_bank")["quanta"],
+             -self.bank.balance(), "the bank's balance in the ledger")
         self.seen["statements"] += 1
 
     def remind(self, today: Day) -> None:
         for _ in range(2):
             self.submit("remind", period=month_before(today))
         sent = {r["key"][0]: cents_of(r["row"]["overdue"])
-                for r in self.bench.lines("rows", CONTRACT, "reminder")
+                for r in self.bench.lines("row", "list", CONTRACT, "reminder")
                 if r["key"][1] == str(today)}
         same(sent, {DEBTOR: -self.books.wallet[DEBTOR]} if today < DEBT_PAID else {},
              f"reminders of {today}")
@@ -380,7 +381,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
             if today.day == 20:
                 bench.auditor(CONTRACT, today=today)  # a grant lasts less than the test
                 print(f"{today}: the bank holds {euros(year.bank.balance())}", flush=True)
-    wallets = {who: bench.json("balance", f"{CONTRACT}/wallet[{who}]")["quanta"]
+    wallets = {who: bench.json("account", "show", f"{CONTRACT}/wallet[{who}]")["quanta"]
                for who in year.ibans}
     equal(wallets, dict.fromkeys(year.ibans, 0) | {ORGANISER: year.bank.balance()},
           "in the end nobody owes or is owed, and what the bank holds is the organiser's")

@@ -44,7 +44,8 @@ def energy(bench, *options):
 
 def bills(bench, month, contract="solar.roq", profile=None):
     profile = profile or f"{bench.lab.folder}/as-roq.office/profile.json"
-    lines = bench.run("bill", contract, month, "--json", profile=profile).stdout.splitlines()
+    lines = bench.run("invoice", "write", contract, month,
+                      "--json", profile=profile).stdout.splitlines()
     return {bill["party"]: bill for bill in map(json.loads, lines)}
 
 

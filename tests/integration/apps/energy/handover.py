@@ -52,15 +52,16 @@ class Community:
         path = write(self.bench, "readings.csv",
                      f"start,{self.roof},{self.home}\n{first}T10:00:00Z,{kwh}000,{kwh}000\n"
                      f"{first}T10:15:00Z,0,0\n")
-        return self.run(party, "import", "readings", path, "--contract", self.name, "--as", party,
-                        "--unit=Wh", "--plausible", code=code)
+        return self.run(party, "community", "import", "readings", path, "--contract", self.name,
+                        "--as", party, "--unit=Wh", "--plausible", code=code)
 
     def bill(self, party: str, first: datetime.date, kwh: int) -> None:
         self.meter(party, first, kwh)
         self.submit(party, "close", period=first)
 
     def reads(self, party: str) -> bool:
-        return self.roof in self.run(party, "rows", self.name, "producer", code=(0, 1)).stdout
+        return self.roof in self.run(party, "row", "list", self.name, "producer",
+                                     code=(0, 1)).stdout
 
     def bank_files(self, party: str, due: datetime.date) -> list[str]:
         report = json.loads(self.run(party, "bank", "export", self.name, f"--due={due}", "--json",
@@ -79,7 +80,7 @@ class Community:
         self.book(party, self.bank.write(f"{self.people}.{len(self.paid)}.xml"))
 
     def balance(self, party: str, account: str) -> int:
-        done = self.run(party, "balance", f"{self.name}/{account}", "--json")
+        done = self.run(party, "account", "show", f"{self.name}/{account}", "--json")
         return int(json.loads(done.stdout)["quanta"])
 
 
@@ -155,7 +156,7 @@ def cross_midnight(clock: Any, c: Community) -> None:
         for party, log in logs.items():
             with log.open("w") as out:
                 watchers.append(subprocess.Popen(
-                    [bench.cli, "watch", "--contract", c.name, "--follow", "--json",
+                    [bench.cli, "ledger", "watch", "--contract", c.name, "--follow", "--json",
                      "--profile", bench.lab.path(f"{party}.json")], stdout=out))
         c.submit(OLD, "admit", meter="before.midnight")
         wait_for(lambda: "before.midnight" in logs[OLD].read_text(), "the old party's watch")
@@ -204,7 +205,8 @@ def hand_over(clock: Any, communities: list[Community]) -> None:
         equal(c.paid, [1000], f"{c.name}: the old party exports on her last evening")
     register(first.bench, first.home)
     for party in OLD, first.home:
-        bill = first.run(party, "bill", first.name, f"{month(0):%Y-%m}", "--member", first.home)
+        bill = first.run(party, "invoice", "write", first.name, f"{month(0):%Y-%m}",
+                         "--member", first.home)
         check("20.00" in bill.stdout, f"{party} reads a bill while a newer template is pending")
     first.meter(OLD, month(1), 300)
     cross_midnight(clock, communities[1])

@@ -54,8 +54,9 @@ def submit(bench, contract, action, party, **args):
 
 def load(bench, contract, path, *options, code=0):
     """One import; its report, and what it said to people."""
-    done = bench.run("import", "readings", path, "--contract", contract, "--as", "enedis", "--json",
-                     *options, code=code, timeout=300, profile=bench.role("enedis"))
+    done = bench.run("community", "import", "readings", path, "--contract", contract,
+                     "--as", "enedis", "--json", *options, code=code, timeout=300,
+                     profile=bench.role("enedis"))
     return json.loads(done.stdout.splitlines()[-1]) if done.stdout else None, done.stderr
 
 
@@ -64,7 +65,7 @@ def admit(bench, name):
     with open(path, "w", encoding="utf-8") as f:
         f.write("meter,price\n" + "".join(f"{c},\n" for c in MEMBERS) +
                 "".join(f"{p},0.12 EUR/kWh\n" for p in PRODUCERS))
-    bench.run("import", "members", path, "--contract", name, "--same-person", "*")
+    bench.run("community", "import", "members", path, "--contract", name, "--same-person", "*")
 
 
 def solar(bench, name, month):
@@ -79,9 +80,10 @@ def height(bench):
 def state(bench, contract, tables, accounts):
     """As an auditor sees it: no party reads all of these."""
     auditor = bench.auditor(contract)
-    found = {t: bench.lines("rows", contract, t, profile=auditor) for t in tables}
+    found = {t: bench.lines("row", "list", contract, t, profile=auditor) for t in tables}
     for account in accounts:
-        found[account] = bench.json("balance", f"{contract}/{account}", profile=auditor)["quanta"]
+        found[account] = bench.json("account", "show", f"{contract}/{account}",
+                                    profile=auditor)["quanta"]
     return found
 
 
@@ -103,7 +105,7 @@ def same_requests(bench, files):
     with open(path, "w", encoding="utf-8") as f:
         f.write("ts,c01,p01\n1664834400,235,12.5\n1664835300,20.25,\n")
     load(bench, "solar.roquefort", path)
-    answer = bench.json("outcome", "enedis", "a61d652e035292b19e2301f862ed343b",
+    answer = bench.json("request", "show", "enedis", "a61d652e035292b19e2301f862ed343b",
                         profile=bench.role("enedis"))
     check([o["end"] for o in answer["outcomes"]] == ["accepted"] * 2, "the request id is the same")
     names = ["event=metering", "start=start", "made=made", "used=used", "meter=meter",
@@ -118,10 +120,10 @@ def part_sight(bench, files):
     for party, tables in (("pmo.roquefort", ["reading"]), ("enedis", []),
                           ("supplier.surplus", ["member", "producer"])):
         folder = os.path.join(bench.folder, party)
-        bench.run("party", "profile", party, "--dir", folder)
+        bench.run("party", "write-profile", party, "--dir", folder)
         shutil.copy(bench.lab.path("parties", party + ".key"), folder)
-        said = bench.run("import", "readings", os.path.join(bench.folder, "two.csv"), "--check",
-                         "--contract", "solar.roquefort", code=(0, 1, 2),
+        said = bench.run("community", "import", "readings", os.path.join(bench.folder, "two.csv"),
+                         "--check", "--contract", "solar.roquefort", code=(0, 1, 2),
                          profile=os.path.join(folder, "profile.json")).stderr
         equal(sorted(re.findall(r"sees only some rows of '(\w+)'", said)), tables,
               f"{party} is warned of {tables}")
@@ -141,8 +143,8 @@ def corrections(bench, files):
     unchanged(bench, "test.once", right_path)
     submit(bench, "test.revised", "close", "pmo.roquefort", period=files.month)
     slots = {ts for (ts, _), v in wrong.items() if v != right[ts, _]}
-    shown = bench.run("import", "readings", right_path, "--contract", "test.revised", "--check",
-                      profile=bench.role("enedis"))
+    shown = bench.run("community", "import", "readings", right_path, "--contract", "test.revised",
+                      "--check", profile=bench.role("enedis"))
     check("10 readings differ from what is settled" in shown.stdout, "the differences are shown")
     report, _ = load(bench, "test.revised", right_path)
     check(report["differ"] == 10 and report["corrected"] == report["accepted"] == len(slots),
@@ -175,8 +177,8 @@ def members(bench, files):
     _, said = load(bench, "test.members", path, code=2)
     check("--without c03" in said and height(bench) == before,
           "a missing member is named, nothing sent")
-    done = bench.run("import", "readings", path, "--contract", "test.members", "--check", code=2,
-                     profile=bench.role("enedis"))
+    done = bench.run("community", "import", "readings", path, "--contract", "test.members",
+                     "--check", code=2, profile=bench.role("enedis"))
     check("--without c03" in done.stderr and "c04" in done.stdout,
           "--check says the same, with the table")
     report, _ = load(bench, "test.members", path, "--without", "c03")
@@ -190,7 +192,7 @@ def members(bench, files):
     check(report["accepted"] == 96, "--leave-out sends the others")
     whole = files.write("whole.csv", {**files.readings([0], MEMBERS + PRODUCERS, seed=3), **short})
     report, _ = load(bench, "test.members", whole)
-    check(report["corrected"] == 96 and bench.json("balance", "test.members/origin[c03]",
+    check(report["corrected"] == 96 and bench.json("account", "show", "test.members/origin[c03]",
                                                    profile=bench.role("enedis"))["quanta"],
           "a meter that was forgotten is sent as a correction, and gets its share")
     unchanged(bench, "test.members", whole)
@@ -217,7 +219,8 @@ def stays(bench, files):
     report, _ = load(bench, "test.stays", files.write("away.csv", away))
     check(report["accepted"] == 96, "who has left is not missed")
     report, said = load(bench, "test.stays", files.write("stays.csv", readings))
-    days = [r["key"][3] for r in bench.lines("rows", "test.stays", f"daily[{files.month},c02]")]
+    days = [r["key"][3] for r in bench.lines("row", "list", "test.stays",
+                                             f"daily[{files.month},c02]")]
     check(report["accepted"] == 192 and "96 readings are from before or after" in said and
           days == [str(day[0]), str(day[2])], "its readings of the day between are left out")
 
@@ -230,8 +233,8 @@ def lists(bench, files):
     def read(text, *options, code=0):
         with open(path, "w", encoding="utf-8") as f:
             f.write(text)
-        done = bench.run("import", "members", path, "--contract", "test.lists", "--json", *options,
-                         "--same-person", "*", code=code)
+        done = bench.run("community", "import", "members", path, "--contract", "test.lists",
+                         "--json", *options, "--same-person", "*", code=code)
         return json.loads(done.stdout) if done.stdout else done.stderr
 
     text = "meter;price\nC01;\nc02;\np01;0,12 \u20ac/kWh\n"
@@ -243,9 +246,9 @@ def lists(bench, files):
     check(again["there"] == 3 and height(bench) == before, "a second run changes nothing")
     equal(read(text + "c03;\np01;0.13 EUR/kWh\n")["admitted"], 2, "what is new is added")
     rows = {r["key"][0]: r["row"] for t in ("member", "producer")
-            for r in bench.lines("rows", "test.lists", t)}
+            for r in bench.lines("row", "list", "test.lists", t)}
     check(sorted(rows) == ["c01", "c02", "c03", "p01"] and
-          [r["row"]["price"] for r in bench.lines("rows", "test.lists", "tariff")] ==
+          [r["row"]["price"] for r in bench.lines("row", "list", "test.lists", "tariff")] ==
           ["0.13000 EUR/kWh"], "each is where it belongs")
     said = read("meter,price\np02,\np03,9\nc 4,\nc05,\n", code=2)
     check(all(f"members.csv:{line}: " in said for line in (2, 3, 4)) and ":5:" not in said,
@@ -258,7 +261,8 @@ def lists(bench, files):
     with open(listed, "w", encoding="utf-8") as f:
         f.write(f"id,point,side,since\nAT1,c01,used,{tomorrow}\nAT2,p01,made,{tomorrow}\n")
     for count in (2, 0):
-        done = bench.json("import", "members", listed, "--contract", "test.join", "--same-person=*")
+        done = bench.json("community", "import", "members", listed, "--contract", "test.join",
+                          "--same-person=*")
         check(done["admitted"] == count and done["there"] == 2 - count,
               f"another contract's event: {count} join")
 
@@ -267,8 +271,8 @@ def questions(bench, files):
     """On a terminal it asks; a script gets the refusal."""
     solar(bench, "test.asks", files.month)
     path = files.write("asks.csv", files.readings([0], [*MEMBERS[1:], *PRODUCERS]))
-    command = [bench.cli, "import", "readings", path, "--contract", "test.asks", "--as", "enedis",
-               "--profile", bench.role("enedis")]
+    command = [bench.cli, "community", "import", "readings", path, "--contract", "test.asks",
+               "--as", "enedis", "--profile", bench.role("enedis")]
     for answer, code in (("n", 2), ("y", 0)):
         ours, theirs = pty.openpty()
         os.write(ours, f"{answer}\n".encode())
@@ -294,7 +298,8 @@ def both_ways(bench, files):
             f.writelines(f"{ts};{m};production;300\n" for m in PRODUCERS)
             f.write(f"{ts};AT77;consumption;50\n{ts};AT77;production;70\n")
     report, _ = load(bench, "test.both", path)
-    row = bench.lines("rows", "test.both", "interval", profile=bench.role("enedis"))[0]["row"]
+    row = bench.lines("row", "list", "test.both", "interval",
+                      profile=bench.role("enedis"))[0]["row"]
     check(report["accepted"] == 96 and row["made"] == "670.000 Wh" and row["used"] == "856.000 Wh",
           "both directions count")
     unchanged(bench, "test.both", path)
@@ -373,7 +378,7 @@ def shares(bench, files):
     _, said = load(bench, "test.shares", path, code=1)
     check("sight_grant" in said, "a grid operator that cannot read the meters is told the remedy")
     # Under strict reads, the grant is on the contract that owns the tables.
-    number = len(bench.lines("proposals", "--all")) + 1
+    number = len(bench.lines("proposal", "list", "--all")) + 1
     read_calls.agree(bench, number, "sight_grant", party="enedis", contract="test.keys", place="*",
                      until=str(datetime.date.today() + datetime.timedelta(days=30)))
     bench.wait_level()
@@ -406,7 +411,8 @@ def substitutes(bench, files):
                          for ts in files.slots(3) for m, s in status.items())
         without = [f"--without={m}" for m in MEMBERS + PRODUCERS if m not in status]
         report, _ = load(bench, "test.shares", path, *without)
-        rows = bench.lines("rows", "test.shares", "substituted", profile=bench.role("enedis"))
+        rows = bench.lines("row", "list", "test.shares", "substituted",
+                           profile=bench.role("enedis"))
         return report["accepted"], {r["key"][1]: r["row"]["readings"] for r in rows}
 
     status = {**dict.fromkeys(MEMBERS + PRODUCERS, "validated"), "c02": "estimated"}
@@ -423,7 +429,8 @@ def rejoined(bench, files):
     submit(bench, "test.keys", "join", "pmo.roquefort", side="used", meter="c02", since=day[6])
     path = files.write("rejoined.csv", files.readings([4, 5, 6], MEMBERS + PRODUCERS))
     report, _ = load(bench, "test.shares", path)
-    days = [r["key"][3] for r in bench.lines("rows", "test.shares", f"daily[{files.month},c02]")]
+    days = [r["key"][3] for r in bench.lines("row", "list", "test.shares",
+                                             f"daily[{files.month},c02]")]
     check(report["accepted"] == 288 and days[-2:] == [str(day[4]), str(day[6])],
           "it counts before and after the day between")
 

@@ -66,7 +66,8 @@ def reprints(c: Office) -> Files:
           and "Huber 4" in (c.home / "lines.csv").read_text("utf-8"),
           "a translation and the tables have the archived name")
     [path] = (c.home / "out").glob("*.pdf")
-    said = c.run("bill", c.contract, NOVEMBER, "--member", c.member, "--out", path.parent).stderr
+    said = c.run("invoice", "write", c.contract, NOVEMBER, "--member", c.member,
+                 "--out", path.parent).stderr
     check(path.read_bytes() == only_pdf(sent), "a reprint needs no list")
     check(text_of(Path(f"{path}.old1").read_bytes()) == french and ".old1" in said,
           "a different file of the same name is kept")

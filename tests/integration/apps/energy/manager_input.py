@@ -64,8 +64,8 @@ class Town:
 
     def person(self, party, officer):
         home = self.folder / party
-        self.bench.run("party", "profile", party, "--dir", str(home))
-        self.bench.run("keygen", "party", party, "--out", f"{home}/{party}.key")
+        self.bench.run("party", "write-profile", party, "--dir", str(home))
+        self.bench.run("key", "new", party, "--out", f"{home}/{party}.key")
         self.bench.run("party", "add", party, "--key", f"{home}/{party}.key.pub", "--as", officer)
         return f"{home}/profile.json"
 
@@ -77,13 +77,14 @@ class Town:
         return self.bench.run(*words, profile=profile or self.profile, code=code)
 
     def admit(self, contract, text, *more, **how):
-        return self.run("import", "members", self.write("list.csv", text), "--contract", contract,
-                        "--json", *more, **how)
+        return self.run("community", "import", "members", self.write("list.csv", text),
+                        "--contract", contract, "--json", *more, **how)
 
     def readings(self, heading, day=0, signer="enedis", **how):
         rows = [f"{self.month + datetime.timedelta(day)}T10:{q:02}:00Z" + ";2" * heading.count(";")
                 for q in (0, 15, 30, 45)]
-        return self.run("import", "readings", self.write("r.csv", "\n".join([heading, *rows, ""])),
+        return self.run("community", "import", "readings",
+                        self.write("r.csv", "\n".join([heading, *rows, ""])),
                         "--contract", HILL, "--as", signer, "--unit", "kWh", "--plausible",
                         "--json", **{"profile": self.grid, **how})
 
@@ -110,7 +111,8 @@ def allocation(town):
             "Gesamte gemeinschaftliche Erzeugung\n"
             f"{days[0]} 23:45;1;0.333;2;0.667;0;1\n"
             f"{days[1]} 00:00;1;{first};2;{second};{surplus};1\n"))
-        done = town.run("import", "readings", path, "--contract", HILL, "--json", *more, **how)
+        done = town.run("community", "import", "readings", path, "--contract", HILL,
+                        "--json", *more, **how)
         return json.loads(done.stdout).get("allocation"), done.stderr
 
     check(run(0.333, "", 0, "--check")[0]["agrees"], "rounding and blanks are no difference")
@@ -132,7 +134,8 @@ def bank_files(town):
         "Mitglied;Vorname;Name;Straße;Nr.;Ort;Land;IBAN;Mandat;Mandatsdatum;Gläubiger-ID\n"
         f"{OFFICE};;Hill eG;Markt;1;Au;DE;{play_bank.iban('FR', 1)};;;DE98ZZZ09999999999\n"
         "ida.berg;Ida;Berg;Am Bach;4;Chur;CH;CH9300762011623852957;M-1;2026-01-05;\n"))
-    bill = town.run("bill", HILL, f"{town.month:%Y-%m}", "--member", "ida.berg", "--json")
+    bill = town.run("invoice", "write", HILL, f"{town.month:%Y-%m}", "--member", "ida.berg",
+                    "--json")
     due = json.loads(bill.stdout)["bought"][0]["due"]
     export = ["bank", "export", HILL, "--people", people, "--only", "collect", "--json", "--out",
               str(town.folder), "--due"]

@@ -28,7 +28,7 @@ def date(day: int) -> str:
 class Office(Seller):
     def __init__(self, bench: Any, name: str, *options: str, deploy: bool = True) -> None:
         super().__init__(bench, name, {})
-        bench.run("party", "profile", self.manager, "--dir", str(self.home))
+        bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / f"{name}.yaml").write_text(
             f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
         self.run("community", "new", name, "--dir", self.home, "--country=AT",
@@ -38,8 +38,8 @@ class Office(Seller):
 
     def send(self, text: str, *more: str, code: int = 0) -> Any:
         self.list.write_text(text, "utf-8")
-        done = self.run("import", "members", self.list, "--contract", self.contract, "--json",
-                        *more, code=code)
+        done = self.run("community", "import", "members", self.list, "--contract", self.contract,
+                        "--json", *more, code=code)
         return done.stderr if code else json.loads(done.stdout)["changes"]
 
     def state(self, rows: list[Row], *more: str, code: int = 0) -> Any:
@@ -59,14 +59,14 @@ class Office(Seller):
         path.write_text("time,meter,consumption,production,allocation\n" + "".join(
             line(day, minute, meter)
             for day in DAYS for minute in (15, 30) for meter in {row[1] for row in rows}))
-        return self.run("import", "readings", path, "--contract", self.contract, *COLUMNS,
-                        "--unit=Wh", "--points", self.list, "--as", self.manager,
+        return self.run("community", "import", "readings", path, "--contract", self.contract,
+                        *COLUMNS, "--unit=Wh", "--points", self.list, "--as", self.manager,
                         "--stamped=start", "--plausible")
 
     def follows(self, rows: list[Row], what: str) -> None:
         self.read(rows)
         found: collections.Counter[tuple[str, str]] = collections.Counter()
-        for line in self.lines("rows", self.contract, "daily"):
+        for line in self.lines("row", "list", self.contract, "daily"):
             _, meter, _, day = line["key"]
             found[meter.split(".")[2], day] += int(line["row"]["energy"].split(".")[0])
         wanted = {(f"m{who}", date(day)): 2 * WH[meter] for who, meter, first, last in rows
@@ -100,7 +100,7 @@ def meters(c: Office) -> None:
         check(c.party(1) in c.close("2023-01", "--dry-run")["outside"], "closing names her")
         c.follows(rows, str(rows))
         equal(c.close("2023-01", "--dry-run")["outside"], [], "until the readings are imported")
-    equal([line["row"]["taken"] for line in c.lines("rows", c.contract, "seats")], [1, 2],
+    equal([line["row"]["taken"] for line in c.lines("row", "list", c.contract, "seats")], [1, 2],
           "corrections keep the count of meters")
 
 
@@ -147,7 +147,7 @@ def consumer_prices(c: Office) -> None:
     equal(usual - invoiced(), 16 * 5 * 120 // 100, "is billed, with VAT")
     c.list.write_text("Member number;Meter;Last day\n1;AT0007;\n")
     check(f"had these prices: 2023-01-01: {own}" in c.run(
-        "import", "members", c.list, "--contract", c.contract, "--check",
+        "community", "import", "members", c.list, "--contract", c.contract, "--check",
         "--remove-missing").stderr, "a corrected meter number does not lose it silently")
     equal(send("1;AT0001;7,0;2023-01-01\n") + send("1;AT0001;7;\n") + c.state(PLAIN[:2]), [],
           "once, and a list without the column keeps it")
@@ -160,8 +160,9 @@ def consumer_prices(c: Office) -> None:
     check("first of a month" in send("1;AT0001;7;2023-01-14\n", code=2), "and so is the day")
     equal(send("5;AT0005;7;\n", "--check"), [(None, own, "2023-01-01")], "hers applies at once")
     c.list.write_text("Member number;Meter;Price\n1;AT0001;0.07\n")
-    check("'Consumer price'" in c.run("import", "members", c.list, "--contract", c.contract,
-                                      "--check").stderr, "a price in a consumer's row")
+    check("'Consumer price'" in c.run("community", "import", "members", c.list,
+                                      "--contract", c.contract, "--check").stderr,
+          "a price in a consumer's row")
 
 
 def opening_balances(c: Office) -> None:
@@ -172,7 +173,7 @@ def opening_balances(c: Office) -> None:
 
     def recorded() -> Any:
         return [(line["key"][1], line["row"]["owed"])
-                for line in c.lines("rows", c.contract, "adjustment")]
+                for line in c.lines("row", "list", c.contract, "adjustment")]
 
     check("Opening day" in send("12,50", "", "", code=2), "a balance needs its day")
     check("earlier row" in send("12,50", "3", "31.12.2022", code=2), "one balance for a member")
@@ -192,7 +193,7 @@ def opening_balances(c: Office) -> None:
     send("0", "", "")
     equal(recorded(), [], "0 cancels it")
     c.list.write_text("Member number;Meter;Saldo\n1;AT0001;5\n")
-    words = "import", "members", c.list, "--contract", c.contract
+    words = "community", "import", "members", c.list, "--contract", c.contract
     check("sign is unclear" in c.run(*words).stderr and not recorded(), "Saldo is not guessed")
     equal(c.send(c.list.read_text(), "--column=opening_balance=Saldo", "--check",
                  "--arg=opening_day=2023-01-01")[0]["new"], "5.00 EUR", "but can be chosen")
@@ -214,8 +215,8 @@ def provisional_readings(c: Office) -> None:
     equal(found(), [(c.party(2), 1, date(12))], "closing names provisional readings")
     said = c.run("community", "close", c.contract, "2023-01", "--strict", code=1).stderr
     check(re.search(rf"{c.party(2)},.*provisional readings on 1 day, {date(12)}", said)
-          and not c.lines("rows", c.contract, "document"), "--strict issues nothing")
-    [bill] = c.lines("bill", c.contract, "2023-01", "--draft", "--member", c.party(2))
+          and not c.lines("row", "list", c.contract, "document"), "--strict issues nothing")
+    [bill] = c.lines("invoice", "write", c.contract, "2023-01", "--draft", "--member", c.party(2))
     check("substitutes" in [notice["code"] for notice in bill["notices"]], "so does a draft")
     c.read(PLAIN, provisional=2)
     equal(len(found()), 1, "a new provisional value stays marked")
@@ -240,8 +241,8 @@ def own_days(c: Office) -> None:
 
     def written(member: int) -> dict[str, bytes]:
         out = c.home / f"bill{member}"
-        c.run("bill", c.contract, "2023-01", "--member", c.party(member), "--people", people,
-              "--lang=de", "--strict", "--out", out, "--xml", out)
+        c.run("invoice", "write", c.contract, "2023-01", "--member", c.party(member),
+              "--people", people, "--lang=de", "--strict", "--out", out, "--xml", out)
         return {path.suffix: path.read_bytes() for path in out.glob(f"*{c.party(member)}*")}
 
     sent = written(2)
@@ -270,7 +271,8 @@ def released_contract(bench: Any) -> None:
               "--key", f"{c.home}/{c.manager}.key.pub")
     bench.run("contract", "deploy", str(path))
     c.list.write_text("Member number;Meter;Consumer price\n1;AT0001;0.07\n")
-    check("version 2" in c.run("import", "members", c.list, "--contract", c.contract).stderr,
+    check("version 2" in c.run("community", "import", "members", c.list,
+                               "--contract", c.contract).stderr,
           "version 1 admits her, and names the upgrade")
     c.state(PLAIN)
     c.read(PLAIN, provisional=2)
@@ -279,8 +281,8 @@ def released_contract(bench: Any) -> None:
                            "replaces 1", newer.partition('\ntest "')[0], count=1), "utf-8")
     bench.run("contract", "deploy", str(path))
     c.read(PLAIN, provisional=2)
-    equal({line["row"]["corrections"] for line in c.lines("rows", c.contract, "interval")}, {0},
-          "after an upgrade, the same file corrects nothing")
+    equal({line["row"]["corrections"] for line in c.lines("row", "list", c.contract, "interval")},
+          {0}, "after an upgrade, the same file corrects nothing")
     c.read(PLAIN, provisional=2, more_wh=1)
     equal(c.close("2023-01", "--dry-run")["estimated"], [], "version 1 takes no marks")
 

@@ -29,14 +29,14 @@ def real_october():
 
 def first_community(bench, readings):
     c = Community(bench, "sonnental", readings)
-    bench.run("party", "profile", c.manager, "--dir", str(c.home))
+    bench.run("party", "write-profile", c.manager, "--dir", str(c.home))
     c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
           "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01",
           "--seller", "producers")
     c.approve("ville")
     c.settle(19)
     check(c.commands == 6, "the manager ran six commands")
-    history = c.run("watch", "--contract", c.contract, "--json").stdout
+    history = c.run("ledger", "watch", "--contract", c.contract, "--json").stdout
     check(f"{c.contract}.m2" in history and not re.search("Huber|Feldweg|AT00300|FR[0-9]", history),
           "the ledger has pseudonyms only")
     return c
@@ -77,18 +77,18 @@ def mistyped_price(bench):
 
 def separation(bench, first, second):
     home, member = f"{bench.folder}/home", f"{first.contract}.m2"
-    bench.run("party", "profile", member, "--dir", home)
-    bench.run("keygen", "party", member, "--out", f"{home}/{member}.key")
+    bench.run("party", "write-profile", member, "--dir", home)
+    bench.run("key", "new", member, "--out", f"{home}/{member}.key")
     bench.run("party", "add", member, "--key", f"{home}/{member}.key.pub", "--as", "ville.officer")
     for folder, own, other in ((home, first, second), (first.home, first, second),
                                (second.home, second, first)):
         for table in ("reading", "document", "producer"):
-            seen = [bench.lines("rows", c.contract, table, code=(0, 1),
+            seen = [bench.lines("row", "list", c.contract, table, code=(0, 1),
                                 profile=f"{folder}/profile.json") for c in (own, other)]
             equal([any("key" in row for row in rows) for rows in seen], [True, False],
                   f"{Path(folder).name} reads {table} in {own.name} only")
-    again = json.loads(first.run("import", "members", first.list, "--contract", first.contract,
-                                 "--json").stdout)
+    again = json.loads(first.run("community", "import", "members", first.list,
+                                 "--contract", first.contract, "--json").stdout)
     check(again["there"] == 4 and {"party": member, "name": "Huber 2"} in again["people"],
           "importing the list again changes nothing")
 
@@ -100,7 +100,7 @@ def pdf_pages(path):
 def invitations(bench, c):
     codes = c.home / "codes.csv"
     c.list.write_text(c.list.read_text("utf-8").replace("Huber 3", "=1+1"), "utf-8")
-    command = ["import", "invitations", str(c.list), "--contract", c.contract,
+    command = ["party", "invite-all", str(c.list), "--contract", c.contract,
                "--as", "ville.officer", "--pdf", str(c.home / "letters.pdf"), "--out"]
     bench.run(*command, str(c.list), code=2)
     counts = [bench.json(*command, str(codes), *more)["invited"] for more in (["--check"], [], [])]

@@ -93,16 +93,16 @@ def by_month(bench, readings):
 
 def household(bench, c):
     home, me = f"{bench.folder}/home", c.party(1)
-    bench.run("party", "profile", me, "--dir", home)
-    bench.run("keygen", "party", me, "--out", f"{home}/{me}.key")
+    bench.run("party", "write-profile", me, "--dir", home)
+    bench.run("key", "new", me, "--out", f"{home}/{me}.key")
     bench.run("party", "add", me, "--key", f"{home}/{me}.key.pub", "--as", "ville.officer")
     c.submit("charge", who=me, period="2022-12-01", text="Beitritt", amount="25 EUR")
-    own, = bench.lines("bill", c.contract, "2022-12", "--draft", "--people", str(c.list),
-                       profile=f"{home}/profile.json")
+    own, = bench.lines("invoice", "write", c.contract, "2022-12", "--draft",
+                       "--people", str(c.list), profile=f"{home}/profile.json")
     check(own == c.bills("2022-12", "--draft")[me] and own["bought"][-1]["gross_cents"] == 3000,
           "a household gets her own bill and draft, and nobody else's")
     bench.run("community", "close", c.contract, "2022-12", profile=f"{home}/profile.json", code=1)
-    check("AT00300" not in c.run("watch", "--contract", c.contract, "--json").stdout,
+    check("AT00300" not in c.run("ledger", "watch", "--contract", c.contract, "--json").stdout,
           "meter numbers stay off the ledger")
 
 
@@ -116,7 +116,7 @@ def payments(c):
     c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
     check(not c.export("pay")["batches"], "an overpayment is not refunded")
     (c.home / "fees.csv").write_text("Mitgliedsnummer;Text;Betrag;Steuersatz\n5;Beitrag;30,00;0\n")
-    c.run("import", "list", c.home / "fees.csv", "--contract", c.contract, "--event=charge",
+    c.run("request", "import", c.home / "fees.csv", "--contract", c.contract, "--event=charge",
           "--arg=period=2023-01-01")
     c.close("2023-01")
     equal(c.bills("2023-01")[c.party(5)]["bought"][0]["payable_cents"], 500,

@@ -14,8 +14,8 @@ FILES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "files")
 def show(concordat, name):
     """Without a profile or a node: nothing else than the file is needed."""
     environment = {k: v for k, v in os.environ.items() if k != "CONCORDAT_PROFILE"}
-    return subprocess.run([concordat, "import", "readings", name, "--print"], cwd=FILES,
-                          capture_output=True, text=True, check=False,
+    return subprocess.run([concordat, "community", "import", "readings", name, "--print"],
+                          cwd=FILES, capture_output=True, text=True, check=False,
                           env=dict(environment, HOME="/nonexistent"))
 
 

@@ -40,7 +40,8 @@ class Case(unittest.TestCase):
     def show(self, text, options, code):
         (self.folder / "in.csv").write_text(text, "utf-8")
         done = subprocess.run(
-            [CONCORDAT, "import", "readings", "in.csv", "--print", *shlex.split(options)],
+            [CONCORDAT, "community", "import", "readings", "in.csv",
+             "--print", *shlex.split(options)],
             cwd=self.folder, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, code, done.stderr)
         return done
