@@ -5,9 +5,6 @@ NAME `check` runs `pages/build --check` instead. Other options go to the test: -
 lab there, or makes it, and leaves it running; --shots DIR saves a screenshot of each screen.
 """
 import argparse
-import fcntl
-import glob
-import hashlib
 import os
 import shutil
 import signal
@@ -17,41 +14,10 @@ import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
-SOURCES = ["pages/*", "pages/src/**", "clients/typescript/*", "clients/typescript/src/**",
-           "proto/**/*.proto", "pages/messages/*", "contracts/*.ui.json",
-           "apps/energy/bill/words.tsv"]
+sys.path.append(os.path.join(ROOT, "tests", "lib"))
+from web_site import build  # noqa: E402
+
 SKIP = 77
-
-
-def sources_hash() -> str:
-    digest = hashlib.sha256()
-    for pattern in SOURCES:
-        for name in sorted(glob.glob(pattern, root_dir=ROOT, recursive=True)):
-            if os.path.isfile(os.path.join(ROOT, name)):
-                with open(os.path.join(ROOT, name), "rb") as f:
-                    digest.update(name.encode() + hashlib.sha256(f.read()).digest())
-    return digest.hexdigest()
-
-
-def build(folder: str, check: bool = False) -> int:
-    """Builds the site unless it is of these sources; the tests of a run share it."""
-    os.makedirs(folder, exist_ok=True)
-    with open(os.path.join(folder, "built"), "a+", encoding="utf-8") as stamp:
-        fcntl.flock(stamp, fcntl.LOCK_EX)
-        stamp.seek(0)
-        wanted = sources_hash()
-        built = stamp.read() == wanted
-        if built and not check:
-            return 0
-        code = subprocess.run([os.path.join(ROOT, "pages", "build"), folder, *["--check"] * check],
-                              stdout=subprocess.DEVNULL).returncode
-        if code == 0 and not built:
-            # A copy, since the check writes the site again while other tests run.
-            shutil.rmtree(os.path.join(folder, "served"), ignore_errors=True)
-            shutil.copytree(os.path.join(folder, "site"), os.path.join(folder, "served"))
-            stamp.truncate(0)
-            stamp.write(wanted)
-        return code
 
 
 def play(script: str, options: list[str], programs: str, pages: str) -> int:

@@ -18,14 +18,13 @@ import textwrap
 import zoneinfo
 from pathlib import Path
 
-import roots
-from network import Network
-
 CHECKOUT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(CHECKOUT / "tests/lib"), str(CHECKOUT / "tests/pages")]
+sys.path.insert(0, str(CHECKOUT / "tests/lib"))
 import installation  # noqa: E402
-import run as pages  # noqa: E402
+import roots  # noqa: E402
+import web_site  # noqa: E402
 from harness import check, equal, note, wait_for  # noqa: E402
+from network import Network  # noqa: E402
 
 OPERATORS = {"Anna": "ville", "Bruno": "energie", "Chloé": "social"}
 HOSTS = {"hub": ["login.ville.example"], "desk": [],
@@ -410,7 +409,7 @@ def restore(town, server_root, desk):
 
 def run(folder, debs, base, built):
     """`base` is a Debian base system, and `built` where the browser tests' libraries may go."""
-    assert pages.build(built) == 0, "the browser tests' libraries are not installed"
+    assert web_site.build(built) == 0, "the browser tests' libraries are not installed"
     server_root, desk_root = (os.path.join(folder, name) for name in ("server", "desk"))
     _, install = next(blocks("go-live", "console"))
     prepare_root(base, server_root, debs, install.rstrip() + " openssh-server"

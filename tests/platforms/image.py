@@ -11,10 +11,9 @@ import tempfile
 
 import yaml
 
-import roots
-
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../lib"))
 import installation  # noqa: E402
+import roots  # noqa: E402
 from harness import ROOT, check, equal  # noqa: E402
 
 SOURCES = os.path.join(ROOT, "deploy", "image")

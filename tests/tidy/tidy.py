@@ -9,6 +9,7 @@ import os
 import re
 import sys
 
+import imports
 import layers
 import phrases
 from tree import tracked
@@ -160,6 +161,15 @@ def check_phrases(names, root, report):
                 phrases.check(name, f.read(), report)
 
 
+def check_imports(names, root, report):
+    texts = {}
+    for name in names:
+        if name.endswith((".py", "/meson.build")):
+            with open(os.path.join(root, name), encoding="utf-8") as f:
+                texts[name] = f.read()
+    imports.check(texts, report)
+
+
 def strip_examples(text):
     """Blocks of code in a page become blanks of the same length and lines."""
     return re.sub(r"^```.*?^```|^    [^\n]*", lambda m: re.sub(r"[^\n]", " ", m.group(0)), text,
@@ -244,6 +254,7 @@ def main():
             check_sizes(name, text, code, report)
     check_dead(names, root, report)
     check_phrases(names, root, report)
+    check_imports(names, root, report)
     layers.check(texts, codes, report)
     check_legacy_list(names, root, report)
     check_pages(names, root, report)

@@ -5,7 +5,7 @@ import random
 import time
 
 import harness
-import persons_rule
+import person_reads_model
 import persons_table
 from harness import check, equal
 from person_home import Home, ends
@@ -175,8 +175,8 @@ def main(bench, args):
     lea = Home(town, "lea")
     household(town, lea)
     looks_of_filters(town, lea)
-    persons_rule.fill(town, draw)
-    persons_rule.compare(town, draw, args.reads)
+    person_reads_model.fill(town, draw)
+    person_reads_model.compare(town, draw, args.reads)
     persons_table.check_table(town)
     Home(town, "court", "--auditor").run("ledger", "audit", "ville")
     long_table(town)

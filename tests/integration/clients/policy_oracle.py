@@ -50,7 +50,7 @@ class Contract(Source):
         for text in (self.generator(self.events), self.text):
             d.do(COUNCIL, "ledger", "contract_deploy", dict(text=text))
         self.schema = patiently(d.clerk, "Contracts/Schema", contract=self.name, version=1)
-        # What header parties may read without a policy is an input; persons.py tests it.
+        # What header parties may read without a policy is an input; person_reads.py tests it.
         self.inferred = collections.defaultdict(set)
         for right in d.bench.json("contract", "show", str(self.path), "--rights")["rights"]:
             for name in right["sees"]:

@@ -1,5 +1,5 @@
 """Ranges, orders, filters and keys of any text, against a model: everything is read plainly once,
-then filtered and sorted here. Who may see what of it is in persons_rule.py, nodes of an older
+then filtered and sorted here. Who may see what of it is in person_reads_model.py, nodes of an older
 release are in upgrade.py. `--reads 20000` makes the long comparison."""
 import concurrent.futures
 import datetime

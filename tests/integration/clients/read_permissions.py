@@ -20,9 +20,9 @@ OPEN = ("Archive/Erasure", "Archive/History", "Contracts/Schema", "Contracts/Sch
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
         "Proposals/List", "Proposals/Trial", "Ledger/SubmitSequence",
-        "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in persons.py
+        "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in person_reads.py
         "Persons/CheckNames", "Persons/Classify",  # likewise
-        "Persons/Close",  # in protections.py
+        "Persons/Close",  # in person_protections.py
         "Persons/Parties",  # in key_changes.py
         "Query/Timers")  # and timers.py this one
 

@@ -1,4 +1,4 @@
-"""concordat-configure on a folder without a server; booted_instances.py and
+"""concordat-configure on a folder without a server; systemd_instances.py and
 tests/platforms/go_live.py have servers."""
 import base64
 import json

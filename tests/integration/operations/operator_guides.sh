@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The starting point of every operator guide: a running ledger of three institutions, founded as in
 # docs/how-to/operate/go-live.md. Each has a folder as its machine, with only its own keys.
-# Functions stand in for sudo and systemd; booted.py tests the real units.
+# Functions stand in for sudo and systemd; systemd_node.py tests the real units.
 MACHINES=$PWD
 ALL=(ville energie social)
 

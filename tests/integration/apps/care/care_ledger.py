@@ -1,5 +1,5 @@
 """Runs the guide to a separate care ledger. Background jobs replace the systemd units, which
-booted_instances.py tests."""
+systemd_instances.py tests."""
 import guide
 import harness
 

@@ -1,4 +1,4 @@
-"""deploy/concordat-directory-backup with a real restic repository. booted_instances.py runs its
+"""deploy/concordat-directory-backup with a real restic repository. systemd_instances.py runs its
 unit."""
 import datetime
 import os
