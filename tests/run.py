@@ -7,6 +7,7 @@ each failed test with the end of its output. Exit 0 only if nothing failed and s
 import argparse
 import datetime
 import os
+import shutil
 import signal
 import sys
 import time
@@ -18,12 +19,13 @@ import tiers  # noqa: E402
 from builds import ROOT, Build, say, stop_children  # noqa: E402
 from results import Result, summarize  # noqa: E402
 
-EPILOG = """Unless a tier is given, NAME, --stages, --suites and --fuzz-seconds select from all
-tests.
+EPILOG = """Unless a tier is given, NAME, --part, --stages, --suites and --fuzz-seconds
+select from all tests.
 
 examples:
   tests/run                      the quick tier, in build/
   tests/run --ci                 what CI runs
+  tests/run --ci --part apps     one of its five parts
   tests/run --full               everything, before a release
   tests/run --full --without-ci  only what --full adds to --ci
   tests/run --ci --list          show a tier and run nothing
@@ -35,6 +37,7 @@ examples:
   tests/run --stages asan --suites integration
 """
 STAGES = [*tiers.STAGES, *tiers.SCRIPTS]
+CCACHE = "ccache " if shutil.which("ccache") else ""  # meson adds it only to its default compiler
 
 
 def some_of(kind, known):
@@ -56,6 +59,7 @@ def parse_arguments():
     tier("--ci", action="store_true", help="the CI tier; warnings and undeclared skips fail it")
     tier("--full", action="store_true", help="all tests, as strict as --ci")
     add("--without-ci", action="store_true", help="with --full: leave out what --ci runs")
+    add("--part", choices=tiers.PARTS, help="only the tests of this part of CI")
     add("--list", action="store_true", help="print stage, suites and name of the selected tests")
     add("--stages", type=some_of("stage", STAGES), help=f"only these of {','.join(STAGES)}")
     add("--suites", type=some_of("suite", sorted(tiers.SUITES)),
@@ -71,7 +75,8 @@ def parse_arguments():
     if args.without_ci and not args.full:
         parser.error("--without-ci needs --full")
     args.strict = args.ci or args.full
-    chosen = args.names or args.stages or args.suites or args.fuzz_seconds is not None
+    chosen = (args.names or args.stages or args.suites or args.part
+              or args.fuzz_seconds is not None)
     args.tier = "ci" if args.ci else "full" if args.full or chosen or args.date else "quick"
     if args.date and not args.stages:
         args.stages = ["plain"]
@@ -79,6 +84,9 @@ def parse_arguments():
         parser.error("--date works in the stages plain and asan")
     if not args.stages:
         args.stages = STAGES if args.strict else ["plain"] if args.names else list(tiers.STAGES)
+    if args.part:
+        args.stages = [stage for stage in args.stages if stage in tiers.STAGES
+                       and (stage == "plain") != (args.part == "sanitizers")]
     return parser, args
 
 
@@ -88,14 +96,16 @@ def requested_suites(args, stage):
     return tiers.STAGES[stage].on_request if asked else ()
 
 
-def passes_filters(args, test):
+def passes_filters(args, stage, test):
+    if args.part and tiers.part_of(stage, test) != args.part:
+        return False
     if args.names and not tiers.matches(test.name, args.names):
         return False
     return not args.suites or not test.suites.isdisjoint(args.suites)
 
 
 def is_selected(args, stage, test):
-    if not passes_filters(args, test):
+    if not passes_filters(args, stage, test):
         return False
     if args.date and not (args.names or args.suites or tiers.is_application(test)):
         return False
@@ -122,8 +132,9 @@ def select_builds(args, results):
             # -g1 is enough for stack traces, and compiles and links faster than -g.
             options = [*stage.options, "-Dc_args=-g1", *["-Dwerror=true"] * args.strict]
             build = Build(name, stage.folder)
-            failure = build.configure(options, CC=stage.compiler)
-        build.spare_targets = name == "plain" and args.strict and not (args.names or args.suites)
+            failure = build.configure(options, CC=CCACHE + stage.compiler)
+        build.spare_targets = (name == "plain" and args.strict and args.part in (None, "tools")
+                               and not (args.names or args.suites))
         build.selected = [test for test in build.registered if is_selected(args, name, test)]
         if failure:
             results.append(failure)
@@ -139,7 +150,7 @@ def select_ahead(args, builds):
     day = on_date.months_after(datetime.date.today(), tiers.MONTHS_AHEAD)
     return [build.at_date(on_date.start_time(str(day)),
                           [test for test in build.registered
-                           if tiers.is_application(test) and passes_filters(args, test)])
+                           if tiers.is_application(test) and passes_filters(args, "plain", test)])
             for build in builds if build.stage == "plain"]
 
 

@@ -13,7 +13,11 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [node, tools, apps, web, sanitizers]
     container:
       # Debian 12 with git, without which the checkout has no history.
       image: buildpack-deps:bookworm-scm
@@ -26,4 +30,12 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      # Compiled objects, and the build of the previous release.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/concordat
+          key: ${{ matrix.part }}-${{ github.sha }}
+          restore-keys: ${{ matrix.part }}-
+      - run: .ci/run ${{ matrix.part }}

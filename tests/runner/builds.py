@@ -9,14 +9,18 @@ import sys
 import threading
 import time
 from datetime import datetime
+from pathlib import Path
 from typing import Any
 
+import cpu_time
 import on_date
 import tiers
 from results import Result
 from tiers import Test
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+# Programs that only start a test. Its own script or program comes after them.
+LAUNCHERS = ("tests/python", "tests/runner/on_date.py")
 COMPILER_LINES = 40  # of a failed build, repeated in the summary
 
 children: list[subprocess.Popen[str]] = []
@@ -87,6 +91,15 @@ class Build:
         with open(f"{self.folder}/meson-info/intro-{what}.json", encoding="utf-8") as f:
             return json.load(f)
 
+    def folder_of(self, command: list[str]) -> str:
+        """Of the first file that a test's command names. The build mirrors the source tree."""
+        build = Path(self.folder).resolve()
+        for path in ((build / word).resolve() for word in command if "/" in word):
+            root = build if path.is_relative_to(build) else Path(ROOT).resolve()
+            if root in path.parents and str(path.relative_to(root)) not in LAUNCHERS:
+                return str(path.parent.relative_to(root))
+        return "."
+
     def configure(self, options: list[str], **variables: str) -> Result | None:
         """Returns the failure, if any. An existing directory is reconfigured, because it may date
         from before the test packages were installed."""
@@ -96,7 +109,7 @@ class Build:
         if code != 0:
             return Result(self.stage, "configuration", f"exit {code}", output)
         self.registered = [Test(t["name"], frozenset(s.partition(":")[2] for s in t["suite"]),
-                                frozenset(t["depends"]), t["is_parallel"])
+                                frozenset(t["depends"]), t["is_parallel"], self.folder_of(t["cmd"]))
                            for t in self.introspect("tests")]
         mistakes = tiers.mistakes(self.stage, self.registered) if self.registered else [
             "meson registered no test because cmocka is missing; deploy/setup installs it"]
@@ -121,10 +134,14 @@ class Build:
         say(f"== {self.stage}: building in {os.path.relpath(self.folder)}")
         clock = [on_date.LIBRARY] if self.date else []
         targets = [*self.targets(), *clock] or ["build.ninja"]  # with none, ninja builds all
-        code, output = execute(["nice", f"-n{niceness}", "ninja", "-C", self.folder, *targets],
-                               NINJA_STATUS="[step] ")
+        # Without its directory in the hash, one clone's objects serve the next.
+        code, output = execute(
+            [cpu_time.__file__, "nice", f"-n{niceness}", "ninja", "-C", self.folder, *targets],
+            NINJA_STATUS="[step] ", CCACHE_NOHASHDIR="1")
+        output, cpu_seconds = cpu_time.split(output)
         if code == 0:
-            say(f"== {self.stage}: built in {time.monotonic() - began:.0f} s")
+            say(f"== {self.stage}: built in {time.monotonic() - began:.0f} s, "
+                f"with {cpu_seconds:.0f} s of CPU time")
             return None
         lines = [line for line in output[max(0, output.find("FAILED: ")):].splitlines()
                  if not line.startswith("[step] ")]
@@ -136,17 +153,19 @@ class Build:
             timeout_factor: int) -> list[Result]:
         """One result for each test, also if meson ends early."""
         began = time.monotonic()
-        wrapper, suffix = [], ""
+        wrapper = [cpu_time.__file__]
         if self.date:
-            words = [on_date.__file__, self.folder, self.date.isoformat()]
-            wrapper, suffix = ["--wrapper", shlex.join(words)], "-on_date.py"  # meson appends it
-        log = f"{self.folder}/meson-logs/{self.log_name}-{group}{suffix}.json"
+            wrapper += [on_date.__file__, self.folder, self.date.isoformat()]
+        # Meson appends the wrapper's name.
+        log = f"{self.folder}/meson-logs/{self.log_name}-{group}-cpu_time.py.json"
         with contextlib.suppress(FileNotFoundError):
             os.remove(log)
         suites = {suite for test in tests for suite in test.suites}  # names repeat across suites
+        parts = {test.name: tiers.part_of(self.stage, test) for test in tests}
         missing = [test.name for test in tests]
         code, output = execute(
-            ["nice", f"-n{niceness}", "meson", "test", "-C", self.folder, "--no-rebuild", *wrapper,
+            ["nice", f"-n{niceness}", "meson", "test", "-C", self.folder, "--no-rebuild",
+             "--wrapper", shlex.join(wrapper),
              "--print-errorlogs", f"--logbase={self.log_name}-{group}", f"--num-processes={jobs}",
              f"--timeout-multiplier={timeout_factor}", *(f"--suite={s}" for s in sorted(suites)),
              *dict.fromkeys(missing)], f"{self.label} {group}")
@@ -155,7 +174,9 @@ class Build:
             for entry in map(json.loads, f):
                 name = entry["name"].rpartition(" / ")[2].rpartition(":")[2]
                 text = "\n".join((entry.get(s) or "").rstrip() for s in ("stdout", "stderr"))
-                results.append(Result(self.label, name, entry["result"], text, entry["duration"]))
+                text, cpu_seconds = cpu_time.split(text)
+                results.append(Result(self.label, name, entry["result"], text, entry["duration"],
+                                      cpu_seconds, parts.get(name)))
                 if name in missing:
                     missing.remove(name)
         results += [Result(self.label, name, "not run") for name in missing]

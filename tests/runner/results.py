@@ -18,6 +18,8 @@ class Result:
     status: str  # OK, SKIP, or the kind of failure
     output: str = ""
     seconds: float = 0.0
+    cpu_seconds: float = 0.0
+    part: str | None = None
     shown_lines: int = LAST_LINES
 
     @property
@@ -32,14 +34,23 @@ class Result:
         return list(dict.fromkeys(found))
 
 
+def print_times(results: list[Result]) -> None:
+    """A run fills the cores, so CPU time says what to shorten. The rest of a test is waiting."""
+    if not results:
+        return
+    print("== slowest tests, by CPU time and elapsed time")
+    for result in sorted(results, key=lambda r: -r.cpu_seconds)[:SLOWEST]:
+        print(f"{result.cpu_seconds:7.1f} s {result.seconds:7.1f} s  {result.stage}: {result.name}")
+    print("== CPU time of the tests, by part")
+    for part in tiers.PARTS:
+        if times := [result.cpu_seconds for result in results if result.part == part]:
+            print(f"{sum(times) / 60:7.1f} minutes  {part}: {len(times)} tests")
+
+
 def summarize(results: list[Result], strict: bool) -> int:
     """Prints the summary and returns the exit code. Each test counts once: one that left out a part
     counts as skipped, and as failed if strict is set and the skip is not declared."""
-    slowest = sorted((r for r in results if r.seconds), key=lambda r: -r.seconds)[:SLOWEST]
-    if slowest:
-        print("== slowest tests")
-    for result in slowest:
-        print(f"{result.seconds:7.1f} s  {result.stage}: {result.name}")
+    print_times([result for result in results if result.seconds])
     failures = []
     passed = skipped = 0
     for result in results:

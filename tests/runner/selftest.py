@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Runs a copy of the test runner, with real meson and ninja, on a project of a few small tests."""
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -29,6 +30,7 @@ STAGES = {"plain": STAGES["plain"],
                         ("unit", "sanitized"), ("integration",))}
 QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
 SLOW_UNDER_ASAN, APPLICATIONS = [], []
+PARTS = {"node": ["."], "apps": ["apps", "tests"], "sanitizers": []}
 """
 
 
@@ -75,6 +77,22 @@ def slow_tests_run_once(root):
     assert len(expect(root, "--full --list small nodes", 0, "small").splitlines()) == 4
 
 
+def parts(root):
+    """The test in apps/ leaves a detached process behind, after it has computed for a while."""
+    (root / "apps").mkdir()
+    (root / "apps/detach.sh").write_text(
+        f"setsid -f {sys.executable} -c 'import os, time\nwhile time.process_time() < 0.5: pass\n"
+        f"print(os.getpid(), flush=True); time.sleep(600)' >{root}/detached 2>&1\n"
+        f"until [ -s {root}/detached ]; do sleep 0.1; done\n")
+    append(root / "meson.build", "test('app', sh, args: files('apps/detach.sh'), suite: 'sim')\n")
+    listed = [line for part in ("node", "apps", "sanitizers")
+              for line in expect(root, f"--ci --list --part {part}", 0, "").splitlines()]
+    assert sorted(listed) == sorted(expect(root, "--ci --list", 0, "").splitlines()), listed
+    output = expect(root, "--ci --part apps", 0, "1 passed, 0 failed, 0 skipped", "apps: 1 tests")
+    assert float(re.search(r"([\d.]+) s +[\d.]+ s  plain: app", output)[1]) >= 0.5, output
+    assert not pathlib.Path("/proc", (root / "detached").read_text().strip()).exists()
+
+
 def other_dates(root):
     (root / "tests/faulty").mkdir()
     shutil.copy(HERE.parent / "faulty/clock.c", root / "tests/faulty")
@@ -97,10 +115,10 @@ def broken_projects(root):
     expect(root, "small", 0, "1 passed, 0 failed, 0 skipped")
     output = expect(root, "--ci --stages plain", 1, "0 passed, 1 failed, 0 skipped")
     assert "-Werror=unused-variable" in output.partition("FAILED plain: build")[2], output
-    append(root / "tests/runner/tiers.py", "QUICK += ['vareis']\n")
+    append(root / "tests/runner/tiers.py", "QUICK += ['vareis']\ndel PARTS['apps']\n")
     append(root / "meson.build", "test('lost', sh, suite: 'uint')\n")
     expect(root, "", 1, "0 passed, 1 failed, 0 skipped", "'vareis', which matches no test",
-           "no stage runs the test 'lost'")
+           "no stage runs the test 'lost'", "no part of CI runs the test 'app'")
 
 
 def main():
@@ -115,6 +133,7 @@ def main():
         (root / "tests/platforms/run").chmod(0o755)
         tiers_and_skips(root)
         slow_tests_run_once(root)
+        parts(root)
         other_dates(root)
         broken_projects(root)
 

@@ -1,4 +1,4 @@
-"""Which tests each tier runs, in which builds, and which skips are accepted.
+"""Which tests each tier and each part of CI runs, in which builds, and which skips are accepted.
 
 Test names are shell patterns; one that matches no test is an error. A test that is not named here
 runs in the ci and full tiers.
@@ -27,6 +27,7 @@ class Test:
     suites: frozenset[str]
     depends: frozenset[str]  # ids of meson's targets
     parallel: bool
+    folder: str              # of its script or program, from the root of the tree
 
 
 PLAIN = ("tidy", "unit", "vectors", "sim", "integration")
@@ -41,6 +42,19 @@ STAGES = {
                   whole_product=False),
 }
 SUITES = {suite for stage in STAGES.values() for suite in stage.suites}
+
+# The parts of CI, which can run on different machines. The longest folder that contains a test
+# decides its part. The stages with sanitizers are one part, because their builds take minutes.
+PARTS = {
+    "node": ["tests/unit", "tests/vectors", "tests/sim", "tests/integration/node", "tests/golden",
+             "tests/history", "tests/matrix", "tests/reference", "tests/second"],
+    "tools": ["tests/integration/operations", "tests/integration/clients", "tests/clients",
+              "tests/unit/cli", "tests/unit/clients", "tests/unit/gateway", "tests/unit/bench",
+              "tests/tidy", "tests/runner", "docs", "bench"],
+    "apps": ["tests/integration/apps", "tests/unit/apps", "tests/office"],
+    "web": ["tests/pages"],
+    "sanitizers": [],
+}
 
 # Stages of the full tier that are one script each.
 SCRIPTS = {"platforms": "tests/platforms/run"}
@@ -152,6 +166,14 @@ def includes(tier: str, stage: str, test: Test) -> bool:
     return tier != "quick" or "unit" in test.suites or matches(test.name, QUICK)
 
 
+def part_of(stage: str, test: Test) -> str | None:
+    if stage != "plain":
+        return "sanitizers"
+    containing = [(len(folder), part) for part, folders in PARTS.items() for folder in folders
+                  if f"{test.folder}/".startswith(f"{folder}/")]
+    return max(containing)[1] if containing else None
+
+
 def is_application(test: Test) -> bool:
     return "integration" in test.suites and matches(test.name, APPLICATIONS)
 
@@ -164,6 +186,8 @@ def mistakes(stage: str, tests: list[Test]) -> list[str]:
     """What would lose a test unnoticed. The lists above name tests of the plain stage."""
     found = [f"no stage runs the test '{test.name}'; give it one of the suites "
              f"{', '.join(sorted(SUITES))}" for test in tests if test.suites.isdisjoint(SUITES)]
+    found += [f"no part of CI runs the test '{test.name}'; add {test.folder} to PARTS in "
+              "tests/runner/tiers.py" for test in tests if part_of(stage, test) is None]
     if stage == "plain":
         listed = [*QUICK, *FULL_ONLY, *SLOW_UNDER_ASAN, *APPLICATIONS,
                   *(name for name, _ in DECLARED_SKIPS)]

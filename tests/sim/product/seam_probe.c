@@ -1,5 +1,5 @@
 /* The disk probe compares inodes, which the simulated disk lacks, so these nodes run without it.
- * tests/integration/node/lost_files.py and progress.py test it on real nodes. */
+ * tests/integration/node/lost_files.py and stalled_nodes.py test it on real nodes. */
 #include "server/monitor/disk_probe.h"
 
 err disk_probe_open(struct node *n, struct errtext *reterr)
