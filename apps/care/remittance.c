@@ -1,5 +1,6 @@
 /* Remittance advices: which care claims each bank transfer pays. */
-#include "apps/care/remittance.h"
+#include "apps/care/letter_kinds.h"
+
 #include "apps/common/letters/letters.h"
 #include "clients/core/rows.h"
 

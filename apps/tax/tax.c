@@ -1,8 +1,10 @@
 /* Tax notices and reminders. */
-#include "apps/tax/tax.h"
+#include "apps/tax/letter_kinds.h"
+
+#include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
-#include "apps/tax/tax_roll.h"
 #include "apps/formats/bank/sepa.h"
+#include "apps/tax/tax_roll.h"
 
 static const char *kind_of(const struct document *d, const struct tax_bill *b)
 {

@@ -3,14 +3,14 @@
 
 #include <stdio.h>
 
-#include "apps/care/remittance.h"
+#include "apps/care/letter_kinds.h"
 #include "apps/common/letters/doc_letters.h"
 #include "apps/common/letters/doc_tables.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
-#include "apps/energy/books/statement.h"
-#include "apps/tax/tax.h"
+#include "apps/energy/letter_kinds.h"
+#include "apps/tax/letter_kinds.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "cli/common/show.h"
