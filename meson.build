@@ -92,7 +92,7 @@ if not raft_pc.found() or raft_pc.version() != '0.22.1'
     + 'Run deploy/setup, which installs it.')
 endif
 # A build of the same sources with asserts and sanitizers finds what the package keeps silent about
-# (docs/TESTING.md); it stands in place of the package's library, whose header stays.
+# (docs/internals/raft-pitfalls.md); it replaces the package's library, whose header stays.
 raft_archive = get_option('raft_archive')
 raft_static = cc.find_library(
   'raft',

@@ -1,4 +1,4 @@
-/* The command line of `concordat bill`. */
+/* The command line of `concordat invoice write`. */
 #ifndef APPS_ENERGY_CMD_BILL_H
 #define APPS_ENERGY_CMD_BILL_H
 

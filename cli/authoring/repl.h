@@ -1,4 +1,4 @@
-/* The REPL of `concordat rules try`: runs each input line against a sandbox. */
+/* The REPL of `concordat contract try`: runs each input line against a sandbox. */
 #ifndef CLI_AUTHORING_REPL_H
 #define CLI_AUTHORING_REPL_H
 

@@ -1,4 +1,4 @@
-/* Parses the events and times entered in `concordat rules try`. */
+/* Parses the events and times entered in `concordat contract try`. */
 #ifndef CLI_AUTHORING_REPL_PARSE_H
 #define CLI_AUTHORING_REPL_PARSE_H
 

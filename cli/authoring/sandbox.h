@@ -1,6 +1,6 @@
-/* A contract on a state in memory with a clock, for `concordat rules try`. All that changes the
- * state is a line of an events file (docs/RULES.md, section 18) and is kept, so a session can be
- * saved, and is taken back by playing the rest again. */
+/* A contract on a state in memory with a clock, for `concordat contract try`. All that changes the
+ * state is a line of an events file (docs/reference/language/commands.md) and is kept, so a
+ * session can be saved, and is taken back by playing the rest again. */
 #ifndef CLI_AUTHORING_SANDBOX_H
 #define CLI_AUTHORING_SANDBOX_H
 

@@ -1,4 +1,4 @@
-/* concordat looks: queries each node's access log for reads of a person's data. */
+/* concordat access-log show: queries each node's access log for reads of a person's data. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* concordat backup, backup restore-access-log, backup list. */
+/* concordat backup new, backup restore-access-log, backup list. */
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
@@ -40,7 +40,7 @@ static uint64_t wall_ns(void)
     return clock_wall_ns(&clock);
 }
 
-/* ---- backup ---- */
+/* ---- new ---- */
 
 struct asked { /* by the command line */
     const struct given *given;

@@ -130,7 +130,7 @@ static void proved_tell(const struct replaying *r, const struct backup *b,
     }
 }
 
-/* Replays as `audit` does: the state from genesis, compared; then the log behind it. */
+/* Replays as `ledger audit` does: the state from genesis, compared; then the log behind it. */
 static int restore(struct replaying *r)
 {
     int code = replaying_run(r);

@@ -1,4 +1,4 @@
-/* concordat party profile: the folder with which a person reads by her key alone. */
+/* concordat party write-profile: the folder with which a person reads by her key alone. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* What `party export` and `erase party` share with each other and with the read commands. */
+/* What `party export` and `erasure new party` share with each other and with the read commands. */
 #ifndef CLI_COMMANDS_PERSONAL_DATA_H
 #define CLI_COMMANDS_PERSONAL_DATA_H
 
@@ -12,16 +12,17 @@ enum {
     PERSONAL_EXPORT_BYTES_MAX = 1 << 30, /* it is built in memory */
 };
 
-/* Appends every readable record, as `watch --json` prints it. On failure, close the session. */
+/* Appends every readable record, as `ledger watch --json` prints it.
+ * On failure, close the session. */
 err watch_collect(struct session *s, json_t *records) ERR_MUST_USE;
 
 /* Opens a person's session with the current list of nodes; otherwise as session_open. */
 int access_log_open(const struct given *g, struct session *ret);
 
-/* Appends each node's log, as `looks --json` prints it. False: one has an "error" instead. */
+/* Appends each node's log, as `access-log show --json` prints it. False: one has an "error". */
 bool access_log_collect(struct session *s, uint64_t deadline_s, json_t *nodes);
 
-/* A line of `statement --json`. */
+/* A line of `statement show --json`. */
 json_t *posting_json(const struct posting *p);
 
 /* A member of an object; "" if it is not a string. */

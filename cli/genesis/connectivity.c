@@ -137,7 +137,7 @@ static void turn_clients_away(const struct checking *c)
 
 /* ---- what is seen ---- */
 
-/* u8 version, u8 flags: what the sender has seen (docs/FORMATS.md). */
+/* u8 version, u8 flags: what the sender has seen (docs/reference/formats/frames.md). */
 enum { CHECK_VERSION = 1, CHECK_DONE = 1, CHECK_CLIENT_OPEN = 2, CHECK_CLIENT_SHUT = 4 };
 
 static struct other *find(struct checking *c, uint64_t id)

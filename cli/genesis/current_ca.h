@@ -1,4 +1,4 @@
-/* Which CA an institution uses now, in a folder that `found keys` has made. */
+/* Which CA an institution uses now, in a folder that `founding keygen` has made. */
 #ifndef CLI_GENESIS_CURRENT_CA_H
 #define CLI_GENESIS_CURRENT_CA_H
 

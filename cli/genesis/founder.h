@@ -10,7 +10,7 @@
 
 enum { FOUNDER_BYTES_MAX = 1 << 20 };
 
-/* A folder that `found keys` has filled: DIR/institution, node, client, parties. */
+/* A folder that `founding keygen` has filled: DIR/institution, node, client, parties. */
 struct founder {
     const char *dir;
     char institution[NAME_BYTES_MAX + 1];

@@ -45,7 +45,7 @@ const struct institution *genesis_file_institution(const struct genesis_file *f,
 
 /* Hash over everything that the document says of one institution: certificate authorities, keys,
  * nodes (without their numbers) and parties. The same for the file that the institution itself made
- * (`found keys`), so that two people can compare it on the phone. */
+ * (`founding keygen`), so that two people can compare it on the phone. */
 void genesis_part_hash(const struct genesis *g, struct bytes institution, uint8_t ret[32]);
 
 #endif

@@ -20,7 +20,7 @@ struct template_upgrade {
     struct template_upgrade *next;
 };
 
-/* Reads the options of `propose upgrades`. `institution` will propose; NULL if it is not known. The
+/* Reads the options of `proposal new upgrades`. `institution` will propose; NULL if unknown. The
  * list is in the input's arena, and may be empty. Resets the session's arena. */
 err template_upgrades_plan(struct session *s, struct template_input *in, const char *institution,
                            struct template_upgrade **ret) ERR_MUST_USE;

@@ -58,7 +58,7 @@ static err base_check(const struct begin *b, struct errtext *reterr)
     if (head->height != r->height || memcmp(head->block_hash, r->base, sizeof(r->base)) != 0) {
         return err_fail(reterr, ERR_DENIED,
                         "%s goes on from block %" PRIu64 ", and %s ends at %s%" PRIu64
-                        ": take the source that it was made from, a copy of it, or what `recover "
+                        ": take the source that it was made from, a copy of it, or what `recovery "
                         "start` made of it",
                         b->document->path, r->height, b->source->name,
                         head->height == r->height ? "another block " : "block ", head->height);

@@ -29,7 +29,7 @@ struct session {
     struct buf token;              /* of the next page */
     struct errtext why;            /* of the last failure */
     struct client_refusal refusal; /* of the last call */
-    bool late;                     /* `authority add` has taken an expired node (trust.h) */
+    bool late;                     /* `ca add` has taken an expired node (trust.h) */
     struct session_clock clock;
     uint32_t level_seen; /* by session_level, or 0; a level never falls */
 };

@@ -1,6 +1,6 @@
 /* The figures of a node for monitoring. What happens is counted here, in memory; whatever status
- * knows is read when somebody asks. docs/OPERATING.md has the list; names and labels are a promise:
- * dashboards and alerts of others use them. Loop thread only. */
+ * knows is read when somebody asks. docs/reference/metrics.md has the list; names and labels are a
+ * promise: dashboards and alerts of others use them. Loop thread only. */
 #ifndef SERVER_MONITOR_METRICS_H
 #define SERVER_MONITOR_METRICS_H
 

@@ -81,7 +81,7 @@ async function signUp(stage) {
   return { page, letter, paper, own, saved };
 }
 
-/** As docs/VERIFYING.md tells it. */
+/** As docs/explanation/receipts.md tells it. */
 async function checkElsewhere(stage, page, [receipt, policy]) {
   await page.press("check.title");
   await page.upload("check.policy", receipt.path);

@@ -1,5 +1,5 @@
 // What the tests of the pages share: a lab, one Chromium, and the checks that every screen passes.
-// tests/pages/run.py starts them; docs/TESTING.md has an example.
+// tests/pages/run.py starts them; docs/internals/testing.md has an example.
 import assert from "node:assert/strict";
 import { createPrivateKey } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";

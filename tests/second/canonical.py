@@ -1,4 +1,5 @@
-"""Canonical JSON of values (RULES.md 13.1, 13.2) and its greatest length (12.2)."""
+"""Canonical JSON of values
+(docs/reference/language/, 13.1, 13.2) and its greatest length (12.2)."""
 
 from fractions import Fraction
 from typing import Any

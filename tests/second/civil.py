@@ -1,4 +1,4 @@
-"""Dates, times and zones (RULES.md 5.3, 9), as days and nanoseconds since 1970."""
+"""Dates, times and zones (docs/reference/language/, 5.3, 9), as days and nanoseconds since 1970."""
 
 import calendar
 import datetime

@@ -1,4 +1,4 @@
-"""Compiles the declarations of a text (RULES.md 6, 8)."""
+"""Compiles the declarations of a text (docs/reference/language/, 6, 8)."""
 
 import hashlib
 from typing import Any

@@ -1,4 +1,4 @@
-"""The tests in a text (RULES.md 14)."""
+"""The tests in a text (docs/reference/language/, 14)."""
 
 from typing import Any
 

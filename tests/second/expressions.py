@@ -1,4 +1,4 @@
-"""Compiles expressions: their types, bounds and values (RULES.md 5, 6.1, 12)."""
+"""Compiles expressions: their types, bounds and values (docs/reference/language/, 5, 6.1, 12)."""
 
 import operator
 from collections.abc import Callable, Sequence

@@ -1,4 +1,4 @@
-"""The ends of an event other than acceptance (RULES.md 10)."""
+"""The ends of an event other than acceptance (docs/reference/language/, 10)."""
 
 
 class Fault(Exception):

@@ -1,4 +1,4 @@
-"""The grammar (RULES.md 2): from tokens to a tree."""
+"""The grammar (docs/reference/language/, 2): from tokens to a tree."""
 
 import re
 from collections.abc import Callable

@@ -1,4 +1,5 @@
-"""Decides events and fires timers (RULES.md 8, 10), and plays a file of them (18)."""
+"""Decides events and fires timers
+(docs/reference/language/, 8, 10), and plays a file of them (18)."""
 
 import hashlib
 import json

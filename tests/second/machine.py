@@ -1,4 +1,5 @@
-"""What a text declares, the state, and one event at work on it (RULES.md 6, 7, 13.3)."""
+"""What a text declares, the state, and one event at work on it
+(docs/reference/language/, 6, 7, 13.3)."""
 
 import itertools
 import operator

@@ -1,4 +1,5 @@
-"""Operators and functions on operands that are compiled already (RULES.md 4.3, 5, 12.1)."""
+"""Operators and functions on operands that are compiled already
+(docs/reference/language/, 4.3, 5, 12.1)."""
 
 import operator
 import re

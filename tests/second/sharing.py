@@ -1,4 +1,4 @@
-"""The arithmetic of apportion and clear (RULES.md 7.1, 7.2)."""
+"""The arithmetic of apportion and clear (docs/reference/language/, 7.1, 7.2)."""
 
 from faults import Fault, checked
 

@@ -1,4 +1,4 @@
-"""Compiles statements (RULES.md 7, 12, 13.3)."""
+"""Compiles statements (docs/reference/language/, 7, 12, 13.3)."""
 
 from collections.abc import Callable
 from typing import Any

@@ -1,4 +1,4 @@
-"""The tokens of a text (RULES.md 1) and their hash (13.4)."""
+"""The tokens of a text (docs/reference/language/, 1) and their hash (13.4)."""
 
 import hashlib
 import re

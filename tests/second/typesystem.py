@@ -1,4 +1,4 @@
-"""Types and units (RULES.md 3, 4).
+"""Types and units (docs/reference/language/, 3, 4).
 
 Values are Python's own: an amount is its count, a ratio a pair, a record a dict without its absent
 fields.

@@ -1,4 +1,4 @@
-"""From the JSON form of arguments to values (RULES.md 11.2, 11.3)."""
+"""From the JSON form of arguments to values (docs/reference/language/, 11.2, 11.3)."""
 
 import re
 from typing import Any

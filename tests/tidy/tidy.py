@@ -72,6 +72,12 @@ WORDING = {
 }
 GLOSSARY = "docs/glossary.md"
 
+# Former pages. Those that still exist only link to today's, for the files that cannot change.
+REDIRECTS = re.compile(r"(?<![\w/])(?:(?:docs/)?(?:ARCHITECTURE|FORMATS|GATEWAY|OPERATING|RULES|TESTING"
+                       r"|VERIFYING)\.md|docs/formats/)")
+# Contracts are hashed with their comments, and vectors hold recorded messages.
+MAY_CITE_REDIRECTS = re.compile(r"tests/(tidy|vectors|compat)/|.*\.(rules|md)$")
+
 
 def strip_code(text):
     """Comments and literals become blanks of the same length and lines."""
@@ -129,6 +135,22 @@ def check_legacy_list(names, root, report):
         for number, line in enumerate(f.read().splitlines(), 1):
             if not line.startswith("#") and line not in names:
                 report(LEGACY_LIST, number, f"{line} does not exist: update or remove the entry")
+
+
+def check_citations(names, root, report):
+    legacy = set()
+    if LEGACY_LIST in names:
+        with open(os.path.join(root, LEGACY_LIST), encoding="utf-8") as f:
+            legacy = set(f.read().splitlines())
+    for name in names:
+        path = os.path.join(root, name)
+        if name in legacy or MAY_CITE_REDIRECTS.match(name) or not os.path.isfile(path):
+            continue
+        with open(path, encoding="utf-8", errors="replace") as f:
+            text = f.read()
+        for m in REDIRECTS.finditer(text):
+            report(name, line_of(text, m.start()),
+                   f"{m.group(0)} has moved: cite the page that has the content")
 
 
 def check_dead(names, root, report):
@@ -257,6 +279,7 @@ def main():
     check_imports(names, root, report)
     layers.check(texts, codes, report)
     check_legacy_list(names, root, report)
+    check_citations(names, root, report)
     check_pages(names, root, report)
     for finding in findings:
         print(finding)

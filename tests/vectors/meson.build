@@ -49,7 +49,7 @@ foreach name : ['solar', 'local', 'care', 'market']
   )
 endforeach
 
-# The conformance suite of CEL, third-party data (docs/TESTING.md); skipped without it.
+# The conformance suite of CEL, third-party data (docs/internals/testing.md); skipped without it.
 test(
   'cel_vectors',
   executable(

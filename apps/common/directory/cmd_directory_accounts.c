@@ -1,4 +1,4 @@
-/* concordat directory waiting, confirm, dispute: the payee's and the checker's commands. */
+/* concordat directory list-waiting, confirm, dispute: the payee's and the checker's commands. */
 #include "apps/common/commands.h"
 
 #include <stdio.h>

@@ -41,7 +41,7 @@ void invitation_begin(const struct invitation_letters *l, const struct invitatio
 err invitation_write(const struct invitation_letters *l,
                      const struct invitation_code *code) ERR_MUST_USE;
 
-/* Writes a letter for each row of a file from `import invitations`, unless it has errors. */
+/* Writes a letter for each row of a file from `party invite-all`, unless it has errors. */
 err invitation_write_file(const struct invitation_letters *l, const char *path,
                           struct findings *f) ERR_MUST_USE;
 

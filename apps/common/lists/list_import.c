@@ -210,7 +210,7 @@ static err convert(struct list_import *m, bool members, struct search *s)
     m->argument_count = intake_arguments(s->program, m->event, &m->arena, &m->arguments);
     m->admits = admits(m, m->event);
     m->by_state = members && m->admits;
-    /* Released versions of `import members` read 1.250 as 1.25. */
+    /* Released versions of `community import members` read 1.250 as 1.25. */
     s->options.notation.never_grouped =
         m->by_state && m->options.decimal == NULL && !list_schema_names_meters(m->facts);
     m->events = list_events(&s->list, s->best, &s->options);

@@ -90,7 +90,8 @@ static void add_lines(struct bill_document *d, const struct bill_line *lines, si
     }
 }
 
-/* Any address counts, even without a town: the exit code of `bill --strict` depends on it. */
+/* Any address counts, even without a town: the exit code of `invoice write --strict` depends
+ * on it. */
 static struct mandatory_party known_details(const struct bill_person *p)
 {
     return (struct mandatory_party){.name = p->name[0] != '\0',

@@ -1,5 +1,5 @@
-/* The files of `concordat bill`: those that --out, --html, --xlsx and --csv name. They hold names
- * and amounts, so new ones are for their owner alone. */
+/* The files of `concordat invoice write`: those that --out, --html, --xlsx and --csv name. They
+ * hold names and amounts, so new ones are for their owner alone. */
 #ifndef APPS_ENERGY_BILLING_BILL_FILES_H
 #define APPS_ENERGY_BILLING_BILL_FILES_H
 

@@ -1,4 +1,4 @@
-/* Writes invoices to the files that the options of `concordat bill` ask for. */
+/* Writes invoices to the files that the options of `concordat invoice write` ask for. */
 #ifndef APPS_ENERGY_BILLING_INVOICE_FILES_H
 #define APPS_ENERGY_BILLING_INVOICE_FILES_H
 

@@ -62,7 +62,7 @@ struct output {
 
 /* ---- invoices ---- */
 
-/* `import members` has reported any errors in the list. */
+/* `community import members` has reported any errors in the list. */
 static void read_numbers(struct output *o)
 {
     const char *path = o->options->people;

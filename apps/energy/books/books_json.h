@@ -1,4 +1,4 @@
-/* The output of `concordat community books --json` (docs/reference/books.md). */
+/* The output of `concordat community report --json` (docs/reference/books.md). */
 #ifndef APPS_ENERGY_BOOKS_BOOKS_JSON_H
 #define APPS_ENERGY_BOOKS_BOOKS_JSON_H
 

@@ -1,5 +1,5 @@
-/* The mapping file of `import readings`: columns, answers to the importer's questions, and the
- * layouts of the tables for which those answers were given. */
+/* The mapping file of `community import readings`: columns, answers to the importer's questions,
+ * and the layouts of the tables for which those answers were given. */
 #ifndef APPS_ENERGY_IMPORT_MAPPING_FILE_H
 #define APPS_ENERGY_IMPORT_MAPPING_FILE_H
 

@@ -69,7 +69,8 @@ class Posting:
 
 @dataclass(frozen=True)
 class Entry:
-    """A record in a watch. `outcome` and `effects` are the JSON of docs/RULES.md, 13."""
+    """A record in a watch. `outcome` and `effects` are the JSON of
+    docs/reference/language/cost-and-results.md, 13."""
 
     position: int
     height: int

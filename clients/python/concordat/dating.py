@@ -20,7 +20,8 @@ VERSIONS_MAX = 64
 
 
 def day_in_zone(ns: int, offset_s: int, summer_time: bool) -> int:
-    """By the ledger's own rule (docs/RULES.md, 9), not by this machine's database of zones."""
+    """By the ledger's own rule (docs/reference/language/authorization-and-time.md, 9),
+    not by this machine's database of zones."""
     seconds = ns // NS_PER_S
     if summer_time:
         year = day_of(seconds // DAY_S).year

@@ -1,4 +1,4 @@
-"""Records, and receipts that prove one without any node (docs/VERIFYING.md)."""
+"""Records, and receipts that prove one without any node (docs/explanation/receipts.md)."""
 from __future__ import annotations
 
 import hashlib

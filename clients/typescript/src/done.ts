@@ -44,7 +44,7 @@ export interface Explanation {
   outcome: Outcome;
   height: bigint;
   time: Time;
-  /** docs/RULES.md, 13.3; null where the node has left them out. */
+  /** docs/reference/language/cost-and-results.md, 13.3; null where the node has left them out. */
   effects: Json[] | null;
   trace: Json[] | null;
   /** For people. */

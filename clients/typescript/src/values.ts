@@ -88,7 +88,8 @@ export function keyText({ kind, value }: Checked): string {
   return kind === "octets" ? hex(value) : `${value}`;
 }
 
-/** Checks values as the ledger will (docs/RULES.md, 11.3). Throws BadArgument. */
+/** Checks values as the ledger will (docs/reference/language/execution.md, 11.3).
+ * Throws BadArgument. */
 export class Checker {
   readonly #schema: SchemaReply;
 

@@ -73,7 +73,8 @@ export interface Entry {
   accepted: boolean;
   requestHash: Uint8Array;
   eventIndex: number;
-  /** docs/RULES.md, 10 and 13.3; of the effects, those that the caller may see. */
+  /** docs/reference/language/execution.md, 10, and cost-and-results.md, 13.3;
+   * of the effects, those that the caller may see. */
   outcome: { [name: string]: Json };
   effects: Json[];
   /** The same with named fields; null from nodes of release 0.1. */

@@ -10,7 +10,7 @@ export interface Told extends Outcome {
   /** Nothing is recorded yet. */
   dry: boolean;
   args: Values;
-  /** Those that the signer may see (docs/RULES.md, 13.3). */
+  /** Those that the signer may see (docs/reference/language/cost-and-results.md, 13.3). */
   effects: Json[][];
   /** What the contract made known, by name. */
   emitted: Record<string, Json>;

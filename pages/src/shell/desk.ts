@@ -1,4 +1,4 @@
-/** Has the command do a job at a gateway's desk (docs/GATEWAY.md). */
+/** Has the command do a job at a gateway's desk (docs/reference/job-api.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { type Ledger, Refused, type Signer, Unavailable } from "concordat";
 import type { Finding } from "./findings";

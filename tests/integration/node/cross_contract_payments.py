@@ -1,5 +1,5 @@
-"""One contract pays into another, by the two texts of docs/RULES.md 7.3; and their deployments are
-tried before anybody signs."""
+"""One contract pays into another, by the two texts of docs/reference/language/statements.md,
+7.3; and their deployments are tried before anybody signs."""
 import json
 import os
 import re

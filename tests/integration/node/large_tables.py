@@ -19,7 +19,7 @@ from harness import check, note
 
 READS = 2000
 CONSUMERS, PRODUCERS = 150, 20
-MEMORY_MB = 512  # docs/OPERATING.md, memory_mib
+MEMORY_MB = 512  # docs/reference/configuration.md, memory_mib
 
 
 def read_rows(bench, access, name, events):

@@ -55,7 +55,8 @@ test(
   suite: 'unit',
 )
 
-# The state in another layout. With the data directory of a stopped node: docs/TESTING.md.
+# The state in another layout. With the data directory of a stopped node:
+# docs/internals/long-tests.md.
 test(
   'server_layout',
   executable(

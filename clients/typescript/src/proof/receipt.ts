@@ -1,4 +1,4 @@
-/** Receipts, checked without any node (c2sp.org/tlog-proof, docs/VERIFYING.md). */
+/** Receipts, checked without any node (c2sp.org/tlog-proof, docs/explanation/receipts.md). */
 
 import { equal, fromBase64, text } from "../bytes.js";
 import { sha256 } from "../crypto.js";

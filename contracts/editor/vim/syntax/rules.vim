@@ -1,4 +1,5 @@
-" Contracts in the language Rules 1. The words are those of docs/RULES.md, sections 1, 2 and 5.3.
+" Contracts in the language Rules 1. The words are those of
+" docs/reference/language/syntax.md and of expressions.md, section 5.3.
 if exists('b:current_syntax')
   finish
 endif
