@@ -108,7 +108,7 @@ FAULTS = {
     "dead name": ("docs/B.md", "## A b c\n`ledger/gone.c`\n", "there is no ledger/gone.c"),
     **{f"citation of {page}": (name, f"\n// See {page}\n", f"{name}:2: {page} has moved")
        for name, page in [("ledger/y.c", "docs/FORMATS.md"), ("pages/src/a.ts", "RULES.md"),
-                          ("tests/node/b.py", "docs/formats/")]},
+                          ("deploy/a", "docs/formats/")]},
     "mend": ("docs/W.md", "`a`\nMend it, `b`\n", "W.md:2: 'Mend' is not a standard term"),
     "anew": ("lib/base/README.md", "```\na\n```\nStart anew.\n", "README.md:4: 'anew'"),
     "astray": ("docs/W.md", "- a\n  - It went\n    astray.\n", "'astray'"),
