@@ -1,4 +1,4 @@
-"""Follows one of the ledger's tutorials. --page is its path from docs/."""
+"""Follows the README or one of the ledger's tutorials. --page is its path from docs/."""
 import guide
 import harness
 
