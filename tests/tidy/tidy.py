@@ -10,6 +10,7 @@ import re
 import sys
 
 import imports
+import indexes
 import layers
 import phrases
 from tree import tracked
@@ -249,6 +250,7 @@ def check_pages(names, root, report):
     for name in pages:
         check_links(name, pages, known, report)
         check_wording(name, pages[name], report)
+    indexes.check({name: strip_examples(text) for name, text in pages.items()}, report)
 
 
 def main():
