@@ -138,7 +138,8 @@ def mail(sender, name, receivers):
 
 
 def found(desks):
-    """docs/how-to/operate/go-live.md without a terminal."""
+    """The founding of docs/how-to/operate/go-live.md without a terminal, and with the contract
+    that settle() bills."""
     first = desks[0]
     for desk in desks:
         parties = "".join(f" --party {party}" for party in PARTIES[desk.name])
