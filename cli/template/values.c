@@ -4,6 +4,7 @@
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/model/unit_name.h"
 #include "rules/model/zones.h"
 
 #define DIGITS "0123456789"
@@ -44,15 +45,6 @@ static const char *skip_spaces(const char *text)
     return text;
 }
 
-/* NAME or NAME/NAME; two slashes would start a comment. */
-static bool is_unit(const char *text)
-{
-    const char *rest = text + strspn(text, LOWER UPPER DIGITS "_");
-    return strspn(text, LOWER UPPER) > 0 &&
-           (*rest == '\0' || (*rest == '/' && strspn(rest + 1, LOWER UPPER) > 0 &&
-                              consists_of(rest + 1, LOWER UPPER DIGITS "_")));
-}
-
 /* "19.50%" becomes "19.5 pct". NULL if the text is not a number and a unit. */
 static const char *canonical_amount(const char *text, struct arena *a)
 {
@@ -60,7 +52,7 @@ static const char *canonical_amount(const char *text, struct arena *a)
     const char *point = digits + strspn(digits, DIGITS);
     const char *end = *point == '.' ? point + 1 + strspn(point + 1, DIGITS) : point;
     const char *unit = strcmp(skip_spaces(end), "%") == 0 ? "pct" : skip_spaces(end);
-    if (point == digits || !is_unit(unit)) {
+    if (point == digits || !unit_name_is_valid(unit)) {
         return NULL;
     }
     while (end > point && (end[-1] == '0' || end[-1] == '.')) {

@@ -2,14 +2,7 @@
 
 #include "clients/c/errors.h"
 #include "rules/model/num.h"
-
-static bool is_unit(const char *text)
-{
-    static const char SIGNS[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
-    const size_t above = strspn(text, SIGNS);
-    const size_t below = text[above] == '/' ? strspn(text + above + 1, SIGNS) : 0;
-    return above > 0 && text[below == 0 ? above : above + 1 + below] == '\0';
-}
+#include "rules/model/unit_name.h"
 
 bool amount_read(struct bytes text, struct concordat_amount *ret)
 {
@@ -22,7 +15,7 @@ bool amount_read(struct bytes text, struct concordat_amount *ret)
     memcpy(a.text, text.data, text.size);
     const size_t size = strcspn(a.text, " ");
     const char *unit = a.text + size + (a.text[size] == ' ');
-    if (!is_unit(unit) || strlen(unit) >= sizeof a.unit ||
+    if (!unit_name_is_valid(unit) || strlen(unit) >= sizeof a.unit ||
         num_decimal_parse(bytes_of(a.text, size), &count, &decimals) != NUM_OK ||
         num_narrow(count, &a.count) != NUM_OK) {
         return false;

@@ -16,7 +16,9 @@ NS_PER_S = 10**9
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 MICROSECOND = timedelta(microseconds=1)
 TIMES_NS = range(-62135596800 * NS_PER_S, 253402300800 * NS_PER_S)  # years 1 to 9999
-UNIT = r"[A-Za-z]+(?:/[A-Za-z]+)?"
+# Any name, not only today's units: a ledger may register one that is newer than this library.
+UNIT_WORD = r"[A-Za-z][A-Za-z0-9_]*"
+UNIT = rf"{UNIT_WORD}(?:/{UNIT_WORD})?"
 AMOUNT = re.compile(rf"(-?[0-9]{{1,19}})(?:\.([0-9]{{1,9}}))? ({UNIT})")
 DATE = re.compile(r"([0-9]{4})-([0-9]{2})-([0-9]{2})")
 TIME = re.compile(DATE.pattern + r"[Tt]([0-9]{2}):([0-9]{2}):([0-9]{2})(?:\.([0-9]{1,9}))?"

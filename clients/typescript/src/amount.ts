@@ -3,7 +3,8 @@ import { BadArgument, BadUnit, shown } from "./errors.js";
 
 export type AmountLike = Amount | string;
 
-const FORM = /^(-?\d{1,19})(?:\.(\d{1,9}))? ([A-Za-z]+(?:\/[A-Za-z]+)?)$/;
+// Any name, not only today's units: a ledger may register one that is newer than this library.
+const FORM = /^(-?\d{1,19})(?:\.(\d{1,9}))? ([A-Za-z]\w*(?:\/[A-Za-z]\w*)?)$/;
 
 export function isInt64(value: bigint): boolean {
   return BigInt.asIntN(64, value) === value;
