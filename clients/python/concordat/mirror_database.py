@@ -40,6 +40,10 @@ class Database:
         """Starts a transaction once that of any other mirror has ended."""
         raise NotImplementedError
 
+    def names(self) -> set[str]:
+        """Those that a new table cannot have, such as the names of the user's own views."""
+        raise NotImplementedError
+
     def purge(self) -> None:
         """Removes overwritten values from the files, where a client can do that."""
 
@@ -71,6 +75,9 @@ class SQLite(Database):
     def begin(self) -> None:
         self.execute("begin immediate")
 
+    def names(self) -> set[str]:
+        return {name for name, in self.execute("select lower(name) from sqlite_master")}
+
     def purge(self) -> None:
         self.execute("pragma wal_checkpoint(truncate)").fetchall()
 
@@ -101,6 +108,13 @@ class PostgreSQL(Database):
     def begin(self) -> None:
         self.execute("begin isolation level read committed")
         self.execute(f"select pg_advisory_xact_lock({ADVISORY_LOCK}, hashtext(current_schema()))")
+
+    def names(self) -> set[str]:
+        # A table also defines a type of its name. The server moves array types out of the way.
+        schema = "(select oid from pg_namespace where nspname = current_schema())"
+        return {name for name, in self.execute(
+            f"select relname from pg_class where relnamespace = {schema} union "
+            f"select typname from pg_type where typnamespace = {schema} and typcategory <> 'A'")}
 
 
 @contextlib.contextmanager

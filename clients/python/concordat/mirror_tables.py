@@ -106,7 +106,7 @@ class Table:
     def _create(self, prefix: str, contract: str, declared: Message) -> str:
         wanted = free_name(f"{contract}_{declared.name}", ())
         name = free_name(prefix + ("_" if RESERVED_TABLES.match(wanted) else "") + wanted,
-                         table_names(self._db))
+                         table_names(self._db) | self._db.names())
         parts = [f"{quoted(c.name)} {c.type}" for c in self._keys + self._fields]
         parts.append(f"{POSITION} bigint not null")
         if 0 < sum(key.type.max_bytes or 20 for key in declared.keys) <= KEY_BYTES_MAX:
