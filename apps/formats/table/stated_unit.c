@@ -25,6 +25,7 @@ enum kind {
     MASS,
     EXTENT,
     DISTANCE,
+    HEAT, /* in GJ, which the ledger does not convert to Wh */
 };
 
 enum {
@@ -70,7 +71,8 @@ static const struct term TERMS[] = {
     {"watt|watts", "W", ENERGY, 0, WEAK},
     {"kW|k W|kWh/h|kilowatt|kilowatts", "kW", ENERGY, 0, 0},
     {"MW|M W|MWh/h|megawatt|megawatts", "MW", ENERGY, 0, 0},
-    /* Neither contracts nor meter readings have these. */
+    {"GJ|gigajoule|gigajoules", "GJ", HEAT, 0, EXPECTED},
+    /* None of these converts to Wh. */
     {"kJ|MJ|GJ|TJ|megajoule|megajoules|gigajoule|gigajoules", "", ENERGY, 0, UNCLEAR},
     {"kcal|Mcal|Gcal|BTU|MMBtu|therms|kVA|kVAh|kvar|kvarh|µWh", "", ENERGY, 0, UNCLEAR},
     {"€|EUR|euro|euros|d'euros|d’euros|d'€", "EUR", MONEY, 0, 0},
