@@ -14,6 +14,7 @@ import { Card, Figure } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { askOnce } from "../shell/once";
 import { Plot, type Series } from "../shell/plot";
+import { unitSymbol } from "../shell/units";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 
@@ -70,7 +71,7 @@ function Spread({ group: { parts, total } }: { group: TrialGroup }) {
       title={t("council.trial.plot")}
       head={t("council.trial.accounts")}
       labels={labels}
-      unit={new Amount(total).unit}
+      unit={unitSymbol(new Amount(total).unit)}
       series={[side(-1), side(1)]}
     />
   );
@@ -144,7 +145,7 @@ function Asking(props: { first: string; like?: Amount; onAsk(question: Question)
         />
         {like && (
           <Field
-            label={t("council.trial.loss", { unit: like.unit })}
+            label={t("council.trial.loss", { unit: unitSymbol(like.unit) })}
             inputMode="decimal"
             value={sum}
             onValue={(text) => edit({ sum: text })}

@@ -3,6 +3,7 @@ import { Amount, type Json } from "concordat";
 import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
 import { contractLabel } from "../shell/presentation";
+import { isCurrency } from "../shell/units";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Told } from "./told";
@@ -19,7 +20,7 @@ function changesOf(all: Told[]): Change[] {
   }
   for (const { contract, effects } of all) {
     for (const [kind, , , from, fromKeys, to, toKeys, text] of effects) {
-      if (kind !== "transfer" || !/ [A-Z]{3}$/.test(`${text}`)) continue;
+      if (kind !== "transfer" || !isCurrency(`${text}`.split(" ")[1] ?? "")) continue;
       add(contract, `${from}`, fromKeys as Json[], new Amount(`${text}`).negate());
       add(contract, `${to}`, toKeys as Json[], new Amount(`${text}`));
     }

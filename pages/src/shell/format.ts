@@ -1,5 +1,6 @@
 /** Figures and dates as people read and type them. Amounts never pass through a float. */
 import { Amount } from "concordat";
+import { unitSymbol } from "./units";
 import { locale, t, UserError } from "./words";
 
 const made = new Map<string, Intl.NumberFormat | Intl.DateTimeFormat>();
@@ -64,7 +65,7 @@ const PLAIN = /^(\d+)(?:[.,](\d+))?$/;
 const GROUPED = /^([1-9]\d{0,2}([ .,'’])\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?$/;
 
 /** "1 250,5" as "1250.5". Throws UserError: "1.250" is a thousand to some, and one to others. */
-export function typedNumber(typed: string, decimals: number): string {
+export function typedNumber(typed: string, decimals: number, digitsMax = 15): string {
   const text = typed.trim().replace(/\s+/g, " ");
   const sign = /^[-−]/.test(text) ? "-" : "";
   const digits = text.replace(/^[-−+] ?/, "");
@@ -77,17 +78,9 @@ export function typedNumber(typed: string, decimals: number): string {
   }
   const whole = grouped?.[1]?.replace(/\D/g, "") ?? plain?.[1];
   const fraction = ((grouped ? grouped[3] : plain?.[2]) ?? "").replace(/0+$/, "");
-  if (whole === undefined || whole.length > 15 || (fraction !== "" && decimals === 0)) {
+  if (whole === undefined || whole.length > digitsMax || (fraction !== "" && decimals === 0)) {
     throw new UserError(t("number.bad", { example: decimals > 0 ? `12${point}5` : "12" }));
   }
   if (fraction.length > decimals) throw new UserError(t("number.too_fine", { count: decimals }));
   return `${sign}${BigInt(whole)}${decimals > 0 ? `.${fraction.padEnd(decimals, "0")}` : ""}`;
-}
-
-function unitSymbol(unit: string): string {
-  return unit
-    .replace(/^EUR\//, "€/")
-    .replace("pct", "%")
-    .replace("m2", "m²")
-    .replace("m3", "m³");
 }

@@ -10,6 +10,13 @@ import {
 import * as format from "../shell/format";
 import { hex } from "../shell/hex";
 import { contractLabel } from "../shell/presentation";
+import {
+  isMoney,
+  spellsCurrencyOf,
+  spellsUnit,
+  splitTypedAmount,
+  unitSymbol,
+} from "../shell/units";
 import { t, UserError } from "../shell/words";
 import { typedDay, typedDuration, typedTime, writtenDuration, writtenTime } from "./days";
 import { choiceOf } from "./labels";
@@ -64,9 +71,18 @@ function readBytes(type: SchemaType, text: string): string {
   return digits;
 }
 
-const SINGLE_LINE_BYTES_MAX = 200;
+const INT64_DIGITS = 19;
 
-export const unitSymbol = (unit: string): string => unit.replace("EUR", "€").replace("pct", "%");
+function withinInt64(value: bigint): bigint {
+  if (BigInt.asIntN(64, value) !== value) throw new UserError(t("forms.large"));
+  return value;
+}
+
+function readInt(text: string): bigint {
+  return withinInt64(BigInt(format.typedNumber(text, 0, INT64_DIGITS)));
+}
+
+const SINGLE_LINE_BYTES_MAX = 200;
 
 function displayUnit({ contract, measures }: SchemaReply, measure: string) {
   const wanted = contractLabel(contract?.name ?? "", `unit.${measure}`);
@@ -83,7 +99,7 @@ export function inDisplayUnit(schema: SchemaReply, value: Amount): Amount {
 
 /** Without trailing zeros, except for the cents of money and prices. */
 function trimmed({ count, decimals, unit }: Amount): Amount {
-  const isShortest = decimals <= (/^[A-Z]{3}\b/.test(unit) ? 2 : 0) || count % 10n !== 0n;
+  const isShortest = decimals <= (isMoney(unit) ? 2 : 0) || count % 10n !== 0n;
   return isShortest
     ? new Amount(count, decimals, unit)
     : trimmed(new Amount(count / 10n, decimals - 1, unit));
@@ -94,12 +110,11 @@ export function showAmount(schema: SchemaReply, value: Amount): string {
 }
 
 function readAmount(measure: SchemaMeasure, usual: string, text: string): Amount {
-  const signs = text.replace(/€|euros?/i, "EUR").replace("%", "pct");
-  const [, front = "", figure = "", back = ""] = /^([a-z]*)(.*?)([a-z/]*)$/i.exec(signs) ?? [];
-  // Case tells mWh from MWh, so only a currency may be written in any. "€ 20" will do for a rate.
-  const said = (front + back).replace(/^eur/i, "EUR");
-  const named = said === "" || usual.startsWith(`${said}/`) ? usual : said;
-  const unit = measure.units.find(({ name }) => name === named);
+  const { figure, unit: said } = splitTypedAmount(text);
+  const isUsual = said === "" || spellsCurrencyOf(said, usual);
+  const unit = measure.units.find(({ name }) =>
+    isUsual ? name === usual : spellsUnit(said, name),
+  );
   if (unit === undefined) {
     format.typedNumber(figure.replace(/[.,]/g, ""), 0);
     throw new UserError(
@@ -110,6 +125,7 @@ function readAmount(measure: SchemaMeasure, usual: string, text: string): Amount
   const digits = format.typedNumber(
     figure.replace(/([.,])-\s*$/, (_, mark) => `${mark}0`),
     decimals,
+    INT64_DIGITS,
   );
   const over = BigInt(digits.replace(".", "")) * unit.numerator * 10n ** BigInt(measure.decimals);
   const under = 10n ** BigInt(decimals) * unit.denominator;
@@ -117,8 +133,7 @@ function readAmount(measure: SchemaMeasure, usual: string, text: string): Amount
     const step = format.amount(new Amount(measure.step, measure.decimals, measure.name));
     throw new UserError(t("forms.step", { step }));
   }
-  if (BigInt.asIntN(64, over / under) !== over / under) throw new UserError(t("forms.large"));
-  return new Amount(over / under, measure.decimals, measure.name);
+  return new Amount(withinInt64(over / under), measure.decimals, measure.name);
 }
 
 function amountCodec(schema: SchemaReply, measure: SchemaMeasure): Codec {
@@ -164,7 +179,7 @@ export function codecOf(schema: SchemaReply, name: string, type: SchemaType): Co
         radio: true,
       };
     case Kind.INT:
-      return { read: (text) => BigInt(format.typedNumber(text, 0)), write: String };
+      return { read: readInt, write: String };
     case Kind.PARTY:
       return { read: readParty, write: String };
     case Kind.BYTES:
