@@ -6,11 +6,9 @@ import json
 import os
 import random
 import shutil
-import signal
 import sqlite3
 import subprocess
 import sys
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
@@ -22,6 +20,7 @@ import epochs
 import harness
 import python_package
 from harness import check, equal, wait_for
+from postgres_server import postgresql
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 CONTRACT, DESK, MEMBER = "tool.library", "pmo.roquefort", "supplier.surplus"
@@ -30,34 +29,6 @@ TOOLS = ["saw", "Saw", "007", "", "'); drop table concordat_records; --", '%s ? 
          "a\uffff0"]
 DAYS = ["2021-01-01", "2024-01-01"]  # of versions 1 and 2
 SECRET = "crutches after surgery"
-
-
-@contextlib.contextmanager
-def postgresql():
-    """A server on a private socket. Yields the URL for a role that owns one database."""
-    programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
-    assert programs, "PostgreSQL is not installed; run deploy/setup"
-    # Not in TMPDIR: the server refuses to run as root, and nobody else may be able to enter that.
-    with tempfile.TemporaryDirectory(prefix="concordat-pg-", dir="/tmp") as folder:
-        options = {"cwd": folder, "stdout": subprocess.DEVNULL}
-        if os.geteuid() == 0:
-            shutil.chown(folder, "nobody")
-            options.update(user="nobody", group="nogroup", extra_groups=[])
-        subprocess.run([programs[0], "-Ddata", "-Uadmin", "-Atrust", "-Eutf8", "--no-sync"],
-                       check=True, **options)
-        tools = Path(programs[0]).parent
-        with subprocess.Popen([tools / "postgres", "-Ddata", "-F", "-h", "", "-k", folder,
-                               "--log_min_messages=panic"], **options) as server:
-            try:
-                wait_for(lambda: not subprocess.call([tools / "pg_isready", "-qh", folder]),
-                         "postgres")
-                with psycopg.connect(host=folder, user="admin", dbname="postgres",
-                                     autocommit=True) as db:
-                    db.execute("create role reports login")
-                    db.execute("create database ledger owner reports")
-                yield f"postgresql://reports@/ledger?host={folder}"
-            finally:
-                server.send_signal(signal.SIGINT)
 
 
 class Copy:

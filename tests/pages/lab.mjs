@@ -12,7 +12,7 @@ export const { CONCORDAT_ROOT: ROOT, CONCORDAT_BUILD: BUILD, CONCORDAT_PAGES: PA
 const read = (path) => readFileSync(path, "utf8");
 
 /** The standard output of a program; an `exit` of null takes any exit code. */
-function execute(program, args, { input = "", exit = 0, env = {}, cwd } = {}) {
+export function execute(program, args, { input = "", exit = 0, env = {}, cwd } = {}) {
   return new Promise((done, failed) => {
     const child = spawn(program, args, { cwd, env: { ...process.env, ...env } });
     const [out, err] = [[], []];

@@ -37,6 +37,17 @@ foreach name : [
     timeout: 1200,
   )
 endforeach
+test(
+  'pages_every_value',
+  find_program('/usr/bin/python3', 'python3'),
+  args: [files('run.py'), '--build', meson.project_build_root(), 'every_value'],
+  suite: 'integration',
+  depends: [
+    concordat, concordatd, concordat_gateway,
+    executable('every_value', 'every_value.c', dependencies: [libconcordat_dep, base_dep]),
+  ],
+  timeout: 1200,
+)
 foreach release : ['0.2.0', '0.3.0']
   test(
     'pages_released_keys_' + release.underscorify(),
