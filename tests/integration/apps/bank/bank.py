@@ -43,17 +43,17 @@ def lists(desk: Desk) -> None:
         if said is None:
             equal(desk.export("--dry-run", people=other), clean, "a French list gives the same")
         else:
-            done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"),
+            done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"),
                             people=other, code=2)
             check(said in done.stderr, done.stderr.strip())
     with open(other, "w", encoding="utf-8") as f:
         f.write(re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
-    done = desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", people=other)
+    done = desk.run("export", "--due", str(desk.day), "--dry-run", people=other)
     check("bank files have only 'Nguyen' for home" in done.stderr, "an incomplete name is reported")
     for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
                             (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
                             (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:
-        check(said in desk.run("ledger", "export", *arguments, code=2).stderr, f"refused: {said}")
+        check(said in desk.run("export", *arguments, code=2).stderr, f"refused: {said}")
     check(desk.records() == before and not os.path.exists(desk.path("out")),
           "none of this recorded or wrote anything")
 
@@ -72,7 +72,7 @@ def unsigned(desk: Desk) -> None:
 
 
 def partial_view(desk: Desk) -> None:
-    words = ("ledger", "export", "--due", str(desk.day), "--out", desk.path("partial"), "--dry-run")
+    words = ("export", "--due", str(desk.day), "--out", desk.path("partial"), "--dry-run")
     said = desk.run(*words, profile=desk.bench.role("enedis"), code=1).stderr
     check("only some rows" in said, "no bank file is made from some of the orders")
     check("partial view" not in desk.run(*words, profile=desk.bench.role(OWN)).stderr,
@@ -89,7 +89,7 @@ def export_twice(desk: Desk) -> Any:
     old = desk.export("--edition", "2009", out="old")
     equal([pain_rules.read(read(b["file"]))[0] for b in old["batches"]],
           ["pain.001.001.03", "pain.008.001.02"], "and in the older edition")
-    later = json.loads(desk.run("ledger", "export", "--due", str(desk.day + datetime.timedelta(7)),
+    later = json.loads(desk.run("export", "--due", str(desk.day + datetime.timedelta(7)),
                                 "--json", "--out", desk.path("later")).stdout)
     check(not later["batches"] and len(later["open"]) == 2 and desk.records() == before,
           "for another day nothing is ordered or written")

@@ -88,7 +88,7 @@ def killed(desk: Desk) -> None:
 def shared_account(desk: Desk) -> None:
     shared = shutil.copy(desk.people, desk.path("shared.csv"))
     edit(shared, desk.ibans["roof"], desk.ibans["home"])
-    preview = desk.run("ledger", "export", "--due", str(desk.day),
+    preview = desk.run("export", "--due", str(desk.day),
                        "--dry-run", people=shared).stdout
     check("same account as home" in preview and desk.ibans["home"] in preview,
           "a preview names a shared account")
@@ -123,7 +123,7 @@ def other_contract(desk: Desk) -> None:
 def holds(desk: Desk) -> None:
     sent = desk.export()
     come_back(desk, sent, bakery="AC04", home="MD07", roof="AC04")
-    copies = desk.run("ledger", "export", "--due", sent["due"], "--reprint", "--json", "--out",
+    copies = desk.run("export", "--due", sent["due"], "--reprint", "--json", "--out",
                       desk.path("copies"))
     equal([read(path) for path in json.loads(copies.stdout)["copies"]], files(sent),
           "executed files can be reprinted")
@@ -185,7 +185,7 @@ def after_recovery(desk: Desk) -> None:
     equal(recovery["epoch"], 2, "the office learns of the recovery")
     equal(sorted(desk.export("--dry-run")["recovery"]["lost"]),
           [batch["batch"] for batch in sent["batches"]], "the lost batches are named")
-    refused = desk.run("ledger", "export", "--due", str(desk.day), "--except", "home",
+    refused = desk.run("export", "--due", str(desk.day), "--except", "home",
                        "--dry-run", code=1)
     check("other orders" in refused.stderr, "their names are not given to other orders")
     equal(files(desk.export()), files(sent), "the same due date restores them")

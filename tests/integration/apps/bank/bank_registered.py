@@ -155,7 +155,7 @@ def successor(desk: Desk, clock: Clock) -> None:
         bench.wait_for_time(today + datetime.timedelta(days - 1), SOLAR, SUCCESSOR, profile)
 
     advance(3)
-    former = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("refused"),
+    former = desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),
                       profile=bench.role(OWN), code=(1, 2))
     check("no longer in office" in former.stderr, "the former organiser is told why")
     edit(desk.people, f"\n{OWN},", f"\n{SUCCESSOR},")

@@ -30,7 +30,7 @@ def run(c):
         return [(b["who"], b["amount"]) for b in book(*words)["booked"]]
 
     def warns():
-        return "exceed" in command("ledger", "export", "--only=pay", "--dry-run", "--due",
+        return "exceed" in command("export", "--only=pay", "--dry-run", "--due",
                                    day + datetime.timedelta(30)).stderr
 
     check(warns(), "export warns of transfers before any money came in")
