@@ -56,14 +56,14 @@ def equal(actual, expected, text):
     print(f"ok: {text}", flush=True)
 
 
-def wait_for(read, what, holds=bool, seconds=120):
+def wait_for(read, what, holds=bool, seconds=120, longest_pause=0.25):
     """Polls read() and returns its first value that holds. A timeout shows the last value."""
     began = time.monotonic()
     while not holds(value := read()):
         elapsed = time.monotonic() - began
         if elapsed > seconds:
             raise AssertionError(f"not within {seconds} s: {what}\n  last value: {brief(value)}")
-        time.sleep(min(0.01 + elapsed / 10, 0.25))
+        time.sleep(min(0.01 + elapsed / 10, longest_pause))
     return value
 
 

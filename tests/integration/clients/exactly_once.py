@@ -20,7 +20,7 @@ import harness
 import isolate
 import python_package
 import typescript_package
-from harness import check
+from harness import check, wait_for
 from lab_client import CONTRACT, Access
 from nemesis import Fault, Nemesis
 
@@ -123,16 +123,13 @@ class Town:
         return sum(len(p.positions) for p in self.payers)
 
     def wait(self, condition, what):
-        deadline = time.monotonic() + PATIENCE_S
-        while True:
-            for program in self.payers + self.watchers:
+        def progress():
+            programs = self.payers + self.watchers
+            for program in programs:
                 program.look_after()
-            if condition():
-                return
-            if time.monotonic() > deadline:
-                raise AssertionError(f"not in {PATIENCE_S} s: {what}; " + ", ".join(
-                    f"{p.name} {len(p.positions)}" for p in self.payers + self.watchers))
-            time.sleep(0.005)
+            return {p.name: len(p.positions) for p in programs}
+        # A fault must strike while bills are still open.
+        wait_for(progress, what, lambda _: condition(), PATIENCE_S, longest_pause=0.005)
 
 
 # ---- faults ----

@@ -1,5 +1,6 @@
 """Hung disks, a slow link and a blocked port: the ledger goes on, and status names the cause."""
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -11,7 +12,7 @@ import urllib.error
 import urllib.request
 
 import harness
-from harness import check, equal
+from harness import check, equal, note, wait_for
 
 PARTY = "pmo.roquefort"
 SLOW_BYTES_PER_S = 160_000  # the large request takes over two election timeouts
@@ -94,15 +95,15 @@ def probe(bench, name, path):
 
 def expect(bench, names, alarms, survived):
     """Waits until each of these nodes shows exactly these (code, node) alarms."""
-    deadline = time.time() + 60
+    def shown(name):
+        facts = bench.status(name)[1]
+        return facts and (sorted((a["code"], a["node"]) for a in facts["alarms"]),
+                          facts["failures_survived"])
+    expected = (sorted(alarms), survived)
     for name in names:
-        seen = None
-        while seen != (sorted(alarms), survived) and time.time() < deadline:
-            time.sleep(0.2)
-            if facts := bench.status(name)[1]:
-                seen = (sorted((a["code"], a["node"]) for a in facts["alarms"]),
-                        facts["failures_survived"])
-        check(seen == (sorted(alarms), survived), f"{name} shows {seen}")
+        what = f"{name} shows {expected}"
+        wait_for(functools.partial(shown, name), what, lambda seen: seen == expected, 60)
+        note(what)
 
 
 def roles(bench):

@@ -6,12 +6,11 @@ computes the same digest. Then the ledger's level is raised, and the released bu
 import json
 import os
 import subprocess
-import time
 
 
 import harness
 import transfer_load
-from harness import check, equal, note
+from harness import check, equal, note, wait_for
 from releases import check_refused, check_versions, released, run_as, version_of
 
 SECONDS, SECONDS_SLOW = 20, 40
@@ -63,16 +62,13 @@ def wait_refused(bench, name):
     """The old build is told nothing; or it ends, once its own state is of the new level or layout:
     that depends on what was flushed and made again until it was started."""
     own = ("start the release that wrote it", "not opened: layout_", "a newer format")
-    deadline = time.time() + 30
-    while time.time() < deadline:
+
+    def reasons():
         _, facts = bench.status(bench.nodes[0])
-        told = {a["code"] for a in (facts or {"alarms": []})["alarms"]}
-        seen = [why for why in own if why in bench.log(name)[-300:]]
-        if "outdated" in told or seen:
-            note(f"the released build gets no part in it: {(seen or ['outdated'])[0]}")
-            return
-        time.sleep(0.2)
-    raise AssertionError(f"nobody says that {name} is outdated")
+        alarms = [a["code"] for a in (facts or {"alarms": []})["alarms"] if a["code"] == "outdated"]
+        return [why for why in own if why in bench.log(name)[-300:]] + alarms
+    seen = wait_for(reasons, f"somebody says that {name} is outdated", seconds=30)
+    note(f"the released build gets no part in it: {seen[0]}")
 
 
 def raise_level(bench, old, new):

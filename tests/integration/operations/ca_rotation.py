@@ -3,7 +3,6 @@ nodes are connected all along."""
 import os
 import signal
 import subprocess
-import time
 
 import grpc
 import harness
@@ -93,16 +92,9 @@ class Watch:
                  "--profile", bench.lab.profile],
                 stdout=out, stderr=subprocess.STDOUT)
 
-    def wait(self, position, seconds=20):
-        deadline = time.time() + seconds
-        while time.time() < deadline:
-            with open(self.path, "rb") as f:
-                lines = f.read().splitlines()
-            if lines and f'"position":{position},'.encode() in lines[-1]:
-                return True
-            time.sleep(0.1)
-        print(b"\n".join(lines[-3:]).decode())
-        return False
+    def last_line(self):
+        with open(self.path, "rb") as f:
+            return b"".join(f.read().splitlines()[-1:])
 
 
 def main(bench, args):
@@ -113,8 +105,10 @@ def main(bench, args):
     try:
         exchange(bench, lab_client.Access(bench.lab.folder, bench.folder))
         away(bench)
-        check(watch.wait(bench.facts()["size"] - 1),
-              "who has watched since then sees the last record")
+        last = f'"position":{bench.facts()["size"] - 1},'.encode()
+        what = "who has watched since then sees the last record"
+        wait_for(watch.last_line, what, lambda line: last in line, 20)
+        note(what)
     finally:
         watch.process.kill()
         watch.process.wait()

@@ -21,7 +21,7 @@ import community_data
 import harness
 import play_bank
 import wall_clock
-from harness import check, equal
+from harness import check, equal, wait_for
 
 Day = datetime.date
 Readings = dict[int, dict[str, int]]  # by the start of a quarter-hour and by point: mWh
@@ -195,15 +195,12 @@ class Year:
         self.bench.run("submit", CONTRACT, event, "--as", ORGANISER,
                        *(f"--arg={name}={value}" for name, value in arguments.items()))
 
-    def wait_for(self, today: Day) -> None:
+    def reach(self, today: Day) -> None:
         """A leader stamps by the clocks that the others told it last, so the ledger's day follows
         theirs by a heartbeat. To close the running month is refused, and the answer has the day."""
-        deadline = time.time() + 60
-        while not self.bench.json("submit", CONTRACT, "close", "--as", ORGANISER,
-                                  f"--arg=period={today.replace(day=1)}",
-                                  code=1)["time"].startswith(str(today)):
-            same(time.time() < deadline, True, f"the ledger has reached {today}")
-            time.sleep(0.05)
+        wait_for(lambda: self.bench.json("submit", CONTRACT, "close", "--as", ORGANISER,
+                                         f"--arg=period={today.replace(day=1)}", code=1)["time"],
+                 f"the ledger has reached {today}", lambda now: now.startswith(str(today)), 60)
 
     def admit(self, today: Day) -> None:
         """The list of members grows, and is read again."""
@@ -374,7 +371,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
     for today in (FIRST + n * ONE_DAY for n in range((end - FIRST).days + 1)):
         if work := year.work(today):
             go(today)
-            year.wait_for(today)
+            year.reach(today)
             for method, *arguments in work:
                 method(*arguments)
             year.trial_balance(today)
