@@ -202,11 +202,16 @@ void connection_begin(struct connection *c, uint64_t timeout_ns)
     limit_time(c, timeout_ns);
 }
 
-err connection_ask(struct connection *c, const char *path, struct bytes *ret)
+struct session *connection_session(struct connection *c)
 {
     const uint64_t now_ns = connection_now_ns();
     client_set_deadline(c->s.client, c->until_ns > now_ns ? c->until_ns - now_ns : 1);
-    return session_ask(&c->s, path, ret);
+    return &c->s;
+}
+
+err connection_ask(struct connection *c, const char *path, struct bytes *ret)
+{
+    return session_ask(connection_session(c), path, ret);
 }
 
 bool connection_refused(const struct connection *c, enum reason reason)

@@ -51,6 +51,9 @@ uint64_t connection_now_ns(void);
 /* Forgets the answers and setbacks so far. */
 void connection_begin(struct connection *c, uint64_t timeout_ns);
 
+/* The session, with the time that is left as the deadline of its next call. */
+struct session *connection_session(struct connection *c);
+
 /* As session_ask, in the time that is left. */
 err connection_ask(struct connection *c, const char *path, struct bytes *ret) ERR_MUST_USE;
 

@@ -7,6 +7,7 @@
 #include "clients/c/ledger.h"
 #include "clients/c/place.h"
 #include "clients/core/conditions.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 
 static err take_amount(struct bytes text, struct concordat_amount *ret, struct errtext *reterr)
@@ -138,11 +139,8 @@ struct concordat_rows {
 static err ask_rows(struct pages *p, struct connection *c, struct page *ret)
 {
     struct concordat_rows *rows = (struct concordat_rows *)p;
-    struct bytes answer;
     rows->request.page_token = buf_bytes(&p->token);
-    rows_request_encode(&rows->request, &c->s.request);
-    TRY(connection_ask(c, METHOD_ROWS, &answer));
-    TRY(rows_reply_decode(answer, &p->arena, &rows->reply, &c->s.why));
+    TRY(rows_fetch_page(connection_session(c), &rows->request, &p->arena, &rows->reply));
     rows->sifted = rows->sifted || rows->reply->sifted;
     *ret =
         (struct page){rows->reply->row_count, rows->reply->next_page_token, rows->reply->revision};

@@ -9,6 +9,27 @@ enum { PAGE_ARENA_MAX = 64 << 20, PLACE_ARENA_MAX = 1 << 20 };
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
+err rows_fetch_page(struct session *session, const struct rows_request *request,
+                    struct arena *arena, struct rows_reply **ret)
+{
+    struct bytes answer;
+    buf_clear(&session->request);
+    rows_request_encode(request, &session->request);
+    TRY(session_ask_into(session, METHOD_ROWS, arena, &answer));
+    return rows_reply_decode(answer, arena, ret, &session->why);
+}
+
+err rows_fetch_batch(struct session *session, struct rows_request *requests, size_t count,
+                     struct arena *arena, struct rows_batch_reply **ret)
+{
+    const struct rows_batch_request batch = {.requests = requests, .request_count = count};
+    struct bytes answer;
+    buf_clear(&session->request);
+    rows_batch_request_encode(&batch, &session->request);
+    TRY(session_ask_into(session, METHOD_ROWS_BATCH, arena, &answer));
+    return rows_batch_reply_decode(answer, arena, ret, &session->why);
+}
+
 void rows_open(struct rows *rows, struct session *session, const struct rows_query *query)
 {
     require(query->view >= ROWS_ALL && query->view <= ROWS_OPTIONAL);
@@ -25,18 +46,14 @@ static err read_page(struct rows *rows)
     if (!is_first) {
         request.page_token = rows->page->next_page_token;
     }
-    buf_clear(&session->request);
-    rows_request_encode(&request, &session->request);
     arena_reset(&rows->arena);
     rows->page = arena_new(&rows->arena, 1, sizeof *rows->page); /* empty, and the last one */
     rows->next = 0;
-    struct bytes answer;
-    const err e = session_ask_into(session, METHOD_ROWS, &rows->arena, &answer);
+    const err e = rows_fetch_page(session, &request, &rows->arena, &rows->page);
     if (is_first && rows->query.view == ROWS_OPTIONAL && session_is_hidden(session, e)) {
         return err_ok();
     }
     TRY(e);
-    TRY(rows_reply_decode(answer, &rows->arena, &rows->page, &session->why));
     rows->partial = rows->partial || rows->page->sifted;
     rows->time_ns = rows->page->at.time_ns;
     rows->ledger_size = rows->page->at.size;

@@ -70,4 +70,14 @@ struct table_scan {
 err rows_for_each(struct session *session, const struct table_scan *scan, bool local,
                   struct rows *ret) ERR_MUST_USE;
 
+/* One call, for a sum or for a caller that keeps pages itself. The caller must look at the reply's
+ * `sifted` and `next_page_token`. *ret is in `arena`. DENIED, TIMEOUT, INVALID. */
+err rows_fetch_page(struct session *session, const struct rows_request *request,
+                    struct arena *arena, struct rows_reply **ret) ERR_MUST_USE;
+
+/* The same for the first pages of several requests. A reply with revision 0 was refused or did not
+ * fit; repeat its request alone. */
+err rows_fetch_batch(struct session *session, struct rows_request *requests, size_t count,
+                     struct arena *arena, struct rows_batch_reply **ret) ERR_MUST_USE;
+
 #endif

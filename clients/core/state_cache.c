@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/tree.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 #include "rules/model/civil.h"
 
@@ -90,8 +91,6 @@ static err read_rows(struct mirror *m, struct page *page, const struct rows_repl
 /* A page token is the key with which a page begins (query.proto). */
 static err fetch(struct mirror *m, size_t table, struct bytes from, struct page *page)
 {
-    struct session *s = m->session;
-    struct bytes answer;
     struct rows_reply *r;
     const struct rules_facts *f = rules_program_facts(m->program);
     struct rows_request q = {.contract = f->contract,
@@ -101,11 +100,7 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     arena_reset(&page->arena);
     page->table = table;
     page->from = arena_copy(&page->arena, from);
-    buf_clear(&s->request);
-    rows_request_encode(&q, &s->request);
-    err e = session_ask_into(s, METHOD_ROWS, &page->arena, &answer);
-    TRY(e);
-    TRY(rows_reply_decode(answer, &page->arena, &r, &s->why));
+    TRY(rows_fetch_page(m->session, &q, &page->arena, &r));
     m->sifted = m->sifted || r->sifted;
     return read_rows(m, page, r);
 }

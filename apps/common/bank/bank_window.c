@@ -4,7 +4,7 @@
 
 #include "apps/common/bank/bank_tables.h"
 #include "base/mem.h"
-#include "clients/core/row_fields.h"
+#include "clients/core/rows.h"
 #include "proto/service.h"
 
 enum { LOOKUPS_MAX = 32, GROWTH = 256 }; /* lookups: of one RowsBatch */
@@ -65,12 +65,8 @@ static err look_up(struct bank_tables *b, struct rows_request *requests, size_t 
 {
     struct session *s = &b->session;
     struct rows_batch_reply *r = NULL;
-    struct bytes answer;
     arena_reset(&s->arena);
-    rows_batch_request_encode(
-        &(struct rows_batch_request){.requests = requests, .request_count = count}, &s->request);
-    TRY(session_ask(s, METHOD_ROWS_BATCH, &answer));
-    TRY(rows_batch_reply_decode(answer, &s->arena, &r, &s->why));
+    TRY(rows_fetch_batch(s, requests, count, &s->arena, &r));
     for (size_t i = 0; i < count; i++) {
         const struct rows_reply *one = i < r->reply_count ? &r->replies[i] : NULL;
         const bool complete =
@@ -93,11 +89,8 @@ static err read_sum(struct bank_tables *b, uint64_t *ret_rows)
     struct session *s = &b->session;
     struct rows_request q = earlier_bookings(b);
     struct rows_reply *r = NULL;
-    struct bytes answer;
     q.sum = bytes_text("amount");
-    rows_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_ROWS, &answer));
-    TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
+    TRY(rows_fetch_page(s, &q, &s->arena, &r));
     if (r->revision < READ_REVISION_WHERE) {
         return err_fail(&s->why, ERR_TIMEOUT,
                         "a node of an earlier release has taken over; run the command again");
