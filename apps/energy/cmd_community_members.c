@@ -1,27 +1,21 @@
-/* concordat community import members, request import: the rows of a list as events. */
+/* concordat community import members: a member list as admissions and changes. */
 #include "apps/energy/commands.h"
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 
 #include "apps/common/bank/bank_holders.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/common/lists/list_command.h"
 #include "apps/energy/import/billed_months.h"
 #include "apps/energy/import/member_changes.h"
-#include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
-
-enum { PREVIEW_ROWS = 10 };
-
-/* `import list` takes all but these first ones. */
-enum { MEMBERS_ONLY_OPTIONS = 4 };
 
 static const struct option OPTIONS[] = {
     REGISTER_OPTION,
@@ -31,23 +25,7 @@ static const struct option OPTIONS[] = {
      "cancel the recorded meters and spans that a listed member's\n"
      "rows lack, also for the past",
      false},
-    {"contract", "NAME", "contract that receives the events", false},
-    {"event", "NAME", "event of each row; for members, default: the one that fits", false},
-    {"as", "PARTY", "signing party; default: the one that the contract names", true},
-    {"column", "NAME=HEADING", "read this argument from the column with that heading", true},
-    {"arg", "NAME=VALUE", "use this value in every row", true},
-    {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},
-    {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
-    {"split", NULL, "send several events if the rows exceed a list argument's size", false},
-    {"batch", "LABEL", "record rows again that were imported under another label", false},
-    {"dry-run", NULL, "show what would be done without submitting", false},
-    {"same-person", "NAME",
-     "confirm that a name in use elsewhere in the ledger is the same\n"
-     "person; '*' confirms every name of the list",
-     true},
-    UNSIGNED_OPTION("out"),
-    REGISTRY_OPTION,
-    SESSION_OPTIONS,
+    LIST_COMMAND_OPTIONS,
     {NULL, NULL, NULL, false},
 };
 
@@ -160,10 +138,15 @@ static err finish_storing(struct session *session, struct storing *s)
     return err_ok();
 }
 
-static err import(struct list_import *m, json_t *names, struct storing *storing, int *ret_code)
+static err import(const struct given *g, struct list_command *c, json_t *names,
+                  struct storing *storing)
 {
-    const struct given *g = m->session->given;
-    *ret_code = EXIT_USAGE;
+    struct list_import *m = &c->import;
+    struct list_import_options options = list_import_options_of(g);
+    TRY(law_load(&c->session, given_value(g, "contract"), &c->law));
+    options.member_dates = member_changes_supported(&c->law);
+    options.member_amounts = options.member_dates && member_changes_take_amounts(&c->law);
+    TRY(list_import_read(&c->law, &options, true, m));
     if (m->by_state && m->findings.fault_count == 0) {
         check_member_list(m, names);
     }
@@ -174,73 +157,14 @@ static err import(struct list_import *m, json_t *names, struct storing *storing,
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
-    if (g->command == &COMMUNITY_IMPORT_MEMBERS) {
-        TRY(prepare_storing(m, storing));
-    }
+    TRY(prepare_storing(m, storing));
     if (storing->store.findings.fault_count > 0) {
         findings_write(&storing->store.findings);
         return err_ok();
     }
-    if (!m->by_state) {
-        TRY(list_import_find_recorded(m));
-        list_import_report_replaced(m);
-    }
-    if (m->admits) {
-        TRY(member_list_check_names(m));
-    }
-    *ret_code = EXIT_REFUSED;
-    if (json_array_size(m->taken) > 0) {
-        return err_ok();
-    }
-    if (given_has(g, "out") && !m->by_state && !g->json) {
-        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                    "only the values were checked; the contract can still reject a signed row");
-    }
-    if (!given_has(g, "dry-run") || given_has(g, "out")) {
-        TRY(list_import_submit(m));
-    } else if (!m->by_state) {
-        TRY(list_import_simulate(m));
-    }
-    *ret_code = m->rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
-    return storing->wanted ? finish_storing(m->session, storing) : err_ok();
-}
-
-static json_t *skipped_json(const struct list_import *m)
-{
-    json_t *rows = json_array();
-    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (row->there) {
-            json_array_append_new(rows, json_pack("{sI so*}", "line", (json_int_t)row->at.line,
-                                                  "recorded",
-                                                  m->by_state || row->recorded_ns == 0
-                                                      ? NULL
-                                                      : show_time_json(row->recorded_ns)));
-        }
-    }
-    return rows;
-}
-
-static void print_skipped(const struct list_import *m)
-{
-    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (!row->there || json_object_get(row->extra, "last_day") != NULL) {
-            continue;
-        }
-        char time[SHOW_TIME_SIZE];
-        char *args = json_dumps(row->args, 0);
-        show_time(row->recorded_ns, time);
-        const bool dated = !m->by_state && row->recorded_ns != 0;
-        const char *undated = m->by_state ? "already admitted" : "submitted in the pruned history";
-        complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
-                 dated ? "recorded on " : undated, dated ? time : "", args);
-        free(args);
-    }
-    if (m->there > 0 && !m->by_state) {
-        complain(EXIT_DONE,
-                 "if a skipped row is a new payment or restores an earlier value, import it with a "
-                 "new --batch LABEL; that records every row of the file, so first remove the rows "
-                 "that must not count again");
-    }
+    TRY(list_command_send(c));
+    return storing->wanted && json_array_size(m->taken) == 0 ? finish_storing(m->session, storing)
+                                                             : err_ok();
 }
 
 static void report_members(const struct list_import *m, json_t *names,
@@ -256,12 +180,13 @@ static void report_members(const struct list_import *m, json_t *names,
         billed_months_print(m->law, changes);
     }
     if (m->session->given->json) {
-        show_json_line(json_pack(
-            "{sI sI sI sI sO sO sO so sO so*}", "members", (json_int_t)listed, "there",
-            (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
-            (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
-            "meters", json_object_get(names, "meters"), "skipped_rows", skipped_json(m), "changes",
-            changes, "directory", storing->done ? list_store_json(&storing->store) : NULL));
+        show_json_line(json_pack("{sI sI sI sI sO sO sO so sO so*}", "members", (json_int_t)listed,
+                                 "there", (json_int_t)m->there, "admitted", (json_int_t)m->accepted,
+                                 "rejected", (json_int_t)m->rejected, "taken", m->taken, "people",
+                                 json_object_get(names, "people"), "meters",
+                                 json_object_get(names, "meters"), "skipped_rows",
+                                 list_command_skipped_json(m), "changes", changes, "directory",
+                                 storing->done ? list_store_json(&storing->store) : NULL));
     } else if (check) {
         printf("%zu would be admitted, %zu are there already\n", listed - m->there - m->rejected,
                m->there);
@@ -271,113 +196,25 @@ static void report_members(const struct list_import *m, json_t *names,
     }
 }
 
-/* The findings name only the first and last line of each reason. */
-static json_t *rejected_lines(const struct list_import *m)
-{
-    json_t *lines = json_array();
-    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (row->rejected) {
-            json_array_append_new(lines, json_integer((json_int_t)row->at.line));
-        }
-    }
-    return lines;
-}
-
-static void report_list(const struct list_import *m, bool check)
-{
-    if (m->rejected > 2 && !m->session->given->json) {
-        json_t *lines = rejected_lines(m);
-        char *text = json_dumps(lines, 0);
-        fprintf(stderr, "rejected lines: %.*s\n", (int)strlen(text) - 2, text + 1);
-        free(text);
-        json_decref(lines);
-    }
-    if (m->session->given->json) {
-        show_json_line(json_pack(
-            "{sI sI sI sI sO sO* sO* so so*}", "events", (json_int_t)m->row_count, "skipped",
-            (json_int_t)m->there, "accepted", (json_int_t)m->accepted, "rejected",
-            (json_int_t)m->rejected, "taken", m->taken, "preview", check ? m->events : NULL,
-            "mapping", m->mapping, "skipped_rows", skipped_json(m), "rejected_lines",
-            m->rejected > 0 ? rejected_lines(m) : NULL));
-        return;
-    }
-    show_plain_output();
-    for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
-        char *args = json_dumps(m->rows[i].args, 0);
-        printf("line %llu: %s\n", (unsigned long long)m->rows[i].at.line, args);
-        free(args);
-    }
-    printf("%zu %s, %zu rejected, %zu already recorded\n", m->row_count - m->there - m->rejected,
-           check ? "to submit" : "accepted", m->rejected, m->there);
-}
-
 static int run(const struct given *g)
 {
-    struct session s;
-    struct law law = {0};
-    struct list_import m = {0};
-    struct storing storing = {0};
-    const bool members = g->command == &COMMUNITY_IMPORT_MEMBERS;
-    const bool check = given_has(g, "out") || given_has(g, "dry-run");
-    if (!given_has(g, "contract")) {
-        return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
-    }
-    int code = session_open(g, &s);
+    struct list_command c;
+    const int code = list_command_open(g, &c);
     if (code != EXIT_DONE) {
         return code;
     }
+    struct storing storing = {0};
     json_t *names = json_pack("{s[] s[] s[]}", "people", "meters", "changes");
-    err e = law_load(&s, given_value(g, "contract"), &law);
-    struct list_import_options options = list_import_options_of(g);
-    options.member_dates = members && !failed(e) && member_changes_supported(&law);
-    options.member_amounts = options.member_dates && member_changes_take_amounts(&law);
-    e = failed(e) ? e : list_import_read(&law, &options, members, &m);
-    e = failed(e) ? e : import(&m, names, &storing, &code);
-    (void)findings_report(&m.findings);
-    if (!failed(e) && code != EXIT_USAGE && (g->json || json_array_size(m.taken) == 0)) {
-        if (!g->json) {
-            print_skipped(&m);
-        }
-        if (members) {
-            report_members(&m, names, &storing, check);
-        } else {
-            report_list(&m, check);
-        }
-    } else if (!failed(e) && g->json && m.mapping != NULL) {
-        show_json_line(json_pack("{sO}", "mapping", m.mapping));
+    const err e = import(g, &c, names, &storing);
+    if (list_command_report(&c, e)) {
+        report_members(&c.import, names, &storing, given_has(g, "out") || given_has(g, "dry-run"));
     }
     json_decref(names);
     list_store_done(&storing.store);
     unsigned_done(&storing.unsent);
     folder_close(&storing.folder);
-    list_import_done(&m);
-    law_done(&law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return list_command_close(&c, e);
 }
-
-const struct command REQUEST_IMPORT = {
-    "request import",
-    "[CONTRACT] FILE",
-    1,
-    1,
-    "Submit one event for each row of a list\n\n"
-    "FILE is CSV or a workbook of at most 100,000 rows. Its header names arguments of\n"
-    "--event; other columns are not sent. If a list argument has no column, the rows\n"
-    "are its items, grouped by the other arguments.\n\n"
-    "All values are checked first (exit code 2), then events are submitted in order.\n"
-    "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
-    "are skipped and listed. A changed row or group is a new event. Give each\n"
-    "period's list and each correction, its own --batch, so equal rows count again.\n"
-    "Request IDs hash the row and survive erasure; a random, secret --batch prevents\n"
-    "guessing.\n\n"
-    "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"
-    "one, the argument's unit is assumed and printed.",
-    OPTIONS + MEMBERS_ONLY_OPTIONS,
-    "  concordat request import city.tax roll.csv --event assess --dry-run \\\n"
-    "      --column 'base=Taxable value' --arg kind=land\n"
-    "  concordat request import city.vote voters.xlsx --event enrol \\\n"
-    "      --arg id=budget --split\n",
-    run};
 
 const struct command COMMUNITY_IMPORT_MEMBERS = {
     "community import members",
@@ -400,9 +237,9 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "With --register, and in every later import, FILE also replaces the stored people\n"
     "list, as with `directory store`. It must then list all members.",
     OPTIONS,
-    "  concordat community import members solar.roquefort members.csv --register\n"
-    "  concordat community import members solar.roquefort members.csv --same-person lea.martin\n"
-    "  concordat community import members solar.sonnental members.csv --arg "
+    "  concordat community import members solar.roq members.csv --register\n"
+    "  concordat community import members solar.roq members.csv --same-person lea.martin\n"
+    "  concordat community import members solar.roq members.csv --arg "
     "opening_day=2026-12-31\n"
-    "  concordat community import members solar.keys members.xlsx --dry-run\n",
+    "  concordat community import members solar.roq members.xlsx --dry-run\n",
     run};

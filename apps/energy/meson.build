@@ -18,7 +18,7 @@ energy_app_dep = declare_dependency(
       'cmd_invoice.c', 'cmd_community_close.c', 'cmd_community_new.c',
       'cmd_import.c', 'cmd_community_members.c', 'import/allocation.c', 'import/classify.c',
       'import/import.c', 'import/intake.c', 'import/intake_days.c', 'import/mapping_file.c',
-      'import/member_list.c', 'import/member_names.c', 'import/member_points.c',
+      'import/member_list.c', 'import/member_points.c',
       'import/billed_months.c',
       'import/member_changes.c', 'import/member_prices.c', 'import/membership.c',
       'import/member_trial.c', 'import/consumer_prices.c', 'import/opening_balances.c',

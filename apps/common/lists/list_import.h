@@ -46,7 +46,7 @@ struct list_import {
     json_t *events; /* owned; holds the rows' args */
     struct import_row *rows;
     size_t args_size, row_count, row_capacity, derived, there, accepted, rejected;
-    json_t *taken;   /* owned; see member_list_check_names */
+    json_t *taken;   /* owned; see list_import_check_names */
     json_t *mapping; /* owned; the headings and each argument's column, or NULL */
 };
 
@@ -93,6 +93,10 @@ void list_import_request_id(const struct import_row *row, uint8_t ret[REQUEST_ID
 
 /* Marks the rows that an earlier import has recorded. */
 err list_import_find_recorded(struct list_import *m) ERR_MUST_USE;
+
+/* Reports the parties that are in use outside the contract and that --same-person does not confirm,
+ * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */
+err list_import_check_names(struct list_import *m) ERR_MUST_USE;
 
 /* Evaluates the new rows at a node without recording them. */
 err list_import_simulate(struct list_import *m) ERR_MUST_USE;

@@ -26,8 +26,4 @@ err member_list_today(struct list_import *m, int32_t *ret) ERR_MUST_USE;
 /* Like rows_for_each. DENIED also if rows are hidden from the profile. */
 err member_list_read_all(struct list_import *m, const struct table_scan *scan) ERR_MUST_USE;
 
-/* Reports the parties that are in use outside the contract and that --same-person does not confirm,
- * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */
-err member_list_check_names(struct list_import *m) ERR_MUST_USE;
-
 #endif

@@ -2,8 +2,8 @@
  * list may bring in a name that is used elsewhere only after the manager has confirmed it. */
 #include <string.h>
 
+#include "apps/common/lists/list_import.h"
 #include "apps/common/retention/retention.h"
-#include "apps/energy/import/member_list.h"
 #include "proto/methods.h"
 #include "proto/persons.h"
 
@@ -119,7 +119,7 @@ static err check_all(struct list_import *m, json_t *parties)
     return b.count == 0 ? err_ok() : check_batch(m, &b);
 }
 
-err member_list_check_names(struct list_import *m)
+err list_import_check_names(struct list_import *m)
 {
     json_t *parties = new_parties(m);
     err e = check_all(m, parties);

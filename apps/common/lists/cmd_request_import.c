@@ -1,0 +1,103 @@
+/* concordat request import: the rows of a list as events of any contract. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "apps/common/lists/list_command.h"
+#include "cli/common/show.h"
+
+enum { PREVIEW_ROWS = 10 };
+
+static const struct option OPTIONS[] = {
+    LIST_COMMAND_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static err import(const struct given *g, struct list_command *c)
+{
+    const struct list_import_options options = list_import_options_of(g);
+    TRY(law_load(&c->session, given_value(g, "contract"), &c->law));
+    TRY(list_import_read(&c->law, &options, false, &c->import));
+    return c->import.findings.fault_count > 0 ? err_ok() : list_command_send(c);
+}
+
+/* The findings name only the first and last line of each reason. */
+static json_t *rejected_lines(const struct list_import *m)
+{
+    json_t *lines = json_array();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (row->rejected) {
+            json_array_append_new(lines, json_integer((json_int_t)row->at.line));
+        }
+    }
+    return lines;
+}
+
+static void report_list(const struct list_import *m, bool check)
+{
+    if (m->rejected > 2 && !m->session->given->json) {
+        json_t *lines = rejected_lines(m);
+        char *text = json_dumps(lines, 0);
+        fprintf(stderr, "rejected lines: %.*s\n", (int)strlen(text) - 2, text + 1);
+        free(text);
+        json_decref(lines);
+    }
+    if (m->session->given->json) {
+        show_json_line(json_pack(
+            "{sI sI sI sI sO sO* sO* so so*}", "events", (json_int_t)m->row_count, "skipped",
+            (json_int_t)m->there, "accepted", (json_int_t)m->accepted, "rejected",
+            (json_int_t)m->rejected, "taken", m->taken, "preview", check ? m->events : NULL,
+            "mapping", m->mapping, "skipped_rows", list_command_skipped_json(m), "rejected_lines",
+            m->rejected > 0 ? rejected_lines(m) : NULL));
+        return;
+    }
+    show_plain_output();
+    for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
+        char *args = json_dumps(m->rows[i].args, 0);
+        printf("line %llu: %s\n", (unsigned long long)m->rows[i].at.line, args);
+        free(args);
+    }
+    printf("%zu %s, %zu rejected, %zu already recorded\n", m->row_count - m->there - m->rejected,
+           check ? "to submit" : "accepted", m->rejected, m->there);
+}
+
+static int run(const struct given *g)
+{
+    struct list_command c;
+    const int code = list_command_open(g, &c);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = import(g, &c);
+    if (list_command_report(&c, e)) {
+        report_list(&c.import, given_has(g, "out") || given_has(g, "dry-run"));
+    } else if (!failed(e) && g->json && c.import.mapping != NULL) {
+        show_json_line(json_pack("{sO}", "mapping", c.import.mapping));
+    }
+    return list_command_close(&c, e);
+}
+
+const struct command REQUEST_IMPORT = {
+    "request import",
+    "[CONTRACT] FILE",
+    1,
+    1,
+    "Submit one event for each row of a list\n\n"
+    "FILE is CSV or a workbook of at most 100,000 rows. Its header names arguments of\n"
+    "--event; other columns are not sent. If a list argument has no column, the rows\n"
+    "are its items, grouped by the other arguments.\n\n"
+    "All values are checked first (exit code 2), then events are submitted in order.\n"
+    "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
+    "are skipped and listed. A changed row or group is a new event. Give each\n"
+    "period's list and each correction, its own --batch, so equal rows count again.\n"
+    "Request IDs hash the row and survive erasure; a random, secret --batch prevents\n"
+    "guessing.\n\n"
+    "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"
+    "one, the argument's unit is assumed and printed.",
+    OPTIONS,
+    "  concordat request import city.tax roll.csv --event assess --dry-run \\\n"
+    "      --column 'base=Taxable value' --arg kind=land\n"
+    "  concordat request import city.vote voters.xlsx --event enrol \\\n"
+    "      --arg id=budget --split\n",
+    run};

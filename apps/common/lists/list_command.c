@@ -1,0 +1,106 @@
+#include "apps/common/lists/list_command.h"
+
+#include <stdlib.h>
+
+#include "base/require.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/show.h"
+
+int list_command_open(const struct given *g, struct list_command *ret)
+{
+    *ret = (struct list_command){.code = EXIT_USAGE};
+    if (!given_has(g, "contract")) {
+        return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
+    }
+    return session_open(g, &ret->session);
+}
+
+err list_command_send(struct list_command *c)
+{
+    const struct given *g = c->session.given;
+    struct list_import *m = &c->import;
+    require(m->findings.fault_count == 0);
+    if (!m->by_state) {
+        TRY(list_import_find_recorded(m));
+        list_import_report_replaced(m);
+    }
+    if (m->admits) {
+        TRY(list_import_check_names(m));
+    }
+    c->code = EXIT_REFUSED;
+    if (json_array_size(m->taken) > 0) {
+        return err_ok();
+    }
+    if (given_has(g, "out") && !m->by_state && !g->json) {
+        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
+                    "only the values were checked; the contract can still reject a signed row");
+    }
+    if (!given_has(g, "dry-run") || given_has(g, "out")) {
+        TRY(list_import_submit(m));
+    } else if (!m->by_state) {
+        TRY(list_import_simulate(m));
+    }
+    c->code = m->rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
+    return err_ok();
+}
+
+static void print_skipped(const struct list_import *m)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (!row->there || json_object_get(row->extra, "last_day") != NULL) {
+            continue;
+        }
+        char time[SHOW_TIME_SIZE];
+        char *args = json_dumps(row->args, 0);
+        show_time(row->recorded_ns, time);
+        const bool dated = !m->by_state && row->recorded_ns != 0;
+        const char *undated = m->by_state ? "already admitted" : "submitted in the pruned history";
+        complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
+                 dated ? "recorded on " : undated, dated ? time : "", args);
+        free(args);
+    }
+    if (m->there > 0 && !m->by_state) {
+        complain(EXIT_DONE,
+                 "if a skipped row is a new payment or restores an earlier value, import it with a "
+                 "new --batch LABEL; that records every row of the file, so first remove the rows "
+                 "that must not count again");
+    }
+}
+
+bool list_command_report(struct list_command *c, err e)
+{
+    (void)findings_report(&c->import.findings);
+    if (failed(e) || c->code == EXIT_USAGE) {
+        return false;
+    }
+    if (c->session.given->json) {
+        return true;
+    }
+    if (json_array_size(c->import.taken) > 0) {
+        return false;
+    }
+    print_skipped(&c->import);
+    return true;
+}
+
+json_t *list_command_skipped_json(const struct list_import *m)
+{
+    json_t *rows = json_array();
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (row->there) {
+            json_array_append_new(rows, json_pack("{sI so*}", "line", (json_int_t)row->at.line,
+                                                  "recorded",
+                                                  m->by_state || row->recorded_ns == 0
+                                                      ? NULL
+                                                      : show_time_json(row->recorded_ns)));
+        }
+    }
+    return rows;
+}
+
+int list_command_close(struct list_command *c, err e)
+{
+    list_import_done(&c->import);
+    law_done(&c->law);
+    return failed(e) ? session_fail(&c->session, e) : session_close(&c->session, c->code);
+}
