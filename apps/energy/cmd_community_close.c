@@ -223,6 +223,6 @@ const struct command COMMUNITY_CLOSE = {
     "Run it again after an interruption, or after a correction of readings, prices or\n"
     "charges. It issues only what is missing, and notes for the differences.",
     OPTIONS,
-    "  concordat community close solar.sonnental 2026-07 --dry-run\n"
-    "  concordat community close solar.sonnental 2026-Q3 --strict\n",
+    "  concordat community close solar.roq 2026-07 --dry-run\n"
+    "  concordat community close solar.roq 2026-Q3 --strict\n",
     run};

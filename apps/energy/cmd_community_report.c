@@ -240,7 +240,7 @@ const struct command COMMUNITY_REPORT = {
     "It needs a profile that reads the whole contract, and exits with 1 if the books\n"
     "do not agree with the ledger's accounts.",
     OPTIONS,
-    "  concordat community report solar.sonnental 2026-Q3\n"
-    "  concordat community report solar.sonnental 2026 --out books --account sales=4000\n"
-    "  concordat community report solar.sonnental --from 2026-07-01 --to 2027-06-30 --json\n",
+    "  concordat community report solar.roq 2026-Q3\n"
+    "  concordat community report solar.roq 2026 --out books --account sales=4000\n"
+    "  concordat community report solar.roq --from 2026-07-01 --to 2027-06-30 --json\n",
     run};

@@ -456,9 +456,10 @@ const struct command IMPORT_READINGS = {
     "  concordat community import readings november.xlsx --print\n"
     "  concordat community import readings portal.csv --print --unit kWh --save-mapping "
     "portal.yaml\n"
-    "  concordat community import readings solar.roquefort november.xlsx --dry-run\n"
-    "  concordat community import readings solar.roquefort november/*.csv --as enedis \\\n"
-    "      --points meters.csv\n"
-    "  concordat community import readings solar.roquefort november.csv --as enedis --without "
-    "c07\n",
+    "  concordat community import readings solar.roq november.xlsx --points members.csv \\\n"
+    "      --dry-run\n"
+    "  concordat community import readings solar.roq november/*.csv --as roq.office \\\n"
+    "      --points members.csv\n"
+    "  concordat community import readings solar.roq november.csv --as roq.office \\\n"
+    "      --points members.csv --without solar.roq.m1.ab5838\n",
     run};

@@ -440,10 +440,10 @@ const struct command INVOICE_WRITE = {
     "A complete invoice is archived when it is first written. Reprints keep its details,\n"
     "whatever the list says by then; --reissue corrects a wrong address.",
     OPTIONS,
-    "  concordat invoice write solar.roquefort 2026-07\n"
-    "  concordat invoice write solar.sonnental 2026-Q3 --people members.csv --draft --pdf "
+    "  concordat invoice write solar.roq 2026-07\n"
+    "  concordat invoice write solar.roq 2026-Q3 --people members.csv --draft --pdf "
     "draft.pdf\n"
-    "  concordat invoice write solar.roquefort 2026-07 --people people.csv --lang fr --out bills "
+    "  concordat invoice write solar.roq 2026-07 --people people.csv --lang fr --out bills "
     "--strict\n"
     "  concordat invoice write solar.roq 2026-07 --member solar.roq.m1 --reissue --out corrected\n"
     "  concordat invoice write heat.nord 2026 --presentation heat.ui.json --out invoices\n",

@@ -114,5 +114,5 @@ const struct command ACCOUNT_COMPARE = {
     "Accepts up to 256 accounts of any contracts. If an account is refused, it is\n"
     "listed with the reason and the command exits with 1.",
     OPTIONS,
-    "  concordat account compare 'solar.roquefort/wallet[c01]' solar.roquefort/vat_due\n",
+    "  concordat account compare 'solar.roq/wallet[solar.roq.m1]' solar.roq/vat_due\n",
     run};

@@ -88,7 +88,7 @@ const struct command ACCOUNT_LIST = {
     "Shows each account that was ever posted to and that the profile may read. FAMILY may\n"
     "name the first keys. A long list is read in pages of 256, each at one height.",
     OPTIONS,
-    "  concordat account list solar.roquefort/wallet\n"
+    "  concordat account list solar.roq/wallet\n"
     "  concordat account list 'coins.roquefort/voucher[c01]'\n"
     "  concordat account list heat.nord/wallet --negative --json\n",
     run};

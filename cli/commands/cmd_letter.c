@@ -254,6 +254,6 @@ const struct command LETTER_WRITE = {
     "  KIND CONTRACT [WHICH]        from the table doc_head: a YEAR, a number, or since a DATE",
     OPTIONS,
     "  concordat letter write tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"
-    "  concordat letter write statement solar.sonnental --overdue --mail reminders\n"
+    "  concordat letter write statement solar.roq --overdue --mail reminders\n"
     "  concordat letter write invitation codes.csv --people people.csv --pdf letters.pdf\n",
     run};

@@ -80,8 +80,8 @@ const struct command BALANCE = {
     "commas and spaces. For arbitrary text, use --key or JSON:\n"
     "CONTRACT/[\"FAMILY\",\"KEY\",\"KEY\"].",
     BALANCE_OPTIONS,
-    "  concordat account show 'solar.roquefort/wallet[c01]'\n"
-    "  concordat account show solar.roquefort/wallet --key c01\n",
+    "  concordat account show 'solar.roq/wallet[solar.roq.m1]'\n"
+    "  concordat account show solar.roq/wallet --key solar.roq.m1\n",
     run_balance};
 
 /* ---- rows ---- */
@@ -222,10 +222,10 @@ const struct command ROWS = {
     "The node applies --where. All conditions must hold, but several FIELD=VALUE for one\n"
     "field mean any of the values.",
     ROWS_OPTIONS,
-    "  concordat row list solar.roquefort/supply --prefix 2026-07-01\n"
-    "  concordat row list 'solar.roquefort/supply[2026-07-01,p02]' --limit 10\n"
-    "  concordat row list solar.roquefort/supply --from 2026-07-01 --through 2026-07-31\n"
-    "  concordat row list solar.roquefort/supply --descending --limit 10\n"
+    "  concordat row list solar.roq/monthly --prefix 2026-07-01\n"
+    "  concordat row list 'solar.roq/document[2026-07-01,solar.roq.m1]' --limit 10\n"
+    "  concordat row list solar.roq/monthly --from 2026-07-01 --through 2026-07-31\n"
+    "  concordat row list solar.roq/monthly --descending --limit 10\n"
     "  concordat row list taxes.annecy/bill --where status=due --where 'amount>=500 EUR'\n",
     run_rows};
 
@@ -450,11 +450,11 @@ const struct command STATEMENT = {
     "and writes a file that others can verify with only the policy (`concordat\n"
     "statement verify` or `concordat-verify`).",
     STATEMENT_OPTIONS,
-    "  concordat statement show 'solar.roquefort/wallet[c01]' --all\n"
-    "  concordat statement show 'solar.roquefort/wallet[c01]' --newest-first --limit 10\n"
-    "  concordat statement show 'solar.roquefort/wallet[c01]' --since 2026-07-01 --until "
+    "  concordat statement show 'solar.roq/wallet[solar.roq.m1]' --all\n"
+    "  concordat statement show 'solar.roq/wallet[solar.roq.m1]' --newest-first --limit 10\n"
+    "  concordat statement show 'solar.roq/wallet[solar.roq.m1]' --since 2026-07-01 --until "
     "2026-07-31\n"
-    "  concordat statement show 'solar.roquefort/wallet[c01]' --prove c01.statement\n",
+    "  concordat statement show 'solar.roq/wallet[solar.roq.m1]' --prove m1.statement\n",
     run_statement};
 
 /* ---- outcome ---- */

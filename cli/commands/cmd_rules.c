@@ -122,7 +122,7 @@ const struct command RULES_RUN = {
     "EVENTS is a file of JSON lines, or - for standard input. Prints each event's\n"
     "outcome, effects, trace and digest: the bytes that nodes agree on.",
     OPTIONS,
-    "  concordat contract run contracts/solar.rules events.jsonl\n",
+    "  concordat contract run contracts/community.rules events.jsonl\n",
     run_run};
 
 const struct command CONTRACT_TEST = {"contract test",
@@ -131,5 +131,5 @@ const struct command CONTRACT_TEST = {"contract test",
                                       1,
                                       "Run the tests of a contract or read policy",
                                       OPTIONS,
-                                      "  concordat contract test contracts/solar.rules\n",
+                                      "  concordat contract test contracts/community.rules\n",
                                       run_test};

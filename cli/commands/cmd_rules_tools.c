@@ -150,9 +150,9 @@ const struct command RULES_FMT = {
     "line endings, tabs, non-breaking spaces, typographic quotes and dashes, the euro\n"
     "sign, ; and #.",
     FMT_OPTIONS,
-    "  concordat contract fmt contracts/solar.rules\n"
-    "  concordat contract fmt --write contracts/solar.rules\n"
-    "  concordat contract fmt --check contracts/solar.rules || echo 'not formatted'\n",
+    "  concordat contract fmt contracts/community.rules\n"
+    "  concordat contract fmt --write contracts/community.rules\n"
+    "  concordat contract fmt --check contracts/community.rules || echo 'not formatted'\n",
     run_fmt};
 
 /* ---- mutate ---- */
@@ -389,7 +389,7 @@ const struct command RULES_EXPLAIN = {
     "titles and values.",
     EXPLAIN_OPTIONS,
     "  concordat contract explain contracts/care.rules events.jsonl 7\n"
-    "  concordat contract explain --lang fr contracts/solar.rules events.jsonl 12\n"
+    "  concordat contract explain --lang fr contracts/community.rules events.jsonl 12\n"
     "  concordat contract explain --lang nl --json contracts/care.rules events.jsonl 7 | jq -r "
     ".text\n",
     run_explain};

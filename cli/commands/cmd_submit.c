@@ -403,12 +403,12 @@ const struct command SUBMIT = {
     "A dry run records nothing and consumes no request ID. It also takes unsigned\n"
     "request files, and validates a deployment before its signatures are counted.",
     OPTIONS,
-    "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01\n"
-    "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=p01 \\\n"
+    "  concordat submit solar.roq admit --as roq.office --arg owner=lea --arg meter=c01\n"
+    "  concordat submit solar.roq admit --as roq.office --arg owner=farm --arg meter=p01 \\\n"
     "      --arg 'price=0.12 EUR/kWh'\n"
-    "  concordat submit solar.roquefort close --as pmo.roquefort --arg period=2026-07-01\n"
-    "  concordat submit solar.roquefort --events members.jsonl --as pmo.roquefort\n"
-    "  concordat submit solar.roquefort admit --as pmo.roquefort --arg meter=c01 \\\n"
+    "  concordat submit solar.roq remind --as roq.office --arg period=2026-07-01\n"
+    "  concordat submit solar.roq --events members.jsonl --as roq.office\n"
+    "  concordat submit solar.roq admit --as roq.office --arg owner=lea --arg meter=c01 \\\n"
     "      --out admit.request --receipt admit.receipt\n"
     "  concordat submit bonus.village pay --as office.village --arg no=1 --arg who=ann \\\n"
     "      --arg 'amount=2.50 EUR' --and money.village.take_bonus --arg no=1\n"

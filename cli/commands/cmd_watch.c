@@ -329,7 +329,7 @@ const struct command WATCH = {
     OPTIONS,
     "  concordat ledger watch --from 100 --follow\n"
     "  concordat ledger watch --from 100 --digest 9f86d081884c7d65... --follow\n"
-    "  concordat ledger watch --contract solar.roquefort --json\n"
+    "  concordat ledger watch --contract solar.roq --json\n"
     "  concordat ledger watch --end rejected --end fault --follow\n"
-    "  concordat ledger watch --account 'solar.roquefort/wallet[c01]'\n",
+    "  concordat ledger watch --account 'solar.roq/wallet[solar.roq.m1]'\n",
     run};

@@ -188,8 +188,8 @@ const struct command BANK_EXPORT = {
     "hold after a return are listed and keep their balance.",
     EXPORT_OPTIONS,
     "  due=$(date -d '+14 days' +%F)\n"
-    "  concordat bank export solar.roquefort --people people.csv --due $due --dry-run\n"
-    "  concordat bank export solar.roquefort --people people.csv --due $due --out bank \\\n"
+    "  concordat bank export solar.roq --people people.csv --due $due --dry-run\n"
+    "  concordat bank export solar.roq --people people.csv --due $due --out bank \\\n"
     "      --only collect --text 'Electricite juillet'\n",
     run_export};
 
@@ -289,5 +289,5 @@ const struct command BANK_WITHDRAW = {
     "Warning: the bank is not notified. Withdraw only orders that it will not\n"
     "execute.",
     WITHDRAW_OPTIONS,
-    "  concordat bank withdraw solar.roquefort DD260817-1-3FA9C1 c07\n",
+    "  concordat bank withdraw solar.roq DD260817-1-3FA9C1 solar.roq.m1\n",
     run_withdraw};

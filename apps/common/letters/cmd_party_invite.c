@@ -561,6 +561,6 @@ const struct command PARTY_INVITE_ALL = {
     "repeated. --pdf writes a letter with a QR code for each new code. Unused codes\n"
     "are passwords: delete the files after delivering them.",
     LIST_OPTIONS,
-    "  concordat party invite-all members.csv --contract solar.sonnental \\\n"
+    "  concordat party invite-all members.csv --contract solar.roq \\\n"
     "      --as ville.anna --expires 30d --out codes.csv --pdf letters.pdf\n",
     run_list};

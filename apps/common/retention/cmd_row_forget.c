@@ -164,6 +164,6 @@ const struct command ROW_FORGET = {
     "The contract decides: a case goes if it lies before the retention floor, is closed,\n"
     "and has no legal hold. This is irreversible. It is safe to interrupt and run again.",
     OPTIONS,
-    "  concordat row forget solar.roquefort --dry-run\n"
+    "  concordat row forget solar.roq --dry-run\n"
     "  concordat row forget care.pgb --as reviewer.jansen\n",
     run};
