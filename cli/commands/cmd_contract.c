@@ -77,7 +77,9 @@ const struct command CONTRACT_DEPLOY = {
     1,
     "Deploy a contract version\n\n"
     "Requires the signatures of a majority of institutions. From feature level 3,\n"
-    "the read policy beside FILE is tested and deployed with it.",
+    "the read policy beside FILE is tested and deployed with it. If an unedited\n"
+    "delivered contract does not fit the ledger, the newest earlier version that does\n"
+    "is deployed instead, with a warning.",
     DEPLOY_OPTIONS,
     "  concordat contract deploy contracts/solar.rules\n"
     "  concordat contract deploy solar.rules --dry-run\n"

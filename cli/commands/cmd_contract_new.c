@@ -10,6 +10,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
+#include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "crypto/keyfile.h"
 
@@ -225,22 +226,80 @@ static err find_history(struct session *s, struct contract_template *file,
     return err_ok();
 }
 
+static err render_first(void *ctx, const struct contract_template *candidate,
+                        const struct template_settings *settings, struct template_source *ret,
+                        struct errtext *reterr)
+{
+    struct template_output output;
+    TRY(template_render(candidate, settings, 1, &output, reterr));
+    *ret = output.source;
+    return err_ok();
+}
+
+/* Writes the first version, or those that continue `base`. */
+static err write_versions(const struct given *g, struct template_input *in,
+                          const struct upgrade_base *base, struct errtext *reterr)
+{
+    struct upgrade_plan plan;
+    if (base == NULL) {
+        const struct upgrade_step only = {.settings = in->settings, .overridden = ""};
+        return write_steps(g, in, &only, bytes_of(NULL, 0), reterr);
+    }
+    TRY(blame_input(
+        g, template_upgrade_plan(&in->from, base->history, &base->request, &plan, reterr), reterr));
+    return write_steps(g, in, plan.first, base->text, reterr);
+}
+
+/* With a ledger, from the newest version of the template that it would take. */
+static err choose_and_write(const struct given *g, struct session *s, struct template_input *in,
+                            struct upgrade_base *base, struct errtext *reterr)
+{
+    const struct contract_template wanted = in->from;
+    const struct version_request request = {
+        &wanted, &in->settings, base == NULL ? render_first : template_render_upgrade, base};
+    struct version_choice choice;
+    struct fit_target target = {.registry = in->registry, .draft = true};
+    if (s == NULL) {
+        return write_versions(g, in, base, reterr);
+    }
+    TRY(fit_target_fetch(s, &in->arena, &target));
+    err e = blame_input(g, version_choose(&target, &request, &choice, reterr), reterr);
+    if (!failed(e) && choice.replaced) {
+        const char *contract = choice.rendered.name;
+        version_choice_warn(
+            &choice, contract,
+            fit_upgrade_command(wanted.source.name, bytes_text(contract), &in->arena));
+        in->from = choice.earlier;
+        in->settings = choice.settings;
+        in->notice = choice.notice;
+    } else if (!failed(e)) {
+        const char *out = given_value(g, "out");
+        version_choice_warn(&choice, out, fit_deploy_command(&target, out, &in->arena));
+    }
+    e = failed(e) ? e : write_versions(g, in, base, reterr);
+    in->from = wanted;
+    template_close(&choice.earlier);
+    return e;
+}
+
 static err render_upgrade(const struct given *g, struct session *s, struct template_input *in,
                           struct errtext *reterr)
 {
     struct template_source previous = {.name = "previous"};
     struct contract_template file = {0};
     struct version_history history;
-    struct upgrade_plan plan = {.first = NULL};
-    struct upgrade_request request = template_upgrade_request(g, in);
-    request.even_unchanged = true;
+    struct upgrade_base base = {.history = &history, .request = template_upgrade_request(g, in)};
+    base.request.even_unchanged = true;
     TRY(template_file_read(given_value(g, "replaces"), &in->arena, &previous.text, reterr));
     err e = template_open(&previous, &in->env, &in->arena, &file, reterr);
-    e = failed(e) ? e : find_history(s, &file, &history);
-    e = failed(e) ? e : template_upgrade_plan(&in->from, &history, &request, &plan, reterr);
+    e = blame_input(g, failed(e) ? e : find_history(s, &file, &history), reterr);
+    if (!failed(e)) {
+        base.version = rules_program_facts(file.program)->version;
+        base.text = previous.text;
+        e = choose_and_write(g, s, in, &base, reterr);
+    }
     template_close(&file);
-    TRY(blame_input(g, e, reterr));
-    return write_steps(g, in, plan.first, previous.text, reterr);
+    return e;
 }
 
 static int run_with(const struct given *g, struct session *s, struct errtext *why)
@@ -252,8 +311,7 @@ static int run_with(const struct given *g, struct session *s, struct errtext *wh
     } else if (!failed(e) && given_has(g, "replaces")) {
         e = render_upgrade(g, s, &in, why);
     } else if (!failed(e)) {
-        const struct upgrade_step only = {.settings = in.settings, .overridden = ""};
-        e = write_steps(g, &in, &only, bytes_of(NULL, 0), why);
+        e = choose_and_write(g, s, &in, NULL, why);
     }
     template_input_close(&in);
     return failed(e) ? complain_err(e, why) : EXIT_DONE;
@@ -296,7 +354,9 @@ const struct command CONTRACT_NEW = {
     "the path of any contract source. The command tests the template, compiles the\n"
     "result and shows an example with your values. It needs no key and submits\n"
     "nothing. If the ledger has versions with later dates, --replaces also writes\n"
-    "NAME-DATE.rules for each, so that the change lasts.",
+    "NAME-DATE.rules for each, so that the change lasts. If the newest version of a\n"
+    "delivered template does not fit the profile's ledger, an earlier one is used,\n"
+    "with a warning.",
     OPTIONS,
     "  concordat contract new solar --print-settings > hill.yaml\n"
     "  concordat contract new solar --settings hill.yaml --out hill.rules --strict\n"

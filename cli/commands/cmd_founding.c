@@ -174,7 +174,7 @@ static err join(const struct given *g, struct genesis_file *ret, struct errtext 
     };
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     err e = found_genesis_join(&parts, &a, &genesis, reterr);
-    e = failed(e) ? e : genesis_level_given(g, &genesis, reterr);
+    e = failed(e) ? e : genesis_level_given(g, &genesis, &a, reterr);
     e = failed(e) ? e : found_genesis_make(&genesis, ret, reterr);
     arena_done(&a);
     return e;

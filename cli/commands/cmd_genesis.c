@@ -57,7 +57,7 @@ static int run_create(const struct given *g)
     struct genesis genesis = {.created_ns = clock_system().wall_ns(NULL)};
     bool has_level = false;
     err e = genesis_spec_read(from, &a, &genesis, &has_level, &why);
-    e = failed(e) ? e : genesis_level_given(g, &genesis, &why);
+    e = failed(e) ? e : genesis_level_given(g, &genesis, &a, &why);
     if (!failed(e)) {
         e = genesis_file_make(&genesis, &made, &why);
         e = failed(e) ? err_wrapf(&why, e, "%s", from) : e;

@@ -33,7 +33,7 @@ static const struct option CONTRACT_OPTIONS[] = {
 
 static int run_contract(const struct given *g)
 {
-    return propose_run(g, deployment_of_contract);
+    return propose_run(g, deployment_for_proposal);
 }
 
 const struct command PROPOSAL_NEW_CONTRACT = {

@@ -135,8 +135,7 @@ static int open_text(const char *path, enum reading how, struct law_file *ret)
     return code == EXIT_DONE ? code : law_file_close(ret, code);
 }
 
-/* The measures and the level with which the ledger would compile a text now. */
-static err ask_env(struct session *s, struct law_file *ret)
+err law_file_ask(struct session *s, struct law_file *ret)
 {
     uint32_t level = 0;
     TRY(session_level(s, &level));
@@ -154,7 +153,7 @@ static int ask_once(const struct given *g, struct law_file *ret)
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = ask_env(&s, ret);
+    err e = law_file_ask(&s, ret);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
@@ -202,68 +201,10 @@ int law_file_close(struct law_file *file, int code)
     return code;
 }
 
-static bool replaces_version(const char *released, const struct law *deployed)
+bool law_text_tested(struct law_file *file, struct bytes text, const char *path)
 {
-    struct rules_program *program = NULL;
-    struct rules_diag diag;
-    struct errtext why;
-    struct buf text;
-    buf_init(&text, CONTRACT_BYTES_MAX);
-    if (!failed(keyfile_read_public(released, &text, &why))) {
-        program = law_compile_deployed(buf_bytes(&text), deployed->registries[0], &diag);
-    }
-    const bool replaces =
-        program != NULL && rules_program_facts(program)->replaces ==
-                               rules_program_facts(deployed->programs[0])->version;
-    rules_program_free(program);
-    buf_done(&text);
-    return replaces;
-}
-
-/* The ledger rejects a version that skips its predecessor, but cannot say where that one is. */
-static void hint_skipped_version(struct session *s, const char *path,
-                                 const struct rules_facts *next)
-{
-    static const char *const RELEASES[] = {"0.2", "0.3", "0.4"};
-    const size_t count = sizeof RELEASES / sizeof *RELEASES;
-    char released[PATH_MAX];
-    char name[PATH_MAX];
-    struct law deployed;
-    if (next->replaces <= 1 || !law_find_released(path, RELEASES[count - 1], released)) {
-        return;
-    }
-    (void)snprintf(name, sizeof name, "%.*s", (int)next->contract.size,
-                   (const char *)next->contract.data);
-    if (failed(law_load(s, name, &deployed))) {
-        s->why.text[0] = '\0'; /* a first deployment; other failures recur when it is sent */
-        return;
-    }
-    const int64_t version = rules_program_facts(deployed.programs[0])->version;
-    for (size_t i = 0; version < next->replaces && i < count; i++) {
-        if (law_find_released(path, RELEASES[i], released) &&
-            replaces_version(released, &deployed)) {
-            complain(EXIT_REFUSED,
-                     "%s replaces version %lld, but the ledger has version %lld: deploy the "
-                     "versions in between first; that of release %s is %s",
-                     path, (long long)next->replaces, (long long)version, RELEASES[i], released);
-            break;
-        }
-    }
-    law_done(&deployed);
-}
-
-bool law_text_tested(struct session *s, struct law_file *ret)
-{
-    const char *path = s->given->arguments[0];
-    struct law_file f = {0};
-    err e = ask_env(s, &f);
-    if (failed(e)) {
-        complain_err(e, &s->why);
-        s->why.text[0] = '\0'; /* it was said */
-        return false;
-    }
-    bool good = open_text(path, READ_FOR_LEDGER, &f) == EXIT_DONE;
-    const struct rules_program *p = f.program;
+    const struct rules_program *p = file->program = compile_for_ledger(&file->env, text, path);
+    bool good = p != NULL;
     int64_t steps = RULES_TESTS_STEPS_MAX;
     for (size_t i = 0; good && i < rules_program_facts(p)->test_count; i++) {
         struct rules_test_result r;
@@ -273,12 +214,6 @@ bool law_text_tested(struct session *s, struct law_file *ret)
             complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", path, r.line, (int)r.name.size,
                      (const char *)r.name.data, r.message);
         }
-    }
-    if (good) {
-        *ret = f;
-        hint_skipped_version(s, path, rules_program_facts(p));
-    } else {
-        law_file_close(&f, EXIT_DONE);
     }
     return good;
 }

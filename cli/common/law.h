@@ -54,9 +54,11 @@ uint32_t law_level_needed(const struct rules_env *env, struct bytes text);
 /* Frees what is owned; returns the code. */
 int law_file_close(struct law_file *file, int code);
 
-/* Opens the same file if it compiles with the ledger's measures and level, and its examples pass:
- * worth sending. False: it was said why. */
-bool law_text_tested(struct session *s, struct law_file *ret);
+/* Fills in the measures and the level with which the ledger would compile a text now. */
+err law_file_ask(struct session *s, struct law_file *ret) ERR_MUST_USE;
+
+/* Compiles a text into such a file, and runs its examples. False: it was said why. */
+bool law_text_tested(struct law_file *file, struct bytes text, const char *path);
 
 /* Finds a release's version of a delivered contract: beside the file, or else as installed. */
 bool law_find_released(const char *path, const char *release, char ret[PATH_MAX]);

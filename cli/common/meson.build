@@ -1,14 +1,5 @@
 cli_catalog = custom_target(input: 'words.tsv', output: 'cli_catalog.h', command: catalog_command)
 
-# For fallback.c. Reading the file makes meson reconfigure when it changes.
-fallback_source = '../../contracts/care-recovery.rules'
-import('fs').read(fallback_source)
-configure_file(
-  output: 'fallback_hash.h',
-  configuration: {
-    'FALLBACK_SOURCE_SHA256': '"@0@"'.format(import('fs').hash(fallback_source, 'sha256')),
-  },
-)
 cli_system_deps = []
 cli_args = [
   '-DCONCORDAT_CONTRACTS="@0@"'.format(get_option('prefix') / share_dir / 'contracts'),
@@ -28,7 +19,7 @@ cli_common_dep = declare_dependency(
     'cli_common',
     files(
       'alias.c', 'command.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
-      'events.c', 'fallback.c', 'findings_report.c',
+      'events.c', 'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
       'ordered_submission.c',
       'person_profile.c', 'pipeline.c', 'pkcs11_key.c', 'pkcs11_token.c', 'policy_file.c',

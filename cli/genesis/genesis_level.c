@@ -21,7 +21,8 @@ static err level_parse(const char *asked, uint32_t *ret, struct errtext *reterr)
                     asked, LEVEL_KNOWN);
 }
 
-err genesis_level_given(const struct given *g, struct genesis *to, struct errtext *reterr)
+err genesis_level_given(const struct given *g, struct genesis *to, struct arena *a,
+                        struct errtext *reterr)
 {
     const char *asked = given_value(g, "level");
     if (asked != NULL) {
@@ -33,6 +34,7 @@ err genesis_level_given(const struct given *g, struct genesis *to, struct errtex
     if (to->level < LEVEL_3 && to->strict_reads) {
         return err_fail(reterr, ERR_INVALID, "strict reads need feature level 3: add --level 3");
     }
+    TRY(genesis_spec_choose_versions(to, a, reterr));
     for (uint32_t i = 0; i < to->contract_count; i++) {
         const err e = policy_level_check(to->policies[i], to->level, reterr);
         if (failed(e)) {

@@ -25,8 +25,8 @@
 enum { GENESIS_LEVEL_DEFAULT = 4 }; /* the newest that is finished */
 
 /* What the options say, instead of what stands there. A finished level gets no mark of a draft.
- * INVALID. */
-err genesis_level_given(const struct given *g, struct genesis *to,
+ * Contracts that are replaced for that level are in the arena. INVALID. */
+err genesis_level_given(const struct given *g, struct genesis *to, struct arena *a,
                         struct errtext *reterr) ERR_MUST_USE;
 
 /* Whether this release may found a ledger of that level, and knows what the signers would sign.

@@ -5,15 +5,17 @@
 
 #include "base/limits.h"
 #include "base/require.h"
-#include "cli/common/fallback.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/genesis/genesis_level.h"
+#include "cli/governance/version_choice.h"
+#include "cli/template/tokens.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/public_key.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
+#include "ledger/state/level.h"
 #include "rules/rules.h"
 
 struct spec {
@@ -312,6 +314,53 @@ err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr)
     return e;
 }
 
+/* What a contract can read. Below level 3, contracts are deployed in the order of their texts. */
+static void add_readable(const struct genesis *g, uint32_t reader, struct arena *a,
+                         struct fit_target *target)
+{
+    for (uint32_t i = 0; i < g->contract_count; i++) {
+        struct source_tokens k;
+        if (i != reader &&
+            (g->level >= LEVEL_3 || bytes_compare(g->contracts[i], g->contracts[reader]) < 0) &&
+            !failed(tokens_read(g->contracts[i], a, &k, NULL))) {
+            const size_t name = tokens_find(&k, 0, "contract") + 1;
+            fit_target_add(target, bytes_text(tokens_join(&k, name, tokens_name_end(&k, name), a)),
+                           g->contracts[i], a);
+        }
+    }
+}
+
+static err choose_version(struct genesis *g, uint32_t index, const struct rules_registry *registry,
+                          struct arena *a, struct errtext *reterr)
+{
+    struct template_source file = {.text = g->contracts[index], .policy = g->policies[index]};
+    struct fit_target target = {.registry = registry, .level = g->level};
+    struct arena scratch;
+    arena_init(&scratch, TEMPLATE_ARENA_MAX);
+    add_readable(g, index, &scratch, &target);
+    const err e = version_choose_file(&target, &file, &scratch, reterr);
+    if (!failed(e) && !bytes_equal(file.text, g->contracts[index])) {
+        g->contracts[index] = arena_copy(a, file.text);
+        g->policies[index] = arena_copy(a, file.policy);
+    }
+    arena_done(&scratch);
+    return e;
+}
+
+err genesis_spec_choose_versions(struct genesis *g, struct arena *a, struct errtext *reterr)
+{
+    struct rules_registry *registry = NULL;
+    err e = g->contract_count > 0 ? parse_measures(g, &registry, reterr) : err_ok();
+    for (uint32_t i = 0; i < g->contract_count && !failed(e);) {
+        const struct bytes before = g->contracts[i];
+        e = choose_version(g, i, registry, a, reterr);
+        /* Its readers may no longer fit. This ends, because versions only get older. */
+        i = bytes_equal(before, g->contracts[i]) ? i + 1 : 0;
+    }
+    rules_registry_free(registry);
+    return e;
+}
+
 static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
 {
     const json_t *list;
@@ -328,16 +377,7 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         }
         TRY(read_text_file(s, path, CONTRACT_BYTES_MAX, &g->contracts[i]));
         TRY(check_contract(s, g, path, g->contracts[i]));
-        path = resolve(s, path);
-        /* Below level 3, which --level may yet choose, the mandate registry would come later. */
-        if (fallback_exists(g->contracts[i])) {
-            struct buf previous;
-            path = fallback_choose(FALLBACK_WITHOUT_MANDATES, path, s->a);
-            buf_init_in(&previous, s->a, CONTRACT_BYTES_MAX);
-            TRY(keyfile_read_public(path, &previous, s->reterr));
-            g->contracts[i] = buf_bytes(&previous);
-        }
-        TRY(take_policy(s, path, &g->policies[i]));
+        TRY(take_policy(s, resolve(s, path), &g->policies[i]));
     }
     return err_ok();
 }

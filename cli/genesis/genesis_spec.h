@@ -39,6 +39,11 @@ err genesis_spec_take(const json_t *root, const char *path, struct arena *a, str
 err genesis_spec_nodes(const char *path, struct arena *a, struct node_entry **ret,
                        uint32_t *ret_count, struct errtext *reterr) ERR_MUST_USE;
 
+/* Once the level is known, replaces delivered contracts that do not fit it or each other
+ * (cli/governance/version_choice.h). The new texts are in the arena. */
+err genesis_spec_choose_versions(struct genesis *g, struct arena *a,
+                                 struct errtext *reterr) ERR_MUST_USE;
+
 /* Compiles and tests the read policies, once the level is known to keep them. */
 err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,16 +1,25 @@
 #include "cli/governance/deployment.h"
 
-#include "cli/common/fallback.h"
+#include "base/limits.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
+#include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/template/tokens.h"
+#include "crypto/keyfile.h"
 #include "ledger/query/successors.h"
 #include "ledger/state/level.h"
 #include "proto/service.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
+
+/* A read policy to deploy. */
+struct policy_source {
+    const char *path;      /* NULL: there is none */
+    bool named;            /* by the user, rather than found beside the contract */
+    struct bytes replaced; /* that of an earlier version, instead of the file's text; or empty */
+};
 
 static err already_printed(struct session *s)
 {
@@ -80,19 +89,28 @@ static err check_imports(struct session *s, const struct rules_policy *policy, c
     return err_ok();
 }
 
-static err read_policy(struct session *s, const char *path, uint32_t level, struct bytes *ret)
+static err policy_text(struct session *s, const struct policy_source *source, struct bytes *ret)
 {
-    TRY(policy_file_read(path, &s->arena, ret, &s->why));
+    *ret = source->replaced;
+    return ret->size > 0 ? err_ok() : policy_file_read(source->path, &s->arena, ret, &s->why);
+}
+
+static err read_policy(struct session *s, const struct policy_source *source, uint32_t level,
+                       struct bytes *ret)
+{
+    TRY(policy_text(s, source, ret));
     if (failed(policy_level_check(*ret, level, &s->why))) {
-        complain(EXIT_REFUSED, "%s: %s", path, s->why.text);
+        complain(EXIT_REFUSED, "%s: %s", source->path, s->why.text);
         return already_printed(s);
     }
     return err_ok();
 }
 
-static err put_policy(struct session *s, const struct rules_program *program, const char *path,
-                      bool named, const struct status_reply *status, struct buf *args)
+static err put_policy(struct session *s, const struct rules_program *program,
+                      const struct policy_source *source, const struct status_reply *status,
+                      struct buf *args)
 {
+    const char *path = source->path;
     struct bytes text = {0};
     if (status->level < LEVEL_3) {
         complain(EXIT_REFUSED,
@@ -101,12 +119,12 @@ static err put_policy(struct session *s, const struct rules_program *program, co
                  path);
         return already_printed(s);
     }
-    TRY(read_policy(s, path, status->level, &text));
+    TRY(read_policy(s, source, status->level, &text));
     struct rules_policy *policy = policy_file_tested(program, text, path);
     if (policy == NULL) {
         return already_printed(s);
     }
-    const err e = check_imports(s, policy, path, named);
+    const err e = check_imports(s, policy, path, source->named);
     if (!failed(e) && !status->strict_reads) {
         policy_file_warn_sensitive(policy, status->closed_books,
                                    "run `concordat proposal new action setting_change --arg "
@@ -132,57 +150,122 @@ static void warn_dropped_policy(struct session *s, const struct rules_facts *nex
     }
 }
 
-static err put_policy_beside(struct session *s, const struct rules_program *program,
-                             const char *source, struct buf *args)
+static err put_policy_if_any(struct session *s, const struct rules_program *program,
+                             const struct policy_source *source, struct buf *args)
 {
-    const char *chosen = given_value(s->given, "policy");
-    const char *path = chosen != NULL ? chosen : policy_file_beside(source, &s->arena);
     struct status_reply *status = NULL;
-    if (path == NULL || given_has(s->given, "no-policy")) {
+    if (source->path == NULL) {
         warn_dropped_policy(s, rules_program_facts(program));
         return err_ok();
     }
     TRY(ask_status(s, &status));
-    if (status->level < LEVEL_3 && chosen == NULL) {
+    if (status->level < LEVEL_3 && !source->named) {
         struct bytes text = {0};
-        if (!failed(policy_file_read(path, &s->arena, &text, &s->why)) &&
+        if (!failed(policy_text(s, source, &text)) &&
             rules_policy_language(text) == RULES_POLICY_REMOVING) {
-            return read_policy(s, path, status->level, &text);
+            return read_policy(s, source, status->level, &text);
         }
-        complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3", path);
+        complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3",
+                 source->path);
         return err_ok();
     }
-    return put_policy(s, program, path, chosen != NULL, status, args);
+    return put_policy(s, program, source, status, args);
 }
 
-/* Other failures to load a contract recur when the request is sent. */
-static enum fallback find_fallback(struct session *s, const struct rules_program *program)
+static bool replaces_version(const struct template_source *released, const struct law *deployed)
 {
-    const struct rules_facts *facts = rules_program_facts(program);
-    struct law law;
-    if (given_has(s->given, "policy") || !fallback_exists(facts->text)) {
-        return FALLBACK_NONE;
-    }
-    err e = law_load(s, FALLBACK_UNLESS_DEPLOYED, &law);
-    bool unmet = err_is(e, ERR_DENIED);
-    if (!failed(e)) {
-        unmet = failed(rules_uses_check(program, law.programs[0], &s->why));
-        law_done(&law);
-    }
-    int64_t version = 0;
-    if (!failed(law_load(s, arena_text(&s->arena, facts->contract), &law))) {
-        version = rules_program_facts(law.programs[0])->version;
-        law_done(&law);
-    }
-    if (unmet) {
-        return version < FALLBACK_VERSION ? FALLBACK_WITHOUT_MANDATES : FALLBACK_NONE;
-    }
-    return version == FALLBACK_VERSION ? FALLBACK_NEXT_VERSION : FALLBACK_NONE;
+    struct rules_diag diag;
+    struct rules_program *program =
+        law_compile_deployed(released->text, deployed->registries[0], &diag);
+    struct errtext unused;
+    const bool replaces =
+        program != NULL && !failed(rules_successor_check(deployed->programs[0], program, &unused));
+    rules_program_free(program);
+    return replaces;
 }
 
-err deployment_of_contract(struct session *s, const char **ret_action, struct buf *args)
+/* The ledger rejects an edited copy that skips a version, but cannot say where that one is. */
+static void hint_skipped_version(struct session *s, const char *path,
+                                 const struct rules_facts *next)
 {
-    struct law_file file;
+    const char *slash = strrchr(path, '/');
+    char released[PATH_MAX];
+    struct law deployed;
+    if (next->replaces <= 1 ||
+        failed(law_load_version(s, arena_text(&s->arena, next->contract), 0, &deployed))) {
+        return; /* a first deployment; other failures recur when it is sent */
+    }
+    const int64_t version = rules_program_facts(deployed.programs[0])->version;
+    for (size_t i = TEMPLATES_CURRENT; version < next->replaces && i < TEMPLATES_COUNT; i++) {
+        const struct template_source *t = &TEMPLATES[i];
+        const char *file = arena_printf(&s->arena, "%s.rules", t->name);
+        if (strcmp(slash == NULL ? path : slash + 1, file) == 0 && replaces_version(t, &deployed) &&
+            law_find_released(path, t->release, released)) {
+            complain(EXIT_REFUSED,
+                     "%s replaces version %lld, but the ledger has version %lld: deploy the "
+                     "versions in between first; that of release %s is %s",
+                     path, (long long)next->replaces, (long long)version, t->release, released);
+            break;
+        }
+    }
+    law_done(&deployed);
+}
+
+/* Replaces the text and the policy if an earlier version has to be taken. */
+static err choose_version(struct session *s, struct fit_target *target, struct arena *a,
+                          struct bytes *text, struct policy_source *policy)
+{
+    struct template_source file = {.text = *text};
+    if (policy->path != NULL && failed(policy_file_read(policy->path, a, &file.policy, &s->why))) {
+        return err_ok(); /* reported when the policy is needed */
+    }
+    if (policy->named || !version_file_is_delivered(&file, a)) {
+        return err_ok();
+    }
+    TRY(fit_target_fetch(s, a, target));
+    TRY(version_choose_file(target, &file, a, &s->why));
+    if (!bytes_equal(file.text, *text)) {
+        *text = file.text;
+        policy->replaced = file.policy;
+        policy->path = file.policy.size > 0 ? policy->path : NULL;
+    }
+    return err_ok();
+}
+
+static err put_contract(struct session *s, bool without_vote, struct law_file *file,
+                        struct arena *a, struct buf *args)
+{
+    const char *path = s->given->arguments[0];
+    struct policy_source policy = {.path = given_value(s->given, "policy")};
+    struct buf read;
+    policy.named = policy.path != NULL;
+    if (!policy.named && !given_has(s->given, "no-policy")) {
+        policy.path = policy_file_beside(path, a);
+    }
+    buf_init_in(&read, a, CONTRACT_BYTES_MAX);
+    err e = law_file_ask(s, file);
+    e = failed(e) ? e : keyfile_read_public(path, &read, &s->why);
+    if (failed(e)) {
+        complain_err(e, &s->why);
+        return already_printed(s);
+    }
+    struct bytes text = buf_bytes(&read);
+    struct fit_target target = {
+        .registry = file->registry, .without_vote = without_vote, .file = path};
+    TRY(choose_version(s, &target, a, &text, &policy));
+    if (!law_text_tested(file, text, path)) {
+        return already_printed(s);
+    }
+    hint_skipped_version(s, path, rules_program_facts(file->program));
+    rules_args_put_text(args, "text", text);
+    return put_policy_if_any(s, file->program, &policy, args);
+}
+
+static err deploy_file(struct session *s, bool without_vote, const char **ret_action,
+                       struct buf *args)
+{
+    struct law_file file = {0};
+    struct arena arena;
     if (given_has(s->given, "policy") && given_has(s->given, "no-policy")) {
         return err_fail(&s->why, ERR_INVALID, "give --policy or --no-policy, not both");
     }
@@ -191,26 +274,22 @@ err deployment_of_contract(struct session *s, const char **ret_action, struct bu
                         "%s is a read policy; use `contract set-policy` or `proposal new policy`",
                         s->given->arguments[0]);
     }
-    if (!law_text_tested(s, &file)) {
-        return already_printed(s);
-    }
-    const char *source = s->given->arguments[0];
-    const enum fallback fallback = find_fallback(s, file.program);
-    if (fallback != FALLBACK_NONE) {
-        struct law_file previous;
-        source = fallback_choose(fallback, source, &s->arena);
-        if (law_file_beside(&file, source, false, &previous) != EXIT_DONE) {
-            law_file_close(&file, EXIT_REFUSED);
-            return already_printed(s);
-        }
-        rules_program_free(file.program);
-        file.program = previous.program;
-    }
     *ret_action = "contract_deploy";
-    rules_args_put_text(args, "text", rules_program_facts(file.program)->text);
-    const err e = put_policy_beside(s, file.program, source, args);
+    arena_init(&arena, TEMPLATE_ARENA_MAX);
+    const err e = put_contract(s, without_vote, &file, &arena, args);
     law_file_close(&file, EXIT_DONE);
+    arena_done(&arena);
     return e;
+}
+
+err deployment_of_contract(struct session *s, const char **ret_action, struct buf *args)
+{
+    return deploy_file(s, true, ret_action, args);
+}
+
+err deployment_for_proposal(struct session *s, const char **ret_action, struct buf *args)
+{
+    return deploy_file(s, false, ret_action, args);
 }
 
 /* The current or pending version that a policy names; otherwise the latest, which refuses it. */
@@ -272,7 +351,9 @@ err deployment_of_policy(struct session *s, const char **ret_action, struct buf 
     *ret_action = "policy_set";
     rules_args_put_text(args, "contract", f->contract);
     rules_args_put_int(args, "version", f->version);
-    e = failed(e) ? e : put_policy(s, program, path, true, status, args);
+    e = failed(e) ? e
+                  : put_policy(s, program, &(struct policy_source){.path = path, .named = true},
+                               status, args);
     if (!failed(e)) {
         warn_policy_period(&deployed, f);
     }

@@ -15,6 +15,10 @@
 err deployment_of_contract(struct session *s, const char **ret_action,
                            struct buf *args) ERR_MUST_USE;
 
+/* The same; its warnings advise proposals instead of `contract deploy`. */
+err deployment_for_proposal(struct session *s, const char **ret_action,
+                            struct buf *args) ERR_MUST_USE;
+
 /* For the command line NAME FILE, and the latest version of that contract. */
 err deployment_of_policy(struct session *s, const char **ret_action, struct buf *args) ERR_MUST_USE;
 

@@ -3,9 +3,9 @@ cli_governance_dep = declare_dependency(
   link_with: static_library(
     'cli_governance',
     files(
-      'address_check.c', 'backtest.c', 'deployment.c', 'govern.c', 'node_change.c',
+      'address_check.c', 'backtest.c', 'contract_fit.c', 'deployment.c', 'govern.c', 'node_change.c',
       'proposal_diff.c', 'proposals.c', 'provenance_show.c', 'template_upgrades.c', 'templates.c',
-      'version_list.c',
+      'version_choice.c', 'version_list.c',
     ),
     c_args: cli_args,
     dependencies: cli_governance_deps,

@@ -1,6 +1,7 @@
 #include "cli/governance/template_upgrades.h"
 
 #include "cli/governance/proposals.h"
+#include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/template/header.h"
 #include "cli/template/provenance.h"
@@ -13,6 +14,7 @@ struct planner {
     struct template_input *in;
     struct contract_template from; /* borrowed, with an arena that is reset for each contract */
     struct version_list deployed;
+    struct fit_target target;
     struct template_upgrade *list;
     size_t open, own; /* proposals, including planned ones */
 };
@@ -36,6 +38,8 @@ static err list_contracts(struct planner *p)
         add_contract(p, bytes_text(given_each(s->given, "contract", i)));
     }
     TRY(version_list_fetch(s, &p->in->arena, &p->deployed));
+    p->target = (struct fit_target){.registry = p->in->registry, .level = p->in->level};
+    fit_target_add_list(&p->target, &p->deployed);
     if (p->list == NULL) {
         for (const struct contract_versions *c = p->deployed.first; c != NULL; c = c->next) {
             add_contract(p, bytes_text(c->name));
@@ -154,19 +158,15 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
 }
 
 /* Later steps are rendered too, so that a plan that cannot be finished is not begun. */
-static err plan_upgrade(struct planner *p, const struct get_contract_reply *latest,
-                        struct template_upgrade *u)
+static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
+                        const struct template_settings *changes, struct template_upgrade *u)
 {
     struct arena *a = &p->in->arena;
-    const struct upgrade_request request = template_upgrade_request(p->session->given, p->in);
-    const struct contract_versions *c = version_list_find(&p->deployed, bytes_text(u->contract));
-    const long long version = (long long)latest->contract.version;
+    const long long version = (long long)base->version;
+    struct upgrade_request request = base->request;
     struct upgrade_plan plan;
-    if (c == NULL || c->history.versions[c->history.count - 1].number != version) {
-        return err_fail(&p->session->why, ERR_INVALID,
-                        "version %lld was just deployed; repeat this command", version);
-    }
-    TRY(template_upgrade_plan(&p->from, &c->history, &request, &plan, &p->session->why));
+    request.changes = changes;
+    TRY(template_upgrade_plan(&p->from, base->history, &request, &plan, &p->session->why));
     if (plan.first == NULL) {
         u->state = UPGRADE_CURRENT;
         u->detail =
@@ -174,7 +174,7 @@ static err plan_upgrade(struct planner *p, const struct get_contract_reply *late
                          plan.repairable ? "; earlier versions do, which takes --repair" : "");
         return err_ok();
     }
-    struct template_source next = {.name = u->contract, .text = latest->text};
+    struct template_source next = {.name = u->contract, .text = base->text};
     TRY(render_step(p, plan.first, true, &next));
     template_warn_overridden(plan.first);
     u->detail = arena_printf(a, "version %lld", version + 1);
@@ -197,11 +197,50 @@ static err plan_upgrade(struct planner *p, const struct get_contract_reply *late
     return err_ok();
 }
 
+/* Plans with the newest version of the template that the ledger would take for this contract. */
+static err choose_and_plan(struct planner *p, const struct get_contract_reply *latest,
+                           struct template_upgrade *u)
+{
+    struct session *s = p->session;
+    const struct contract_versions *c = version_list_find(&p->deployed, bytes_text(u->contract));
+    const long long version = (long long)latest->contract.version;
+    if (c == NULL || c->history.versions[c->history.count - 1].number != version) {
+        return err_fail(&s->why, ERR_INVALID, "version %lld was just deployed; repeat this command",
+                        version);
+    }
+    struct upgrade_base base = {&c->history, version, latest->text,
+                                template_upgrade_request(s->given, p->in)};
+    const struct contract_template wanted = p->from;
+    const struct version_request request = {&wanted, &p->in->settings, template_render_upgrade,
+                                            &base};
+    struct version_choice choice;
+    err e = version_choose(&p->target, &request, &choice, &s->why);
+    if (!failed(e)) {
+        version_choice_warn(
+            &choice, u->contract,
+            fit_upgrade_command(s->given->arguments[0], bytes_text(u->contract), wanted.arena));
+    }
+    if (!failed(e) && choice.replaced) {
+        p->from = choice.earlier;
+        e = plan_upgrade(p, &base, &choice.settings, u);
+        p->from = wanted;
+    } else if (!failed(e) && choice.obstacle.reason != NULL) {
+        e = err_fail(&s->why, ERR_INVALID, "%s", choice.obstacle.reason);
+    } else if (!failed(e)) {
+        e = plan_upgrade(p, &base, &p->in->settings, u);
+    }
+    if (!failed(e) && choice.replaced) {
+        u->detail = arena_printf(&p->in->arena, "%s; %s", u->detail, choice.notice);
+    }
+    template_close(&choice.earlier);
+    return e;
+}
+
 /* A contract that cannot be upgraded does not stop the others. */
 static err plan_or_fail(struct planner *p, const struct get_contract_reply *latest,
                         struct template_upgrade *u)
 {
-    const err e = plan_upgrade(p, latest, u);
+    const err e = choose_and_plan(p, latest, u);
     if (!err_is(e, ERR_INVALID) && !err_is(e, ERR_LIMIT)) {
         return e;
     }

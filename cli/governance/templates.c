@@ -151,6 +151,25 @@ struct upgrade_request template_upgrade_request(const struct given *g,
                                     .repair = given_has(g, "repair")};
 }
 
+err template_render_upgrade(void *ctx, const struct contract_template *candidate,
+                            const struct template_settings *changes, struct template_source *ret,
+                            struct errtext *reterr)
+{
+    const struct upgrade_base *base = ctx;
+    struct upgrade_request request = base->request;
+    struct upgrade_plan plan;
+    struct template_output output = {.merged_signers = NULL};
+    request.changes = changes;
+    TRY(template_upgrade_plan(candidate, base->history, &request, &plan, reterr));
+    if (plan.first != NULL) {
+        /* The successor check refuses a number that cannot grow. */
+        TRY(template_render(candidate, &plan.first->settings,
+                            base->version + (base->version < INT64_MAX), &output, reterr));
+    }
+    *ret = output.source;
+    return err_ok();
+}
+
 void template_warn_overridden(const struct upgrade_step *step)
 {
     if (step->overridden[0] != '\0') {
@@ -192,6 +211,9 @@ json_t *template_report_warnings(struct template_input *in, const struct templat
 {
     json_t *warnings = json_array();
     struct buf text;
+    if (in->notice != NULL) { /* printed with its commands */
+        json_array_append_new(warnings, json_string(in->notice));
+    }
     buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
     template_warnings(&in->from, built, &text);
     const char *fault = template_example_fault(&in->from, built);

@@ -25,6 +25,7 @@ struct template_input {
     uint32_t level;       /* its feature level, which can be above that of the language */
     struct contract_template from;
     struct template_settings settings;
+    const char *notice; /* if `from` stands in for the version that was asked for; or NULL */
 };
 
 /* INVALID: the rendered read policy needs a higher feature level than the ledger has. */
@@ -47,6 +48,19 @@ void template_input_close(struct template_input *in);
 /* The input's settings as changes, with --drop-pending and --repair. */
 struct upgrade_request template_upgrade_request(const struct given *g,
                                                 const struct template_input *in);
+
+/* The contract that an upgrade continues. */
+struct upgrade_base {
+    const struct version_history *history;
+    int64_t version;   /* the latest, */
+    struct bytes text; /* and its source */
+    struct upgrade_request request;
+};
+
+/* The `render` of a version_request for an upgrade: its first step. ctx is an upgrade_base. */
+err template_render_upgrade(void *ctx, const struct contract_template *candidate,
+                            const struct template_settings *changes, struct template_source *ret,
+                            struct errtext *reterr) ERR_MUST_USE;
 
 /* Warns if a step discards changes that were voted for its day. */
 void template_warn_overridden(const struct upgrade_step *step);

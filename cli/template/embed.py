@@ -15,14 +15,22 @@ def initializer(path: Path) -> str:
     return f'{{(const uint8_t *)"{literal}", {len(data)}}}'
 
 
+def release_order(path: Path) -> tuple[list[int], str]:
+    """By number, so that 0.10 follows 0.9."""
+    return [int(part) for part in path.parent.name.split(".")], path.name
+
+
 def main(folder: Path, output: Path, depfile: Path) -> None:
     current = sorted(folder.glob("*.rules"))
-    sources = current + sorted(folder.glob("released/*/*.rules"), reverse=True)
+    released = sorted(folder.glob("released/*/*.rules"), key=release_order, reverse=True)
+    sources = current + released
+    releases = {path: "NULL" if path in current else f'"{path.parent.name}"' for path in sources}
     rows = "".join(
         f'{{"{path.stem}", {initializer(path)},\n'
         f' {initializer(path.with_suffix(".access"))},\n'
         f' {initializer(folder / (path.stem + ".conditions"))},\n'
-        f' {initializer(path.with_suffix(".exact"))}, true}},\n' for path in sources)
+        f' {initializer(path.with_suffix(".exact"))}, true, {releases[path]}}},\n'
+        for path in sources)
     output.write_text(
         '#include "cli/template/fragment.h"\n#include "cli/template/template.h"\n'
         f"const struct bytes BANK_FRAGMENT = {initializer(folder / 'bank.fragment')};\n"

@@ -40,6 +40,7 @@ void template_provenance(struct bytes contract, struct arena *a, struct provenan
             ret->violations = NULL; /* the contract does not compile, so it cannot be deployed */
         }
         ret->status = PROVENANCE_VERIFIED;
+        ret->version = version_of(&tokens);
         ret->template_name = source->name;
         ret->template_hash = arena_text(a, bytes_text(header.hash));
         ret->template_version = rules_program_facts(t.program)->version;

@@ -16,7 +16,7 @@ struct provenance {
     bool has_tests;
     /* Only if verified: */
     const char *template_name, *template_hash;
-    int64_t template_version;
+    int64_t version, template_version;
     struct template_output rendered;
     struct violation *violations;
 };

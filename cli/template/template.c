@@ -50,6 +50,32 @@ const struct template_source *template_by_hash(const char *sha256_hex)
     return NULL;
 }
 
+static bool absent_or_equal(struct bytes given, struct bytes delivered)
+{
+    return given.size == 0 || bytes_equal(given, delivered);
+}
+
+const struct template_source *template_unedited(const struct template_source *source)
+{
+    for (const struct template_source *t = TEMPLATES; t < TEMPLATES + TEMPLATES_COUNT; t++) {
+        if (bytes_equal(source->text, t->text) && absent_or_equal(source->policy, t->policy) &&
+            absent_or_equal(source->exact, t->exact)) {
+            return t;
+        }
+    }
+    return NULL;
+}
+
+const struct template_source *template_earlier(const struct template_source *delivered)
+{
+    for (const struct template_source *t = delivered + 1; t < TEMPLATES + TEMPLATES_COUNT; t++) {
+        if (strcmp(t->name, delivered->name) == 0 && !bytes_equal(t->text, delivered->text)) {
+            return t;
+        }
+    }
+    return NULL;
+}
+
 /* ---- defaults ---- */
 
 static const char *line_start(const char *text, const char *at)

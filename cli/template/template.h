@@ -15,15 +15,22 @@ struct template_source {
     struct bytes conditions;   /* on its terms; may be empty */
     struct bytes exact;        /* see exact.h; may be empty */
     bool delivered;
+    const char *release; /* "0.3" for a delivered source of contracts/released; otherwise NULL */
 };
 
-/* Compiled in from contracts/: first the current ones, then those of earlier releases. */
+/* Compiled in from contracts/: first the current ones, then the releases, newest first. */
 extern const struct template_source TEMPLATES[];
 extern const size_t TEMPLATES_CURRENT, TEMPLATES_COUNT;
 
 /* A delivered template, or NULL. */
 const struct template_source *template_by_name(const char *name);
 const struct template_source *template_by_hash(const char *sha256_hex);
+
+/* The delivered template with this text, unless the source has a policy of its own; or NULL. */
+const struct template_source *template_unedited(const struct template_source *source);
+
+/* The version before an element of TEMPLATES, as the last release that had it; or NULL. */
+const struct template_source *template_earlier(const struct template_source *delivered);
 
 const char *template_hash(struct bytes text, struct arena *a);
 

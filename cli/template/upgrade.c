@@ -128,10 +128,10 @@ static err keep_history(const struct template_setting *old, int32_t effective, s
     return err_ok();
 }
 
-/* The recorded settings that still exist, and the old values of defaults that have changed. */
-static err inherit(const struct contract_template *t, const struct contract_template *old,
-                   const struct template_settings *recorded, struct template_settings *ret,
-                   struct errtext *reterr)
+err template_inherit_settings(const struct contract_template *t,
+                              const struct contract_template *old,
+                              const struct template_settings *recorded,
+                              struct template_settings *ret, struct errtext *reterr)
 {
     for (size_t i = 0; i < t->defaults.count; i++) {
         const struct template_setting *d = &t->defaults.list[i];
@@ -167,7 +167,8 @@ static err read_origin(const struct planner *p, const struct deployed_version *v
                         (long long)v->number, header.name, (long long)header.version);
     }
     err e = template_open(&source, p->request->env, t->arena, &old, p->why);
-    e = failed(e) ? e : inherit(t, &old, &header.settings, &ret->settings, p->why);
+    e = failed(e) ? e
+                  : template_inherit_settings(t, &old, &header.settings, &ret->settings, p->why);
     ret->values = old.defaults;
     ret->same_template = strcmp(header.hash, template_hash(t->source.text, t->arena)) == 0;
     template_close(&old);

@@ -55,6 +55,13 @@ err template_upgrade_plan(const struct contract_template *t, const struct versio
                           const struct upgrade_request *request, struct upgrade_plan *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 
+/* Adds to *ret what keeps the values of `old` under the template `t`: the recorded settings that
+ * still exist, and the old values of defaults that differ. LIMIT. */
+err template_inherit_settings(const struct contract_template *t,
+                              const struct contract_template *old,
+                              const struct template_settings *recorded,
+                              struct template_settings *ret, struct errtext *reterr) ERR_MUST_USE;
+
 /* The first version, current or due within the horizon, that takes over from a newer one: the sign
  * of an unfinished plan. NULL if there is none. Does not use `source`. */
 const struct deployed_version *version_history_unfinished(const struct version_history *history);

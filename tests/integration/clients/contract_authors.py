@@ -3,6 +3,7 @@ an argument before anything is sent, the row that a fault missed, the sentence t
 upgrade, and a text that needs a higher level."""
 import json
 import os
+import re
 
 import harness
 from harness import check, equal
@@ -118,20 +119,15 @@ def needs_level(bench: harness.Bench, grown: str) -> None:
     bench.run(*create, "--level", "2")
 
 
-def names_released(bench: harness.Bench, release: str) -> None:
-    """The refusal names the file to deploy first, and the ledger accepts that file."""
+def takes_released(bench: harness.Bench, release: str) -> None:
+    """The current file stands for the newest version that the ledger can take."""
     current = os.path.join(harness.ROOT, "contracts", "market.rules")
-    released = os.path.join(harness.ROOT, "contracts", "released", release, "market.rules")
-    for command in (["contract", "deploy"], ["proposal", "new", "contract"]):
-        check(released in bench.run(*command, current, code=1).stderr,
-              f"{' '.join(command)} names the contract of release {release}")
-    notices = bench.run("contract", "deploy", released).stderr.splitlines()
-    check(all("market.access was left out" in line for line in notices),
-          "which deploys without a hint")
+    check(f"of release {release}" in bench.run("contract", "deploy", current).stderr,
+          f"contract deploy takes the contract of release {release}")
 
 
 def names_latest_release(bench: harness.Bench) -> None:
-    """The same for a contract that release 0.2 did not have."""
+    """An edited copy is refused, with the file to deploy first."""
     released = os.path.join(bench.folder, "released")
     os.symlink(os.path.join(harness.ROOT, "contracts", "released"), released)
     bench.run("contract", "deploy", f"{released}/0.3/community.rules")
@@ -139,8 +135,9 @@ def names_latest_release(bench: harness.Bench) -> None:
         later = f.read().replace("version 2 effective 2026-07-01 replaces 1",
                                  "version 3 effective 2026-07-01 replaces 2")
     refused = bench.run("contract", "deploy", write(bench, "community.rules", later), code=1)
-    check(f"{released}/0.4/community.rules" in refused.stderr,
-          "contract deploy names the contract of release 0.4")
+    named = re.search(r"that of release \S+ is (\S+)", refused.stderr)[1]
+    with open(named, encoding="utf-8") as f:
+        check("version 2 effective" in f.read(), "contract deploy names the version in between")
 
 
 def test(bench: harness.Bench, args: object) -> None:
@@ -154,11 +151,11 @@ def test(bench: harness.Bench, args: object) -> None:
     upgrade(bench, old)
     if bench.level == 1:
         needs_level(bench, grown)
-        names_released(bench, "0.1")
+        takes_released(bench, "0.1")
         bench.raise_level()
         bench.wait_migrated()  # a paused node would still report level 1
-        names_released(bench, "0.2")
-        names_released(bench, "0.3")
+        takes_released(bench, "0.2")
+        takes_released(bench, "0.3")
     names_latest_release(bench)
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")
