@@ -11,7 +11,8 @@ struct statement {
     struct books_range range; /* ends today at the latest */
     struct journal_entries entries;
     int64_t opening, closing;
-    int64_t balance; /* today */
+    int64_t balance;     /* with all entries */
+    int32_t balance_day; /* today, unless an entry is dated later */
     struct books_request request;
     bool is_reminder;
 };
@@ -76,6 +77,8 @@ static struct statement statement_of(const struct books_party *p, const struct b
     st.opening = books_amount(p->entries, st.range.first - 1, today).owed;
     st.closing = books_amount(p->entries, st.range.last, today).owed;
     st.balance = books_amount(p->entries, INT32_MAX, today).owed;
+    const int32_t latest = p->entries.count > 0 ? p->entries.list[p->entries.count - 1].day : today;
+    st.balance_day = latest > today ? latest : today;
     st.request = books_request(p, today);
     return st;
 }
@@ -130,7 +133,7 @@ static void put_entries(struct document *d, const struct statement *st)
     if (st->balance != st->closing) {
         DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_LATER_ENTRIES),
                      locale_money(locale, st->balance - st->closing), "");
-        put_balance(d, st->today, st->balance);
+        put_balance(d, st->balance_day, st->balance);
     }
     if (st->request.overdue > 0) {
         DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_OVERDUE),

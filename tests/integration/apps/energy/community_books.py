@@ -4,6 +4,7 @@ import collections
 import csv
 import datetime
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -171,6 +172,15 @@ def statements(c):
     c.run("letter", "write", "statement", c.contract, "--member", "nobody", code=2)
 
 
+def future_payment(c):
+    payer, booked = c.party(1), datetime.date.today() + datetime.timedelta(10)
+    c.submit("bank_received", who=payer, ref="early", amount="1 EUR", booked=booked)
+    text = text_of(letters(c, "--member", payer)[payer])
+    days = re.findall(r"Balance on (\d+ \w+ \d+)", text)
+    equal(days[1:], [f"{booked.day} {booked:%B %Y}"],
+          "the balance after a future entry is that of the entry's day")
+
+
 def at_the_gateway(c, gateway):
     def job(name, caller, **options):
         body = {"options": {"contract": c.contract, "lang": "en", **options}}
@@ -225,6 +235,7 @@ def main(bench, _args):
     orders_under_way(c)
     ranges_and_files(c)
     statements(c)
+    future_payment(c)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.home / "directory"), managers=[c.manager]) as gateway:
         at_the_gateway(c, gateway)
