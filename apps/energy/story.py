@@ -1,8 +1,9 @@
 """An energy community bills its members: from meter files to invoices and direct debits.
 
 Three institutions import two months of readings while their leader is killed. The first month is
-invoiced, debited and paid. The second is invoiced, and left for the manager to collect in the web
-UI. Names, prices and the bank are invented, also with --data.
+invoiced: three households pay at once, and direct debits are ordered for the others. The second is
+invoiced, and left for the manager to collect in the web UI. Names, prices and the bank are
+invented, also with --data.
 
 The documents stay in BUILD/demo-energy until the next run; with --dir, they are in DIR/documents.
 
@@ -24,6 +25,7 @@ from apps.energy.demo import bank, people, readings
 
 CONTRACT, MANAGER = "solar.roq", "roq.office"
 ZONE = "Europe/Paris"
+EARLY_PAYERS = 3
 # What the importer asks for when a file is ambiguous.
 FILE_OPTIONS = ("unit", "stamped", "dates", "decimal", "step", "steps", "meter-id", "column",
                 "mapping", "leave-out")
@@ -47,7 +49,7 @@ class Community:
         self.out = out  # for the documents; admit() empties it
         self.people = self.out / "members.csv"
         self.due: str | None = None  # of the latest invoices
-        self.debtors: list[str] = []  # who got them
+        self.invoices: dict[str, list[Any]] = {}  # of all months so far, by party
 
     def admit(self) -> None:
         producers = sum(point.startswith("p") for point in self.members)
@@ -92,40 +94,59 @@ class Community:
         total = Decimal(sum(bill["bought_gross_cents"] for bill in buyers)) / 100
         self.story.step(f"Bill {period}: {len(buyers)} invoices for {total:.2f} EUR, and "
                         f"{sum(len(bill['sold']) for bill in bills)} credit notes for producers")
+        for bill in buyers:
+            self.invoices.setdefault(bill["party"], []).extend(bill["bought"])
         if buyers:
             [invoice] = buyers[0]["bought"]
-            self.due, self.debtors = invoice["due"], [bill["party"] for bill in buyers]
+            self.due = invoice["due"]
             self.story.detail(f"{buyers[0]['name']}, {Decimal(invoice['gross_cents']) / 100:.2f} "
                               f"EUR: {short_path(self.out / period / invoice['file'])}.pdf")
         return buyers
 
-    def collect(self, excepted: list[str]) -> None:
-        if self.debtors == excepted:
-            return
+    def book_transfers(self, payers: list[str]) -> None:
+        """The statement cannot show the direct debits: they are due after today, and a payment
+        with a future date would be in a member's wallet but not yet in today's books."""
+        story = self.story
+        rows = {f"{CONTRACT}.m{number}": row for number, row in self.members.values()}
+        transfers = [bank.Transfer(rows[party]["name"], rows[party]["iban"],
+                                   Decimal(invoice["gross_cents"]) / 100, invoice["number"])
+                     for party in payers for invoice in self.invoices[party]]
+        story.step(f"Book a simulated bank's statement of today: {len(transfers)} invoices are "
+                   "paid by transfer")
+        statement = self.out / "statement.xml"
+        account = people.roles()["organiser"]["iban"]
+        statement.write_text(bank.statement_for(account, story.today(), transfers), "utf-8")
+        story.run("bank", "import", CONTRACT, statement, party=MANAGER)
+        story.detail(f"bank and ledger agree: {short_path(statement)}")
+
+    def order_debits(self, excepted: list[str]) -> None:
         story = self.story
         export = story.query("bank", "export", CONTRACT, "--only=collect",
                              f"--due={self.due}", "--out", self.out,
                              *(f"--except={party}" for party in excepted), party=MANAGER)
-        files = sorted(self.out.glob("DD*.xml"))
         debits = sum(len(batch["orders"]) for batch in export["batches"])
         story.step(f"Order {debits} direct debits, due on {export['batches'][0]['due']}")
-        for file in files:
+        for file in sorted(self.out.glob("DD*.xml")):
             story.detail(short_path(file))
-        story.step("Book a simulated bank's statement of that day")
-        statement = self.out / "statement.xml"
-        statement.write_text(bank.statement_for(files), encoding="utf-8")
-        story.run("bank", "import", CONTRACT, statement, party=MANAGER)
-        story.detail(f"bank and ledger agree: {short_path(statement)}")
+
+    def collect(self, left_count: int) -> None:
+        """Leaves the first debtors to the manager. If there is anybody else, one is debited."""
+        debtors = [party for party in sorted(self.invoices) if party.startswith(f"{CONTRACT}.m")]
+        left, others = debtors[:left_count], debtors[left_count:]
+        if len(others) > 1:
+            self.book_transfers(others[:-1][:EARLY_PAYERS])
+        if others:
+            self.order_debits(excepted=left)
 
     def settle(self, months: list[date]) -> None:
         """Leaves the manager the last month to collect or, of a single month, one household."""
         if len(months) == 1:
             self.bill(months[0])
-            self.collect(excepted=self.debtors[:1])
+            self.collect(left_count=1)
         elif months:
             for month in months[:-1]:
                 self.bill(month)
-            self.collect(excepted=[])
+            self.collect(left_count=0)
             self.bill(months[-1])
 
     def invite(self) -> None:

@@ -15,15 +15,16 @@ from pathlib import Path
 import guide
 import harness
 from harness import check, equal
+from invoice_office import text_of
 
 SCREEN_LINES = 32
-# For the guide: the bank carries out the files that it is given.
+# For the guide: the bank carries out the demo's debits and the files that it is given.
 BANK = """bank_executes() { PYTHONPATH=$ROOT/tests/lib python3 -B -c '
 import csv, sys, play_bank
 bank = play_bank.Bank(next(csv.DictReader(open("members.csv")))["iban"])
 for path in sys.argv[1:]:
     bank.take(path)
-bank.write("statement.xml")' "$@"; }
+bank.write("statement.xml")' DD*.xml "$@"; }
 """
 
 
@@ -49,10 +50,27 @@ def bills(bench, month, contract="solar.roq", profile=None):
     return {bill["party"]: bill for bill in map(json.loads, lines)}
 
 
-def debts(bench, month):
-    return {party: bill["owed_cents"] + bill["being_collected_cents"]
-            for party, bill in bills(bench, month).items()
-            if bill["owed_cents"] or bill["being_collected_cents"]}
+def uncollected(bench, month):
+    """The debts for which no direct debit is under way."""
+    return {party: cents for party, bill in bills(bench, month).items()
+            if (cents := bill["owed_cents"] - bill["being_collected_cents"])}
+
+
+def balances_agree(bench, party):
+    """The web UI shows the report under Books, and the wallets under Members."""
+    def run(*words):
+        return bench.run(*words, profile=f"{bench.lab.folder}/as-roq.office/profile.json").stdout
+
+    report = json.loads(run("community", "report", "solar.roq", "--json"))
+    books = {one["party"]: one["closing_cents"] for one in report["parties"]}
+    wallets = {who: -int(json.loads(run("account", "show", f"solar.roq/wallet[{who}]",
+                                        "--json"))["quanta"]) for who in books}
+    equal(books, wallets, "today's books show each member's wallet")
+    out = Path(bench.folder, "statements")
+    run("letter", "write", "statement", "solar.roq", "--member", party, "--lang=en", "--out", out)
+    [pdf] = out.glob("*.pdf")
+    equal(re.findall(r"Balance on [\w ]+ €([\d.]+)", text_of(pdf.read_bytes())),
+          [f"{books[party] / 100:.2f}"], "her statement has that one balance")
 
 
 def generated(bench):
@@ -67,22 +85,28 @@ def generated(bench):
     equal(len(list(Path(story["documents"], month).glob("*.pdf"))), 34, "each member has a PDF")
     invoiced = {party: bill["bought_gross_cents"] for party, bill in bills(bench, month).items()
                 if bill["bought"]}
-    equal(debts(bench, month), invoiced, "the first month is paid, and the second is owed")
+    equal(uncollected(bench, month), invoiced, "only the second month is left to collect")
+    check("3 invoices are paid" in output, "three households have paid the first")
+    check("Order 25 direct debits" in output, "and the others are debited")
+    balances_agree(bench, "solar.roq.m101")
     guide.run(bench, "how-to/use/bank-files.md",
               [(r"(?m)^deploy/demo .*", ""), (r"(?m)^month=.*", f"month={month}-01")], BANK)
-    equal(debts(bench, month), {}, "after the guide, nobody owes anything")
+    equal([party for party, bill in bills(bench, month).items()
+           if bill["owed_cents"] or bill["being_collected_cents"]], [],
+          "after the guide, nobody owes anything")
 
 
 def day(bench):
-    """Each of 202 households gets 500 Wh eight times: 4 kWh at 0.145 EUR, with 20 % VAT."""
+    """Each of 205 households gets 500 Wh eight times: 4 kWh at 0.145 EUR, with 20 % VAT."""
     rows = ["time,meter,consumption (Wh),production (Wh)"]
     for time in (f"2024-02-29T{12 + n // 4}:{n % 4 * 15:02d}:00+01:00" for n in range(8)):
-        rows += [f"{time},0990000000{n:04d},1000,{10100 if n < 10 else ''}" for n in range(202)]
+        rows += [f"{time},0990000000{n:04d},1000,{10250 if n < 10 else ''}" for n in range(205)]
     path = Path(bench.folder, "one day.csv")
     path.write_text("\n".join(rows) + "\n")
     output = energy(bench, "--data", path, "--stamped", "start")
-    check("202 invoices for 141.40 EUR" in output, "all are billed")
-    equal(debts(bench, "2024-02"), {"solar.roq.m101": 70}, "one is left for the manager")
+    check("205 invoices for 143.50 EUR" in output, "all are billed")
+    check("Order 201 direct debits" in output, "the debits exceed one batch")
+    equal(uncollected(bench, "2024-02"), {"solar.roq.m101": 70}, "one is left for the manager")
 
 
 def shares(all_bills, points):
@@ -92,7 +116,9 @@ def shares(all_bills, points):
 
 def real(bench):
     data = harness.real_readings()
-    energy(bench, "--data", data)
+    output = energy(bench, "--data", data)
+    equal(re.findall(r"(\d+) invoices for (\S+) EUR", output),
+          [("25", "152.23"), ("27", "58.53"), ("26", "23.11")], "the totals are those of 0.4.0")
     with open(f"{bench.lab.folder}/documents/members.csv", encoding="utf-8") as file:
         points = {f"solar.roq.m{row['member number']}": row["meter"]
                   for row in csv.DictReader(file) if row["meter"]}
