@@ -19,6 +19,9 @@
 /* In a staging folder: the changed names in their order, one per line. */
 #define JOURNAL ".journal"
 
+/* The id of the ledger that the folder belongs to, and a line feed. */
+#define MARK ".ledger"
+
 enum { NAME_BYTES_MAX = 1024, COPY_BYTES = 1 << 24 };
 
 static err io_error(const char *action, const char *path, struct errtext *reterr)
@@ -71,11 +74,37 @@ static bool find_in(const char *folder, const char *name, char ret[PATH_MAX])
     return access(ret, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
 }
 
+bool folder_read_mark(const struct folder *f, char ret[FOLDER_LEDGER_SIZE])
+{
+    char path[PATH_MAX];
+    FILE *file = find_in(f->path, MARK, path) ? fopen(path, "re") : NULL;
+    if (file == NULL) {
+        return false;
+    }
+    const bool complete = fgets(ret, FOLDER_LEDGER_SIZE, file) != NULL &&
+                          strspn(ret, "0123456789abcdef") == FOLDER_LEDGER_SIZE - 1;
+    fclose(file);
+    return complete;
+}
+
+/* Whether another ledger has marked the folder since it was chosen. */
+static bool must_fall_back(const struct folder *f)
+{
+    char ledger[FOLDER_LEDGER_SIZE];
+    return f->fallback[0] != '\0' && folder_read_mark(f, ledger) &&
+           strcmp(ledger, f->claimant) != 0;
+}
+
+/* A ledger marks a folder before it writes to it. Reading the mark after finding the file
+ * therefore never returns a file of a ledger that has just won the folder. */
 bool folder_find(const struct folder *f, const char *name, char ret[PATH_MAX])
 {
     ret[0] = '\0';
-    return folder_name_valid(name) &&
-           (find_in(f->staging, name, ret) || find_in(f->path, name, ret));
+    if (!folder_name_valid(name)) {
+        return false;
+    }
+    const bool found = find_in(f->staging, name, ret) || find_in(f->path, name, ret);
+    return must_fall_back(f) ? find_in(f->fallback, name, ret) : found;
 }
 
 /* What root writes into a gateway's directory must remain usable by the gateway. */
@@ -112,14 +141,9 @@ static err reset_scratch(const struct folder *f, struct errtext *reterr)
     return make_folders(scratch, reterr);
 }
 
-err folder_lock(struct folder *f, struct errtext *reterr)
+static err take_lock(struct folder *f, struct errtext *reterr)
 {
-    if (f->locked) {
-        return err_ok();
-    }
-    if (!folder_is_writable(f)) {
-        return err_fail(reterr, ERR_DENIED, "this job cannot write to the gateway's directory");
-    }
+    require(!f->locked);
     TRY(make_folders(f->path, reterr));
     if (f->in_job) {
         f->lock = fcntl(FOLDER_JOB_FD, F_DUPFD_CLOEXEC, 0);
@@ -228,6 +252,57 @@ static err sync_private(const char *path, struct errtext *reterr)
     return e;
 }
 
+static err install(const char *temporary, const char *path, const char *parent,
+                   struct errtext *reterr)
+{
+    TRY(inherit_owner(temporary, parent, reterr));
+    TRY(sync_private(temporary, reterr));
+    if (rename(temporary, path) != 0) {
+        return io_error("store", path, reterr);
+    }
+    return dir_sync(parent, reterr);
+}
+
+static err mark_if_unmarked(const struct folder *f, struct errtext *reterr)
+{
+    char line[FOLDER_LEDGER_SIZE + 1];
+    char temporary[PATH_MAX];
+    char path[PATH_MAX];
+    if (f->claimant[0] == '\0' || folder_read_mark(f, line)) {
+        return err_ok();
+    }
+    require(!f->in_job);
+    snprintf(line, sizeof line, "%s\n", f->claimant);
+    folder_temporary(f, temporary);
+    join(f->path, MARK, path);
+    TRY(append(temporary, bytes_text(line), reterr));
+    return install(temporary, path, f->path, reterr);
+}
+
+err folder_lock(struct folder *f, struct errtext *reterr)
+{
+    if (f->locked) {
+        return err_ok();
+    }
+    if (!folder_is_writable(f)) {
+        return err_fail(reterr, ERR_DENIED, "this job cannot write to the gateway's directory");
+    }
+    TRY(take_lock(f, reterr));
+    if (must_fall_back(f)) {
+        folder_close(f);
+        memcpy(f->path, f->fallback, sizeof f->path);
+        f->fallback[0] = '\0';
+        TRY(take_lock(f, reterr));
+    }
+    const err e = mark_if_unmarked(f, reterr);
+    if (failed(e)) {
+        folder_close(f);
+        return e;
+    }
+    f->fallback[0] = '\0'; /* a mark never changes */
+    return err_ok();
+}
+
 err folder_move(struct folder *f, const char *temporary, const char *name, struct errtext *reterr)
 {
     char path[PATH_MAX];
@@ -244,15 +319,8 @@ err folder_move(struct folder *f, const char *temporary, const char *name, struc
     join(destination(f), name, copy);
     const char *parent = dirname(copy);
     TRY(make_folders(parent, reterr));
-    if (is_staged(f)) {
-        return stage(f, temporary, name, reterr);
-    }
-    TRY(inherit_owner(temporary, parent, reterr));
-    TRY(sync_private(temporary, reterr));
-    if (rename(temporary, path) != 0) {
-        return io_error("store", path, reterr);
-    }
-    return dir_sync(parent, reterr);
+    return is_staged(f) ? stage(f, temporary, name, reterr)
+                        : install(temporary, path, parent, reterr);
 }
 
 err folder_put(struct folder *f, const char *name, struct bytes content, struct errtext *reterr)

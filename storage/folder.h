@@ -18,9 +18,15 @@
  * has committed the job's changes and closed its own copy. */
 enum { FOLDER_JOB_FD = 3 };
 
+enum { FOLDER_LEDGER_SIZE = 65 }; /* a ledger's id in hexadecimal */
+
 struct folder {
     char path[PATH_MAX];    /* "": there is none, as in a job of a gateway without a directory */
     char staging[PATH_MAX]; /* "": changes go straight to `path` */
+    /* Unless it is "", folder_lock marks an unmarked `path` as this ledger's. */
+    char claimant[FOLDER_LEDGER_SIZE];
+    /* Unless it is "", it replaces `path` if another ledger marks that one first. */
+    char fallback[PATH_MAX];
     bool in_job;
     bool locked;
     int lock; /* while locked */
@@ -28,6 +34,9 @@ struct folder {
 
 /* False in a job that may only read. */
 bool folder_is_writable(const struct folder *f);
+
+/* The ledger that has marked the folder. False if none has, or if the mark cannot be read. */
+bool folder_read_mark(const struct folder *f, char ret[FOLDER_LEDGER_SIZE]);
 
 /* Creates the folder and waits until no other writer uses it. Call it before reading what a change
  * depends on. Holding the lock already is fine. DENIED if it is not writable; IO. */

@@ -15,7 +15,7 @@ office_dep = declare_dependency(
       'bank/bank_origins.c',
       'bank/bank_report.c', 'bank/bank_returns.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',
-      'directory/folder.c',
+      'directory/folder.c', 'directory/folder_ledger.c',
       'bank/bank_holds.c', 'letters/details.c', 'letters/issuing.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',

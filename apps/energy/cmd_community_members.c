@@ -102,8 +102,7 @@ static err prepare_storing(struct list_import *m, struct storing *s)
     const struct given *g = m->session->given;
     const char *owner =
         m->facts->signer_count > 0 ? arena_text(&m->arena, m->facts->signers[0]) : "";
-    TRY(folder_open(given_value(g, "directory"), &m->session->profile, m->law->name, &s->folder,
-                    &m->session->why));
+    TRY(folder_open(given_value(g, "directory"), m->session, m->law->name, &s->folder));
     s->wanted = given_has(g, "register") || given_has(g, "checker");
     if (!s->wanted && !s->folder.in_job && owner[0] != '\0' && has_personal_details(m)) {
         TRY(issuer_list_is_registered(m->law, owner, &s->wanted));

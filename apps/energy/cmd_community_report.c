@@ -201,7 +201,7 @@ static int read_ledger(struct bookkeeping *k)
     }
     err e = law_load(&s, g->arguments[0], &k->law);
     if (!failed(e)) {
-        e = folder_open(given_value(g, "directory"), &s.profile, k->law.name, &k->folder, &s.why);
+        e = folder_open(given_value(g, "directory"), &s, k->law.name, &k->folder);
     }
     code = failed(e) ? code : load_names(k);
     if (!failed(e) && code == EXIT_DONE) {

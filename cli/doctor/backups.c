@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "apps/common/directory/backup_age.h"
+#include "base/name.h"
 #include "cli/backup/catalog.h"
 #include "cli/doctor/tool.h"
 #include "cli/genesis/genesis_file.h"
@@ -177,7 +178,7 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
 
 static int is_contract_folder(const struct dirent *entry)
 {
-    return entry->d_name[0] != '.' && strcmp(entry->d_name, "lost+found") != 0;
+    return name_party_valid(bytes_text(entry->d_name));
 }
 
 void doctor_check_directory(struct doctor *d, const char *directory)

@@ -163,6 +163,7 @@ static err find_next(struct archive *a, const struct archive_id *id, const json_
         }
         return err_ok();
     }
+    const bool foreign = !archive_record_of_ledger(record, &a->request.law->session->profile);
     json_decref(record);
     archive_entry_done(entry);
     entry->revision = revision;
@@ -170,7 +171,7 @@ static err find_next(struct archive *a, const struct archive_id *id, const json_
     if (err_is(e, ERR_NOT_FOUND)) {
         entry->state = ARCHIVE_MISSING;
     } else if (err_is(e, ERR_CONFLICT)) {
-        entry->state = ARCHIVE_CONFLICT;
+        entry->state = foreign ? ARCHIVE_FOREIGN : ARCHIVE_CONFLICT;
     } else if (err_is(e, ERR_CORRUPT)) {
         entry->state = ARCHIVE_DAMAGED;
     } else {

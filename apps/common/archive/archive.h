@@ -45,7 +45,8 @@ enum archive_state {
     ARCHIVE_FOUND,    /* intact, and consistent with the ledger */
     ARCHIVE_MISSING,  /* sealed on the ledger, but not in this folder */
     ARCHIVE_DAMAGED,  /* differs from its hash or seal */
-    ARCHIVE_CONFLICT, /* issued under another ledger, or with other facts */
+    ARCHIVE_CONFLICT, /* issued with other facts */
+    ARCHIVE_FOREIGN,  /* issued under another ledger */
 };
 
 /* The latest revision of a document. */
@@ -63,7 +64,7 @@ err archive_begin(const struct archive_request *request, struct archive *ret) ER
 void archive_done(struct archive *a);
 void archive_entry_done(struct archive_entry *entry);
 
-/* For a missing, damaged or conflicting document, the session's `why` has cause and remedy. While
+/* Unless the document is new or found, the session's `why` has the cause and the remedy. While
  * issuing, a new document locks the folder. The caller frees *ret either way. DENIED, TIMEOUT. */
 err archive_find(struct archive *a, const struct archive_id *id,
                  struct archive_entry *ret) ERR_MUST_USE;
@@ -91,6 +92,14 @@ err archive_issue(struct archive *a, const struct archive_id *id, const struct a
 err archive_seal(struct archive *a, struct unsigned_requests *unsent) ERR_MUST_USE;
 
 /* ---- audit.c; each result is new JSON ---- */
+
+enum archive_origin {
+    ARCHIVE_OF_NO_LEDGER,   /* it has no record that can be read */
+    ARCHIVE_OF_THIS_LEDGER, /* at least one record is */
+    ARCHIVE_OF_OTHER_LEDGERS,
+};
+
+enum archive_origin archive_find_origin(const struct folder *folder, const struct profile *profile);
 
 /* Compares the documents of the issuer and her predecessors with their hashes and seals:
  * {documents, unsealed, lost, problems: [{document, problem: missing|damaged|conflict, text}]}. */

@@ -103,6 +103,38 @@ static err check_document(struct audit *audit, const char *key, const json_t *re
     return e;
 }
 
+/* ---- archive_find_origin ---- */
+
+/* Stops at the first record of this ledger, since an archive may have millions. */
+enum archive_origin archive_find_origin(const struct folder *folder, const struct profile *profile)
+{
+    char path[PATH_MAX + sizeof FOLDER_ARCHIVE];
+    enum archive_origin origin = ARCHIVE_OF_NO_LEDGER;
+    snprintf(path, sizeof path, "%s/" FOLDER_ARCHIVE, folder->path);
+    DIR *files = opendir(path);
+    if (files == NULL) {
+        return origin;
+    }
+    const struct dirent *file = NULL;
+    while (origin != ARCHIVE_OF_THIS_LEDGER && (file = readdir(files)) != NULL) {
+        char key[sizeof file->d_name];
+        struct errtext ignored;
+        json_t *record = NULL;
+        if (!is_record(file)) {
+            continue;
+        }
+        snprintf(key, sizeof key, "%s", file->d_name);
+        key[strlen(key) - strlen(ARCHIVE_RECORD_SUFFIX)] = '\0';
+        if (!failed(archive_record_load(folder, key, &record, &ignored))) {
+            origin = archive_record_of_ledger(record, profile) ? ARCHIVE_OF_THIS_LEDGER
+                                                               : ARCHIVE_OF_OTHER_LEDGERS;
+        }
+        json_decref(record);
+    }
+    closedir(files);
+    return origin;
+}
+
 /* ---- archive_verify ---- */
 
 static err add_problem(struct audit *audit, const char *key, const char *problem)

@@ -62,13 +62,11 @@ void bank_origins_mark(struct bank_account *a, struct bank_tables *from, const c
 {
     const char *own = account_digest(a->tables);
     struct folder folder = {0};
-    struct errtext why;
     for (size_t i = 0; i < a->count; i++) {
         mark_from(&a->tables[i].folder, from, contract, own);
     }
     if (strcmp(contract, from->law.name) != 0 &&
-        !failed(folder_open(from->settings.directory, &from->session.profile, contract, &folder,
-                            &why))) {
+        !failed(folder_locate(from->settings.directory, &from->session, contract, &folder))) {
         mark_from(&folder, from, contract, own);
         folder_close(&folder);
     }

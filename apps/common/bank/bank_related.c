@@ -37,8 +37,7 @@ err bank_related_find(struct bank_tables *b, json_t *names)
 static bool has_folder(struct bank_tables *b, const char *contract)
 {
     struct folder folder;
-    return !failed(folder_open(b->settings.directory, &b->session.profile, contract, &folder,
-                               &b->session.why)) &&
+    return !failed(folder_locate(b->settings.directory, &b->session, contract, &folder)) &&
            access(folder.path, F_OK) == 0;
 }
 

@@ -386,8 +386,7 @@ err bank_tables_load(struct bank_tables *b)
     arena_init(&b->arena, BOOKS_ARENA);
     TRY(law_load(&b->session, b->settings.contract, &b->law));
     TRY(fit(b));
-    TRY(folder_open(b->settings.directory, &b->session.profile, b->law.name, &b->folder,
-                    &b->session.why));
+    TRY(folder_open(b->settings.directory, &b->session, b->law.name, &b->folder));
     return b->settings.needs_people ? load_people(b) : err_ok();
 }
 

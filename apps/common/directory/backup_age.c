@@ -1,17 +1,32 @@
 #include "apps/common/directory/backup_age.h"
 
+#include <libgen.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "apps/common/directory/folder.h"
 #include "base/clock.h"
+
+/* The backup of a directory includes its ledgers' subdirectories. */
+static bool stat_marker(const struct folder *f, struct stat *ret)
+{
+    char path[PATH_MAX + sizeof "/../../.backup"];
+    snprintf(path, sizeof path, "%s/../.backup", f->path);
+    if (stat(path, ret) == 0) {
+        return true;
+    }
+    snprintf(path, sizeof path, "%s", f->path);
+    if (basename(dirname(path))[0] != FOLDER_LEDGER_PREFIX[0]) {
+        return false;
+    }
+    snprintf(path, sizeof path, "%s/../../.backup", f->path);
+    return stat(path, ret) == 0;
+}
 
 struct backup_age backup_age_read(const struct folder *f)
 {
-    static const char MARKER[] = "/../.backup";
-    char path[PATH_MAX + sizeof MARKER];
     struct stat marker;
-    snprintf(path, sizeof path, "%s%s", f->path, MARKER);
-    if (f->path[0] == '\0' || stat(path, &marker) != 0) {
+    if (f->path[0] == '\0' || !stat_marker(f, &marker)) {
         return (struct backup_age){.seconds = -1};
     }
     if (marker.st_mtime == 0) {

@@ -9,8 +9,7 @@
 static err open_contract(struct directory_command *c, const char *contract)
 {
     TRY(law_load(&c->session, contract, &c->law));
-    return folder_open(given_value(c->given, "directory"), &c->session.profile, contract,
-                       &c->folder, &c->session.why);
+    return folder_open(given_value(c->given, "directory"), &c->session, contract, &c->folder);
 }
 
 int directory_command_run(const struct given *g, const char *contract,

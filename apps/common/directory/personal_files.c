@@ -1,9 +1,6 @@
 #include "apps/common/directory/personal_files.h"
 
-#include <dirent.h>
-#include <libgen.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 #include "apps/common/archive/archive.h"
 #include "apps/common/directory/folder.h"
@@ -15,30 +12,6 @@
 
 /* Thirty years of monthly invoices. Encoded twice, they still fit a job's response. */
 enum { CONTENT_BYTES_MAX = 12 << 20 };
-
-/* Those that have a folder. */
-static json_t *directory_contracts(const char *directory, const struct profile *profile)
-{
-    struct folder folder;
-    struct errtext ignored;
-    struct dirent **files = NULL;
-    json_t *contracts = json_array();
-    if (failed(folder_open(directory, profile, "any", &folder, &ignored))) {
-        return contracts;
-    }
-    const char *root = directory != NULL ? directory : dirname(folder.path);
-    const int count = scandir(root, &files, NULL, alphasort);
-    for (int i = 0; i < count; i++) {
-        struct stat facts;
-        if (!failed(folder_open(directory, profile, files[i]->d_name, &folder, &ignored)) &&
-            stat(folder.path, &facts) == 0 && S_ISDIR(facts.st_mode)) {
-            json_array_append_new(contracts, json_string(files[i]->d_name));
-        }
-        free(files[i]);
-    }
-    free((void *)files);
-    return contracts;
-}
 
 struct collecting {
     struct session *session;
@@ -117,7 +90,7 @@ static err add_documents(struct collecting *c)
 
 static err add_contract(struct collecting *c, const char *directory, const char *contract)
 {
-    TRY(folder_open(directory, &c->session->profile, contract, &c->folder, &c->session->why));
+    TRY(folder_locate(directory, c->session, contract, &c->folder));
     const err e = law_load(c->session, contract, &c->law);
     if (failed(e)) {
         return session_is_not_found(c->session, e) ? err_ok() : e;
@@ -141,9 +114,10 @@ struct personal_files personal_files_collect(struct session *s, const char *dire
     struct collecting c = {.session = s,
                            .room = CONTENT_BYTES_MAX,
                            .files = {.rows = json_array(), .documents = json_array()}};
-    json_t *contracts = directory_contracts(directory, &s->profile);
-    for (size_t i = 0; i < json_array_size(contracts); i++) {
-        if (failed(add_contract(&c, directory, json_string_value(json_array_get(contracts, i))))) {
+    json_t *contracts = folder_contracts(directory, &s->profile);
+    for (void *at = json_object_iter(contracts); at != NULL;
+         at = json_object_iter_next(contracts, at)) {
+        if (failed(add_contract(&c, directory, json_object_iter_key(at)))) {
             c.files.incomplete = true;
         }
         law_done(&c.law);

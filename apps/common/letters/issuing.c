@@ -93,7 +93,7 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret)
     buf_init(&ret->pdf, BYTES_MAX);
     ret->issuer = arena_text(
         &ret->arena, rules_party_in_role(law_today(request->law), bytes_text(request->role)));
-    err e = folder_open(request->directory, &s->profile, request->law->name, &ret->folder, &s->why);
+    err e = folder_open(request->directory, s, request->law->name, &ret->folder);
     const int code = failed(e) ? complain_err(e, &s->why) : load_list(ret);
     if (code != EXIT_DONE) {
         return code;
@@ -197,6 +197,9 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
     if (!run->archive.as_issuer) {
         complain(EXIT_DONE, "%s: the original is not available here; ask %s for it",
                  locale_plain(&run->arena, id->number), run->issuer);
+    } else if (run->request.writes && ret->entry.state == ARCHIVE_FOREIGN) {
+        /* --reissue would mark her first document as a replacement. */
+        return err_fail(why, ERR_CONFLICT, "%s", cause.text);
     } else if (run->request.writes) {
         return err_fail(why, ERR_CONFLICT,
                         "%s. To replace it by a marked version, add --reissue %s %s", cause.text,

@@ -42,9 +42,14 @@ def main(bench, args):
     run("restic", "backup", "--tag", "concordat", "--time", f"{then:%F %T}", directory)
     check(erased in run("restic", "list", "blobs"), "a backup of 14 days ago has the old list")
     people.write_text("party,name\nm2,Noor Haddad\n")
+    folders = directory / "sun", directory / "@0123456789abcdef/sun"  # of two ledgers
+    for folder in folders:
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / ".ledger").write_text(f"{os.urandom(32).hex()}\n")
     stored = contents(directory)
-    (directory / "sun/.tmp").mkdir()
-    (directory / "sun/.tmp/0").write_text("half written")
+    for folder in folders:
+        (folder / ".tmp").mkdir()
+        (folder / ".tmp/0").write_text("half written")
     run(SCRIPT, "run", directory)
     check(erased not in run("restic", "list", "blobs"), "the next run deletes its bytes")
     check(not any(b"Haddad" in data for data in contents(Path("repository")).values()),

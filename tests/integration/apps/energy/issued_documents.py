@@ -1,11 +1,14 @@
 """An issued invoice never changes: by command, with seals on the ledger, and at a gateway."""
 import base64
 import datetime
+import fcntl
 import functools
 import hashlib
 import json
+import os
 import re
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -104,6 +107,7 @@ def same_number(c: Office) -> None:
         seal = hashlib.sha256(f"concordat/archive/v1\n{text}".encode()).hexdigest()
         path.write_text(f'{{"seal":"{seal}","record":{text}}}\n', "utf-8")
         check(not c.write(NOVEMBER, code=1) and cause in c.messages, f"not served: {[*change]}")
+        equal("--reissue" in c.messages, cause == "recovery", "only a void one is to be reissued")
     path.write_bytes(intact)
 
 
@@ -195,6 +199,83 @@ def waiting_account(c: Office) -> None:
           "no invoice is issued while the issuer's changed account waits")
 
 
+def another_ledger(first: Office) -> None:
+    """A second ledger bills the same community, and its profile has the same `directory`."""
+    bench = harness.Bench(first.bench.build, str(Path(first.bench.folder, "second")))
+    Path(bench.folder).mkdir()
+    try:
+        bench.up(3, election_ms=3000, parties=[first.manager])
+        second = Office(bench)
+        second.directory.symlink_to(first.directory)
+        second.close(NOVEMBER)
+        separate_folders(first, second)
+    finally:
+        bench.down()
+
+
+def separate_folders(first: Office, second: Office) -> None:
+    def files(folder: Path) -> dict[Path, bytes]:
+        return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+    def stored(c: Office) -> bool:
+        done = c.run("directory", "list-names", c.contract, "--reader", c.manager, code=(0, 2))
+        return "Huber 1" in done.stdout
+
+    folder = first.directory / first.contract
+    mark = folder / ".ledger"
+    ledger = json.loads((second.home / "profile.json").read_bytes())["ledger_id"]
+    own = first.directory / f"@{ledger[:16]}" / first.contract
+    before = files(folder)
+    check(not stored(second), "the second ledger does not read the first one's list")
+    sent = second.write(NOVEMBER, "--strict", "--lang=en")
+    check("Reissued" not in text_of(only_pdf(sent)), "its invoice of that number is an original")
+    check(only_pdf(sent) in files(own).values(), "and is archived in a folder of its own")
+    check(str(own.relative_to(first.home)) in second.messages, "which the command names")
+    check(files(folder) == before, "the first ledger's folder is untouched")
+    check(second.write(NOVEMBER, "--directory", first.directory) == sent,
+          "naming the directory finds the same folder")
+    (first.directory / ".backup").touch()
+    second.run("directory", "store", second.list, "--contract", second.contract)
+    check(second.lines("directory", "verify", second.contract)[0]["backup"]["configured"],
+          "the directory's backup counts for it")
+
+    shutil.rmtree(own.parent)
+    mark.unlink()  # as release 0.4 left the folder
+    check(not stored(second), "without a mark, the archive tells whose folder it is")
+    first.run("directory", "verify", first.contract)
+    for kept, pattern in ("lists", "issued"), ("archive", f"{first.manager}.*"):
+        mark.unlink(missing_ok=True)
+        hidden = {path: path.rename(first.home / f"hidden-{path.name}")
+                  for path in list(folder.glob(pattern))}
+        if kept == "lists":
+            check(stored(first), "a folder with only lists opens")
+            mark.write_text(f"{ledger}\n")
+            check(stored(first), "a registered list stays in force if another ledger came first")
+        else:
+            second.write(NOVEMBER, "--strict")
+            check(own.exists(), "a folder with only an archive stays with its ledger")
+        for path, moved in hidden.items():
+            moved.rename(path)
+
+    shutil.rmtree(first.directory)
+    first.directory.mkdir()
+    folder.mkdir()
+    lock = os.open(folder, os.O_RDONLY)
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    with ThreadPoolExecutor() as pool:
+        try:
+            racing = pool.submit(second.write, NOVEMBER, "--strict")
+            waiter = rf"-> FLOCK .*:{folder.stat().st_ino} "
+            harness.wait_for(lambda: re.search(waiter, Path("/proc/locks").read_text()),
+                             "the command waits for the unmarked folder")
+            mark.write_bytes(before[mark])
+        finally:
+            os.close(lock)
+        check(only_pdf(racing.result()) in files(own).values(),
+              "a command that loses the race for a folder archives in its own")
+    equal([*files(folder)], [mark], "and leaves nothing in the winner's")
+
+
 def main(bench: Any, _args: Any) -> None:
     bench.up(3, election_ms=3000, options=["--gateways", "--no-pages"], parties=["vale.office"])
     c = Office(bench)
@@ -211,6 +292,7 @@ def main(bench: Any, _args: Any) -> None:
     written_off(c)
     closed_account(c)
     waiting_account(c)
+    another_ledger(c)
 
 
 if __name__ == "__main__":
