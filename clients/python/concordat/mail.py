@@ -15,10 +15,11 @@ from .errors import BadArgument, ConcordatError, NotFound, ProfileError, Unavail
 from .ledger import Ledger
 from .mail_config import AN_ADDRESS, Config, is_address, read_config
 from .mail_directory import Contract
-from .mail_outbox import Outbox
+from .mail_outbox import Outbox, outbox_path
 from .mail_service import Service, log
 from .mail_smtp import Letter, RelayDown, Undeliverable, connection, send
 from .mail_sources import Tasks, table_of, tasks_of
+from .profile import Profile
 
 SUMMARY = "Send invoices, warnings and notices of tasks through an SMTP relay"
 EPILOG = """\
@@ -103,10 +104,11 @@ def check_contract(ledger: Ledger, config: Config, name: str) -> None:
 
 
 def open_outbox(config: Config) -> Outbox:
-    if not os.path.exists(os.path.join(config.state, "outbox.db")):
+    path = outbox_path(config.state, Profile(config.profile).ledger_id)
+    if not os.path.exists(path):
         raise ProfileError(f"state: found no outbox in {config.state}",
                            f"start the service first, and {SAME_USER}")
-    return Outbox(config.state)
+    return Outbox(path)
 
 
 def list_post(outbox: Outbox, as_json: bool) -> None:
@@ -143,7 +145,7 @@ def serve(ledger: Ledger, config: Config, once: bool) -> None:
         raise ProfileError(f"state: {config.state}: {error.strerror}", SAME_USER) from None
     logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
     log.setLevel(logging.INFO)
-    outbox = Outbox(config.state)
+    outbox = Outbox(outbox_path(config.state, ledger._profile.ledger_id, claim=True))
     service = Service(ledger, config, outbox)
     service.run_once()
     log.info("messages waiting: %d; to send by post: %d", outbox.count("waiting"),
@@ -178,5 +180,5 @@ def run_mail(args: argparse.Namespace) -> None:
                     print("the directory has no backup, so documents are sent without one")
                 print(f"{args.config} is valid")
     except sqlite3.Error as error:
-        raise ConcordatError(f"state: {config.state}/outbox.db: {error}",
+        raise ConcordatError(f"state: the outbox in {config.state}: {error}",
                              f"check the disk, and {SAME_USER}") from None

@@ -1,4 +1,5 @@
 """What is sent, what waits and what must go by post. It has no names or addresses."""
+import contextlib
 import hashlib
 import json
 import os
@@ -23,6 +24,7 @@ CREATE TABLE IF NOT EXISTS person (source TEXT, party TEXT, details BLOB, iban B
     PRIMARY KEY (source, party));
 CREATE TABLE IF NOT EXISTS notified (address_hash TEXT PRIMARY KEY, at REAL);
 """
+FIRST_FILE = "outbox.db"
 DONE = "state = 'done', kind = NULL, contract = NULL, party = NULL, detail = NULL, reason = NULL"
 COLUMNS = "id, kind, contract, party, detail, queued, reason"
 
@@ -42,11 +44,27 @@ class Item:
     reason: str = ""
 
 
+def outbox_path(folder: str, ledger_id: bytes, claim: bool = False) -> str:
+    """One ledger's tasks and commitments must not count as another's, such as a rehearsal's.
+    The first file stays with the ledger that claimed it, and any other has a file of its own."""
+    first = os.path.join(folder, FIRST_FILE)
+    if not claim and not os.path.exists(first):
+        return first
+    with contextlib.closing(sqlite3.connect(first, timeout=60)) as db, db:
+        db.execute("CREATE TABLE IF NOT EXISTS ledger (id BLOB)")
+        owner = db.execute("SELECT id FROM ledger").fetchone()
+        if owner is None and claim:
+            db.execute("INSERT INTO ledger VALUES (?)", (ledger_id,))
+    if owner is None or owner[0] == ledger_id:
+        return first
+    return os.path.join(folder, f"outbox@{ledger_id.hex()[:16]}.db")
+
+
 class Outbox:
     """Changes count when the caller's `with outbox.db:` ends."""
 
-    def __init__(self, folder: str) -> None:
-        self.db = sqlite3.connect(os.path.join(folder, "outbox.db"), timeout=60)
+    def __init__(self, path: str) -> None:
+        self.db = sqlite3.connect(path, timeout=60)
         self.db.executescript(SCHEMA)
 
     def started(self, source: str) -> float | None:

@@ -7,6 +7,7 @@ import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Badge, Card } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { t } from "../shell/words";
@@ -87,6 +88,18 @@ function Step(props: {
   );
 }
 
+/** Per ledger, or a rehearsal's mark would show on the real ledger at the same address. */
+function sentItem(of: Community, period: string): string {
+  const withoutLedger = `community.sent/${of.name}/${period}`;
+  const item = `${withoutLedger}/${site().profile.ledger_id}`;
+  const stored = browserStorage.getItem(withoutLedger); // by release 0.4
+  if (stored !== null) {
+    browserStorage.setItem(item, stored);
+    browserStorage.removeItem(withoutLedger);
+  }
+  return item;
+}
+
 /** A correction adds documents, which have to be sent too. */
 function Sending({ name, documents }: { name: string; documents: number }) {
   const [sent, setSent] = useState(Number(browserStorage.getItem(name)));
@@ -144,7 +157,7 @@ export function Checklist(props: {
           {!!missing && t("community.step.missing", { number: format.number(missing) })}
         </Step>
         <Step name="close" status={closing} target={t("community.closing")} />
-        <Sending name={`community.sent/${of.name}/${period}`} documents={documents} />
+        <Sending name={sentItem(of, period)} documents={documents} />
         {owing("collect", unordered, documents > 0, bank)}
         {owing("book", ordered, isPaid, bank)}
         {owing("remind", overdue, isPaid, t("community.afterwards"))}

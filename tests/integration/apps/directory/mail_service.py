@@ -306,6 +306,17 @@ def own_presentation(mail: Mail) -> None:
           "an operator's task counts first, and finds its party by TABLE.FIELD")
 
 
+def another_ledger(mail: Mail) -> None:
+    """Its profile names the lab's nodes, so the service starts but reads nothing."""
+    profile = json.loads((mail.story.folder / "mail.json").read_text()) | {"ledger_id": "ab" * 32}
+    mail.story.write("other.json", json.dumps(profile))
+    subprocess.run(mail.command("--once", "--deadline=1", profile="other.json"),
+                   env=mail.environment, capture_output=True, timeout=300)
+    equal(mail.run("--post", "--json", profile="other.json"), "",
+          "another ledger with the same state folder does not inherit the outbox")
+    equal(len(mail.by_post()), 1, "the first ledger keeps its own")
+
+
 def warnings(mail: Mail) -> None:
     story, path = mail.story, mail.story.folder / "members.csv"
     text = path.read_text("utf-8")
@@ -321,6 +332,7 @@ def warnings(mail: Mail) -> None:
           "a changed account or address causes a warning, also to the previous address")
     [item] = mail.by_post()
     equal((item["party"], item["reason"]), (f"{SOLAR}.m12", "no e-mail address"), "one is listed")
+    another_ledger(mail)
     mail.run("--posted", "all")
     check(not mail.once() and not mail.by_post(), "nothing is sent or listed twice")
     check(b"example" not in (story.folder / "mail/outbox.db").read_bytes(), "no address is stored")
