@@ -81,9 +81,9 @@ const struct command CONTRACT_DEPLOY = {
     "delivered contract does not fit the ledger, the newest earlier version that does\n"
     "is deployed instead, with a warning.",
     DEPLOY_OPTIONS,
-    "  concordat contract deploy contracts/solar.rules\n"
-    "  concordat contract deploy solar.rules --dry-run\n"
-    "  concordat contract deploy solar.rules --key ville=governance.key --out solar.request\n",
+    "  concordat contract deploy contracts/community.rules\n"
+    "  concordat contract deploy community.rules --dry-run\n"
+    "  concordat contract deploy community.rules --key ville=governance.key --out next.request\n",
     run_deploy};
 
 /* ---- policy ---- */
@@ -247,5 +247,5 @@ const struct command CONTRACT_GET = {"contract get",
                                      1,
                                      "Print a contract's source, byte for byte",
                                      GET_OPTIONS,
-                                     "  concordat contract get solar.roquefort > solar.rules\n",
+                                     "  concordat contract get solar.roq > community.rules\n",
                                      run_get};

@@ -143,6 +143,6 @@ const struct command CONTRACT_CHECK = {"contract check",
                                        1,
                                        SUMMARY,
                                        OPTIONS,
-                                       "  concordat contract check contracts/solar.rules\n"
+                                       "  concordat contract check contracts/community.rules\n"
                                        "  concordat contract check tariff.rules --ledger\n",
                                        run_check};

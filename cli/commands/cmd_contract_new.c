@@ -358,9 +358,9 @@ const struct command CONTRACT_NEW = {
     "delivered template does not fit the profile's ledger, an earlier one is used,\n"
     "with a warning.",
     OPTIONS,
-    "  concordat contract new solar --print-settings > hill.yaml\n"
-    "  concordat contract new solar --settings hill.yaml --out hill.rules --strict\n"
-    "  concordat contract new solar --settings hill.yaml --replaces hill.rules \\\n"
+    "  concordat contract new community --print-settings > hill.yaml\n"
+    "  concordat contract new community --settings hill.yaml --out hill.rules --strict\n"
+    "  concordat contract new community --settings hill.yaml --replaces hill.rules \\\n"
     "      --effective $(date -d '+2 months' +%Y-%m-01) --out hill-2.rules\n"
     "  concordat contract new heat.rules --add bank --signer manager --account wallet\n",
     run};

@@ -220,8 +220,8 @@ const struct command CONTRACT_SCHEMA = {
     "Show a contract's schema or generate typed stubs\n\n"
     "The schema lists events, tables and accounts with their types.",
     SCHEMA_OPTIONS,
-    "  concordat contract schema solar.roquefort\n"
+    "  concordat contract schema solar.roq\n"
     "  concordat contract schema ledger --json\n"
-    "  concordat contract schema contracts/solar.rules --stubs python > solar.py\n"
-    "  concordat contract schema solar.roquefort --stubs typescript > solar.ts\n",
+    "  concordat contract schema contracts/community.rules --stubs python > community.py\n"
+    "  concordat contract schema solar.roq --stubs typescript > community.ts\n",
     run_schema};

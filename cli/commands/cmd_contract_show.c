@@ -223,12 +223,13 @@ static int run_show(const struct given *g)
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
-const struct command CONTRACT_SHOW = {"contract show",
-                                      "FILE|NAME",
-                                      1,
-                                      1,
-                                      "Show a contract's events, signers and read permissions",
-                                      SHOW_OPTIONS,
-                                      "  concordat contract show contracts/solar.rules --rights\n"
-                                      "  concordat contract show solar.roquefort\n",
-                                      run_show};
+const struct command CONTRACT_SHOW = {
+    "contract show",
+    "FILE|NAME",
+    1,
+    1,
+    "Show a contract's events, signers and read permissions",
+    SHOW_OPTIONS,
+    "  concordat contract show contracts/community.rules --rights\n"
+    "  concordat contract show solar.roq\n",
+    run_show};

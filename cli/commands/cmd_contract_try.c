@@ -23,7 +23,7 @@ const struct command CONTRACT_TRY = {
     "exits with 1 if a `then` or `rejected by clause` fails, and with 2 at the first\n"
     "invalid line.",
     OPTIONS,
-    "  concordat contract try contracts/solar.rules\n"
+    "  concordat contract try contracts/community.rules\n"
     "  concordat contract try --lang fr purse.rules steps.txt\n"
     "  printf 'admit who=ann\\nrows\\n' | concordat contract try purse.rules\n",
     repl_run};

@@ -226,7 +226,7 @@ const struct command FOUNDING_JOIN = {
     "Only one institution runs this step.",
     JOIN_OPTIONS,
     "  concordat founding join ville-founder.json energie-founder.json social-founder.json \\\n"
-    "      --zone Europe/Paris --contract solar.rules\n",
+    "      --zone Europe/Paris --contract community.rules\n",
     run_join};
 
 /* ---- show ---- */
@@ -281,7 +281,7 @@ const struct command FOUNDING_SHOW = {
     "Show everything that signing a genesis commits to",
     SHOW_OPTIONS,
     "  concordat founding show genesis.bin\n"
-    "  concordat founding show genesis.bin --contract solar.roquefort\n",
+    "  concordat founding show genesis.bin --contract solar.community\n",
     run_show};
 
 /* ---- sign ---- */

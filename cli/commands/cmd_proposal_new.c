@@ -146,8 +146,8 @@ const struct command PROPOSAL_NEW_UPGRADES = {
     "proposals. So repeat the command after each vote until all are current.",
     UPGRADES_OPTIONS,
     "  first=$(date -d '+2 months' +%Y-%m-01)\n"
-    "  concordat proposal new upgrades solar --effective $first --dry-run\n"
-    "  concordat proposal new upgrades solar --effective $first --settings vat.yaml\n",
+    "  concordat proposal new upgrades community --effective $first --dry-run\n"
+    "  concordat proposal new upgrades community --effective $first --settings vat.yaml\n",
     run_upgrades};
 
 /* ---- a read policy ---- */

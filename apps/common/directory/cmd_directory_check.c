@@ -65,5 +65,5 @@ const struct command DIRECTORY_CHECK = {
     "`directory store` runs this check too. Only --owner needs a ledger.",
     CHECK_OPTIONS,
     "  concordat directory check people.csv\n"
-    "  concordat directory check solar.roquefort members.xlsx --json\n",
+    "  concordat directory check solar.roq members.xlsx --json\n",
     run_check};

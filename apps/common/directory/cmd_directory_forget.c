@@ -135,5 +135,5 @@ const struct command DIRECTORY_FORGET = {
     "This includes her salt, so the ledger's hashes confirm no guess, and the lists of the\n"
     "owner's predecessors. A stored workbook becomes CSV. Issued documents remain.",
     OPTIONS,
-    "  concordat directory forget solar.roquefort.m17 --contract solar.roquefort\n",
+    "  concordat directory forget solar.roq.m17 --contract solar.roq\n",
     run};

@@ -372,7 +372,7 @@ const struct command DIRECTORY_LIST_NAMES = {
     "that the profile may read names its party, or if the list discloses it.\n"
     "A search finds at most 100 names, among those alone.",
     OPTIONS,
-    "  concordat directory list-names solar.roquefort --lists directory/solar.roquefort --reader "
+    "  concordat directory list-names solar.roq --lists directory/solar.roq --reader "
     "c01\n"
     "  concordat directory list-names taxes.annecy --search 'zwahlen yv'\n",
     run};

@@ -64,5 +64,5 @@ const struct command DIRECTORY_LIST_OWNERS = {
     "These are the profile's person, if the version in force names her, and her predecessors.\n"
     "The first who has stored a list counts. The gateway runs this before a manager's job.",
     OPTIONS,
-    "  concordat directory list-owners solar.roquefort\n",
+    "  concordat directory list-owners solar.roq\n",
     run};

@@ -291,5 +291,5 @@ const struct command DIRECTORY_PRUNE = {
     "Run it after `row forget`. It deletes what dates from before the contract's retention\n"
     "floor and belongs to no remaining row, unless the person is under a legal hold.",
     OPTIONS,
-    "  concordat directory prune solar.roquefort --dry-run\n",
+    "  concordat directory prune solar.roq --dry-run\n",
     run};
