@@ -17,7 +17,7 @@ def verify_saved_proofs(bench):
     check(bench.json("backup", "verify", bench.lab.path("pruned-backups"))["snapshot_height"] > 0,
           "that build's backup is verified")
     check(bench.json("ledger", "audit", bench.lab.path("export"))["ok"], "and so is its export")
-    subprocess.run([os.path.join(bench.build, "verify", "concordat-verify"), "statement", "show",
+    subprocess.run([os.path.join(bench.build, "verify", "concordat-verify"), "statement",
                     "pruned.statement", "--policy", "pruned.policy"], cwd=bench.lab.path("proofs"),
                    check=True)
 
