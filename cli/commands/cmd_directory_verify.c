@@ -155,6 +155,12 @@ static err verify_folder(struct verification *v)
 {
     struct directory_command *c = v->command;
     const struct backup_age backup = backup_age_read(&c->folder);
+    /* Everything would seem lost, and --accept-lost would write it off. */
+    if (folder_is_foreign(&c->folder)) {
+        return err_fail(&c->session.why, ERR_CONFLICT,
+                        "'%s' has another ledger's files; give the --directory that has this one's",
+                        c->folder.path);
+    }
     TRY(check_parties(v, verify_party));
     if (json_array_size(v->results) == 0) {
         return err_fail(&c->session.why, ERR_CONFLICT,

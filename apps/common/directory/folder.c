@@ -111,6 +111,11 @@ err folder_open(const char *option, struct session *s, const char *contract, str
     return locate(option, s, contract, false, ret);
 }
 
+bool folder_is_foreign(const struct folder *f)
+{
+    return !f->in_job && f->claimant[0] == '\0';
+}
+
 static void add_contracts(const char *root, json_t *contracts)
 {
     struct dirent **files = NULL;

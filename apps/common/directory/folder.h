@@ -32,6 +32,9 @@ err folder_locate(const char *option, struct session *s, const char *contract,
 err folder_open(const char *option, struct session *s, const char *contract,
                 struct folder *ret) ERR_MUST_USE;
 
+/* Whether the user has named a directory in which this folder belongs to another ledger. */
+bool folder_is_foreign(const struct folder *f);
+
 /* The contracts for which this ledger may have a folder, as the keys of a new object. */
 json_t *folder_contracts(const char *option, const struct profile *profile);
 

@@ -240,6 +240,10 @@ def separate_folders(first: Office, second: Office) -> None:
           "the directory's backup counts for it")
 
     shutil.rmtree(own.parent)
+    said = second.run("directory", "verify", second.contract, "--directory", first.directory,
+                      code=1)
+    check("--accept-lost" not in said.stdout + said.stderr,
+          "nobody is told to write off documents because of another ledger's folder")
     mark.unlink()  # as release 0.4 left the folder
     check(not stored(second), "without a mark, the archive tells whose folder it is")
     first.run("directory", "verify", first.contract)
