@@ -28,21 +28,36 @@ json_t *provenance_violations_json(const struct violation *first)
     return list;
 }
 
+static const char *policy_origin(struct bytes policy, struct bytes delivered)
+{
+    return policy.size == 0 ? "none" : bytes_equal(policy, delivered) ? "template" : "custom";
+}
+
+/* NULL unless the contract is a delivered file, byte for byte. */
+static json_t *delivered_json(struct bytes contract, struct bytes policy, struct arena *a)
+{
+    const struct template_source *file = template_by_hash(template_hash(contract, a));
+    return file == NULL ? NULL
+                        : json_pack("{s:s,s:s?,s:s}", "name", file->name, "release", file->release,
+                                    "policy", policy_origin(policy, file->policy));
+}
+
 json_t *provenance_json(struct bytes contract, struct bytes policy)
 {
     struct arena a;
     struct provenance p;
     arena_init(&a, TEMPLATE_ARENA_MAX);
     template_provenance(contract, &a, &p);
-    json_t *j = json_pack("{s:s,s:b}", "status", STATUS[p.status], "has_tests", p.has_tests);
+    json_t *j = json_pack("{s:s,s:b,s:o*}", "status", STATUS[p.status], "has_tests", p.has_tests,
+                          "delivered", delivered_json(contract, policy, &a));
     if (p.status == PROVENANCE_VERIFIED) {
-        const char *origin = bytes_equal(policy, p.rendered.source.policy) ? "template" : "custom";
+        const char *origin = policy_origin(policy, p.rendered.source.policy);
         json_object_update_new(
             j,
             json_pack("{s:s,s:I,s:s,s:o,s:s,s:s}", "template", p.template_name, "template_version",
                       (json_int_t)p.template_version, "template_hash", p.template_hash, "settings",
                       provenance_settings_json(&p.rendered.settings, &a), "merged_signers",
-                      p.rendered.merged_signers, "policy", policy.size == 0 ? "none" : origin));
+                      p.rendered.merged_signers, "policy", origin));
         json_object_set_new(j, "violations", provenance_violations_json(p.violations));
     }
     arena_done(&a);
@@ -52,6 +67,13 @@ json_t *provenance_json(struct bytes contract, struct bytes policy)
 static const char *text_of(const json_t *object, const char *key)
 {
     return json_string_value(json_object_get(object, key));
+}
+
+static void warn_of_policy(const json_t *origin, const struct reader *r)
+{
+    if (strcmp(text_of(origin, "policy"), "custom") == 0) {
+        printf("%s\n", words_text(r->language, WORD_TEMPLATE_POLICY));
+    }
 }
 
 static void print_verified(const json_t *p, const struct reader *r)
@@ -74,9 +96,16 @@ static void print_verified(const json_t *p, const struct reader *r)
     if (text_of(p, "merged_signers")[0] != '\0') {
         printf("%s\n", TOLD(r, WORD_TEMPLATE_SIGNERS, text_of(p, "merged_signers")));
     }
-    if (strcmp(text_of(p, "policy"), "custom") == 0) {
-        printf("%s\n", words_text(r->language, WORD_TEMPLATE_POLICY));
-    }
+    warn_of_policy(p, r);
+}
+
+static void print_delivered(const json_t *file, const struct reader *r)
+{
+    const char *name = text_of(file, "name");
+    const char *release = text_of(file, "release");
+    printf("\n%s\n", release == NULL ? TOLD(r, WORD_BUNDLED_CURRENT, name)
+                                     : TOLD(r, WORD_BUNDLED_EARLIER, name, release));
+    warn_of_policy(file, r);
 }
 
 bool provenance_print(const json_t *provenance, const struct reader *r)
@@ -86,7 +115,9 @@ bool provenance_print(const json_t *provenance, const struct reader *r)
         print_verified(provenance, r);
         return true;
     }
-    if (strcmp(status, STATUS[PROVENANCE_MODIFIED]) == 0) {
+    if (json_object_get(provenance, "delivered") != NULL) {
+        print_delivered(json_object_get(provenance, "delivered"), r);
+    } else if (strcmp(status, STATUS[PROVENANCE_MODIFIED]) == 0) {
         printf("\n%s\n", words_text(r->language, WORD_TEMPLATE_MODIFIED));
     } else if (strcmp(status, STATUS[PROVENANCE_UNKNOWN]) == 0) {
         printf("\n%s\n", words_text(r->language, WORD_TEMPLATE_UNKNOWN));

@@ -56,11 +56,12 @@ static err try_earlier(struct fit_target *t, const struct version_request *r,
     const char *dropped = drop_new_defaults(r, c);
     TRY(try_version(t, r, &c->earlier, c, &obstacle, reterr));
     c->replaced = obstacle.reason == NULL;
-    c->notice = arena_printf(
-        wanted->arena,
-        "%s version %lld does not fit this ledger (%s); using version %lld of release %s%s",
-        source.name, (long long)wanted->program->facts.version, c->obstacle.reason,
-        (long long)c->earlier.program->facts.version, source.release, dropped);
+    c->notice =
+        arena_printf(wanted->arena,
+                     "delivered %s version %lld does not fit this ledger (%s); using version %lld "
+                     "of release %s%s",
+                     source.name, (long long)wanted->program->facts.version, c->obstacle.reason,
+                     (long long)c->earlier.program->facts.version, source.release, dropped);
     return err_ok();
 }
 
@@ -90,8 +91,10 @@ void version_choice_warn(const struct version_choice *c, const char *contract, c
     } else {
         return;
     }
-    complain(EXIT_DONE, "to upgrade, run these in order, each until it no longer warns:%s\n  %s",
-             c->obstacle.commands, last);
+    complain(EXIT_DONE,
+             "to upgrade %s, run these in order; after each vote, repeat a command that has "
+             "warned:%s\n  %s",
+             contract, c->obstacle.commands, last);
 }
 
 /* ---- files ---- */

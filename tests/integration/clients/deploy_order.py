@@ -122,6 +122,18 @@ def rendered_files(bench):
     bench.run("proposal", "withdraw", str(number), *key(bench, "ville"))
 
 
+def proposed_files(bench):
+    """care-recovery is proposed as an earlier release had it, since mandates is missing."""
+    command = "proposal", "new", "contract", RECOVERY, *key(bench, "ville")
+    first = str(bench.json(*command)["proposal"]["number"])
+    check("verified: the delivered contract care-recovery of release 0.1"
+          in bench.run("proposal", "show", first).stdout, "a voter sees which file was taken")
+    again = bench.run(*command, "--json")
+    check(f"proposal {first} is still open" in again.stderr, "a repeat before the vote is noticed")
+    for number in first, str(json.loads(again.stdout)["proposal"]["number"]):
+        bench.run("proposal", "withdraw", number, *key(bench, "ville"))
+
+
 def walk_files(bench):
     """Over each release's contract, the current file deploys the next release's."""
     for folder in [*RELEASES, CONTRACTS]:
@@ -232,6 +244,7 @@ def main(bench, _args):
     bench.up()
     founding(bench)
     edited_files(bench)
+    proposed_files(bench)
     rendered_files(bench)
     while bench.facts()["level"] < harness.lab_module.default_level(bench.cli):
         bench.raise_level()
