@@ -17,9 +17,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import ballot_voter
+import ballot_voter  # type: ignore[import]
 import case_reads
-import harness
+import harness  # type: ignore[import]
 
 from apps.ballot.election import CONTRACT, INSTITUTIONS, OBSERVER, Election, found
 from apps.common.demo import Story, execute

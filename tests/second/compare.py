@@ -5,8 +5,9 @@ That one follows docs/reference/language/ alone and was written without a look a
 so: a change of the language goes first into the reference, and from there into this folder. It
 takes valid texts at level 2 and well-formed events files; it does not refuse the others.
 
-The texts are the examples of the reference, forms.txt, contracts/ and tests/vectors/rules/. Each gets
-random events, its recorded events as they are, and these and those of its tests with changes."""
+The texts are the examples of the reference, forms.txt, contracts/ and tests/vectors/rules/. Each
+gets random events, its recorded events as they are, and these and those of its tests with changes.
+"""
 
 import argparse
 import json

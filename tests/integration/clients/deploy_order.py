@@ -126,7 +126,7 @@ def proposed_files(bench):
     """care-recovery is proposed as an earlier release had it, since mandates is missing."""
     command = "proposal", "new", "contract", RECOVERY, *key(bench, "ville")
     first = str(bench.json(*command)["proposal"]["number"])
-    check("verified: the delivered contract care-recovery of release 0.1"
+    check("verified: the delivered contract care-recovery of release 0.2"
           in bench.run("proposal", "show", first).stdout, "a voter sees which file was taken")
     again = bench.run(*command, "--json")
     check(f"proposal {first} is still open" in again.stderr, "a repeat before the vote is noticed")
