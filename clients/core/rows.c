@@ -43,13 +43,17 @@ static err read_page(struct rows *rows)
     struct session *session = rows->session;
     struct rows_request request = rows->query.request;
     const bool is_first = rows->page == NULL;
+    struct buf token; /* outlives the previous page, whose arena the next one reuses */
+    buf_init(&token, PAGE_ARENA_MAX);
     if (!is_first) {
-        request.page_token = rows->page->next_page_token;
+        buf_put_bytes(&token, rows->page->next_page_token);
+        request.page_token = buf_bytes(&token);
     }
     arena_reset(&rows->arena);
     rows->page = arena_new(&rows->arena, 1, sizeof *rows->page); /* empty, and the last one */
     rows->next = 0;
     const err e = rows_fetch_page(session, &request, &rows->arena, &rows->page);
+    buf_done(&token);
     if (is_first && rows->query.view == ROWS_OPTIONAL && session_is_hidden(session, e)) {
         return err_ok();
     }
