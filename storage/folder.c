@@ -294,12 +294,6 @@ err folder_lock(struct folder *f, struct errtext *reterr)
         f->fallback[0] = '\0';
         TRY(take_lock(f, reterr));
     }
-    const err e = mark_if_unmarked(f, reterr);
-    if (failed(e)) {
-        folder_close(f);
-        return e;
-    }
-    f->fallback[0] = '\0'; /* a mark never changes */
     return err_ok();
 }
 
@@ -319,6 +313,8 @@ err folder_move(struct folder *f, const char *temporary, const char *name, struc
     join(destination(f), name, copy);
     const char *parent = dirname(copy);
     TRY(make_folders(parent, reterr));
+    /* Not when locking: a command that is refused must not take the folder from another ledger. */
+    TRY(mark_if_unmarked(f, reterr));
     return is_staged(f) ? stage(f, temporary, name, reterr)
                         : install(temporary, path, parent, reterr);
 }

@@ -23,7 +23,7 @@ enum { FOLDER_LEDGER_SIZE = 65 }; /* a ledger's id in hexadecimal */
 struct folder {
     char path[PATH_MAX];    /* "": there is none, as in a job of a gateway without a directory */
     char staging[PATH_MAX]; /* "": changes go straight to `path` */
-    /* Unless it is "", folder_lock marks an unmarked `path` as this ledger's. */
+    /* Unless it is "", the first new file marks an unmarked `path` as this ledger's. */
     char claimant[FOLDER_LEDGER_SIZE];
     /* Unless it is "", it replaces `path` if another ledger marks that one first. */
     char fallback[PATH_MAX];
