@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDERS = ["apps", "cli", "formats", "base", "rules"]
+FOLDERS = ["apps", "cli", "lib/base", "lib/config", "lib/input", "rules"]
 ASKED = {"column", "dates", "decimal", "leave-out", "meter-id", "plausible", "points", "stamped",
          "step", "steps", "unit", "zone"}
 STRING = r'"(?:[^"\\\n]|\\.)*"'
