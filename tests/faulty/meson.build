@@ -16,12 +16,12 @@ concordatd_faulty = executable(
 # The shifted wall clock. Without sanitizers, since it is also preloaded into Python and Chromium.
 wrong_clock = shared_module('wrong_clock', 'clock.c', name_prefix: '', override_options: ['b_sanitize=none'])
 
-# Syncs that do not return (tests/integration/progress.py).
+# Syncs that do not return (tests/integration/node/stalled_nodes.py).
 hung_disk = shared_module('hung_disk', 'hung_disk.c', name_prefix: '')
 
-# Changes a balance in a snapshot (tests/integration/from_snapshot.py).
+# Changes a balance in a snapshot (tests/integration/node/from_snapshot.py).
 forge_balance = executable('forge_balance', 'forge_balance.c', dependencies: ledger_dep)
 
-# SoftHSM with the quirks of some hardware (tests/integration/pkcs11.py).
+# SoftHSM with the quirks of some hardware (tests/integration/operations/pkcs11.py).
 pkcs11_quirks = shared_module('pkcs11_quirks', 'pkcs11_quirks.c', name_prefix: '',
   dependencies: dependency('p11-kit-1', include_type: 'system').partial_dependency(includes: true, compile_args: true))
