@@ -13,6 +13,7 @@
 
 struct chained {
     uint64_t index, term;
+    uint64_t proposer;       /* the peer that sent it as leader of that term; 0: not known */
     struct entry *entry;     /* a reference; NULL: on disk only, load it when it is wanted */
     uint32_t envelope_count; /* known once checked */
     bool *verified;          /* owned, one an envelope; NULL: none verified */

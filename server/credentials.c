@@ -167,6 +167,7 @@ static void describe_peer(const struct node *n, const struct ledger_node *row, s
         .address = arena_text(a, row->peer_address),
         .fallback = arena_text(a, config_peer_fallback(&n->config, row->name)),
         .key_count = row->transport_key_next.size > 0 ? 2 : 1,
+        .refused = peer_is_refused(n, row->id),
     };
     sha256(row->transport_key.data, row->transport_key.size, ret->keys[0]);
     sha256(row->transport_key_next.data, row->transport_key_next.size, ret->keys[1]);

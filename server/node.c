@@ -228,7 +228,8 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
     if (state == PEER_LINK_DOWN && direction == PEER_DIRECTION_OUT) {
         node_link_lost(n, id);
     }
-    if (state == PEER_LINK_DOWN && direction == PEER_DIRECTION_IN && reason == PEER_REASON_CLOSED &&
+    const bool gone = reason == PEER_REASON_CLOSED || reason == PEER_REASON_REFUSED;
+    if (state == PEER_LINK_DOWN && direction == PEER_DIRECTION_IN && gone &&
         n->failure[0] == '\0') {
         consensus_peer_gone(n->consensus, id);
     }
@@ -276,6 +277,7 @@ static void each_second(struct loop_timer *timer)
     health_wake(n);
     health_second(n);
     members_second(n);
+    refused_peers_second(n);
     leadership_second(n);
     step_down_second(n);
     heads_second(n);

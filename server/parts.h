@@ -37,8 +37,8 @@
 #include "server/request/abandoned.h"
 #include "server/request/deferred_refusals.h"
 #include "server/request/inflight.h"
-#include "server/request/person_quota.h"
 #include "server/request/outcome.h"
+#include "server/request/person_quota.h"
 #include "server/request/queue.h"
 #include "server/request/verify.h"
 #include "server/service/hourly_counts.h"
@@ -151,6 +151,7 @@ struct node {
     struct doubts doubts;
     struct outcomes outcomes; /* outcome.c */
     struct astray astray;
+    struct ignored *ignored; /* ignored.c; owned */
 
     /* reads.c */
     struct read_list reads;

@@ -43,6 +43,11 @@ static void swap_pair(struct config *a, struct config *b)
     swap_texts(&a->private_key, &b->private_key);
 }
 
+static bool same_text(const char *a, const char *b)
+{
+    return strcmp(a == NULL ? "" : a, b == NULL ? "" : b) == 0;
+}
+
 /* waits: the keys that only a start takes. */
 static err read_again(struct node *n, char *waits, size_t size, struct errtext *reterr)
 {
@@ -52,6 +57,12 @@ static err read_again(struct node *n, char *waits, size_t size, struct errtext *
     }
     TRY(config_load(n->config.file, &fresh, reterr));
     err e = files_share(&fresh, reterr);
+    /* An unchanged name may have become ambiguous, which must not stop a certificate's renewal. */
+    const bool refusals_changed = !same_text(n->config.refuse_peers, fresh.refuse_peers);
+    struct peer_set refused = {0};
+    if (!failed(e) && refusals_changed) {
+        e = refused_peers_resolve(n, fresh.refuse_peers, &refused, reterr);
+    }
     if (!failed(e)) {
         swap_pair(&n->config, &fresh);
         e = credentials_reload(n, reterr);
@@ -60,6 +71,9 @@ static err read_again(struct node *n, char *waits, size_t size, struct errtext *
     if (!failed(e)) {
         config_take(&n->config, &fresh, waits, size);
         log_set_level(n->config.log_level);
+    }
+    if (!failed(e) && refusals_changed) {
+        refused_peers_configure(n, &refused);
     }
     config_done(&fresh);
     return e;

@@ -283,6 +283,27 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}block-stamped-ahead: a leader's block has a timestamp over 2 s ahead of the nodes' clocks"
           remedy: "compare the clocks of both nodes (chronyc tracking) and fix the wrong one"
+      - alert: ConcordatLeaderIgnores
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='leader-ignores'}) == 1"
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}leader-ignores: the named node, as leader, has dropped or refused a party's valid requests for 30 s, without a reason that the reporting node can confirm"
+          remedy: "`concordat node transfer`; if that fails or the alarm returns, set `refuse_peers` to the number of {{ $labels.node }} on all other nodes and reload them (docs/how-to/operate/dishonest-node.md)"
+      - alert: ConcordatPeerRefused
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='peer-refused'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}peer-refused: a node has cut off the named node, because of its setting `refuse_peers`, or for `auto_refuse_s` after a proven fault; the alarm says why and until when"
+          remedy: "keep {{ $labels.node }} out with `refuse_peers` on all other nodes, and have it examined or replaced (docs/how-to/operate/dishonest-node.md)"
+      - alert: ConcordatRefusePeersInvalid
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='refuse-peers-invalid'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}refuse-peers-invalid: the named node started with an entry in `refuse_peers` that is unknown, ambiguous or the node itself; it ignores that entry"
+          remedy: "correct `refuse_peers` on {{ $labels.node }}, then `systemctl reload concordat-node`"
       - alert: ConcordatFramesMalformed
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='frames-malformed'}) == 1"
         for: 0s

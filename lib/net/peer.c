@@ -48,7 +48,10 @@ static uint64_t next_random(struct peer_links *links)
 
 static void on_redial(struct loop_timer *timer)
 {
-    peer_dial(timer->ctx);
+    struct peer *peer = timer->ctx;
+    if (!peer->row->refused) { /* else use_table dials when the refusal ends */
+        peer_dial(peer);
+    }
 }
 
 /* Half of a doubling pause, and a random part of the other half. */
@@ -126,7 +129,7 @@ static void judge_again(struct peer *peer, struct link *link)
     }
     const struct tls_peer *certificate = conn_peer(link->conn);
     if (peer_row_judge(peer->row, peer->links->origin, certificate) != PEER_REASON_NONE) {
-        link_end_later(link, PEER_REASON_REMOVED);
+        link_end_later(link, peer->row->refused ? PEER_REASON_REFUSED : PEER_REASON_REMOVED);
     }
 }
 
@@ -140,6 +143,7 @@ static void use_table(struct peer_links *links, struct peer_table *table)
             continue;
         }
         bool moved = strcmp(row->address, peer->row->address) != 0;
+        bool readmitted = peer->row->refused && !row->refused;
         peer->row = row;
         peer->told_turn = peer->told_turn && !moved;
         if (moved) {
@@ -148,7 +152,7 @@ static void use_table(struct peer_links *links, struct peer_table *table)
         }
         judge_again(peer, peer->out);
         judge_again(peer, peer->in);
-        if (peer->out == NULL && (moved || peer->refused)) {
+        if (peer->out == NULL && (moved || readmitted || peer->refused)) {
             peer->refused = false; /* what was refused before may be right now */
             peer_redial_soon(peer);
         }

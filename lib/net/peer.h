@@ -59,14 +59,15 @@ enum {
     X(OVERSIZED, 14, "frame too large")                                                            \
     X(TIMEOUT, 15, "timed out")                                                                    \
     X(REPLACED, 16, "replaced by a newer connection")                                              \
-    X(REMOVED, 17, "no longer admitted by the node table")
+    X(REMOVED, 17, "no longer admitted by the node table")                                         \
+    X(REFUSED, 18, "refused as a faulty or dishonest peer")
 
 enum peer_reason {
 #define PEER_REASON_ENUM(name, number, text) PEER_REASON_##name = number,
     PEER_REASONS(PEER_REASON_ENUM)
 #undef PEER_REASON_ENUM
 };
-enum { PEER_REASON_COUNT = PEER_REASON_REMOVED + 1 };
+enum { PEER_REASON_COUNT = PEER_REASON_REFUSED + 1 };
 
 /* Static text of a reason. Any thread. */
 const char *peer_reason_text(enum peer_reason reason);
@@ -82,6 +83,7 @@ struct peer_node {
     struct bytes cas[PEER_CAS_MAX]; /* DER CA certificates of the institution; may be none */
     size_t ca_count;
     const char *fallback; /* host:port that is dialled if `address` fails; NULL: none */
+    bool refused;         /* neither dialled nor admitted; its open links end with REFUSED */
 };
 
 enum peer_link_state { PEER_LINK_DOWN, PEER_LINK_UP };

@@ -50,6 +50,7 @@ static void copy_node(const struct peer_node *n, struct peer_row *row)
     snprintf(row->fallback, sizeof row->fallback, "%s", n->fallback == NULL ? "" : n->fallback);
     memcpy(row->keys, n->keys, sizeof row->keys);
     row->key_count = n->key_count;
+    row->refused = n->refused;
     row->ca_count = n->ca_count;
     for (size_t i = 0; i < n->ca_count; i++) {
         row->cas[i] = bytes_of(mem_copy(n->cas[i].data, n->cas[i].size), n->cas[i].size);
@@ -219,7 +220,7 @@ enum peer_reason peer_row_judge(const struct peer_row *row, const char *origin,
         return PEER_REASON_WRONG_PEER;
     }
     if (key_is_known(row, peer->spki)) {
-        return PEER_REASON_NONE;
+        return row->refused ? PEER_REASON_REFUSED : PEER_REASON_NONE;
     }
     return root_is_known(row, peer->root) ? PEER_REASON_WRONG_KEY : PEER_REASON_FOREIGN_CA;
 }

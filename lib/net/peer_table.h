@@ -16,6 +16,7 @@ struct peer_row {
     size_t key_count;
     struct bytes cas[PEER_CAS_MAX]; /* owned */
     size_t ca_count;
+    bool refused;
 };
 
 struct peer_table {

@@ -120,6 +120,7 @@ static const struct config DEFAULTS = {
     .election_timeout_ms = 1000,
     .heartbeat_ms = 100,
     .workers = 2,
+    .auto_refuse_s = 600,
     .clients_max = GRPC_CONNS_MAX,
     .disk_low_mib = DISK_LOW_MIB,
     .disk_stop_mib = DISK_STOP_MIB,
@@ -174,10 +175,10 @@ err config_load(const char *path, struct config *ret, struct errtext *reterr)
 static bool is_live(const struct config_key *k)
 {
 #define AT(name) offsetof(struct config, name)
-    static const size_t live[] = {AT(certificate),  AT(private_key),   AT(log_level),
-                                  AT(disk_low_mib), AT(disk_stop_mib), AT(scrub_rate_mib),
-                                  AT(snapshot_rate), AT(person_quota_mib), AT(service_parties),
-                                  AT(security_log_per_s)};
+    static const size_t live[] = {AT(certificate),        AT(private_key),      AT(log_level),
+                                  AT(disk_low_mib),       AT(disk_stop_mib),    AT(scrub_rate_mib),
+                                  AT(snapshot_rate),      AT(person_quota_mib), AT(service_parties),
+                                  AT(security_log_per_s), AT(refuse_peers),     AT(auto_refuse_s)};
 #undef AT
     for (size_t i = 0; i < sizeof live / sizeof *live; i++) {
         if (live[i] == k->offset) {

@@ -23,6 +23,8 @@ struct config {
     char *metrics;   /* host:port; NULL: none */
     char *backups;   /* directory of `concordat backup`; NULL: not known */
     char *peer_fallbacks;
+    char *refuse_peers; /* NULL: none */
+    uint32_t auto_refuse_s;
     char *service_parties; /* NULL: none */
     uint32_t person_quota_mib, security_log_per_s;
     uint32_t election_timeout_ms, heartbeat_ms;

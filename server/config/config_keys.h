@@ -44,6 +44,13 @@
     X(peer_fallbacks, TEXT, OPTIONAL, 0, 0, "energie=10.0.0.2:7102",                               \
       "addresses to try when a node does not answer at its peer address in the ledger: "           \
       "NODE=HOST:PORT, separated by commas; if left out, none")                                    \
+    X(refuse_peers, TEXT, OPTIONAL, 0, 0, "2",                                                     \
+      "nodes that this node cuts off as faulty or dishonest: numbers or names from `concordat "    \
+      "node list`, separated by commas; if left out, none")                                        \
+    X(auto_refuse_s, U32, OPTIONAL, 0, 86400, "",                                                  \
+      "seconds for which this node cuts off a node that stamped a block too far ahead, proposed "  \
+      "a void block or signed two different tree heads, while the others form a quorum; 0 "        \
+      "disables it")                                                                               \
     X(backups, PATH, OPTIONAL, 0, 0, "/var/lib/concordat-backup",                                  \
       "directory of this node's backups (`concordat backup new`). Status, metrics and an alarm "   \
       "report the age of the last verified backup; if left out, backups are not monitored")        \

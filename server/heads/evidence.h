@@ -28,6 +28,7 @@ struct evidence {
     uint64_t node; /* the accused */
     bool two_faced;
     uint64_t since_ns, position;
+    uint64_t refuse_by_ns; /* not stored: loop time by which the node is refused; 0: it is not */
     size_t sizes[2];
     uint8_t notes[2][HEAD_NOTE_BYTES_MAX];
 };

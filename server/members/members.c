@@ -173,6 +173,7 @@ err members_open(struct node *n, struct errtext *reterr)
                         n->config.node, n->config.institution);
     }
     members_rows(n); /* with its own row, whatever became of it */
+    refused_peers_open(n);
     random_bytes(fresh, sizeof fresh);
     random_bytes(run.bytes, sizeof run.bytes);
     TRY(identity_open(n->config.data, n->id, fresh, &m->disk, reterr));
@@ -381,7 +382,8 @@ static void look(struct loop_task *task)
     consensus_status(n->consensus, &s);
     bool moved = look_at_configuration(n, &s);
     bool joined = m->bootstrap.count > 0 && !joining(n);
-    if (moved || joined || m->stale) {
+    bool refusals_changed = refused_peers_review(n);
+    if (moved || joined || refusals_changed || m->stale) {
         m->stale = false;
         follow_table(n);
     }

@@ -19,6 +19,7 @@
 #include "server/members/bootstrap.h"
 #include "server/members/identity.h"
 #include "server/members/plan.h"
+#include "server/members/refused_peers.h"
 #include "server/members/rollback_guard.h"
 #include "server/members/tables.h"
 #include "server/refusal.h"
@@ -48,6 +49,7 @@ struct members {
     struct tables tables; /* of a node that was away for long */
     struct disk_identity disk;
     struct starts starts;
+    struct refused_peers refused;
     struct member_peer peers[NODES_MAX];
     uint64_t in_configuration[NODES_MAX]; /* ids, as of the last look */
     size_t in_configuration_count;

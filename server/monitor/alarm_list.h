@@ -157,6 +157,20 @@
     X(BLOCK_EARLY, "block-stamped-ahead", QUIET,                                                   \
       "a leader's block has a timestamp over 2 s ahead of the nodes' clocks",                      \
       "compare the clocks of both nodes (chronyc tracking) and fix the wrong one")                 \
+    X(LEADER_IGNORES, "leader-ignores", QUIET,                                                     \
+      "the named node, as leader, has dropped or refused a party's valid requests for 30 s, "      \
+      "without a reason that the reporting node can confirm",                                      \
+      "`concordat node transfer`; if that fails or the alarm returns, set `refuse_peers` to the "  \
+      "number of NODE on all other nodes and reload them (docs/how-to/operate/dishonest-node.md)") \
+    X(PEER_REFUSED, "peer-refused", MEMBER,                                                        \
+      "a node has cut off the named node, because of its setting `refuse_peers`, or for "          \
+      "`auto_refuse_s` after a proven fault; the alarm says why and until when",                   \
+      "keep NODE out with `refuse_peers` on all other nodes, and have it examined or replaced "    \
+      "(docs/how-to/operate/dishonest-node.md)")                                                   \
+    X(REFUSE_PEERS_INVALID, "refuse-peers-invalid", CAUSE,                                         \
+      "the named node started with an entry in `refuse_peers` that is unknown, ambiguous or the "  \
+      "node itself; it ignores that entry",                                                        \
+      "correct `refuse_peers` on NODE, then `systemctl reload concordat-node`")                    \
     X(PEER_GARBLES, "frames-malformed", QUIET,                                                     \
       "a node sends malformed frames; its link is closed each time",                               \
       "compare the versions of both nodes; if they are equal, stop that node and examine it")      \

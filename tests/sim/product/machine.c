@@ -495,6 +495,7 @@ static void start_config(const struct machine *m, struct config *ret)
         .election_timeout_ms = CONFIG_ELECTION_MS,
         .heartbeat_ms = CONFIG_HEARTBEAT_MS,
         .workers = 2,
+        .auto_refuse_s = 600,
         .checkpoint_bytes = m->world->checkpoint_bytes,
         .log_tail_bytes = m->world->checkpoint_bytes / 2,
         .snapshot_rate = SNAPSHOT_RATE_DEFAULT,

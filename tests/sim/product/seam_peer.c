@@ -47,6 +47,7 @@ struct seam_peer {
     uint64_t id;
     uint8_t keys[PEER_KEYS_MAX][SHA256_SIZE];
     size_t key_count;
+    bool refused;
     uint64_t out_epoch, in_epoch; /* 0: down, as this node knows */
     uint64_t refusals;            /* dials that failed in a row */
     struct peer_status status;
@@ -179,7 +180,7 @@ static bool open_between(const struct net *net, uint32_t a, uint32_t b)
 static bool admits(struct peer_links *links, const struct peer_links *other)
 {
     const struct seam_peer *row = peer_of(links, other->id);
-    for (size_t i = 0; row != NULL && i < row->key_count; i++) {
+    for (size_t i = 0; row != NULL && !row->refused && i < row->key_count; i++) {
         if (memcmp(row->keys[i], other->own_key, SHA256_SIZE) == 0) {
             return true;
         }
@@ -528,6 +529,12 @@ err peer_links_set_nodes(struct peer_links *links, const struct peer_node nodes[
         }
         memcpy(peer->keys, nodes[i].keys, sizeof peer->keys);
         peer->key_count = nodes[i].key_count;
+        peer->refused = nodes[i].refused;
+        if (peer->refused && !machine_is_past(m)) {
+            const uint32_t other = node_number(peer->id);
+            wire_break(m->world, m->number, other, 5 * NS_PER_MS, PEER_REASON_REFUSED);
+            wire_break(m->world, other, m->number, 5 * NS_PER_MS, PEER_REASON_REFUSED);
+        }
         if (fresh) {
             dial_after(m, node_number(nodes[i].id),
                        NS_PER_MS + draw_below(&m->world->random_net, 20 * NS_PER_MS));

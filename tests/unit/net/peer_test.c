@@ -316,6 +316,24 @@ static void a_moved_node_is_found(void **state)
     world_until(&w, world_linked(&w, 1, 2));
 }
 
+static void a_refused_peer_stays_out_until_it_is_readmitted(void **state)
+{
+    (void)state;
+    world_start_two(&w);
+    struct peer_node rows[2] = {world_row(&w, 1), world_row(&w, 2)};
+    rows[1].refused = true;
+    assert_false(failed(peer_links_set_nodes(w.nodes[1].links, rows, 2, NULL)));
+    world_until(&w, w.nodes[1].downs[0] == 1 && w.nodes[1].downs[1] == 1);
+    assert_int_equal(w.nodes[1].down_reason, PEER_REASON_REFUSED);
+    world_until(&w, peer_refused_count(w.nodes[1].links, PEER_REASON_REFUSED) >= 2);
+    world_until(&w, world_status(&w, 2, 1).last_reason == PEER_REASON_REFUSED);
+    assert_int_equal(w.nodes[1].ups[0] + w.nodes[1].ups[1], 2);
+    assert_int_equal(world_status(&w, 1, 2).dial_failures, 0);
+    rows[1].refused = false;
+    assert_false(failed(peer_links_set_nodes(w.nodes[1].links, rows, 2, NULL)));
+    world_until(&w, world_linked(&w, 1, 2));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -330,6 +348,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(the_table_may_change_inside_callbacks, setup, teardown),
         cmocka_unit_test_setup_teardown(a_peer_is_dropped, setup, teardown),
         cmocka_unit_test_setup_teardown(a_moved_node_is_found, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_refused_peer_stays_out_until_it_is_readmitted, setup,
+                                        teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
