@@ -25,6 +25,7 @@ cli_lib = static_library(
     'commands/cmd_receipt.c', 'commands/cmd_recovery.c', 'commands/cmd_recovery_start.c',
     'commands/cmd_rules.c', 'commands/cmd_rules_tools.c', 'commands/cmd_sign.c',
     'commands/cmd_status.c', 'commands/cmd_submit.c', 'commands/cmd_timer.c',
+    'commands/cmd_contract_pause.c',
     'commands/cmd_upgrade.c', 'commands/cmd_watch.c', 'commands/command_table.c',
     'commands/erase_party.c', 'commands/personal_data.c', 'commands/propose.c', 'doctor/backups.c',
     'doctor/gateway.c', 'doctor/ledger.c', 'doctor/node.c', 'doctor/tool.c',

@@ -134,8 +134,8 @@ uint64_t ledger_head_interval_ns(const struct ledger *l);
 uint64_t ledger_timer_next_ns(const struct ledger *l);
 
 /* Whether more timers are due at a block time than fire before one block: the events of that block
- * would be rejected (clause 0.6), so the leader proposes empty ones first. Nothing is read unless
- * one is due. */
+ * would be rejected (clause 0.6), so the leader proposes empty ones first. From level 5 on, whether
+ * any is due. Nothing is read unless one is due. */
 bool ledger_timers_behind(struct ledger *l, uint64_t now_ns);
 
 /* ---- admission ------------------------------------------------------------------------------- */

@@ -29,6 +29,7 @@ enum retry { RETRY_YES, RETRY_LATER, RETRY_NEVER };
     X(DUPLICATE, 12, 6, NEVER)                                                                     \
     X(TOO_COSTLY, 13, 3, NEVER)                                                                    \
     X(BLOCK_FULL, 14, 8, LATER)                                                                    \
+    X(PAUSED, 15, 9, LATER)                                                                        \
     X(DENIED, 32, 7, NEVER)                                                                        \
     X(NOT_FOUND, 33, 5, LATER)                                                                     \
     X(BAD_REQUEST, 34, 3, NEVER)                                                                   \

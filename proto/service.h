@@ -158,6 +158,7 @@ struct contract_info {
     uint8_t text_hash[32], code_hash[32];
     uint32_t text_size;
     uint64_t height;
+    uint64_t paused_since_s, grace_end_s;
 };
 
 struct list_contracts_request {

@@ -25,6 +25,9 @@ static const struct shape_field FIELDS_timers_reply[] = {
     F_LIST(timers_reply, timers, timer_count, &SHAPE_timer_shown),
     F_VALUE(timers_reply, next_page_token),
     F_VALUE(timers_reply, sifted),
+    F_VALUE(timers_reply, waiting),
+    F_VALUE(timers_reply, sweeping),
+    F_VALUE(timers_reply, swept),
 };
 static SHAPE_DEFINE(timers_reply, concordat__v1__timers_reply__descriptor);
 

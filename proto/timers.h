@@ -28,6 +28,8 @@ struct timers_reply {
     size_t timer_count;
     struct bytes next_page_token;
     bool sifted;
+    uint64_t waiting, swept;
+    bool sweeping;
 };
 
 err timers_request_decode(struct bytes wire, struct arena *a, struct timers_request **ret,

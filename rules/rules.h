@@ -241,6 +241,7 @@ struct rules_event {
     struct bytes args;             /* Args message (rules.proto); not needed to be canonical */
     uint8_t hash[RULES_HASH_SIZE]; /* event hash; only rules_digest uses it, the host passes it */
     bool timer;                    /* fired by the ledger, not signed by anybody */
+    bool moved;                    /* a pause has changed `now`, so `legal` stands as it is */
     bool timers_due;               /* more timers were due than may fire: rejected by 0.6 */
     uint64_t timers_waiting;       /* of this contract, the firing one not counted */
     uint32_t timers_max;           /* how many may wait; 0: RULES_TIMERS_WAITING_MAX */

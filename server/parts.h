@@ -40,6 +40,7 @@
 #include "server/request/outcome.h"
 #include "server/request/person_quota.h"
 #include "server/request/queue.h"
+#include "server/request/timer_blocks.h"
 #include "server/request/verify.h"
 #include "server/service/hourly_counts.h"
 #include "server/service/read_scheduler.h"
@@ -134,12 +135,7 @@ struct node {
     struct person_quotas quotas;
     struct block_queue queue; /* QUEUED */
     struct loop_task pump_task;
-    struct timer_yield {      /* builder.c; by the loop's clock */
-        uint64_t request_ns;  /* the last block with a request was proposed */
-        uint64_t proposed_ns; /* the last block was */
-        uint64_t resume_ns;   /* not 0: a block of timers alone waits until then */
-        struct loop_timer wake;
-    } yield;
+    struct timer_blocks timer_blocks;
     bool proposing;   /* inside consensus_submit: signatures are verified already */
     struct buf block; /* encoding of the block under way */
     struct tail {     /* the last block of the log, as far as this leader made it */

@@ -4,11 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/hex.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/pauses.h"
 #include "cli/governance/version_list.h"
 #include "crypto/keyfile.h"
 #include "rules/rules.h"
@@ -117,12 +119,19 @@ static json_t *info_json(const struct contract_info *c)
 {
     char day[11];
     rules_day_print(c->effective_date, day);
-    return json_pack("{s:o,s:I,s:s,s:I,s:o,s:o,s:o,s:I,s:I}", "name", show_text(c->name), "version",
-                     (json_int_t)c->version, "effective", day, "replaces", (json_int_t)c->replaces,
-                     "title", show_text(c->title), "text_hash",
-                     show_hex(bytes_of(c->text_hash, 32)), "code_hash",
-                     show_hex(bytes_of(c->code_hash, 32)), "text_size", (json_int_t)c->text_size,
-                     "height", (json_int_t)c->height);
+    json_t *j = json_pack("{s:o,s:I,s:s,s:I,s:o,s:o,s:o,s:I,s:I}", "name", show_text(c->name),
+                          "version", (json_int_t)c->version, "effective", day, "replaces",
+                          (json_int_t)c->replaces, "title", show_text(c->title), "text_hash",
+                          show_hex(bytes_of(c->text_hash, 32)), "code_hash",
+                          show_hex(bytes_of(c->code_hash, 32)), "text_size",
+                          (json_int_t)c->text_size, "height", (json_int_t)c->height);
+    if (c->paused_since_s != 0) {
+        json_object_set_new(j, "paused_since", show_time_json(c->paused_since_s * NS_PER_S));
+    }
+    if (c->grace_end_s != 0) {
+        json_object_set_new(j, "grace_end", show_time_json(c->grace_end_s * NS_PER_S));
+    }
+    return j;
 }
 
 static void print_info(const struct contract_info *c)
@@ -151,6 +160,11 @@ static err list_page(struct session *s, struct version_list *seen, bool *ret_mor
             show_json_line(info_json(&r->contracts[i]));
         } else {
             print_info(&r->contracts[i]);
+        }
+        if (!s->given->json && (i + 1 == r->contract_count ||
+                                !bytes_equal(r->contracts[i].name, r->contracts[i + 1].name))) {
+            (void)fflush(stdout);
+            pause_print(&r->contracts[i], clock_system().wall_ns(NULL), stderr);
         }
     }
     *ret_more = session_next_page(s, r->next_page_token);

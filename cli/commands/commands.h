@@ -45,6 +45,7 @@ extern const struct command ERASURE_NEW_REQUEST, ERASURE_NEW_PARTY, ERASURE_STAT
     PARTY_EXPORT;
 extern const struct command TIMER_LIST, TIMER_RETRY, TIMER_ABANDON;
 extern const struct command RULES_RUN;
+extern const struct command CONTRACT_PAUSE, CONTRACT_RESUME, TIMER_CANCEL;
 extern const struct command RULES_FMT, RULES_MUTATE, RULES_EXPLAIN, CONTRACT_TRY;
 extern const struct command COMPLETION;
 

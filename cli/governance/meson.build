@@ -4,7 +4,7 @@ cli_governance_dep = declare_dependency(
     'cli_governance',
     files(
       'address_check.c', 'backtest.c', 'contract_fit.c', 'deployment.c', 'govern.c', 'node_change.c',
-      'proposal_diff.c', 'proposals.c', 'provenance_show.c', 'template_upgrades.c', 'templates.c',
+      'proposal_diff.c', 'proposals.c', 'pauses.c', 'provenance_show.c', 'template_upgrades.c', 'templates.c',
       'version_choice.c', 'version_list.c',
     ),
     c_args: cli_args,

@@ -230,7 +230,9 @@ static const char *deed_of(const struct proposal_shown *p, const struct reader *
                  {"measure_add", WORD_DO_MEASURE},       {"keys_restore", WORD_DO_KEYS_RESTORE},
                  {"sight_grant", WORD_DO_SIGHT},         {"erase", WORD_DO_ERASE},
                  {"name_assign", WORD_DO_NAME},          {"policy_set", WORD_DO_POLICY},
-                 {"erase_list", WORD_DO_ERASE_LIST},     {"key_revoke", WORD_DO_KEY_REVOKE}};
+                 {"erase_list", WORD_DO_ERASE_LIST},     {"key_revoke", WORD_DO_KEY_REVOKE},
+                 {"contract_pause", WORD_DO_PAUSE},      {"contract_resume", WORD_DO_RESUME},
+                 {"timer_cancel", WORD_DO_TIMER_CANCEL}};
     if (has_notice(p)) {
         return TOLD(r, WORD_DO_PRUNE,
                     reader_time(r, (uint64_t)proposal_number(p, "time") * NS_PER_S),

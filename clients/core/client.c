@@ -240,7 +240,7 @@ static enum verdict judge(const struct op *op, const struct grpc_result *r, enum
     if (has_reason) {
         bool final = reason == REASON_NOT_FOUND || reason == REASON_LEDGER_FORKED ||
                      reason == REASON_CHANGE_PENDING || reason == REASON_QUORUM_AT_RISK ||
-                     reason == REASON_CHANGE_REFUSED ||
+                     reason == REASON_CHANGE_REFUSED || reason == REASON_PAUSED ||
                      (reason == REASON_SESSION_ENDED && op->client->profile->session != NULL);
         return reason_retry(reason) == RETRY_NEVER || final ? VERDICT_REFUSED : VERDICT_AGAIN;
     }

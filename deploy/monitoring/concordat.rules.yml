@@ -360,6 +360,20 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}timer-refused: a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it until it is retried or abandoned"
           remedy: "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer abandon`"
+      - alert: ConcordatTimersMultiply
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='timers-multiply'}) == 1"
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}timers-multiply: each timer of an event schedules several more of its kind, which will fill the disks"
+          remedy: "pause the contract, correct it and cancel its timers (docs/how-to/govern/stop-a-faulty-contract.md)"
+      - alert: ConcordatContractPaused
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='contract-paused'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}contract-paused: the institutions have paused a contract: it accepts no request and fires no timer"
+          remedy: "once it is corrected, a majority runs `concordat contract resume CONTRACT`"
       - alert: ConcordatPersonQuota
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='person-quota'}) == 1"
         for: 0s

@@ -4,6 +4,8 @@
  *                     |       ^
  *                     +-TRIAL-+    an atomic request is first evaluated as a whole and taken back
  *
+ * From level 5 on, REQUEST_TIMERS follows each LOAD (ledger/apply/apply_timers.c).
+ *
  * Nothing is visible before finish: rows, timers and balances lie in overlays, tables carry the
  * block's height, everything else is in the batch. */
 #include "ledger/apply/apply.h"
@@ -12,6 +14,7 @@
 #include "crypto/sha256.h"
 #include "ledger/apply/decree.h"
 #include "ledger/state/govern.h"
+#include "ledger/state/grace.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
@@ -113,7 +116,6 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
     arena_reset(&ap->requests_arena);
     ap->requests = (struct tree){.arena = &ap->requests_arena};
     ap->envelope = 0;
-    apply_timers_begin(l);
     ap->timer_queues = ledger_level(l) >= LEVEL_3;
     if (ap->timer_queues && !level_at_least(l, l->head.height, LEVEL_3)) {
         /* Not in the block that raises the level: older releases apply that one too. */
@@ -121,6 +123,7 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
         grants_index(l);
         parties_index(&l->parties, l->batch);
     }
+    apply_timers_begin(l);
     ap->noted_bytes = 0;
     ap->texts = 0;
     ap->day = ledger_day(l, block->height, block->time_ns);
@@ -140,6 +143,7 @@ static void run_noted(struct ledger *l, const struct rules_program *program,
     struct inputs_head head = {
         .timers_due = ev->timers_due,
         .timer = ev->timer,
+        .moved = ev->moved,
         .timers_waiting = ev->timers_waiting,
         .at = ev->now,
         .legal = ev->legal,
@@ -180,6 +184,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
         .legal = timer->legal,
         .args = timer->args,
         .timer = true,
+        .moved = timer->postponed,
         .timers_waiting = timers_waiting(&l->timers, timer->contract),
         .timers_max = capacity_timers(l, ap->head.height),
     };
@@ -216,7 +221,10 @@ static void timer_fire(struct ledger *l, const struct timer *timer)
     struct recording what;
     struct rules_out out;
     struct ledger_outcome outcome;
+    arena_reset(&l->apply.event_arena);
     apply_timer(l, timer, &what, &out);
+    apply_timers_spend(l, &out);
+    timer_growth_note(&l->timer_growth, timer, &out, l->apply.head.position);
     record_write(l, &what, &out, &outcome);
     l->apply.result.timers++;
 }
@@ -228,8 +236,25 @@ static void step_timer(struct ledger *l)
         l->apply.phase = APPLY_LOAD;
         return;
     }
-    arena_reset(&l->apply.event_arena);
     timer_fire(l, &timer);
+}
+
+static void step_request_timer(struct ledger *l)
+{
+    struct apply *ap = &l->apply;
+    struct timer timer;
+    if (apply_request_timer(l, &timer)) {
+        timer_fire(l, &timer);
+        return;
+    }
+    ap->event = 0;
+    ap->phase = APPLY_EVENTS;
+    if (ap->request.envelope->body.atomic) {
+        rows_mark(&l->rows);
+        rows_mark(&l->timers);
+        accounts_mark(&l->accounts);
+        ap->phase = APPLY_TRIAL;
+    }
 }
 
 /* ---- one event ---- */
@@ -299,6 +324,8 @@ void apply_evaluate(struct ledger *l, uint32_t index, struct rules_out *ret)
         ev.timers_waiting = timers_waiting(&l->timers, event->contract);
         ev.timers_max = capacity_timers(l, ap->head.height);
     }
+    const struct brake_status brake = ledger_brake(l, event->contract);
+    grace_choose_time(&brake, program, &l->store, &ev);
     run_noted(l, program, &ev, ap->request.envelope->body.salt, ret);
 }
 
@@ -433,7 +460,7 @@ static enum reason request_judge(struct ledger *l, struct ledger_applied *applie
 static bool listed_by_id(enum reason reason)
 {
     return reason == REASON_EXPIRED || reason == REASON_KEY_REVOKED ||
-           reason == REASON_TOO_COSTLY || reason == REASON_BLOCK_FULL;
+           reason == REASON_TOO_COSTLY || reason == REASON_BLOCK_FULL || reason == REASON_PAUSED;
 }
 
 static void request_void(struct ledger *l, struct ledger_applied *applied, enum reason reason)
@@ -487,13 +514,9 @@ static void step_load(struct ledger *l)
     memcpy(applied->answer.request_hash, ap->request.hash, 32);
     ap->event = 0;
     ap->failure.is = false;
-    ap->phase = APPLY_EVENTS;
-    if (body->atomic) {
-        rows_mark(&l->rows);
-        rows_mark(&l->timers);
-        accounts_mark(&l->accounts);
-        ap->phase = APPLY_TRIAL;
-    }
+    ap->timers_fired = 0;
+    ap->phase = APPLY_REQUEST_TIMERS;
+    step_request_timer(l);
 }
 
 static void failure_keep(struct apply *ap, uint32_t index, const struct rules_out *out)
@@ -620,6 +643,9 @@ bool ledger_apply_step(struct ledger *l, uint32_t event_budget)
             break;
         case APPLY_LOAD:
             step_load(l);
+            break;
+        case APPLY_REQUEST_TIMERS:
+            step_request_timer(l);
             break;
         case APPLY_TRIAL:
             step_trial(l);

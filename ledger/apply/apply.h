@@ -17,8 +17,16 @@ void apply_effects(struct ledger *l, uint32_t index, const struct rules_out *out
 void apply_timers_begin(struct ledger *l);
 bool apply_timers_delay(const struct ledger *l, struct bytes contract);
 
-/* The next timer that l->apply's block has to fire, or false; in its envelope arena. */
+/* The next timer that l->apply's block has to fire, or false; in its timer arena. */
 bool apply_timer_due(struct ledger *l, struct timer *ret);
+
+/* From level 5 on, the same before an event of a contract, and before the events of l->apply's
+ * request from its current one on. */
+bool apply_timer_before(struct ledger *l, struct bytes contract, struct timer *ret);
+bool apply_request_timer(struct ledger *l, struct timer *ret);
+
+/* Counts a timer's outcome against the block's budget. */
+void apply_timers_spend(struct ledger *l, const struct rules_out *out);
 
 /* Fires it: removes it, evaluates, lays its effects over the state. */
 void apply_timer(struct ledger *l, const struct timer *timer, struct recording *ret_what,

@@ -190,12 +190,13 @@ static void take_head(struct telling *t, const struct inputs_head *head)
     t->event.timers_due = head->timers_due;
     t->event.timers_waiting = head->timers_waiting;
     t->event.timers_max = capacity_timers(t->l, t->ret->record.record.height);
+    t->event.moved = head->moved;
+    t->event.now = head->timer || head->moved ? head->at : t->event.now;
     if (!head->timer) {
         return;
     }
     memcpy(t->salt, head->salt, sizeof(t->salt));
     t->event.name = t->ret->record.outcome.action;
-    t->event.now = head->at;
     t->event.has_legal = true;
     t->event.legal = head->legal;
     t->event.args = head->args;

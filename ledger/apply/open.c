@@ -200,6 +200,7 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(revoked_load(l, reterr));
     TRY(settings_load(l, reterr));
     TRY(grants_load(l, reterr));
+    TRY(brakes_load(l, reterr));
     TRY(erasures_height(l->kv, &l->erasures.height, reterr));
     TRY(days_load(l, reterr));
     TRY(tiles_load(l->tiles, &l->head, reterr));
@@ -260,6 +261,7 @@ static void prepare(struct ledger *l, struct kv *kv)
     arena_init(&l->apply.arena, RULES_APPLY_ARENA_MAX);
     arena_init(&l->apply.envelope_arena, 2 * RULES_APPLY_ARENA_MAX);
     arena_init(&l->apply.event_arena, RULES_APPLY_ARENA_MAX);
+    arena_init(&l->apply.timer_arena, RULES_APPLY_ARENA_MAX);
     arena_reserve(&l->apply.event_arena, RULES_ARENA_RESERVE);
     arena_init(&l->apply.requests_arena, RULES_APPLY_ARENA_MAX);
     inputs_init(&l->inputs);
@@ -312,6 +314,7 @@ void ledger_close(struct ledger *l)
     tiles_free(l->tiles);
     measures_done(&l->measures);
     grants_done(&l->grants);
+    brakes_done(&l->brakes);
     names_done(&l->names);
     days_done(&l->days);
     kv_batch_free(l->batch);
@@ -323,6 +326,7 @@ void ledger_close(struct ledger *l)
     arena_done(&l->apply.arena);
     arena_done(&l->apply.envelope_arena);
     arena_done(&l->apply.event_arena);
+    arena_done(&l->apply.timer_arena);
     arena_done(&l->apply.requests_arena);
     arena_done(&l->arena);
     free(l);
@@ -357,7 +361,8 @@ uint64_t ledger_timer_next_ns(const struct ledger *l)
 bool ledger_timers_behind(struct ledger *l, uint64_t now_ns)
 {
     require(l != NULL);
-    return l->timer_next_ns <= now_ns && timers_due_above(&l->timers, now_ns, RULES_TIMERS_MAX);
+    return l->timer_next_ns <= now_ns &&
+           (ledger_timer_blocks(l) || timers_due_above(&l->timers, now_ns, RULES_TIMERS_MAX));
 }
 
 const struct ledger_node *ledger_nodes(const struct ledger *l, size_t *ret_count)

@@ -55,12 +55,13 @@ static struct ledger *shadow_open(const struct ledger *l, uint64_t now_ns)
     buf_init(&s->value, ROW_BYTES_MAX);
     buf_init(&s->record, RECORD_BYTES_MAX);
     s->apply = (struct apply){.head = l->head};
-    s->apply.timer_queues = level_at_least(l, l->head.height, LEVEL_3);
+    s->apply.timer_queues = timer_queues_exist(l);
     s->apply.head.height++;
     s->apply.head.time_ns = now_ns;
     s->apply.day = ledger_day(l, next_height(l), now_ns);
     arena_init(&s->apply.envelope_arena, 2 * RULES_APPLY_ARENA_MAX);
     arena_init(&s->apply.event_arena, RULES_APPLY_ARENA_MAX);
+    arena_init(&s->apply.timer_arena, RULES_APPLY_ARENA_MAX);
     inputs_init(&s->inputs);
     store_init(s);
     return s;
@@ -78,6 +79,7 @@ static void shadow_close(struct ledger *s)
     buf_done(&s->record);
     arena_done(&s->apply.envelope_arena);
     arena_done(&s->apply.event_arena);
+    arena_done(&s->apply.timer_arena);
     free(s);
 }
 
@@ -135,7 +137,8 @@ static bool events_check(const struct trial *t, struct request *request,
 {
     const struct ledger *l = t->shadow;
     const struct body *body = &request->envelope->body;
-    if (request_form_check(l, request, refusal) != REASON_NONE) {
+    if (request_form_check(l, request, refusal) != REASON_NONE ||
+        request_pause_check(l, request, refusal) != REASON_NONE) {
         return false;
     }
     for (uint32_t i = 0; request->governance && i < body->event_count; i++) {
@@ -256,12 +259,38 @@ static bool note(struct trial *t, struct bytes contract, struct bytes action,
     return true;
 }
 
+/* The contract that an action of governance names, or empty. */
+static struct bytes contract_argument(const struct event *event)
+{
+    struct rules_arg arg;
+    size_t at = 0;
+    bool more = false;
+    while (!failed(rules_args_next(event->args, &at, &arg, &more)) && more) {
+        if (arg.kind == RULES_ARG_TEXT && bytes_equal(arg.name, bytes_text("contract"))) {
+            return arg.bytes;
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
+/* From level 5 on, retried timers fire in a timer block. A dry run shows their contract's. */
+static bool next_timer(struct ledger *s, struct timer *ret)
+{
+    const struct event *first = &s->apply.request.envelope->body.events[0];
+    if (apply_timer_due(s, ret)) {
+        return true;
+    }
+    return bytes_equal(first->action, bytes_text("timer_retry")) && s->apply.request.governance
+               ? apply_timer_before(s, contract_argument(first), ret)
+               : apply_request_timer(s, ret);
+}
+
 static bool run_timers(struct trial *t, struct ledger_refusal *refusal)
 {
     struct ledger *s = t->shadow;
     struct timer timer;
     apply_timers_begin(s);
-    while (apply_timer_due(s, &timer)) {
+    while (next_timer(s, &timer)) {
         if (bytes_equal(timer.contract, bytes_text(GOVERNANCE_CONTRACT))) {
             timer_dequeue(s, &timer); /* what it decides counts from the next block on */
             s->apply.head.position++;
@@ -312,9 +341,11 @@ static bool run_events(struct trial *t, struct ledger_refusal *refusal)
 static bool run_retried(struct trial *t, struct ledger_refusal *refusal)
 {
     const size_t first = t->ret->count;
-    if (!t->shadow->apply.request.governance || t->shadow->apply.timers_due) {
+    if (!t->shadow->apply.request.governance || t->shadow->apply.timers_due ||
+        (ledger_timer_blocks(t->shadow) && t->shadow->apply.timers_fired == RULES_TIMERS_MAX)) {
         return true;
     }
+    t->shadow->timer_next_ns = 0; /* it is that of the state before the request */
     const bool done = run_timers(t, refusal);
     for (size_t i = first; i < t->ret->count; i++) {
         t->ret->accepted = t->ret->accepted && t->ret->events[i].outcome.end == LEDGER_ACCEPTED;

@@ -21,6 +21,10 @@ static const struct action_form ACTIONS[] = {
     {"contract_deploy", ACTION_DEPLOY, BY_MAJORITY, LEVEL_1, govern_deploy, ARG(TEXT), ARG(POLICY)},
     {"policy_set", ACTION_POLICY_SET, BY_MAJORITY, LEVEL_3, govern_policy_set,
      ARG(CONTRACT) | ARG(VERSION) | ARG(POLICY), 0},
+    {"contract_pause", ACTION_CONTRACT_PAUSE, BY_MAJORITY, LEVEL_5, govern_contract_pause,
+     ARG(CONTRACT), 0},
+    {"contract_resume", ACTION_CONTRACT_RESUME, BY_MAJORITY, LEVEL_5, govern_contract_resume,
+     ARG(CONTRACT), ARG(GRACE)},
     {"party_add", ACTION_PARTY_ADD, BY_OFFICER, LEVEL_1, govern_party_add, ARG(PARTY) | ARG(KEY),
      ARGS_KEY_ATTRIBUTES},
     {"key_add", ACTION_KEY_ADD, BY_OFFICER, LEVEL_1, govern_key_add, ARG(PARTY) | ARG(KEY),
@@ -64,6 +68,8 @@ static const struct action_form ACTIONS[] = {
      ARG(CONTRACT) | ARG(POSITION), 0},
     {"timer_abandon", ACTION_TIMER_ABANDON, BY_MAJORITY, LEVEL_2, govern_timer_abandon,
      ARG(CONTRACT) | ARG(POSITION), 0},
+    {"timer_cancel", ACTION_TIMER_CANCEL, BY_MAJORITY, LEVEL_5, govern_timer_cancel, ARG(CONTRACT),
+     ARG(EVENT)},
     {"keys_restore", ACTION_KEYS_RESTORE, BY_VOTE, LEVEL_2, govern_keys_restore,
      ARG(INSTITUTION) | ARG(KEY), 0},
     {"level_raise", ACTION_LEVEL_RAISE, BY_DECREE, LEVEL_1, raise, ARG(LEVEL), ARG(DRAFT)},
@@ -120,6 +126,8 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_EXPIRES] = {"expires", RULES_ARG_INT, 0},
     [ARG_REVOKE] = {"revoke", RULES_ARG_OCTETS, 0},
     [ARG_TIME] = {"time", RULES_ARG_INT, 0},
+    [ARG_GRACE] = {"grace", RULES_ARG_INT, 0},
+    [ARG_EVENT] = {"event", RULES_ARG_TEXT, 0},
 };
 
 uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
@@ -626,11 +634,17 @@ static bool is_of_timers(enum govern_action action)
     return action == ACTION_TIMER_RETRY || action == ACTION_TIMER_ABANDON;
 }
 
+static bool is_brake(enum govern_action action)
+{
+    return action == ACTION_CONTRACT_PAUSE || action == ACTION_CONTRACT_RESUME ||
+           action == ACTION_TIMER_CANCEL;
+}
+
 bool govern_has_dry_run(struct bytes action, size_t events)
 {
     const enum govern_action a = deed_action(action);
     const bool alone = a == ACTION_DEPLOY || a == ACTION_POLICY_SET || a == ACTION_SETTING_CHANGE ||
-                       a == ACTION_MEASURE_ADD || a == ACTION_INSTITUTION_ADD ||
+                       a == ACTION_MEASURE_ADD || a == ACTION_INSTITUTION_ADD || is_brake(a) ||
                        a == ACTION_INSTITUTION_REMOVE; /* the next would not see what they make */
     return is_of_timers(a) || (alone && events == 1);
 }
@@ -666,6 +680,8 @@ void govern_timer(struct ledger *l, const struct timer *timer, struct arena *a,
     buf_init(&d.effects, EFFECTS_BYTES_MAX);
     if (d.action == ACTION_PRUNE) {
         govern_prune_due(&d);
+    } else if (is_brake(d.action)) {
+        govern_brake_due(&d, timer);
     } else {
         (d.action == ACTION_ERASE ? govern_erase_due : govern_proposal_due)(&d, timer);
     }

@@ -69,6 +69,12 @@ bool deed_takes_part(const struct ledger *l, const char *institution);
 void govern_deploy(struct deed *d);
 void govern_policy_set(struct deed *d);
 
+/* govern_brakes.c */
+void govern_contract_pause(struct deed *d);
+void govern_contract_resume(struct deed *d);
+void govern_timer_cancel(struct deed *d);
+void govern_brake_due(struct deed *d, const struct timer *timer);
+
 /* govern_parties.c */
 void govern_party_add(struct deed *d);
 void govern_key_add(struct deed *d);
@@ -137,6 +143,9 @@ void govern_erase_due(struct deed *d, const struct timer *timer);
 /* govern_timers.c: they change nothing but the overlay of timers. */
 void govern_timer_retry(struct deed *d);
 void govern_timer_abandon(struct deed *d);
+
+/* Schedules a timer of the contract `ledger` for the next slice of a long task. */
+void govern_schedule_slice(struct deed *d, const char *action, struct bytes args);
 
 /* govern_grants.c */
 void govern_sight_grant(struct deed *d);

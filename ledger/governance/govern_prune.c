@@ -3,26 +3,8 @@
 
 #include "base/require.h"
 #include "ledger/governance/govern_deed.h"
-#include "ledger/state/timers.h"
 
 #define SECOND_NS UINT64_C(1000000000)
-#define SLICE_PAUSE_NS (SECOND_NS / 50) /* leaves most of the time to requests */
-
-static void schedule_slice(struct deed *d)
-{
-    const struct ledger_head *head = &d->l->apply.head;
-    struct timer timer = {
-        .at = rules_time_of_ns(head->time_ns + SLICE_PAUSE_NS),
-        .position = head->position,
-        .ordinal = 1,
-        .legal = d->l->apply.day,
-        .contract = bytes_text(GOVERNANCE_CONTRACT),
-        .event = bytes_text("prune"),
-    };
-    memcpy(timer.salt, d->salt, sizeof timer.salt);
-    event_hash(head->digest, timer.ordinal, timer.hash);
-    timer_enqueue(d->l, &timer);
-}
 
 /* Voters read `position` and `time` in the proposal, so these must be true. */
 static void check_cut(struct deed *d, struct history_cut *ret)
@@ -69,7 +51,7 @@ void govern_prune(struct deed *d)
     h->cut = cut;
     h->phase = HISTORY_TRUST;
     history_put(d->l);
-    schedule_slice(d);
+    govern_schedule_slice(d, "prune", bytes_of(NULL, 0));
     buf_printf(&d->effects, "[[\"prune\",\"34\",0,%" PRIu64 ",%" PRIu64 "]]", cut.height,
                cut.position);
 }
@@ -81,7 +63,7 @@ void govern_prune_due(struct deed *d)
     require(phase != HISTORY_IDLE);
     d->l->history.slice_due = true;
     if (phase != HISTORY_DELETE) {
-        schedule_slice(d);
+        govern_schedule_slice(d, "prune", bytes_of(NULL, 0));
     }
     buf_printf(&d->effects, "[[\"prune_step\",\"34\",0,\"%s\"]]", history_phase_name(phase));
 }

@@ -9,6 +9,8 @@
 static const char *const TITLES[] = {
     [ACTION_DEPLOY] = "Makes the text of a contract law",
     [ACTION_POLICY_SET] = "Sets the read policy of a deployed contract version",
+    [ACTION_CONTRACT_PAUSE] = "Pauses a contract: it accepts no event and fires no timer",
+    [ACTION_CONTRACT_RESUME] = "Resumes a paused contract, with a grace period in seconds",
     [ACTION_PARTY_ADD] = "Registers a party with its first Ed25519 key",
     [ACTION_KEY_ADD] = "Gives a party another key",
     [ACTION_KEY_REVOKE] = "Revokes a key of a party",
@@ -34,6 +36,7 @@ static const char *const TITLES[] = {
     [ACTION_PRUNE] = "Deletes the history up to a block, given with its end position and time",
     [ACTION_TIMER_RETRY] = "Fires a refused timer again",
     [ACTION_TIMER_ABANDON] = "Gives a refused timer up",
+    [ACTION_TIMER_CANCEL] = "Cancels the waiting timers of a contract, or those of one event",
     [ACTION_KEYS_RESTORE] = "Gives a governance key to an institution that has lost its own",
     [ACTION_LEVEL_RAISE] = "Raises the level of the ledger",
     [ACTION_RECOVER] = "Goes on with new nodes after a majority was lost",

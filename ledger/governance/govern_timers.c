@@ -1,7 +1,27 @@
-/* A timer that was refused is fired again, or given up (ledger/state/timers.h). */
+/* Governance and timers (ledger/state/timers.h): its own, and failed ones that it retries or
+ * abandons. */
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/timers.h"
+
+#define SLICE_PAUSE_NS UINT64_C(20000000) /* leaves most of the time to requests */
+
+void govern_schedule_slice(struct deed *d, const char *action, struct bytes args)
+{
+    const struct ledger_head *head = &d->l->apply.head;
+    struct timer timer = {
+        .at = rules_time_of_ns(head->time_ns + SLICE_PAUSE_NS),
+        .position = head->position,
+        .ordinal = 1,
+        .legal = d->l->apply.day,
+        .contract = bytes_text(GOVERNANCE_CONTRACT),
+        .event = bytes_text(action),
+        .args = args,
+    };
+    memcpy(timer.salt, d->salt, sizeof timer.salt);
+    event_hash(head->digest, timer.ordinal, timer.hash);
+    timer_enqueue(d->l, &timer);
+}
 
 static bool refused_find(struct deed *d, struct timer *ret)
 {

@@ -274,6 +274,24 @@ enum reason request_cost_check(const struct ledger *l, uint64_t height, int32_t 
     return REASON_NONE;
 }
 
+enum reason request_pause_check(const struct ledger *l, const struct request *request,
+                                struct ledger_refusal *refusal)
+{
+    const struct body *body = &request->envelope->body;
+    for (uint32_t i = 0; l->brakes.count > 0 && i < body->event_count; i++) {
+        const struct bytes contract = body->events[i].contract;
+        const struct brake_status brake = ledger_brake(l, contract);
+        if (brake.stopped_ns != 0) {
+            return refuse(refusal, REASON_PAUSED,
+                          "%.*s is paused %s; nothing was recorded, so send the request again %s",
+                          (int)contract.size, (const char *)contract.data,
+                          brake.paused ? "by the institutions" : "while its timers are changed",
+                          brake.paused ? "once they resume it" : "in a moment");
+        }
+    }
+    return REASON_NONE;
+}
+
 enum reason request_check(const struct ledger *l, const struct request_input *input,
                           struct request *request, struct ledger_refusal *refusal)
 {
@@ -286,6 +304,9 @@ enum reason request_check(const struct ledger *l, const struct request_input *in
     const struct body *body = &request->envelope->body;
     if (body->not_after_ns != 0 && body->not_after_ns < input->now_ns) {
         return refuse(refusal, REASON_EXPIRED, "body.not_after_ns: that time is past");
+    }
+    if (request_pause_check(l, request, refusal) != REASON_NONE) {
+        return REASON_PAUSED;
     }
     const int32_t today = ledger_day(l, input->height, input->now_ns);
     return request_cost_check(l, input->height, today, request, refusal);

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
+#include "ledger/state/grace.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/state/stored.h"
@@ -32,6 +33,7 @@ struct ledger_backtest {
     struct arena block_arena, request_arena;
     struct block *block; /* NULL: the next one is due */
     struct ledger_voids voids;
+    struct brake_status brake;
     uint32_t timers_fired;
     bool timers_due;
     uint32_t next_envelope, next_event;
@@ -259,7 +261,11 @@ static bool judge(struct ledger_backtest *p, const struct ledger *l, const struc
     if (program == NULL || !civil_day_valid(ev->legal)) {
         return false;
     }
-    rules_apply(program, ev, &p->state.store, &p->event_arena, ret);
+    struct rules_event timed = *ev;
+    if (!ev->timer) {
+        grace_choose_time(&p->brake, program, &p->state.store, &timed);
+    }
+    rules_apply(program, &timed, &p->state.store, &p->event_arena, ret);
     if (ret->end != RULES_ACCEPTED) {
         return false;
     }
@@ -276,6 +282,9 @@ static bool judge(struct ledger_backtest *p, const struct ledger *l, const struc
 static bool fire_timer(struct ledger_backtest *p, const struct ledger *l)
 {
     const struct rules_time now = rules_time_of_ns(p->block->time_ns);
+    if (p->brake.stopped_ns != 0) {
+        return false;
+    }
     struct memory_timer *t =
         p->timers_fired < RULES_TIMERS_MAX ? memory_fire(&p->state, now) : NULL;
     if (t == NULL) {
@@ -290,6 +299,7 @@ static bool fire_timer(struct ledger_backtest *p, const struct ledger *l)
         .legal = t->legal,
         .args = t->args,
         .timer = true,
+        .moved = t->postponed,
         .timers_waiting = p->state.waiting,
         .timers_max = capacity_timers(l, p->height),
     };
@@ -464,6 +474,21 @@ static void request_find(struct ledger_backtest *p, const struct ledger *l)
     p->block = NULL;
 }
 
+/* Does at once what the sweeps that the last block started have done to the ledger's timers. */
+static void follow_brakes(struct ledger_backtest *p, const struct ledger *l)
+{
+    size_t count = 0;
+    const struct brake *list = brakes_of(&l->brakes, bytes_text(p->contract), &count);
+    for (size_t i = 0; i < count; i++) {
+        if (list[i].height == p->height && list[i].kind == BRAKE_CANCEL) {
+            memory_cancel(&p->state, bytes_text(list[i].event));
+        } else if (list[i].height == p->height && list[i].grace_end_ns > 0) {
+            memory_postpone(&p->state, rules_time_of_ns(list[i].grace_end_ns).seconds);
+        }
+    }
+    p->brake = brakes_status(&l->brakes, bytes_text(p->contract), p->height + 1);
+}
+
 static err block_load(struct ledger_backtest *p, const struct ledger *l, struct errtext *reterr)
 {
     struct buf wire;
@@ -476,6 +501,7 @@ static err block_load(struct ledger_backtest *p, const struct ledger *l, struct 
     }
     buf_done(&wire);
     TRY(e);
+    follow_brakes(p, l);
     p->height++;
     p->next_envelope = 0;
     p->timers_fired = 0;

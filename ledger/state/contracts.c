@@ -212,6 +212,19 @@ bool contracts_use(const struct contracts *c, struct bytes user, struct bytes ow
     return false;
 }
 
+bool contracts_have_event(const struct contracts *c, struct bytes name, struct bytes event)
+{
+    size_t i = lower_bound(c, name, 0);
+    for (; i < c->count && bytes_equal(c->list[i].is.name, name); i++) {
+        for (size_t k = 0; k < c->list[i].events.count; k++) {
+            if (bytes_equal(c->list[i].events.list[k], event)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void keep_roles(struct contract_entry *e, const struct rules_program *program)
 {
     size_t count = 0;

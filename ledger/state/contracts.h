@@ -77,6 +77,9 @@ const struct rules_program *contracts_pick(const struct contracts *c, struct byt
 bool contracts_use(const struct contracts *c, struct bytes user, struct bytes owner,
                    uint64_t below);
 
+/* Whether any version of a contract has that event. */
+bool contracts_have_event(const struct contracts *c, struct bytes name, struct bytes event);
+
 /* Why a text is not deployed: the number after "1." of the clause. Stable. */
 enum deploy_end {
     DEPLOY_OK = 0,

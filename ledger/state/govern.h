@@ -51,7 +51,8 @@
  *   withdraw {proposal: int}                 of the institution that opened it
  *
  * From level 3 on, a majority can also sign or vote key_revoke for a party of a former member.
- * The clauses of levels 3 and 4 are in docs/reference/formats/governance.md.
+ * From level 5 on, it signs or votes contract_pause, contract_resume and timer_cancel
+ * (ledger/state/brakes.h). The later clauses are in docs/reference/formats/governance.md.
  *
  * By such a vote alone:
  *   keys_restore {institution: text, key: octets}    for one that has lost its governance keys: it

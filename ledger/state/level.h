@@ -29,13 +29,16 @@
     X(4, "0.4.0", false,                                                                           \
       "read policies that remove inferred rights; keys with a purpose and an expiry, which their " \
       "party changes; pruning, and closing a party; units of area, volume, distance, heat and "    \
-      "power; tests of emitted events")
+      "power; tests of emitted events")                                                            \
+    X(5, "0.5.0", true,                                                                            \
+      "pausing a contract, and cancelling its timers; timers fire within a budget, and yield to "  \
+      "other contracts' requests")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
     LEVELS(LEVEL_ENUM)
 #undef LEVEL_ENUM
-        LEVEL_KNOWN = LEVEL_4,
+        LEVEL_KNOWN = LEVEL_5,
     LEVEL_LIMIT = 1000, /* none above it is ever asked for by mistake */
     LEVELS_EVER_MAX = 16,
 };

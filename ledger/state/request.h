@@ -74,4 +74,8 @@ enum reason request_form_check(const struct ledger *l, struct request *request,
 enum reason request_cost_check(const struct ledger *l, uint64_t height, int32_t today,
                                struct request *request, struct ledger_refusal *refusal);
 
+/* PAUSED if one of its events is of a stopped contract (ledger/state/brakes.h). */
+enum reason request_pause_check(const struct ledger *l, const struct request *request,
+                                struct ledger_refusal *refusal);
+
 #endif

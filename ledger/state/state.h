@@ -4,6 +4,7 @@
 
 #include "crypto/sign.h"
 #include "ledger/ledger.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/capacity.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/days.h"
@@ -21,6 +22,8 @@
 #include "ledger/state/request.h"
 #include "ledger/state/settings.h"
 #include "ledger/state/tiles.h"
+#include "ledger/state/timer_backlog.h"
+#include "ledger/state/timer_growth.h"
 #include "ledger/state/timer_queues.h"
 #include "ledger/state/timers_list.h"
 #include "ledger/tables/accounts.h"
@@ -36,6 +39,7 @@ enum apply_phase {
     APPLY_IDLE,
     APPLY_TIMERS, /* those due before the block's own events */
     APPLY_LOAD,   /* the next envelope */
+    APPLY_REQUEST_TIMERS, /* from level 5 on, those that this request has to follow */
     APPLY_TRIAL,  /* an atomic request, evaluated without recording */
     APPLY_EVENTS, /* its events one by one, each recorded */
     APPLY_DONE,   /* waits for finish */
@@ -59,15 +63,16 @@ struct apply {
     struct ledger_head head; /* growing */
     struct ledger_cost cost; /* of the requests so far */
     struct arena arena;      /* of the block: decoded block, results */
-    struct arena envelope_arena, event_arena;
+    struct arena envelope_arena, event_arena, timer_arena;
     struct tree requests; /* (party, id) answered in this block, to its entry: struct bytes */
     struct arena requests_arena;
     uint32_t envelope, event; /* being worked on */
     struct request request;
     struct apply_failure failure;
     bool timer_queues;            /* the state has them */
-    struct timer_backlog backlog; /* with queues, once timers_due is set */
-    uint32_t timers_fired;
+    struct timer_backlog backlog; /* with queues, once timers_due is set; level 5: at once */
+    uint32_t timers_fired;        /* from level 5 on: before the current request */
+    int64_t timers_cost;
     bool timers_due;    /* more than may fire before one entry */
     int32_t day;        /* civil day of the block in the ledger's zone */
     struct bytes noted; /* what the last evaluation read; empty: nothing to keep */
@@ -94,6 +99,9 @@ struct ledger {
     struct ledger_void_blocks void_blocks;
     struct errtext failure; /* why the database refused a batch; "" while it has not */
     uint64_t timer_next_ns; /* UINT64_MAX: no timer waits */
+    uint64_t governance_timer_ns;
+    struct timer_growth timer_growth;
+    struct brakes brakes;
     struct ledger_timers_refused timers_refused;
     struct accounts accounts;
     struct record_run records; /* the last ones of the block, where the layout folds them */
@@ -155,7 +163,7 @@ err head_read(struct kv *kv, struct ledger_head *ret, uint64_t *ret_applied,
 /* The stored count of void blocks. */
 err void_blocks_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* Recomputes timer_next_ns and timers_refused. */
+/* Recomputes timer_next_ns, governance_timer_ns and timers_refused. */
 void timer_next_update(struct ledger *l);
 
 /* Void requests: stores the entry of the block and, if by_id, that of the request id. */

@@ -130,10 +130,18 @@ void timer_next_update(struct ledger *l)
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     struct timer timer;
-    l->timer_next_ns = UINT64_MAX;
+    uint8_t key[TIMER_KEY_SIZE];
+    const struct bytes governance = bytes_text(GOVERNANCE_CONTRACT);
+    l->timer_next_ns = l->governance_timer_ns = UINT64_MAX;
     uint64_t at_ns = 0;
     if (timers_first(&l->timers, &a, &timer) && rules_time_to_ns(timer.at, &at_ns)) {
-        l->timer_next_ns = at_ns;
+        const bool stopped = ledger_brake(l, timer.contract).stopped_ns != 0;
+        l->timer_next_ns = stopped ? timer_backlog_earliest_ns(l) : at_ns;
+        if (bytes_equal(timer.contract, governance)) {
+            l->governance_timer_ns = at_ns;
+        } else if (timer_queue_first(l, governance, key)) {
+            l->governance_timer_ns = timer_key_ns(bytes_of(key, sizeof key));
+        }
     }
     l->timers_refused = timers_refused_count(&l->timers);
     arena_done(&a);

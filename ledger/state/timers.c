@@ -8,6 +8,7 @@
 
 enum {
     TIMER_VERSION = 1,
+    TIMER_VERSION_POSTPONED = 2,
     TIMER_VALUE_BYTES_MAX = RULES_JSON_BYTES_MAX + 1024, /* arguments, and what is beside them */
 };
 
@@ -47,7 +48,7 @@ static void key_read(struct cursor *k, struct timer *t)
 static void value_put(const struct timer *timer, struct buf *to)
 {
     require(timer->contract.size <= NAME_BYTES_MAX);
-    buf_put_u8(to, TIMER_VERSION);
+    buf_put_u8(to, timer->postponed ? TIMER_VERSION_POSTPONED : TIMER_VERSION);
     buf_put_u32(to, (uint32_t)timer->legal);
     buf_put(to, timer->hash, sizeof(timer->hash));
     buf_put(to, timer->salt, sizeof(timer->salt));
@@ -64,6 +65,7 @@ bool timer_decode(struct bytes key, struct bytes row, struct timer_stored *ret)
     struct cursor k = cursor_of(key);
     struct cursor c = cursor_of(row);
     const uint8_t version = cursor_u8(&c);
+    t->postponed = version == TIMER_VERSION_POSTPONED;
     t->legal = (int32_t)cursor_u32(&c);
     cursor_copy(&c, t->hash, sizeof(t->hash));
     cursor_copy(&c, t->salt, sizeof(t->salt));
@@ -76,7 +78,7 @@ bool timer_decode(struct bytes key, struct bytes row, struct timer_stored *ret)
         s.refusal = cursor_u64(&k);
     }
     *ret = s;
-    return cursor_done(&k) && cursor_done(&c) && version == TIMER_VERSION;
+    return cursor_done(&k) && cursor_done(&c) && (version == TIMER_VERSION || t->postponed);
 }
 
 static void timer_load(struct bytes key, struct bytes row, struct arena *a, struct timer *ret)
@@ -145,6 +147,18 @@ static void count_set(struct rows *timers, enum count_kind kind, struct bytes co
 uint64_t timers_waiting(struct rows *timers, struct bytes contract)
 {
     return count_get(timers, COUNT_WAITING, contract);
+}
+
+err timers_waiting_stored(struct kv *kv, struct bytes contract, uint64_t *ret,
+                          struct errtext *reterr)
+{
+    const struct count_key key = count_key_of(COUNT_WAITING, contract);
+    struct buf row;
+    buf_init(&row, sizeof *ret);
+    const err e = kv_get(kv, FAMILY_TIMERS, bytes_of(key.data, key.size), &row, reterr);
+    *ret = failed(e) ? 0 : count_read(buf_bytes(&row));
+    buf_done(&row);
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
 }
 
 uint64_t timers_most_waiting(struct kv *kv, char ret_contract[NAME_BYTES_MAX + 1])
@@ -232,7 +246,7 @@ struct due {
     bool above;
 };
 
-bool timer_key_due(struct bytes key, uint64_t now_ns)
+uint64_t timer_key_ns(struct bytes key)
 {
     struct timer t;
     uint64_t at_ns = 0;
@@ -241,7 +255,12 @@ bool timer_key_due(struct bytes key, uint64_t now_ns)
     if (!cursor_done(&k)) {
         die("state database: a stored timer does not decode");
     }
-    return rules_time_to_ns(t.at, &at_ns) && at_ns <= now_ns;
+    return rules_time_to_ns(t.at, &at_ns) ? at_ns : UINT64_MAX;
+}
+
+bool timer_key_due(struct bytes key, uint64_t now_ns)
+{
+    return timer_key_ns(key) <= now_ns;
 }
 
 static bool due_row(void *to, struct bytes key, struct bytes row)

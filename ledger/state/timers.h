@@ -26,6 +26,7 @@ struct timer {
     uint64_t position; /* of the record that scheduled it */
     uint32_t ordinal;
     int32_t legal;
+    bool postponed; /* by a pause: `at` is later than it was scheduled for */
     uint8_t hash[32], salt[32];
     struct bytes contract, event, args; /* views */
 };
@@ -36,8 +37,15 @@ enum { TIMER_KEY_SIZE = 1 + 8 + 4 + 8 + 4 };
 void timer_key(const struct timer *timer, uint8_t ret[TIMER_KEY_SIZE]);
 bool timer_key_due(struct bytes key, uint64_t now_ns);
 
+/* When the timer of such a key is due; UINT64_MAX: never. */
+uint64_t timer_key_ns(struct bytes key);
+
 /* The timer that waits under a key, its texts copied into the arena. */
 void timers_get(struct rows *timers, struct bytes key, struct arena *a, struct timer *ret);
+
+/* How many wait for a contract, as stored. */
+err timers_waiting_stored(struct kv *kv, struct bytes contract, uint64_t *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 /* How many wait for the contract with the most, as stored. For monitoring: ignores errors. */
 uint64_t timers_most_waiting(struct kv *kv, char ret_contract[NAME_BYTES_MAX + 1]);

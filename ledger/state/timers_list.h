@@ -34,6 +34,7 @@ struct ledger_timers {
     struct ledger_timer *list;
     size_t count;
     struct bytes token; /* empty: that was all. A page that is not the last may be short */
+    uint64_t waiting;   /* of the contract that was asked for, on all pages */
 };
 
 /* Refused ones by contract and position, then those that wait, in the order in which they fire. In

@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 
-enum { INPUTS_VERSION = 1, FLAG_TIMERS_DUE = 1, FLAG_TIMER = 2 };
+enum { INPUTS_VERSION = 1, FLAG_TIMERS_DUE = 1, FLAG_TIMER = 2, FLAG_MOVED = 4 };
 
 enum answer {
     ANSWER_NO_ROW = 1,
@@ -136,11 +136,13 @@ void inputs_begin(struct inputs *in, const struct inputs_head *head,
     buf_clear(b);
     buf_put_u8(b, INPUTS_VERSION);
     buf_put_u8(b, (uint8_t)((head->timers_due ? FLAG_TIMERS_DUE : 0) |
-                            (head->timer ? FLAG_TIMER : 0)));
+                            (head->timer ? FLAG_TIMER : 0) | (head->moved ? FLAG_MOVED : 0)));
     buf_put_u64(b, head->timers_waiting);
-    if (head->timer) {
+    if (head->timer || head->moved) {
         buf_put_i64(b, head->at.seconds);
         buf_put_u32(b, head->at.nanos);
+    }
+    if (head->timer) {
         buf_put_u32(b, (uint32_t)head->legal);
         buf_put(b, head->salt, sizeof(head->salt));
         buf_put_sized(b, head->args);
@@ -183,16 +185,19 @@ err inputs_open(struct bytes value, struct inputs_head *ret_head, struct inputs_
     uint8_t flags = cursor_u8(&c);
     head.timers_due = (flags & FLAG_TIMERS_DUE) != 0;
     head.timer = (flags & FLAG_TIMER) != 0;
+    head.moved = (flags & FLAG_MOVED) != 0;
     head.timers_waiting = cursor_u64(&c);
-    if (head.timer) {
+    if (head.timer || head.moved) {
         head.at.seconds = cursor_i64(&c);
         head.at.nanos = cursor_u32(&c);
+    }
+    if (head.timer) {
         head.legal = (int32_t)cursor_u32(&c);
         cursor_copy(&c, head.salt, sizeof(head.salt));
         head.args = cursor_sized(&c, INPUTS_BYTES_MAX);
     }
     if (!cursor_ok(&c) || version != INPUTS_VERSION ||
-        (flags & ~(FLAG_TIMERS_DUE | FLAG_TIMER)) != 0) {
+        (flags & ~(FLAG_TIMERS_DUE | FLAG_TIMER | FLAG_MOVED)) != 0) {
         return (err){ERR_CORRUPT};
     }
     *ret_head = head;

@@ -2,8 +2,9 @@
  * again later, on the state as it was, and its trace be told to those whom it concerns
  * (ledger_explain). The trace, which is larger, is not kept for accepted events.
  *
- *   value  u8 version | u8 flags | u64 timers waiting | [timer] | answers | u32 crc32c of all that
- *   timer  i64 seconds | u32 nanos | u32 legal day | 32 salt | sized arguments
+ *   value  u8 version | u8 flags | u64 timers waiting | [time] | [timer] | answers | u32 crc32c
+ *   time   i64 seconds | u32 nanos        of a timer, or of an event that a pause has moved
+ *   timer  u32 legal day | 32 salt | sized arguments
  *   answer one an ask of the store, in the order of the asks:
  *            1                                  get: no row
  *            2 sized row                        get
@@ -34,10 +35,10 @@ struct inputs {
 };
 
 struct inputs_head {
-    bool timers_due, timer;
+    bool timers_due, timer, moved;
     uint64_t timers_waiting;
+    struct rules_time at; /* timer or moved only */
     /* timer only */
-    struct rules_time at;
     int32_t legal;
     uint8_t salt[32];
     struct bytes args;

@@ -124,8 +124,8 @@ static void check_signers(struct machine *m, const struct rules_event *ev)
 /* The version's own date; a fault in it is a rejection. */
 static void find_legal(struct machine *m, const struct rules_event *ev)
 {
-    if (m->event->dated == NULL) {
-        require(ev->timer);
+    if (m->event->dated == NULL || ev->moved) {
+        require(ev->timer || ev->moved);
         require(ev->has_legal);
         m->legal = ev->legal;
     } else {

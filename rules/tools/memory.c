@@ -228,3 +228,38 @@ const struct memory_timer *memory_retry(struct memory *m, uint64_t refused, stru
     }
     return NULL;
 }
+
+void memory_cancel(struct memory *m, struct bytes event)
+{
+    for (const struct tree_node *n = tree_first(&m->timers); n != NULL; n = n->next) {
+        struct memory_timer *t = n->value;
+        if (!t->fired && (event.size == 0 || bytes_equal(t->event, event))) {
+            t->fired = true;
+            m->waiting--;
+        }
+    }
+}
+
+void memory_postpone(struct memory *m, int64_t seconds)
+{
+    uint32_t count = 0;
+    for (const struct tree_node *n = tree_first(&m->timers); n != NULL; n = n->next) {
+        struct memory_timer *t = n->value;
+        if (t->at.seconds >= seconds) {
+            return;
+        }
+        if (t->fired) {
+            continue;
+        }
+        struct memory_timer moved = *t;
+        struct buf key;
+        moved.at = (struct rules_time){seconds, count++};
+        moved.postponed = true;
+        buf_init(&key, 64);
+        /* No event has the log index 0, so this key is free. */
+        const struct bytes free_key = timer_key(moved.at, 0, moved.ordinal, &key);
+        *(struct memory_timer *)tree_add(&m->timers, free_key, sizeof moved, true)->value = moved;
+        buf_done(&key);
+        t->fired = true;
+    }
+}

@@ -11,7 +11,7 @@ struct memory_timer {
     struct bytes event, args; /* owned by the arena */
     int32_t legal;
     uint8_t hash[RULES_HASH_SIZE];
-    bool fired;
+    bool fired, postponed;
     uint64_t refused; /* 0, or what its host calls the refusal */
     uint32_t ordinal;
 };
@@ -42,6 +42,12 @@ bool memory_due(const struct memory *m, struct rules_time now);
  * one, scheduled as that ordinal. */
 const struct memory_timer *memory_retry(struct memory *m, uint64_t refused, struct bytes event,
                                         uint32_t ordinal);
+
+/* Cancels the waiting timers of an event, or all if it is empty. */
+void memory_cancel(struct memory *m, struct bytes event);
+
+/* Moves the timers that are due before a whole second to that second, in their order. */
+void memory_postpone(struct memory *m, int64_t seconds);
 
 /* The state of a run (run.c), for what evaluates on it without applying. */
 struct memory *run_state(struct rules_run *run);

@@ -204,6 +204,13 @@
       "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), " \
       "then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer "       \
       "abandon`")                                                                                  \
+    X(TIMERS_MULTIPLY, "timers-multiply", FIGURES,                                                 \
+      "each timer of an event schedules several more of its kind, which will fill the disks",      \
+      "pause the contract, correct it and cancel its timers "                                      \
+      "(docs/how-to/govern/stop-a-faulty-contract.md)")                                            \
+    X(CONTRACT_PAUSED, "contract-paused", FIGURES,                                                 \
+      "the institutions have paused a contract: it accepts no request and fires no timer",         \
+      "once it is corrected, a majority runs `concordat contract resume CONTRACT`")                \
     X(PERSON_QUOTA, "person-quota", QUIET,                                                         \
       "the named node, as leader, refuses a party that has reached its daily quota",               \
       "ask the party's institution what it submits, and revoke its keys if that is abuse "         \

@@ -3,9 +3,8 @@
 #include <string.h>
 
 #include "base/require.h"
-#include "ledger/state/timer_queues.h"
+#include "ledger/state/timer_backlog.h"
 #include "proto/block.h"
-#include "server/disk.h"
 #include "server/failure.h"
 #include "server/host.h"
 #include "server/members/levels.h"
@@ -14,10 +13,6 @@
 #include "server/request/apply.h"
 #include "server/request/submit.h"
 
-enum { YIELD_FACTOR = 4 }; /* times as long as the last block took */
-#define YIELD_MAX_NS (UINT64_C(100) * NS_PER_MS)
-#define YIELD_AFTER_REQUEST_NS (UINT64_C(500) * NS_PER_MS)
-
 /* The next request that no due timer delays. A party whose first request is delayed loses its
  * turn, so its requests stay in order. */
 static struct inflight *next_ready(struct node *n, const struct timer_backlog *backlog,
@@ -25,7 +20,7 @@ static struct inflight *next_ready(struct node *n, const struct timer_backlog *b
 {
     struct inflight *r = queue_peek(&n->queue);
     while (
-        r != NULL && backlog->count > 0 && !r->governance &&
+        r != NULL && !r->governance &&
         timer_backlog_delays_request(n->ledger, backlog, bytes_of(r->envelope, r->envelope_size))) {
         if (*skips_left == 0) {
             return NULL;
@@ -72,45 +67,10 @@ static uint64_t block_stamp(struct node *n, uint64_t last_ns)
     return now > last_ns ? now : last_ns + 1;
 }
 
-/* A timer of a contract is due, and nothing under way will fire it. By the clock that the block
- * will have: by a clock that is ahead of it the block would come too early, and be proposed again
- * and again. */
-static bool timer_due(struct node *n)
-{
-    struct refusal no;
-    uint64_t next = ledger_timer_next_ns(n->ledger);
-    return n->chain.count == 0 && !disk_refuses(n, true, &no) && next <= clocks_leader(n);
-}
-
-static void on_yielded(struct loop_timer *timer)
-{
-    struct node *n = timer->ctx;
-    loop_post(n->loop, &n->pump_task);
-}
-
 void builder_init(struct node *n)
 {
     loop_task_init(&n->pump_task, builder_pump, n);
-    loop_timer_init(&n->yield.wake, on_yielded, n);
-}
-
-/* While requests keep coming, a backlog of timers leaves the nodes idle for most of the time, so
- * that the next request seldom waits behind a block of timers. Its own block fires timers too. */
-static bool timers_yield(struct node *n)
-{
-    struct timer_yield *y = &n->yield;
-    const uint64_t now_ns = loop_now_ns(n->loop);
-    if (y->request_ns == 0 || now_ns - y->request_ns > YIELD_AFTER_REQUEST_NS) {
-        return false;
-    }
-    if (y->resume_ns == 0) {
-        const uint64_t pause_ns = YIELD_FACTOR * (now_ns - y->proposed_ns);
-        y->resume_ns = now_ns + (pause_ns < YIELD_MAX_NS ? pause_ns : YIELD_MAX_NS);
-    }
-    if (now_ns < y->resume_ns) {
-        loop_timer_start(n->loop, &y->wake, y->resume_ns - now_ns, 0);
-    }
-    return now_ns < y->resume_ns;
+    timer_blocks_init(n);
 }
 
 /* What the next block builds on; remembered while this node goes on leading, so that a block is
@@ -220,13 +180,37 @@ static void note_proposed(struct node *n, struct inflight *first, uint64_t term)
     }
 }
 
+/* Chooses the requests of the next block, which may be none. False: there is to be no block now. */
+static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct inflight **ret_first,
+                   uint32_t *ret_count)
+{
+    const bool timer_blocks = ledger_timer_blocks(n->ledger);
+    const bool behind = ledger_timers_behind(n->ledger, stamp);
+    if ((behind && !timer_blocks && n->chain.count > 0) || decree_holds(n, stamp)) {
+        return false; /* A backlog of timers goes block by block; a decree waits for all others. */
+    }
+    const bool for_timers = timers_due && !(behind && timer_blocks_yield(n));
+    if (n->purge.marker_wanted || (for_timers && timer_blocks)) {
+        n->purge.marker_wanted = false; /* who needs one asks until it has come */
+        return true;
+    }
+    struct timer_backlog backlog = {0};
+    if (behind && n->queue.count > 0) {
+        ledger_timer_backlog(n->ledger, stamp, &backlog);
+    }
+    *ret_first = take_for_block(n, &backlog, ret_count);
+    timer_backlog_done(&backlog);
+    return *ret_count > 0 || for_timers;
+}
+
 void builder_pump(struct loop_task *task)
 {
     struct node *n = task->ctx;
     struct errtext why;
     while (host_leads(n) && n->failure[0] == '\0' && n->failing[0] == '\0' &&
            !leadership_holds(n) && !ledger_outdated(n->ledger)) {
-        if (n->queue.count == 0 && !n->purge.marker_wanted && !timer_due(n)) {
+        const bool timers_due = timer_blocks_due(n);
+        if (n->queue.count == 0 && !n->purge.marker_wanted && !timers_due) {
             return;
         }
         if (n->chain.count >= BLOCKS_PROPOSED_MAX) {
@@ -243,17 +227,8 @@ void builder_pump(struct loop_task *task)
         uint32_t count = 0;
         struct consensus_position at;
         uint64_t stamp = block_stamp(n, n->tail.block.time_ns);
-        bool behind = ledger_timers_behind(n->ledger, stamp);
-        if ((behind && n->chain.count > 0) || decree_holds(n, stamp)) {
-            return; /* A backlog of timers goes block by block; a decree waits for all others. */
-        }
-        struct timer_backlog backlog = {0};
-        const bool empty =
-            n->purge.marker_wanted || (behind && !ledger_timer_backlog(n->ledger, stamp, &backlog));
-        n->purge.marker_wanted = false; /* who needs one asks until it has come */
-        struct inflight *first = empty ? NULL : take_for_block(n, &backlog, &count);
-        timer_backlog_done(&backlog);
-        if (behind && !empty && count == 0 && timers_yield(n)) {
+        struct inflight *first = NULL;
+        if (!choose(n, stamp, timers_due, &first, &count)) {
             return;
         }
         if (propose(n, stamp, first, count, &at) != CONSENSUS_OK) {
@@ -261,8 +236,6 @@ void builder_pump(struct loop_task *task)
             return; /* Role, transfer or window: each of them posts this task when it changes. */
         }
         note_proposed(n, first, at.term);
-        n->yield.proposed_ns = loop_now_ns(n->loop);
-        n->yield.request_ns = count > 0 ? n->yield.proposed_ns : n->yield.request_ns;
-        n->yield.resume_ns = 0;
+        timer_blocks_proposed(n, count);
     }
 }

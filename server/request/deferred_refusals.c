@@ -29,6 +29,7 @@ bool doubts_about(enum reason reason)
     case REASON_TOO_LARGE: /* and limits are decided on */
     case REASON_TOO_COSTLY:
     case REASON_CHANGE_REFUSED:
+    case REASON_PAUSED:
         return true;
     default:
         return false;

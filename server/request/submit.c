@@ -543,6 +543,13 @@ void submit_settle(struct node *n, const struct ledger_result *result)
             end_unknown(n, r, "a copy that a revoked key had signed was void");
             continue;
         }
+        if (a->reason == REASON_PAUSED) {
+            const struct refusal no =
+                refusal_of(a->reason, "the contract is paused since this request arrived; nothing "
+                                      "was recorded, so send it again once it is resumed");
+            submit_refuse(n, r, &no);
+            continue;
+        }
         if (a->reason != REASON_NONE && a->answer.outcome_count == 0) {
             struct refusal no =
                 refusal_of(a->reason, "the request was void in block %llu: %s",

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "ledger/query/pages.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/level.h"
 #include "ledger/state/measures.h"
@@ -249,6 +250,13 @@ struct query_page query_page_of(struct bytes token, uint32_t page_size, size_t a
     return p;
 }
 
+void query_describe_pause(const struct ledger *l, struct contract_info *info)
+{
+    const struct brake_status brake = ledger_brake(l, info->name);
+    info->paused_since_s = brake.paused ? brake.stopped_ns / NS_PER_S : 0;
+    info->grace_end_s = brake.grace_end_ns / NS_PER_S;
+}
+
 static void describe_contract(const struct ledger *l, const struct ledger_contract *c,
                               struct contract_info *ret)
 {
@@ -263,6 +271,7 @@ static void describe_contract(const struct ledger *l, const struct ledger_contra
     };
     memcpy(ret->text_hash, c->text_hash, 32);
     memcpy(ret->code_hash, c->code_hash, 32);
+    query_describe_pause(l, ret);
 }
 
 static err serve_list_contracts(struct node *n, const void *request, struct arena *a,

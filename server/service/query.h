@@ -115,4 +115,7 @@ extern const struct query_kind ERASURE_KIND, HISTORY_KIND;
 extern const struct query_kind ARCHIVE_KINDS[];
 extern const size_t ARCHIVE_KIND_COUNT;
 
+/* Adds to a named contract whether it is paused, and its grace period. */
+void query_describe_pause(const struct ledger *l, struct contract_info *info);
+
 #endif

@@ -103,6 +103,7 @@ static void describe(const struct node *n, const struct schema_request *q, int32
     }
     schema_add_names(compiled.program, a, ret);
     ret->contract.height = c->height;
+    query_describe_pause(n->ledger, &ret->contract);
     ret->latest_version = v.at[v.count - 1].version;
     add_until(v, c, ret);
 }

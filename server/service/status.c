@@ -5,11 +5,13 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/capacity.h"
 #include "ledger/state/days.h"
 #include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/settings.h"
+#include "ledger/state/timer_growth.h"
 #include "ledger/state/timers_list.h"
 #include "proto/service.h"
 #include "server/checkpoint/scrub.h"
@@ -331,6 +333,20 @@ static void alarm_timers(struct report *p)
                                (unsigned long long)t->count, t->count == 1 ? "" : "s", t->contract,
                                t->contracts == 1 ? "" : " and other contracts",
                                t->count == 1 ? "was" : "were"));
+    }
+    const struct timer_lineage *m = ledger_timers_multiplying(p->n->ledger);
+    if (m != NULL) {
+        add_alarm(p, 0, ALARM_TIMERS_MULTIPLY,
+                  arena_printf(p->a, "%llu timers of %s.%s have scheduled %llu more of their kind",
+                               (unsigned long long)m->fired, m->contract, m->event,
+                               (unsigned long long)m->scheduled));
+    }
+    struct bytes first;
+    const size_t paused = ledger_paused_contracts(p->n->ledger, &first);
+    if (paused > 0) {
+        add_alarm(p, 0, ALARM_CONTRACT_PAUSED,
+                  arena_printf(p->a, "%.*s %s paused", (int)first.size, (const char *)first.data,
+                               paused == 1 ? "is" : "and other contracts are"));
     }
 }
 

@@ -1,6 +1,7 @@
 /* Query.Timers. That a contract has a timer, and when, is no secret; its event, its arguments and
  * why it was refused are for those who see the whole decision of that event. */
 #include "proto/timers.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/timers_list.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
@@ -63,9 +64,13 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     if (failed(e)) {
         return query_or_refuse(e, no, reterr);
     }
+    const struct brake_status brake = ledger_brake(n->ledger, q->contract);
     struct timers_reply r = {.timers = arena_new(a, page.count + 1, sizeof *r.timers),
                              .timer_count = page.count,
-                             .next_page_token = page.token};
+                             .next_page_token = page.token,
+                             .waiting = page.waiting,
+                             .sweeping = brake.sweeping,
+                             .swept = brake.swept};
     for (size_t i = 0; i < page.count; i++) {
         r.timers[i] = shown_to(read->who, &page.list[i], a);
         r.sifted = r.sifted || r.timers[i].event.size == 0;

@@ -250,7 +250,7 @@ def levels(folder):
         said = run("genesis", "new", "--from", "level.json", "--out", "told.bin", *options,
                    cwd=folder)
         check(("level: 1" in said) == told, "the level is explained only when it is the default")
-    check("1 to 4" in run("genesis", "new", "--from", "level.json", "--level", "5", "--draft",
+    check("1 to 5" in run("genesis", "new", "--from", "level.json", "--level", "6", "--draft",
                           cwd=folder, code=2), "an unknown level")
     sign("level")
     with open(f"{folder}/level.bin", "rb") as f:

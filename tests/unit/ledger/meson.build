@@ -22,6 +22,7 @@ foreach path : [
   'state/days', 'state/erasures', 'state/grants', 'state/institutions',
   'state/institutions_property', 'state/level', 'state/measures', 'state/names', 'state/nodes',
   'state/parties', 'state/recovery', 'state/settings', 'state/timers', 'state/timers_refused',
+  'state/brakes',
   'state/capacity', 'state/read_policies', 'state/timer_queues', 'state/tree',
   'tables/accounts', 'tables/postings', 'tables/postings_fold', 'tables/records_fold',
   'tables/rows', 'tables/tombstones',

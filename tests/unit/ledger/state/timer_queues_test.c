@@ -1,5 +1,5 @@
-/* From level 3 on, due timers delay only their contract and those linked to it. CONCORDAT_STEPS:
- * the length of the random history. */
+/* From level 3 on, due timers delay only their contract and those linked to it, and from level 5 on
+ * they fire within a budget. CONCORDAT_STEPS: the length of the random history. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,7 +10,8 @@
 #include <cmocka.h>
 
 #include "council.h"
-#include "ledger/state/timer_queues.h"
+#include "ledger/state/timer_backlog.h"
+#include "proto/block.h"
 
 #define SECOND UINT64_C(1000000000)
 
@@ -39,6 +40,10 @@ static void deploy(int i)
         "table t%d [k: int] { v: int }\n%s"
         "on wake(after: duration) signed by teller dated day(now, \"UTC\") {\n"
         "  clause 1 \"Set\"\n  schedule ring() at now + after\n}\n"
+        "on toil() signed by teller dated day(now, \"UTC\") {\n"
+        "  schedule grind() at now + duration(\"1h\")\n}\n"
+        "on grind() signed by clock {\n  let l = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]\n"
+        "  for a in l { for b in l { for c in l { for d in l { for e in l { } } } } }\n}\n"
         "on ring() signed by clock {\n  clause 2 \"Ring\"\n  set t%d[0] = { v: 1 }\n}\n",
         i, i, uses, i);
     const struct plan plan =
@@ -86,8 +91,8 @@ static const char *submit(struct bytes envelope)
 static bool leader_holds(struct bytes envelope)
 {
     struct timer_backlog backlog = {0};
-    const bool holds = !ledger_timer_backlog(w.ledger, w.time_ns + SECOND, &backlog) ||
-                       timer_backlog_delays_request(w.ledger, &backlog, envelope);
+    ledger_timer_backlog(w.ledger, w.time_ns + SECOND, &backlog);
+    const bool holds = timer_backlog_delays_request(w.ledger, &backlog, envelope);
     timer_backlog_done(&backlog);
     return holds;
 }
@@ -113,6 +118,80 @@ static void test_a_backlog_delays_only_linked_contracts(void **state)
         assert_int_equal(leader_holds(request), linked(0, i));
         assert_string_equal(submit(request), linked(0, i) ? "0.6" : "");
     }
+}
+
+static struct bytes toil(int contract, size_t timers)
+{
+    static uint32_t serial = 1U << 20;
+    struct plan plan = {.signers = {KEY_TELLER}, .on_behalf = "teller", .serial = ++serial};
+    for (size_t i = 0; i < timers; i++) {
+        plan.actions[i] = (struct action){NAMES[contract], "toil", "{}"};
+    }
+    return world_envelope(&w, &plan);
+}
+
+static void test_costly_timers_fire_alone_and_take_turns(void **state)
+{
+    (void)state;
+    council_raise(&w, 5);
+    for (int i = 0; i < 4; i++) {
+        assert_string_equal(submit(toil(0, BATCH)), "");
+    }
+    assert_string_equal(submit(toil(4, 1)), "");
+    w.time_ns += 7200 * SECOND;
+    const struct bytes unrelated = toil(2, 1);
+    assert_false(leader_holds(unrelated));
+    assert_int_equal(world_apply(&w, &unrelated, 1)->timers, 0);
+    for (int i = 0; i < BATCH; i++) {
+        assert_int_equal(world_apply(&w, NULL, 0)->timers, 1);
+    }
+    assert_false(leader_holds(toil(4, 1))); /* its timer has had a turn */
+    assert_true(leader_holds(toil(0, 1)));
+}
+
+static void test_a_request_fires_a_few_timers_itself(void **state)
+{
+    (void)state;
+    council_raise(&w, 5);
+    assert_string_equal(submit(toil(4, 2)), "");
+    w.time_ns += 3600 * SECOND;
+    const struct bytes request = toil(4, 1);
+    assert_false(leader_holds(request));
+    const struct ledger_result *r = world_apply(&w, &request, 1);
+    assert_int_equal(r->timers, 2);
+    assert_int_equal(r->applied[0].answer.outcomes[0].position, r->position_first + 2);
+    assert_int_equal(r->applied[0].answer.outcomes[0].end, LEDGER_ACCEPTED);
+}
+
+static void test_an_erased_request_fires_the_same_timers(void **state)
+{
+    (void)state;
+    struct world twin;
+    struct buf args;
+    uint8_t digests[2][32];
+    council_raise(&w, 5);
+    assert_string_equal(submit(wake(0, 100, false)), "");
+    assert_string_equal(submit(wake(4, 100, false)), "");
+    w.time_ns += 100 * SECOND;
+    const struct bytes twice[] = {wake(2, 100, false), wake(4, 100, false)};
+    const struct ledger_result *r = world_apply(&w, twice, 2);
+    assert_int_equal(r->timers, BATCH); /* those of c4, between the two requests */
+    buf_init(&args, 64);
+    rules_args_put_int(&args, "position", (int64_t)r->applied[1].answer.outcomes[0].position);
+    assert_string_equal(council_decide(&w, "erase", council_args(&w, &args)), "");
+
+    world_twin(&twin, &w);
+    for (uint64_t height = 1; height <= w.head.height; height++) {
+        struct buf block;
+        buf_init_in(&block, &w.arena, STORED_BLOCK_BYTES_MAX);
+        assert_false(failed(ledger_query_block(w.ledger, height, &block, NULL)));
+        const struct ledger_input input = {height, buf_bytes(&block), .stored = true};
+        assert_false(failed(ledger_block_apply(twin.ledger, &input, &r, NULL)));
+    }
+    assert_false(failed(ledger_state_digest(w.ledger, digests[0], NULL)));
+    assert_false(failed(ledger_state_digest(twin.ledger, digests[1], NULL)));
+    assert_memory_equal(digests[0], digests[1], 32);
+    world_close(&twin);
 }
 
 /* ---- against a plain list ---- */
@@ -179,14 +258,13 @@ static void model_request(struct model *m, int contract, unsigned seconds, bool 
     }
 }
 
-static void test_a_random_history(void **state)
+static void random_history(uint32_t level)
 {
-    (void)state;
     const char *asked = getenv("CONCORDAT_STEPS");
     const size_t steps = asked == NULL ? 500 : strtoul(asked, NULL, 10);
     struct model m = {.list = arena_new(&w.arena, steps * BATCH, sizeof(*m.list))};
     uint64_t random = 1;
-    council_raise(&w, 3);
+    council_raise(&w, level);
     for (size_t step = 1; step <= steps; step++) {
         random = random * UINT64_C(6364136223846793005) + 1;
         model_request(&m, (int)((random >> 33) % CONTRACTS), 60 + (unsigned)(random >> 56),
@@ -204,11 +282,27 @@ static void test_a_random_history(void **state)
     assert_true(m.overtakers > 0 && m.delayed > 0 && m.passed > 0);
 }
 
+static void test_a_random_history(void **state)
+{
+    (void)state;
+    random_history(3);
+}
+
+static void test_a_random_history_within_the_budget(void **state)
+{
+    (void)state;
+    random_history(5);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_backlog_delays_only_linked_contracts, up, down),
         cmocka_unit_test_setup_teardown(test_a_random_history, up, down),
+        cmocka_unit_test_setup_teardown(test_costly_timers_fire_alone_and_take_turns, up, down),
+        cmocka_unit_test_setup_teardown(test_a_request_fires_a_few_timers_itself, up, down),
+        cmocka_unit_test_setup_teardown(test_an_erased_request_fires_the_same_timers, up, down),
+        cmocka_unit_test_setup_teardown(test_a_random_history_within_the_budget, up, down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

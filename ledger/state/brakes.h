@@ -1,0 +1,73 @@
+/* The emergency brake (level 5): what a majority has decided about stopping a contract.
+ *
+ *   running --contract_pause--> paused --contract_resume--> grace period --its end--> running
+ *
+ * A *stopped* contract accepts no request and fires no timer. It is stopped while it is paused, and
+ * while its timers are cancelled or postponed, which takes one block for each slice of them
+ * (ledger/governance/govern_brakes.c). ledger/state/grace.h describes the grace period.
+ *
+ * Each decision is kept, so that a backtest can follow it, and counts from the next block:
+ *
+ *   "brake/" | u64 position of its record    in FAMILY_META
+ *   u8 version 1 | u8 kind | sized contract, event | u64 height, time_ns, grace_end_ns
+ *   | u64 swept_height, swept | 25 cursor
+ *
+ * Loop only. */
+#ifndef LEDGER_STATE_BRAKES_H
+#define LEDGER_STATE_BRAKES_H
+
+#include "ledger/state/timers.h"
+
+/* ---- for everybody ---- */
+
+struct brake_status {
+    bool paused, sweeping;
+    uint64_t stopped_ns; /* since when it is paused or else sweeping; 0: it is neither */
+    uint64_t swept;      /* timers that the latest sweep has cancelled or postponed so far */
+    /* The latest outage. One that began in the grace period of another includes it. */
+    uint64_t outage_begin_ns, outage_end_ns, grace_end_ns;
+};
+
+/* A contract's status for the next block. */
+struct brake_status ledger_brake(const struct ledger *l, struct bytes contract);
+
+/* How many contracts are paused, and the name of the first. The view lives until the next block. */
+size_t ledger_paused_contracts(const struct ledger *l, struct bytes *ret_first);
+
+/* ---- internal to ledger/ ---- */
+
+enum brake_kind { BRAKE_PAUSE = 1, BRAKE_RESUME = 2, BRAKE_CANCEL = 3 }; /* stored */
+
+#define BRAKE_SWEEPING UINT64_MAX
+
+struct brake {
+    enum brake_kind kind;
+    char contract[NAME_BYTES_MAX + 1];
+    char event[NAME_BYTES_MAX + 1]; /* CANCEL: only its timers; empty: all */
+    uint64_t position, height, time_ns;
+    uint64_t grace_end_ns; /* RESUME: a whole second; 0: no grace period */
+    uint64_t swept_height; /* the block of its sweep's last slice; 0: no sweep; BRAKE_SWEEPING */
+    uint64_t swept;
+    uint8_t cursor[TIMER_KEY_SIZE]; /* the sweep goes on at this timer */
+};
+
+struct brakes {
+    struct brake *list; /* owned; by contract, then position */
+    size_t count;
+    bool changed; /* by the block being applied */
+};
+
+err brakes_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
+void brakes_done(struct brakes *b);
+
+/* The decisions about a contract, oldest first. Valid until the next brake_add. */
+struct brake *brakes_of(const struct brakes *b, struct bytes contract, size_t *ret_count);
+
+/* A contract's status by the blocks below that height. */
+struct brake_status brakes_status(const struct brakes *b, struct bytes contract, uint64_t below);
+
+/* Keeps a new decision, or the progress of its sweep. */
+void brake_add(struct ledger *l, const struct brake *brake);
+void brake_store(struct ledger *l, const struct brake *brake);
+
+#endif

@@ -1,0 +1,109 @@
+#include "ledger/state/grace.h"
+
+#include "base/require.h"
+
+static bool is_digit(uint8_t c)
+{
+    return c >= '0' && c <= '9';
+}
+
+/* The length of the pattern if the text has it at that offset, else 0. '0' stands for any digit. */
+static size_t match(struct bytes text, size_t at, const char *pattern)
+{
+    size_t i = 0;
+    for (; pattern[i] != '\0'; i++) {
+        if (at + i >= text.size ||
+            (pattern[i] == '0' ? !is_digit(text.data[at + i]) : text.data[at + i] != pattern[i])) {
+            return 0;
+        }
+    }
+    return i;
+}
+
+/* The length of the date or timestamp at that offset, or 0. */
+static size_t date_length(struct bytes text, size_t at)
+{
+    size_t length = match(text, at, "0000-00-00T00:00:00");
+    if (length == 0) {
+        return match(text, at, "0000-00-00");
+    }
+    length += match(text, at + length, ".");
+    while (match(text, at + length, "0") > 0) {
+        length++;
+    }
+    return length;
+}
+
+bool grace_same_but_for_dates(struct bytes one, struct bytes other)
+{
+    size_t i = 0;
+    size_t k = 0;
+    while (i < one.size && k < other.size) {
+        const size_t date_in_one = date_length(one, i);
+        const size_t date_in_other = date_length(other, k);
+        if (date_in_one > 0 && date_in_other > 0) {
+            i += date_in_one;
+            k += date_in_other;
+        } else if (one.data[i++] != other.data[k++]) {
+            return false;
+        }
+    }
+    return i == one.size && k == other.size;
+}
+
+/* Clauses 0.x reject the arguments, the signers or the legal date, whatever the time; only the
+ * limits of accounts (0.4) depend on what the contract has done. */
+static bool is_rejected_on_form(const struct rules_out *out)
+{
+    return out->end == RULES_REJECTED && bytes_has_prefix(out->clause, bytes_text("0.")) &&
+           !bytes_equal(out->clause, bytes_text("0.4"));
+}
+
+static bool could_gain(const struct rules_program *program, const struct rules_event *event,
+                       const struct rules_out *present)
+{
+    if (present->end != RULES_ACCEPTED) {
+        return !is_rejected_on_form(present);
+    }
+    return rules_program_event_find(program, event->name)->anyone;
+}
+
+static bool gains(const struct rules_out *present, const struct rules_out *earlier)
+{
+    return earlier->end == RULES_ACCEPTED &&
+           (present->end != RULES_ACCEPTED ||
+            !grace_same_but_for_dates(present->effects, earlier->effects));
+}
+
+void grace_choose_time(const struct brake_status *status, const struct rules_program *program,
+                       const struct rules_store *store, struct rules_event *event)
+{
+    uint64_t now_ns = 0;
+    require(!event->timer);
+    if (!rules_time_to_ns(event->now, &now_ns) || now_ns >= status->grace_end_ns ||
+        now_ns < status->outage_end_ns) {
+        return;
+    }
+    const uint64_t replayed_ns = status->outage_begin_ns + (now_ns - status->outage_end_ns);
+    const uint64_t times_ns[] = {status->outage_begin_ns, replayed_ns};
+    const size_t times = replayed_ns < status->outage_end_ns ? 2 : 1;
+
+    struct arena arenas[2];
+    struct rules_out present;
+    arena_init(&arenas[0], RULES_APPLY_ARENA_MAX);
+    arena_init(&arenas[1], RULES_APPLY_ARENA_MAX);
+    rules_apply(program, event, store, &arenas[0], &present);
+    for (size_t i = 0; i < times && !event->moved && could_gain(program, event, &present); i++) {
+        struct rules_event moved = *event;
+        struct rules_out earlier;
+        moved.now = rules_time_of_ns(times_ns[i]);
+        moved.moved = true;
+        arena_reset(&arenas[1]);
+        rules_apply(program, &moved, store, &arenas[1], &earlier);
+        if (gains(&present, &earlier)) {
+            *event = moved;
+        }
+    }
+    arena_done(&arenas[0]);
+    arena_done(&arenas[1]);
+}

@@ -1,0 +1,27 @@
+/* The grace period after a pause, in which people make up for deadlines that they could not meet.
+ *
+ * The ledger cannot see a deadline: it is a comparison with `now` somewhere in a contract. So a
+ * signed event is also tried as if it had arrived during the outage, at its beginning and as far
+ * into it as the grace period has run. The second time reopens a window, such as a vote, that lay
+ * wholly inside the outage. An earlier time counts if the event is accepted then, and
+ *
+ *   - the contract does not accept it at the present time, or
+ *   - a person signs it (`anyone`), and its effects differ in more than their dates. A contract may
+ *     accept a late claim in order to deny it. An office's events are excluded, because the
+ *     deadlines that they set for others must run from the present.
+ *
+ * The state, the version and the legal date are always those of the present. Timers that would
+ * punish the delay wait until the period ends (ledger/governance/govern_brakes.c). */
+#ifndef LEDGER_STATE_GRACE_H
+#define LEDGER_STATE_GRACE_H
+
+#include "ledger/state/brakes.h"
+
+/* Moves the event's time into the outage, if that is due. Changes no state. */
+void grace_choose_time(const struct brake_status *status, const struct rules_program *program,
+                       const struct rules_store *store, struct rules_event *event);
+
+/* Whether two lists of effects are equal apart from the dates and timestamps in them. */
+bool grace_same_but_for_dates(struct bytes one, struct bytes other);
+
+#endif

@@ -1,0 +1,38 @@
+/* When the leader proposes a block for the sake of timers. They are background work:
+ *
+ *   space   a contract's timers wait while business requests are refused for lack of disk space,
+ *           and those of governance as long as its requests are
+ *   time    while requests keep coming, timers leave the nodes idle for most of the time
+ *
+ * Loop thread only. */
+#ifndef SERVER_REQUEST_TIMER_BLOCKS_H
+#define SERVER_REQUEST_TIMER_BLOCKS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "net/loop.h"
+
+struct node;
+
+/* Times are those of the loop. */
+struct timer_blocks {
+    uint64_t request_ns;  /* the last block with a request was proposed */
+    uint64_t proposed_ns; /* the last block that could fire a backlog was; 0: it is applied */
+    uint64_t term, index; /* of that block */
+    uint64_t resume_ns;   /* the next one waits until then, if requests keep coming */
+    struct loop_timer wake;
+};
+
+void timer_blocks_init(struct node *n);
+
+/* Whether a timer is due that no block under way will fire, and there is space for its work. */
+bool timer_blocks_due(struct node *n);
+
+/* Whether such a block has to wait for now. The builder runs again when it may be proposed. */
+bool timer_blocks_yield(struct node *n);
+
+/* A block with so many requests was proposed. */
+void timer_blocks_proposed(struct node *n, uint32_t requests);
+
+#endif
