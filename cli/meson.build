@@ -11,6 +11,7 @@ cli_lib = static_library(
     'commands/cmd_audit.c', 'commands/cmd_backup.c', 'commands/cmd_backup_verify.c',
     'commands/cmd_ca.c', 'commands/cmd_ca_keygen.c', 'commands/cmd_certificate_new.c',
     'commands/cmd_certificate_renew.c', 'commands/cmd_certificate_sign.c',
+    'commands/cmd_clock.c',
     'commands/cmd_completion.c', 'commands/cmd_contract.c', 'commands/cmd_contract_add.c',
     'commands/cmd_contract_check.c', 'commands/cmd_contract_new.c',
     'commands/cmd_contract_schema.c', 'commands/cmd_contract_show.c', 'commands/cmd_contract_try.c',

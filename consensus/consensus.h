@@ -63,6 +63,15 @@ enum consensus_answer {
 const char *consensus_role_name(enum consensus_role role);
 const char *consensus_answer_name(enum consensus_answer answer);
 
+/* Entries that a leader sends and this node's log does not hold yet. */
+struct consensus_offer {
+    uint64_t from;
+    uint64_t first;               /* the index of entries[0] */
+    struct entry *const *entries; /* borrowed */
+    uint32_t count;               /* at least 1 */
+    bool attaches; /* the entry before them is in this log, so they would be stored */
+};
+
 /* What the driver asks of its host. ctx comes first in each call. None of these may call back. */
 struct consensus_host {
     void *ctx;
@@ -89,6 +98,11 @@ struct consensus_host {
     void (*fetch)(void *ctx, const struct consensus_snapshot *s);
     /* The state is now at s: applied == s->index. s is borrowed. */
     void (*restored)(void *ctx, const struct consensus_snapshot *s);
+    /* A peer's wall clock, from a message that is about to be processed. May be NULL. */
+    void (*clock)(void *ctx, uint64_t from, uint64_t clock_ns);
+    /* How many of the entries, from the first on, this node will store. The others count as lost
+     * on the way, so the leader sends them again. NULL: all. */
+    uint32_t (*storable)(void *ctx, const struct consensus_offer *offer);
 };
 
 struct consensus_options {
@@ -284,7 +298,6 @@ struct consensus_peer {
     uint64_t match;           /* leader only: the highest index known to be on its disk; else 0 */
     bool contacted;           /* heard of since start */
     uint64_t last_contact_ms; /* now_ms of its last packet, if contacted */
-    uint64_t clock_ns;        /* its wall clock as it said then, 0: it has not */
 };
 
 struct consensus_status {
@@ -315,9 +328,5 @@ bool consensus_ready(const struct consensus *c);
 /* Term of the entry at index, or 0 when the log does not have it (below first: unless it is the
  * snapshot's last). */
 uint64_t consensus_term_at(const struct consensus *c, uint64_t index);
-
-/* The lower median of the voters' wall clocks, own_ns being ours; the others as they last said,
- * carried on by now_ms; voters never heard of are left out. Bounds the leader's stamps. */
-uint64_t consensus_median_clock(const struct consensus *c, uint64_t own_ns);
 
 #endif

@@ -73,6 +73,15 @@ static void write_hard(struct consensus *c)
     driver_write(c, job);
 }
 
+/* The clock is read only now: a reading that waited would look like a clock that was set back. */
+static void send_now(struct consensus *c, struct packet *p)
+{
+    if (p->kind == PACKET_APPEND || p->kind == PACKET_APPEND_RESULT) {
+        p->clock_ns = c->host.wall_ns(c->host.ctx);
+    }
+    c->host.send(c->host.ctx, p->to, p);
+}
+
 /* T5: a vote or term that was told and then lost in a crash lets two leaders share a term. So
  * packets wait, in order, until the latest record of both is durable. */
 void driver_post(struct consensus *c, struct packet *p, uint64_t to)
@@ -80,11 +89,8 @@ void driver_post(struct consensus *c, struct packet *p, uint64_t to)
     require(to != c->options.id);
     p->from = c->options.id;
     p->to = to;
-    if (p->kind == PACKET_APPEND || p->kind == PACKET_APPEND_RESULT) {
-        p->clock_ns = c->host.wall_ns(c->host.ctx);
-    }
     if (c->gate <= c->durable || !guard_on(c, GUARD_GATE)) {
-        c->host.send(c->host.ctx, to, p);
+        send_now(c, p);
         return;
     }
     if (c->held_count == HELD_MAX) {
@@ -107,7 +113,7 @@ static void release_held(struct consensus *c)
         if (c->held == NULL) {
             c->held_tail = &c->held;
         }
-        c->host.send(c->host.ctx, held->packet->to, held->packet);
+        send_now(c, held->packet);
         free(held);
     }
 }

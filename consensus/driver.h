@@ -7,7 +7,7 @@
  * haste.c    an election at once when the leader's process is gone
  * member.c   submit, change, promote, transfer
  * snapshot.c checkpoints taken, offered, installed
- * status.c   what an operator sees; clocks
+ * status.c   what an operator sees; contacts
  * pace.c, window.c, tell.c   how often a leader speaks, how much, and when it has committed
  *
  * A guard stands before each defect or trap of the core that a driver has to know. Its comment says
@@ -22,7 +22,6 @@
 #include "consensus/consensus.h"
 #include "consensus/memlog.h"
 #include "consensus/packet.h"
-#include "consensus/peer_clock.h"
 
 #if RAFT_VERSION_NUMBER != 2201
 #error "memory ownership in raft_step() changed after 0.22.1: read the contract again"
@@ -71,7 +70,6 @@ struct pin { /* a peer that fetches our snapshot */
 
 struct contact { /* what a peer's packets say besides their content */
     uint64_t id, contact_ms;
-    struct peer_clock clock;
     uint64_t replicated_ms;           /* of its last AppendEntries or result */
     uint64_t unsent, unsent_term;     /* as leader of that term: the first entry not sent to it */
     uint64_t told;                    /* as leader: the commit index it was told outside the core */
@@ -268,8 +266,8 @@ void snapshot_pin(struct consensus *c, uint64_t id, uint64_t index);
 
 /* ---- status.c ---- */
 
-/* A packet of a peer has arrived; clock_ns is 0 when it carries none. */
-void status_contact(struct consensus *c, uint64_t id, uint64_t clock_ns);
+/* A packet of a peer has arrived. */
+void status_contact(struct consensus *c, uint64_t id);
 /* NULL: no packet of that peer has arrived. */
 struct contact *status_find(struct consensus *c, uint64_t id);
 /* Nothing has been heard of the peer for so many election timeouts. */

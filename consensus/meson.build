@@ -1,6 +1,6 @@
 consensus_sources = files(
   'abstain.c', 'codec.c', 'conf.c', 'driver.c', 'haste.c', 'member.c', 'memlog.c', 'objects.c', 'open.c',
-  'pace.c', 'peer_clock.c', 'read.c', 'receive.c', 'slow_link.c', 'snapshot.c', 'status.c', 'tell.c',
+  'pace.c', 'read.c', 'receive.c', 'slow_link.c', 'snapshot.c', 'status.c', 'tell.c',
   'resend.c', 'window.c',
 )
 

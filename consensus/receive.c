@@ -161,6 +161,36 @@ static void receive_known(struct consensus *c, const struct packet *p)
     append_part(c, &known, 0, 0);
 }
 
+/* Lets the host refuse entries of [from, *count) that the log lacks. False: it refuses the first,
+ * and the message is dropped, since an answer would make the leader repeat it without a pause. */
+static bool keep_storable(struct consensus *c, const struct packet *p, uint32_t from,
+                          uint32_t *count)
+{
+    const struct raft_append_entries *ae = &p->m.append_entries;
+    const uint64_t first = ae->prev_log_index + 1;
+    if (c->host.storable == NULL || ae->term < raft_current_term(&c->raft)) {
+        return true;
+    }
+    while (from < *count && consensus_term_at(c, first + from) == p->entries[from]->term) {
+        from++;
+    }
+    if (from == *count) {
+        return true;
+    }
+    const uint64_t term_before = from == 0 ? ae->prev_log_term : p->entries[from - 1]->term;
+    const struct consensus_offer offer = {
+        .from = p->from,
+        .first = first + from,
+        .entries = p->entries + from,
+        .count = *count - from,
+        .attaches = consensus_term_at(c, first + from - 1) == term_before,
+    };
+    const uint32_t storable = c->host.storable(c->host.ctx, &offer);
+    require(storable <= offer.count);
+    *count = from + storable;
+    return storable > 0 || !offer.attaches;
+}
+
 static void receive_append(struct consensus *c, const struct packet *p)
 {
     uint32_t count = packet_entry_count(p);
@@ -184,6 +214,9 @@ static void receive_append(struct consensus *c, const struct packet *p)
             return;
         }
         from = (uint32_t)covered;
+    }
+    if (!keep_storable(c, p, from, &count)) {
+        return;
     }
     /* T8: the core records a configuration at the index of the message's first entry; so each one
      * comes first in a message of its own. */
@@ -352,7 +385,11 @@ err consensus_receive(struct consensus *c, uint64_t from, struct bytes frame,
     err e = check_against_state(c, p, reterr);
     if (!failed(e)) {
         bool back = status_silent(c, from, 1);
-        status_contact(c, from, p->clock_ns);
+        status_contact(c, from);
+        if (c->host.clock != NULL &&
+            (p->kind == PACKET_APPEND || p->kind == PACKET_APPEND_RESULT)) {
+            c->host.clock(c->host.ctx, from, p->clock_ns);
+        }
         slow_link_received(c, p);
         if (back) {
             window_set(c); /* what it lacks counts again, before the core sends it anything */

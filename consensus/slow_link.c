@@ -38,13 +38,13 @@ void consensus_arriving(struct consensus *c, uint64_t from)
         struct raft_event e = {.type = RAFT_RECEIVE};
         m.server_address = "";
         e.receive.message = &m;
-        status_contact(c, from, 0);
+        status_contact(c, from);
         driver_must(c, driver_step(c, &e, NULL));
     } else if (core_role(c) == CONSENSUS_FOLLOWER &&
                c->raft.follower_state.current_leader.id == from) {
         struct packet *p = packet_new(PACKET_APPEND_RESULT);
         p->m = m;
-        status_contact(c, from, 0);
+        status_contact(c, from);
         c->raft.election_timer_start = now;
         driver_post(c, p, from);
     }

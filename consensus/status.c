@@ -1,8 +1,6 @@
-/* What an operator sees, and what the peers' clocks say. */
+/* What an operator sees, and when each peer was last heard. */
 #include <stdlib.h>
 
-#include "base/clock.h"
-#include "base/require.h"
 #include "consensus/driver.h"
 
 const char *consensus_role_name(enum consensus_role role)
@@ -56,7 +54,7 @@ static struct contact *contact_slot(struct consensus *c, uint64_t id)
     return slot;
 }
 
-void status_contact(struct consensus *c, uint64_t id, uint64_t clock_ns)
+void status_contact(struct consensus *c, uint64_t id)
 {
     struct contact *k = contact_slot(c, id);
     if (k == NULL) {
@@ -65,12 +63,6 @@ void status_contact(struct consensus *c, uint64_t id, uint64_t clock_ns)
     uint64_t now = now_ms(c);
     if (k->id != id) {
         *k = (struct contact){.id = id};
-    }
-    if (now - k->contact_ms > c->options.election_ms) {
-        peer_clock_interrupt(&k->clock);
-    }
-    if (clock_ns != 0) {
-        peer_clock_sample(&k->clock, clock_ns, now * NS_PER_MS);
     }
     k->contact_ms = now;
 }
@@ -91,39 +83,6 @@ bool status_tell(struct consensus *c, uint64_t id, uint64_t index)
     return true;
 }
 
-static int compare_u64(const void *a, const void *b)
-{
-    const uint64_t *x = a;
-    const uint64_t *y = b;
-    return (*x > *y) - (*x < *y);
-}
-
-uint64_t consensus_median_clock(const struct consensus *c, uint64_t own_ns)
-{
-    uint64_t clocks[NODES_MAX + 1];
-    uint32_t count = 0;
-    struct conf conf;
-    driver_conf(c, &conf);
-    for (uint32_t i = 0; i < conf.count; i++) {
-        const struct conf_server *s = &conf.servers[i];
-        const struct contact *k = contact_of(c, s->id);
-        if (s->member != CONSENSUS_VOTER) {
-            continue;
-        }
-        if (s->id == c->options.id) {
-            clocks[count++] = own_ns;
-        } else if (k != NULL && k->clock.sample_ns != 0) {
-            clocks[count++] = peer_clock_read(&k->clock, now_ms(c) * NS_PER_MS);
-        }
-    }
-    if (count == 0) {
-        return own_ns;
-    }
-    require(count <= NODES_MAX);
-    qsort(clocks, count, sizeof clocks[0], compare_u64);
-    return clocks[(count - 1) / 2];
-}
-
 /* ---- status ---- */
 
 static struct consensus_peer peer_status(const struct consensus *c, const struct conf_server *s)
@@ -137,7 +96,6 @@ static struct consensus_peer peer_status(const struct consensus *c, const struct
     if (k != NULL) {
         peer.contacted = true;
         peer.last_contact_ms = k->contact_ms;
-        peer.clock_ns = k->clock.sample_ns;
     }
     return peer;
 }

@@ -45,6 +45,8 @@
 #define METHOD_INSTITUTIONS "/concordat.v1.Operator/Institutions"
 #define METHOD_CHARTER "/concordat.v1.Operator/Charter"
 #define METHOD_TRANSFER "/concordat.v1.Operator/Transfer"
+#define METHOD_CLOCKS "/concordat.v1.Operator/Clocks"
+#define METHOD_CONFIRM_TIME "/concordat.v1.Operator/ConfirmTime"
 #define METHOD_HEALTH_CHECK "/grpc.health.v1.Health/Check"
 #define METHOD_HEALTH_WATCH "/grpc.health.v1.Health/Watch"
 #define METHOD_REFLECTION "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"

@@ -121,6 +121,21 @@ bool frame_start_read(struct bytes frame, struct frame_start *ret)
     return true;
 }
 
+bool frame_clock_read(struct bytes frame, struct frame_clock *ret)
+{
+    struct cursor c = cursor_of(frame);
+    struct frame_clock f;
+    uint8_t version = cursor_u8(&c);
+    f.clock_ns = cursor_u64(&c);
+    f.time_ns = cursor_u64(&c);
+    f.confirmed_ns = cursor_u64(&c);
+    if (!cursor_done(&c) || version != CLOCK_FRAME_VERSION) {
+        return false;
+    }
+    *ret = f;
+    return true;
+}
+
 bool frame_levels_read(struct bytes frame, uint32_t *ret_known)
 {
     struct cursor c = cursor_of(frame);

@@ -53,6 +53,8 @@ enum frame_type {
     FRAME_SIGNATURES = 42,      /* u8 version, sized notes of snapshots (checkpoint/signatures.h) */
     FRAME_CHARTER_ASK = 43,     /* u8 version, u64 height of the sender's charter */
     FRAME_CHARTER = 44,         /* u8 version, u64 height, sized charter, sized receipt */
+
+    FRAME_CLOCK = 50, /* u8 version, u64 wall clock, u64 ledger time, u64 confirmed time */
 };
 
 struct frame_forward {
@@ -115,6 +117,13 @@ bool frame_start_read(struct bytes frame, struct frame_start *ret);
 
 enum { LEVELS_FRAME_VERSION = 1 };
 bool frame_levels_read(struct bytes frame, uint32_t *ret_known);
+
+/* CLOCK: a time_report (clock/ledger_time.h). */
+enum { CLOCK_FRAME_VERSION = 1, CLOCK_FRAME_BYTES = 1 + 3 * 8 };
+struct frame_clock {
+    uint64_t clock_ns, time_ns, confirmed_ns;
+};
+bool frame_clock_read(struct bytes frame, struct frame_clock *ret);
 
 struct frame_transfer {
     uint64_t token, node;

@@ -12,6 +12,7 @@
 #include "server/checkpoint/migration.h"
 #include "server/checkpoint/scrub.h"
 #include "server/checkpoint/triggers.h"
+#include "server/clock/future_blocks.h"
 #include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
@@ -43,6 +44,16 @@ static uint64_t host_wall_ns(void *ctx)
 {
     struct node *n = ctx;
     return clock_wall_ns(&n->clock);
+}
+
+static void host_clock(void *ctx, uint64_t from, uint64_t clock_ns)
+{
+    clocks_heard(ctx, from, clock_ns);
+}
+
+static uint32_t host_storable(void *ctx, const struct consensus_offer *offer)
+{
+    return future_blocks_storable(ctx, offer);
 }
 
 static void set_snapshot(struct write *w, const struct consensus_job *job)
@@ -460,8 +471,8 @@ static err start_driver(struct node *n, struct errtext *reterr)
         .snapshots = true,
     };
     const struct consensus_host host = {
-        n,         host_now_ms, host_wall_ns, host_write, host_send,     host_committed,
-        host_load, host_state,  host_read,    host_fetch, host_restored,
+        n,          host_now_ms, host_wall_ns, host_write,    host_send,  host_committed, host_load,
+        host_state, host_read,   host_fetch,   host_restored, host_clock, host_storable,
     };
     struct consensus_disk disk = {
         .term = r->term,

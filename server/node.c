@@ -120,6 +120,26 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
     }
 }
 
+static void on_snapshot_frame(struct node *n, uint64_t from, uint8_t type, struct bytes bytes)
+{
+    switch (type) {
+    case FRAME_CHECKPOINTS:
+        checkpoint_heard(n, from, bytes);
+        break;
+    case FRAME_FETCH:
+        serve_asked(n, from, bytes);
+        break;
+    case FRAME_CHUNK:
+        fetch_chunk(n, from, bytes);
+        break;
+    case FRAME_MARKER:
+        purge_marker_asked(n);
+        break;
+    default:
+        on_tree_frame(n, from, type, bytes);
+    }
+}
+
 static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
 {
     struct node *n = ctx;
@@ -151,17 +171,8 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
     case FRAME_ALARMS:
         status_hear_alarms(n, from, bytes);
         break;
-    case FRAME_CHECKPOINTS:
-        checkpoint_heard(n, from, bytes);
-        break;
-    case FRAME_FETCH:
-        serve_asked(n, from, bytes);
-        break;
-    case FRAME_CHUNK:
-        fetch_chunk(n, from, bytes);
-        break;
-    case FRAME_MARKER:
-        purge_marker_asked(n);
+    case FRAME_CLOCK:
+        clocks_receive(n, from, bytes);
         break;
     case FRAME_TABLE:
         tables_heard(n, from, bytes);
@@ -188,7 +199,7 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
         leadership_answered(n, from, bytes);
         break;
     default:
-        on_tree_frame(n, from, type, bytes);
+        on_snapshot_frame(n, from, type, bytes);
     }
 }
 
@@ -217,10 +228,11 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
              state == PEER_LINK_UP ? "up" : "down", state == PEER_LINK_UP ? "" : ": ",
              state == PEER_LINK_UP ? "" : peer_reason_text(reason));
     members_link(n, id, direction, state == PEER_LINK_UP);
-    if (state == PEER_LINK_UP && direction == PEER_DIRECTION_IN) {
+    if (direction == PEER_DIRECTION_IN) {
         clocks_reconnected(n, id);
     }
     if (state == PEER_LINK_UP && direction == PEER_DIRECTION_OUT) {
+        clocks_greet(n, id);
         gossip_send(n); /* whoever is connected is known: its release, its height */
         astray_link(&n->astray, id);
         lies_link(n, id);
@@ -263,6 +275,7 @@ static void each_second(struct loop_timer *timer)
     alarm_expire(n);
     status_tell_alarms(n);
     clocks_second(n);
+    clock_skew_second(n);
     backups_second(n);
     addresses_second(n);
     credentials_second(n);
@@ -472,6 +485,7 @@ static err open_parts(struct node *n, struct errtext *reterr)
     TRY(heads_open(n, reterr));
     TRY(credentials_open_links(n, &host, reterr));
     TRY(host_open(n, reterr));
+    clocks_open(n);
     TRY(scrub_open(n, reterr));
     TRY(disk_probe_open(n, reterr));
     TRY(open_server(n, reterr));

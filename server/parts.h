@@ -7,7 +7,6 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "consensus/consensus.h"
-#include "consensus/peer_clock.h"
 #include "ledger/ledger.h"
 #include "net/grpc.h"
 #include "net/loop.h"
@@ -20,6 +19,7 @@
 #include "server/chain.h"
 #include "server/checkpoint/checkpoint.h"
 #include "server/checkpoint/purge.h"
+#include "server/clock/clocks.h"
 #include "server/config/config.h"
 #include "server/frames.h"
 #include "server/gossip.h"
@@ -57,8 +57,6 @@ struct garbled {
 struct heard {
     uint64_t id, received_ns; /* loop time */
     struct frame_alarms said;
-    struct peer_clock clock;
-    unsigned wrong_seconds; /* its clock, until now (clock_skew.c) */
 };
 
 struct query;
@@ -66,6 +64,7 @@ struct query;
 struct node {
     struct config config;
     struct clock clock;
+    struct clocks clocks; /* ledger time */
     struct loop *loop;
     struct kv *kv;
     struct ledger *ledger;
@@ -198,7 +197,7 @@ struct node {
     struct loop_timer second_timer, drain_timer; /* node.c */
     struct loop_timer beat_timer;                /* node.c: the service manager is waiting */
     struct raised raised[ALARMS_RAISED_MAX];     /* alarms.c */
-    struct heard heard[NODES_MAX];               /* status.c, clock_skew.c */
+    struct heard heard[NODES_MAX];               /* status.c */
 
     struct scrub *scrub; /* scrub.c; owned */
     struct backups backups;

@@ -14,6 +14,7 @@
 #include "server/request/outcome.h"
 #include "server/request/sequence.h"
 #include "server/request/submit.h"
+#include "server/service/clock_calls.h"
 #include "server/service/decide.h"
 #include "server/service/health.h"
 #include "server/service/pages.h"
@@ -170,6 +171,8 @@ static const struct grpc_method METHODS[] = {
      .on_message = query_call,
      .on_cancel = query_cancel},
     {.path = METHOD_TRANSFER, .kind = GRPC_UNARY, .on_message = transfer_call},
+    {.path = METHOD_CLOCKS, .kind = GRPC_UNARY, .on_message = clocks_call},
+    {.path = METHOD_CONFIRM_TIME, .kind = GRPC_UNARY, .on_message = confirm_time_call},
     {.path = METHOD_HEALTH_CHECK, .kind = GRPC_UNARY, .on_message = health_check_call},
     {.path = METHOD_HEALTH_WATCH,
      .kind = GRPC_SERVER_STREAM,

@@ -43,6 +43,7 @@ extern const struct command BACKUP_RESTORE_ACCESS_LOG;
 extern const struct command HISTORY_SHOW, HISTORY_PRUNE, PARTY_CLOSE;
 extern const struct command ERASURE_NEW_REQUEST, ERASURE_NEW_PARTY, ERASURE_STATUS, ERASURE_VERIFY,
     PARTY_EXPORT;
+extern const struct command CLOCK_SHOW, CLOCK_CONFIRM;
 extern const struct command TIMER_LIST, TIMER_RETRY, TIMER_ABANDON;
 extern const struct command RULES_RUN;
 extern const struct command CONTRACT_PAUSE, CONTRACT_RESUME, TIMER_CANCEL;

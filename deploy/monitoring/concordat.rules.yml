@@ -190,7 +190,7 @@ groups:
         for: 0s
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}clock-ahead: the named node's clock is over 2 s ahead of the others' median; as leader it timestamps blocks with that median"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}clock-ahead: the named node's clock is over 2 s ahead of the others' median"
           remedy: "synchronise the clock of {{ $labels.node }} (chrony, ntpd)"
       - alert: ConcordatClockBehind
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='clock-behind'}) == 1"
@@ -206,12 +206,19 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}clocks-differ: the nodes' clocks are over 2 s apart, and too few agree to determine which is correct"
           remedy: "compare the clocks of all nodes (chronyc tracking) and fix the wrong one"
+      - alert: ConcordatClockStepHeld
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='clock-step-held'}) == 1"
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}clock-step-held: the clocks of at least half of the reachable institutions are ahead of ledger time, and another's contradicts them; ledger time runs on at its normal rate"
+          remedy: "compare `concordat clock show` with an independent clock and fix the wrong ones; if those that are ahead are right, officers of a majority can run `concordat clock confirm TIME`"
       - alert: ConcordatLedgerTimeAhead
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='ledger-time-ahead'}) == 1"
         for: 0s
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}ledger-time-ahead: most clocks were ahead for a while, so ledger time, which never decreases, is ahead too; until the clocks catch up, all records get the same timestamp, and deadlines and legal dates follow it"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}ledger-time-ahead: all clocks were ahead for a while, so ledger time, which never decreases, is ahead too; until the clocks catch up, all records get the same timestamp, and deadlines and legal dates follow it"
           remedy: "give every node several correct time sources (chrony, ntpd), then wait: ledger time cannot be set back, so hold requests that need a correct date until the alarm clears"
       - alert: ConcordatDigestDiffers
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='digest-differs'}) == 1"
@@ -281,8 +288,8 @@ groups:
         for: 0s
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}block-stamped-ahead: a leader's block has a timestamp over 2 s ahead of the nodes' clocks"
-          remedy: "compare the clocks of both nodes (chronyc tracking) and fix the wrong one"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}block-stamped-ahead: a leader's block has a timestamp over 2 s ahead of the nodes' clocks; beyond `block_ahead_max_s` it is not stored"
+          remedy: "compare the clocks (`concordat clock show`) and fix the wrong one; if all are right, examine {{ $labels.node }}"
       - alert: ConcordatLeaderIgnores
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='leader-ignores'}) == 1"
         for: 0s

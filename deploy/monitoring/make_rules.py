@@ -19,8 +19,9 @@ tables = importlib.import_module("tables")
 
 # Alarms that somebody has to look at now, and those that end by themselves; the rest may wait for
 # the next working day.
-CRITICAL = {"no-quorum", "timers-multiply", "disks-short", "digest-differs", "head-differs", "two-heads",
-            "log-contradicted", "log-damaged", "log-incomplete", "leader-ignores"}
+CRITICAL = {"no-quorum", "timers-multiply", "disks-short", "digest-differs", "head-differs",
+            "two-heads", "log-contradicted", "log-damaged", "log-incomplete", "leader-ignores",
+            "clock-step-held"}
 INFO = {"catching-up", "repairing", "installing"}
 # A node that is started again is back before that.
 PATIENT = {"no-quorum": "10s", "node-unreachable": "15s", "link-one-way": "10s",

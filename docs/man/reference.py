@@ -71,7 +71,7 @@ LIMITS = {
         "PARTY_KEYS_EVER_MAX": "Keys per party, including revoked keys",
         "NAME_BYTES_MAX": "Name of a party, institution, node or contract",
         "CERT_BYTES_MAX": "Size of a certificate (DER)",
-        "CLOCK_AHEAD_NS_MAX": "Clock skew: block time ahead of the voters' median clock",
+        "CLOCK_AHEAD_NS_MAX": "Clock skew: difference up to which clocks agree",
     },
     "Genesis": {
         "GENESIS_BYTES_MAX": "Size of the genesis, including contracts",

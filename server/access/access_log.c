@@ -99,7 +99,7 @@ static bool write_start(struct node *n, struct buf notes)
     *w = (struct writing){.job = {.run = write_run, .done = write_done},
                           .looks = &n->looks,
                           .notes = notes,
-                          .now_ns = clock_wall_ns(&n->clock),
+                          .now_ns = clocks_earliest(n),
                           .kept_ns = kept_days(n) * LOOKS_DAY_NS};
     if (!submit(n, &w->job, LOOKS_JOBS_MAX)) {
         free(w);

@@ -126,6 +126,7 @@ static const struct config DEFAULTS = {
     .disk_stop_mib = DISK_STOP_MIB,
     .scrub_period_s = SCRUB_PERIOD_S,
     .session_s = SESSION_S,
+    .block_ahead_max_s = 60,
     .looks_days = LOOKS_DAYS,
     .looks_mib = LOOKS_MIB,
     .index_mib = 16,
@@ -175,10 +176,11 @@ err config_load(const char *path, struct config *ret, struct errtext *reterr)
 static bool is_live(const struct config_key *k)
 {
 #define AT(name) offsetof(struct config, name)
-    static const size_t live[] = {AT(certificate),        AT(private_key),      AT(log_level),
-                                  AT(disk_low_mib),       AT(disk_stop_mib),    AT(scrub_rate_mib),
-                                  AT(snapshot_rate),      AT(person_quota_mib), AT(service_parties),
-                                  AT(security_log_per_s), AT(refuse_peers),     AT(auto_refuse_s)};
+    static const size_t live[] = {AT(certificate),     AT(private_key),        AT(log_level),
+                                  AT(disk_low_mib),    AT(disk_stop_mib),      AT(scrub_rate_mib),
+                                  AT(snapshot_rate),   AT(block_ahead_max_s),  AT(person_quota_mib),
+                                  AT(service_parties), AT(security_log_per_s), AT(refuse_peers),
+                                  AT(auto_refuse_s)};
 #undef AT
     for (size_t i = 0; i < sizeof live / sizeof *live; i++) {
         if (live[i] == k->offset) {

@@ -32,6 +32,7 @@ struct config {
     uint32_t clients_max;
     uint32_t disk_low_mib, disk_stop_mib;
     uint32_t scrub_period_s, scrub_rate_mib;
+    uint32_t block_ahead_max_s;
     uint32_t session_s, looks_days, looks_mib, index_mib;
     uint32_t memory_mib; /* 0: as memory_limit.h finds it */
     uint64_t checkpoint_bytes, log_tail_bytes, log_segment_bytes, snapshot_rate;

@@ -61,6 +61,9 @@
     X(heartbeat_ms, U32, OPTIONAL, 10, 10000, "",                                                  \
       "Raft heartbeat interval; must be the same on all nodes and at most a third of "             \
       "`election_timeout_ms`. It should exceed the p99 of a disk sync plus a network round trip")  \
+    X(block_ahead_max_s, U32, OPTIONAL, 0, 86400, "",                                              \
+      "seconds by which a block may be ahead of ledger time for this node to store it; values "    \
+      "below 10 count as 10, and 0 disables the check")                                            \
     X(workers, U32, OPTIONAL, 1, 64, "", "threads that verify signatures")                         \
     X(clients_max, U32, OPTIONAL, FILES_CLIENTS_MIN, 65536, "",                                    \
       "maximum number of client connections; each uses about 55 KiB of memory and one file "       \

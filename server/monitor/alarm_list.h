@@ -98,8 +98,7 @@
       "with `DISK_LOW`; reads and status keep working",                                            \
       "free or add disk space on the nodes with disk-low; the alarm then clears")                  \
     X(CLOCK, "clock-ahead", QUIET,                                                                 \
-      "the named node's clock is over 2 s ahead of the others' median; as leader it timestamps "   \
-      "blocks with that median",                                                                   \
+      "the named node's clock is over 2 s ahead of the others' median",                            \
       "synchronise the clock of NODE (chrony, ntpd)")                                              \
     X(CLOCK_BEHIND, "clock-behind", QUIET,                                                         \
       "the named node's clock is over 2 s behind the others' median",                              \
@@ -107,8 +106,13 @@
     X(CLOCKS_DIFFER, "clocks-differ", QUIET,                                                       \
       "the nodes' clocks are over 2 s apart, and too few agree to determine which is correct",     \
       "compare the clocks of all nodes (chronyc tracking) and fix the wrong one")                  \
+    X(CLOCK_STEP_HELD, "clock-step-held", CAUSE,                                                   \
+      "the clocks of at least half of the reachable institutions are ahead of ledger time, and "   \
+      "another's contradicts them; ledger time runs on at its normal rate",                        \
+      "compare `concordat clock show` with an independent clock and fix the wrong ones; if those " \
+      "that are ahead are right, officers of a majority can run `concordat clock confirm TIME`")   \
     X(TIME_AHEAD, "ledger-time-ahead", FIGURES,                                                    \
-      "most clocks were ahead for a while, so ledger time, which never decreases, is ahead too; "  \
+      "all clocks were ahead for a while, so ledger time, which never decreases, is ahead too; "   \
       "until the clocks catch up, all records get the same timestamp, and deadlines and legal "    \
       "dates follow it",                                                                           \
       "give every node several correct time sources (chrony, ntpd), then wait: ledger time "       \
@@ -155,8 +159,10 @@
       "the institutions decide: `concordat node replace` or `concordat node remove`; until then "  \
       "business requests are refused; both heads are in data/evidence")                            \
     X(BLOCK_EARLY, "block-stamped-ahead", QUIET,                                                   \
-      "a leader's block has a timestamp over 2 s ahead of the nodes' clocks",                      \
-      "compare the clocks of both nodes (chronyc tracking) and fix the wrong one")                 \
+      "a leader's block has a timestamp over 2 s ahead of the nodes' clocks; beyond "              \
+      "`block_ahead_max_s` it is not stored",                                                      \
+      "compare the clocks (`concordat clock show`) and fix the wrong one; if all are right, "      \
+      "examine NODE")                                                                              \
     X(LEADER_IGNORES, "leader-ignores", QUIET,                                                     \
       "the named node, as leader, has dropped or refused a party's valid requests for 30 s, "      \
       "without a reason that the reporting node can confirm",                                      \

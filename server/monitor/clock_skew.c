@@ -1,106 +1,43 @@
 #include "server/monitor/clock_skew.h"
 
-#include <stdlib.h>
-#include <string.h>
+#include <stdio.h>
 
-#include "base/require.h"
 #include "server/parts.h"
 
 enum { WRONG_SECONDS = 3 }; /* a frame may be late on a busy machine, not three in a row */
-
-static int compare_u64(const void *a, const void *b)
-{
-    const uint64_t *x = a;
-    const uint64_t *y = b;
-    return (*x > *y) - (*x < *y);
-}
+enum { NAMES_BYTES_MAX = 96 };
 
 static uint64_t distance(uint64_t a, uint64_t b)
 {
     return a > b ? a - b : b - a;
 }
 
-enum clock_verdict clocks_judge(const uint64_t clocks_ns[], size_t count, size_t i,
-                                uint64_t *ret_median_ns)
+enum clock_verdict clock_skew_judge(const struct time_verdict *v, uint64_t clock_ns)
 {
-    uint64_t sorted[NODES_MAX];
     size_t near = 0;
-    require(count <= NODES_MAX && i < count);
-    memcpy(sorted, clocks_ns, count * sizeof *sorted);
-    qsort(sorted, count, sizeof *sorted, compare_u64);
-    uint64_t median = sorted[(count - 1) / 2];
-    for (size_t k = 0; k < count; k++) {
-        near += distance(sorted[k], median) <= CLOCK_AHEAD_NS_MAX;
+    for (size_t i = 0; i < v->count; i++) {
+        near += distance(v->clocks[i].clock_ns, v->median_ns) <= CLOCK_AHEAD_NS_MAX;
     }
-    *ret_median_ns = median;
-    if (distance(clocks_ns[i], median) <= CLOCK_AHEAD_NS_MAX) {
+    if (distance(clock_ns, v->median_ns) <= CLOCK_AHEAD_NS_MAX) {
         return CLOCK_WELL;
     }
-    return near <= count / 2 ? CLOCK_DOUBTFUL : clocks_ns[i] > median ? CLOCK_AHEAD : CLOCK_BEHIND;
-}
-
-/* A clock as it is now, by what was last told; who told it is in heard[ret_places[i]]. */
-static size_t known(const struct node *n, uint64_t ret_ns[NODES_MAX], size_t ret_places[NODES_MAX])
-{
-    uint64_t now = loop_now_ns(n->loop);
-    size_t count = 0;
-    for (size_t i = 0; i < NODES_MAX; i++) {
-        const struct heard *h = &n->heard[i];
-        uint64_t since_ns = now - h->received_ns;
-        if (h->id != 0 && since_ns <= TOLD_FRESH_NS && members_find(n, h->id) != NULL) {
-            ret_ns[count] = peer_clock_read(&h->clock, now);
-            ret_places[count++] = i;
-        }
+    if (near <= v->count / 2 || v->held_ns != 0) {
+        return CLOCK_DOUBTFUL;
     }
-    return count;
-}
-
-uint64_t clocks_latest(const struct node *n)
-{
-    uint64_t clocks[NODES_MAX];
-    size_t places[NODES_MAX];
-    uint64_t own = clock_wall_ns(&n->clock);
-    uint64_t median = 0;
-    size_t count = known(n, clocks, places);
-    if (count > 0) {
-        (void)clocks_judge(clocks, count, 0, &median);
-    }
-    return median > own ? median : own;
+    return clock_ns > v->median_ns ? CLOCK_AHEAD : CLOCK_BEHIND;
 }
 
 bool clocks_offset(const struct node *n, uint64_t id, int64_t *ret_ns)
 {
-    uint64_t clocks[NODES_MAX];
-    size_t places[NODES_MAX];
-    uint64_t median = 0;
-    size_t count = known(n, clocks, places);
-    for (size_t i = 0; i < count; i++) {
-        if (n->heard[places[i]].id == id) {
-            (void)clocks_judge(clocks, count, i, &median);
-            *ret_ns = (int64_t)(clocks[i] - median);
+    const struct ledger_time *t = &n->clocks.time;
+    uint64_t clock_ns = 0;
+    for (size_t i = 0; i < t->source_count; i++) {
+        if (t->sources[i].member.id == id && ledger_time_clock_of(t, i, &clock_ns)) {
+            *ret_ns = (int64_t)(clock_ns - t->verdict.median_ns);
             return true;
         }
     }
     return false;
-}
-
-uint64_t clocks_leader(struct node *n)
-{
-    uint64_t own = clock_wall_ns(&n->clock);
-    uint64_t median = consensus_median_clock(n->consensus, own);
-    unsigned seconds = (unsigned)(CLOCK_AHEAD_NS_MAX / NS_PER_S);
-    if (own > median && own - median > CLOCK_AHEAD_NS_MAX) {
-        alarm_raise(n, ALARM_CLOCK, n->id,
-                    "this node's clock is over %u s ahead of the others' median", seconds);
-        return median + CLOCK_AHEAD_NS_MAX;
-    }
-    /* What no honest clock says pulls nobody along. */
-    if (median > own && median - own > CLOCK_AHEAD_NS_MAX && median < BLOCK_TIME_NS_MAX) {
-        alarm_raise(n, ALARM_CLOCK_BEHIND, n->id,
-                    "this node's clock is over %u s behind the others' median", seconds);
-        return median - CLOCK_AHEAD_NS_MAX;
-    }
-    return own;
 }
 
 static void raise_wrong(struct node *n, uint64_t id, enum clock_verdict verdict, uint64_t off_ns)
@@ -121,27 +58,55 @@ static void raise_wrong(struct node *n, uint64_t id, enum clock_verdict verdict,
                 ahead ? "ahead of" : "behind");
 }
 
-void clocks_reconnected(struct node *n, uint64_t id)
+/* The institutions whose clocks ask for a step, or those whose clocks do not. */
+static void list_institutions(const struct node *n, bool ahead, char ret[NAMES_BYTES_MAX])
 {
-    for (size_t i = 0; i < NODES_MAX; i++) {
-        if (n->heard[i].id == id) {
-            peer_clock_interrupt(&n->heard[i].clock);
+    const struct ledger_time *t = &n->clocks.time;
+    size_t size = 0;
+    ret[0] = '\0';
+    for (size_t i = 0; i < t->verdict.count && size < NAMES_BYTES_MAX; i++) {
+        const struct institution_clock *clock = &t->verdict.clocks[i];
+        const struct bytes name = clocks_institution(n, clock->institution);
+        if (ledger_time_is_ahead(t, clock) == ahead) {
+            size +=
+                (size_t)snprintf(ret + size, NAMES_BYTES_MAX - size, "%s%.*s",
+                                 size == 0 ? "" : ", ", (int)name.size, (const char *)name.data);
         }
     }
 }
 
-void clocks_second(struct node *n)
+static void watch_held_step(struct node *n)
 {
-    uint64_t clocks[NODES_MAX];
-    size_t places[NODES_MAX];
-    size_t count = known(n, clocks, places);
-    for (size_t i = 0; i < count; i++) {
-        struct heard *h = &n->heard[places[i]];
-        uint64_t median = 0;
-        enum clock_verdict verdict = clocks_judge(clocks, count, i, &median);
-        h->wrong_seconds = verdict == CLOCK_WELL ? 0 : h->wrong_seconds + 1;
-        if (h->wrong_seconds >= WRONG_SECONDS) {
-            raise_wrong(n, h->id, verdict, distance(clocks[i], median));
+    const struct time_verdict *v = &n->clocks.time.verdict;
+    char proposing[NAMES_BYTES_MAX];
+    char opposing[NAMES_BYTES_MAX];
+    list_institutions(n, true, proposing);
+    list_institutions(n, false, opposing);
+    const bool held = v->held_ns != 0 && opposing[0] != '\0';
+    n->clocks.held_seconds = held ? n->clocks.held_seconds + 1 : 0;
+    if (n->clocks.held_seconds >= WRONG_SECONDS) {
+        alarm_raise(n, ALARM_CLOCK_STEP_HELD, 0,
+                    "ledger time does not step forward by %llu s: the clocks of %s ask for it, "
+                    "contradicted by %s",
+                    (unsigned long long)(v->held_ns / NS_PER_S), proposing, opposing);
+    } else {
+        alarm_clear(n, ALARM_CLOCK_STEP_HELD, 0);
+    }
+}
+
+void clock_skew_second(struct node *n)
+{
+    struct ledger_time *t = &n->clocks.time;
+    for (size_t i = 0; i < t->source_count; i++) {
+        struct time_source *s = &t->sources[i];
+        uint64_t clock_ns = 0;
+        const enum clock_verdict verdict = ledger_time_clock_of(t, i, &clock_ns)
+                                               ? clock_skew_judge(&t->verdict, clock_ns)
+                                               : CLOCK_WELL;
+        s->wrong_seconds = verdict == CLOCK_WELL ? 0 : s->wrong_seconds + 1;
+        if (s->wrong_seconds >= WRONG_SECONDS) {
+            raise_wrong(n, s->member.id, verdict, distance(clock_ns, t->verdict.median_ns));
         }
     }
+    watch_held_step(n);
 }

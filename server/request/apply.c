@@ -8,11 +8,11 @@
 #include "ledger/state/level.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
+#include "server/clock/clocks.h"
 #include "server/credentials.h"
 #include "server/failure.h"
 #include "server/gossip.h"
 #include "server/host.h"
-#include "server/monitor/clock_skew.h"
 #include "server/parts.h"
 #include "server/request/apply.h"
 #include "server/request/submit.h"
@@ -59,16 +59,17 @@ static struct verify_job *make_checks(struct node *n, const struct block *block)
     return job;
 }
 
-/* An honest leader's stamp is at most CLOCK_AHEAD_NS_MAX over the voters' median, or just after the
- * block before. What is further ahead is said aloud, and followed all the same, for one node's
- * clock decides nothing (docs/internals/adr/0005-void-blocks.md). */
+/* An honest leader's stamp agrees with the clocks, or is just after the block before. One that is
+ * further ahead, but was stored (server/clock/future_blocks.h), is reported. */
 static void check_stamp(struct node *n, const struct chained *b, const struct block *block)
 {
-    uint64_t now = clocks_latest(n);
     uint64_t head = ledger_head(n->ledger).time_ns;
     bool follows = block->time_ns <= head + NS_PER_MS; /* a nanosecond for each block meanwhile */
-    if (b->term != n->term || n->role == CONSENSUS_LEADER || follows || block->time_ns <= now ||
-        block->time_ns - now <= CLOCK_AHEAD_NS_MAX) {
+    if (b->term != n->term || n->role == CONSENSUS_LEADER || follows) {
+        return;
+    }
+    uint64_t now = clocks_latest(n);
+    if (block->time_ns <= now + CLOCK_AHEAD_NS_MAX) {
         return;
     }
     uint64_t leader = host_leader_of(n, b->term);
@@ -360,12 +361,13 @@ static err judge(struct node *n, struct chained *b, const struct ledger_block_fa
     return e;
 }
 
-err apply_tail(struct node *n, struct ledger_block_facts *ret, struct errtext *reterr)
+err apply_tail_before(struct node *n, uint64_t index, struct ledger_block_facts *ret,
+                      struct errtext *reterr)
 {
     struct ledger_head head = ledger_head(n->ledger);
     struct ledger_block_facts last = {.height = head.height, .time_ns = head.time_ns};
     memcpy(last.hash, head.block_hash, sizeof last.hash);
-    for (size_t i = 0; i < n->chain.count; i++) {
+    for (size_t i = 0; i < n->chain.count && chain_at(&n->chain, i)->index < index; i++) {
         struct chained *b = chain_at(&n->chain, i);
         TRY(judge(n, b, &last, reterr));
         if (b->follows) {
@@ -374,4 +376,9 @@ err apply_tail(struct node *n, struct ledger_block_facts *ret, struct errtext *r
     }
     *ret = last;
     return err_ok();
+}
+
+err apply_tail(struct node *n, struct ledger_block_facts *ret, struct errtext *reterr)
+{
+    return apply_tail_before(n, UINT64_MAX, ret, reterr);
 }

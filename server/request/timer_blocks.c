@@ -1,8 +1,8 @@
 #include "server/request/timer_blocks.h"
 
 #include "ledger/state/timer_backlog.h"
+#include "server/clock/clocks.h"
 #include "server/disk.h"
-#include "server/monitor/clock_skew.h"
 #include "server/parts.h"
 
 enum { YIELD_FACTOR = 4 }; /* times as long as the last block took */

@@ -17,7 +17,6 @@
 #include "server/checkpoint/scrub.h"
 #include "server/gossip.h"
 #include "server/members/levels.h"
-#include "server/monitor/clock_skew.h"
 #include "server/monitor/expiry.h"
 #include "server/monitor/mesh.h"
 #include "server/parts.h"
@@ -468,13 +467,9 @@ void status_hear_alarms(struct node *n, uint64_t from, struct bytes frame)
         place = usable && (place == NULL || h->id == from) ? h : place;
     }
     if (place != NULL && frame_alarms_read(frame, &place->said)) {
-        place->wrong_seconds = place->id == from ? place->wrong_seconds : 0;
-        if (place->id != from || from == n->id) {
-            peer_clock_interrupt(&place->clock);
-        }
-        peer_clock_sample(&place->clock, place->said.clock_ns, loop_now_ns(n->loop));
         place->id = from;
         place->received_ns = loop_now_ns(n->loop);
+        clocks_heard(n, from, place->said.clock_ns); /* older releases send no CLOCK frame */
     }
 }
 
@@ -657,7 +652,7 @@ void status_tell_alarms(struct node *n)
     }
     require(!frame.overflow);
     struct bytes part = buf_bytes(&frame);
-    status_hear_alarms(n, n->id, part); /* its clock is one of all */
+    status_hear_alarms(n, n->id, part);
     size_t count = peer_ids(n->links, ids);
     for (size_t i = 0; i < count; i++) {
         err e = peer_send(n->links, ids[i], FRAME_ALARMS, &part, 1);

@@ -75,6 +75,8 @@ static void spoil(const char *how, struct block *block)
         block->time_ns = BLOCK_TIME_NS_MAX;
     } else if (strcmp(how, "ahead") == 0) {
         block->time_ns = clock_wall_ns(&clock) + 20 * NS_PER_S; /* valid, and seen */
+    } else if (strcmp(how, "future") == 0) {
+        block->time_ns = clock_wall_ns(&clock) + 365 * 86400 * NS_PER_S; /* valid, and refused */
     }
 }
 

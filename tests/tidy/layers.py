@@ -44,7 +44,7 @@ SUBFOLDERS = {
 }
 
 # The server's root composes the node: it may use, and be used by, every subfolder.
-SERVER_ROOT = {"server", "server/monitor", "server/config"}
+SERVER_ROOT = {"server", "server/monitor", "server/config", "server/clock"}
 # Only the program may call into this file, which depends on the whole server.
 SERVER_NODE, SERVER_MAIN = "server/node.c", "server/main.c"
 NOT_PRODUCT = ("tests/", "bench/")

@@ -15,6 +15,10 @@ static void about_disks(struct bytes frame, size_t size)
     if (frame_levels_read(frame, &level)) {
         require(size == 5 && level > 0);
     }
+    struct frame_clock clock;
+    if (frame_clock_read(frame, &clock)) {
+        require(size == CLOCK_FRAME_BYTES);
+    }
     if (frame_disk_read(frame, disk)) {
         require(size == 17);
     }

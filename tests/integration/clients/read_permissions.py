@@ -19,6 +19,7 @@ OPEN = ("Archive/Erasure", "Archive/History", "Contracts/Schema", "Contracts/Sch
         "Archive/Genesis", "Archive/Heads", "Contracts/List", "Contracts/Get", "Contracts/Measures",
         "Ledger/Submit", "Ledger/GetConsistency", "Ledger/GetPolicy", "Operator/Status",
         "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Operator/Transfer",
+        "Operator/Clocks", "Operator/ConfirmTime",  # in clocks.py
         "Proposals/List", "Proposals/Trial", "Ledger/SubmitSequence",
         "Persons/Challenge", "Persons/Open", "Persons/Looks", "Persons/Keys",  # in person_reads.py
         "Persons/CheckNames", "Persons/Classify",  # likewise

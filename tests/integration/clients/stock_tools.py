@@ -305,11 +305,15 @@ def check_methods(tools, requests, session):
     tools.compare(V1 + "Persons/Looks", {}, session)
     tools.compare(V1 + "Contracts/Get", {"name": "nobody's"}, code="not_found")
     tools.compare(V1 + "Operator/Transfer", {}, session, code="permission_denied")
+    tools.compare(V1 + "Operator/ConfirmTime", {}, session, code="permission_denied")
     for way in tools.ways:
         transfer(tools, way)
         sign_out(tools, way)
+        clocks = way(V1 + "Operator/Clocks", {})  # no two answers are equal
+        equal(clocks[0]["majority"], 2, f"{way.__name__} reads the clocks")
     wanted = {path for path, m in tools.described.methods.items() if not m.client_streaming}
-    left_out = wanted - tools.compared - {V1 + "Operator/Transfer", V1 + "Persons/Close"}
+    left_out = wanted - tools.compared - {V1 + name for name in (
+        "Operator/Transfer", "Operator/Clocks", "Operator/ConfirmTime", "Persons/Close")}
     assert not left_out, f"cases() has no request for {left_out}"
     print(f"ok: {len(tools.ways)} ways to call get the same of all {len(wanted)} methods")
 

@@ -125,6 +125,7 @@ def attempts(d, claimed, request_id):
             "Contracts/List", "Contracts/Measures", "Contracts/Schemas",
             "Ledger/GetConsistency", "Ledger/GetPolicy",
             "Operator/Nodes", "Operator/Institutions", "Operator/Charter", "Persons/Challenge",
+            "Operator/Clocks", "Operator/ConfirmTime",
             "Persons/Open", "Persons/Close", "Persons/Looks", "Proposals/List")),
     ]
     missing = set(d.schema.calls) - {call for call, _ in refused + filtered}

@@ -5,6 +5,7 @@ scripts += {
   'catchup': [files('catchup.py'), ['--behind', '200000', '--rate', '2000', '--late-ms', '0']],
   'chaos_3': [files('chaos.py'), ['--nodes', '3', '--seconds', '60', '--seed', '12']],
   'chaos_5': [files('chaos.py'), ['--nodes', '5', '--seconds', '60', '--seed', '11']],
+  'clocks': [files('clocks.py'), []],
   'compat': [files('compat.py'), []],
   'concurrent_copies': [files('concurrent_copies.py'), []],
   'cross_contract_payments': [files('cross_contract_payments.py'), []],

@@ -60,7 +60,6 @@ WRAP(enum start_judgement, starts_judge, const struct starts *s, uint64_t node,
      const struct start *heard);
 WRAP(err, resume_signed, struct node *n, struct errtext *reterr);
 WRAP(bool, frame_request_is_read, struct bytes frame, struct frame_request_is *ret);
-WRAP(uint64_t, consensus_median_clock, const struct consensus *c, uint64_t own_ns);
 WRAP(bool, levels_suit, const struct node *n, uint64_t id);
 WRAP(uint32_t, threshold_count, enum threshold_rule rule, uint32_t institutions);
 WRAP(const struct ledger_institution *, ledger_institutions, const struct ledger *l,
@@ -398,11 +397,6 @@ bool __wrap_frame_request_is_read(struct bytes frame, struct frame_request_is *r
     bool sound = __real_frame_request_is_read(frame, ret);
     ret->under_way = ret->under_way && !is(BUG_DENIED);
     return sound;
-}
-
-uint64_t __wrap_consensus_median_clock(const struct consensus *c, uint64_t own_ns)
-{
-    return is(BUG_OWN_CLOCK) ? own_ns : __real_consensus_median_clock(c, own_ns);
 }
 
 err __wrap_watch_request_decode(struct bytes b, struct arena *a, struct watch_request **ret,

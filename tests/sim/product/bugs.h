@@ -45,9 +45,16 @@
     X(SIGNED_LOST, "signed-lost")       /* what was signed is not applied at the start */          \
     X(DENIED, "denied")                 /* a node denies a request that it has under way */        \
     X(OWN_CLOCK, "own-clock")           /* a leader stamps blocks by its own clock alone */        \
-    X(STALLED_LEADS, "stalled-leads")   /* a leader with a hung disk keeps leading */              \
-    X(STALLED_COUNTS, "stalled-counts") /* every voter that responds counts as healthy */          \
-    X(BYTES_IGNORED, "bytes-ignored")   /* only whole frames count as contact */                   \
+    X(MEDIAN_CLOCK, "median-clock")     /* ledger time is the median of the clocks */              \
+    X(LOWEST_CLOCK, "lowest-clock")     /* ... or the lowest of them */                            \
+    X(OBJECTION_FORGOTTEN, "objection-forgotten") /* a node that stops no longer objects */        \
+    X(UNHEARD_IGNORED, "unheard-ignored")         /* a step does not wait for the unheard */       \
+    X(FUTURE_STORED, "future-stored")             /* a follower stores any block */                \
+    X(LEADS_ADD_UP, "leads-add-up")               /* a stamp is measured against the last block */ \
+    X(LIAR_LEADS, "liar-leads")                   /* a leader whose blocks are refused stays */    \
+    X(STALLED_LEADS, "stalled-leads")             /* a leader with a hung disk keeps leading */    \
+    X(STALLED_COUNTS, "stalled-counts")     /* every voter that responds counts as healthy */      \
+    X(BYTES_IGNORED, "bytes-ignored")       /* only whole frames count as contact */               \
     X(ENTRIES_REPEATED, "entries-repeated") /* entries in flight are sent with each heartbeat */   \
     X(INCOMPLETE_VOTES, "incomplete-votes") /* a node that lost its log tail votes at once */      \
     X(TAIL_UNRESTORED, "tail-unrestored")   /* a leader resends nothing that was acknowledged */   \

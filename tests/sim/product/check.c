@@ -11,6 +11,7 @@
 #include "consensus/packet.h"
 #include "server/parts.h"
 #include "tests/sim/product/check_heads.h"
+#include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/view.h"
@@ -286,6 +287,7 @@ void check_submitted(struct machine *m, const struct logstore_job *job)
     if (m->dead || job->kind != LOGSTORE_ENTRIES) {
         return;
     }
+    clock_faults_check(m, job);
     uint64_t committed = view_last(&m->checker->committed);
     if (job->first <= committed && job->first <= t->commit) {
         violation(m->world, "node %llu overwrites entry %llu, committed there",

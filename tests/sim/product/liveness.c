@@ -79,7 +79,7 @@ static struct machine *any_of(struct world *w, uint32_t set)
     }
 }
 
-static struct bytes send_probe(struct world *w, uint32_t healthy)
+struct bytes liveness_send_probe(struct world *w, uint32_t healthy)
 {
     struct probe *p = mem_new(1, sizeof *p);
     *p = (struct probe){w, model_next_request(w->model), w->now_ns};
@@ -99,8 +99,7 @@ static struct bytes send_probe(struct world *w, uint32_t healthy)
     return form.envelope;
 }
 
-/* Probes the healthy nodes until a request commits that was sent after for_ns. */
-static void expect_commits(struct world *w, uint32_t healthy, uint64_t for_ns, const char *claim)
+void liveness_expect_commits(struct world *w, uint32_t healthy, uint64_t for_ns, const char *claim)
 {
     struct liveness *l = &w->liveness;
     const uint64_t from_ns = w->now_ns + for_ns;
@@ -110,7 +109,7 @@ static void expect_commits(struct world *w, uint32_t healthy, uint64_t for_ns, c
     l->answered_ns = w->now_ns;
     while (l->proven_ns < from_ns && world_step(w)) {
         if (w->now_ns >= probe_ns) {
-            (void)send_probe(w, healthy);
+            (void)liveness_send_probe(w, healthy);
             probe_ns = w->now_ns + PROBE_PAUSE_NS;
         }
         if (w->now_ns - l->answered_ns > bound_ns) {
@@ -171,7 +170,7 @@ static struct machine *take_victim(struct world *w, uint32_t *healthy)
 static void send_large(struct world *w, uint32_t healthy)
 {
     w->liveness.transfer_ns = draw_below(&w->random, TRANSFER_NS_MAX);
-    w->liveness.large = send_probe(w, healthy);
+    w->liveness.large = liveness_send_probe(w, healthy);
     w->counts.slow_links++;
     trace(w, "fault: a request takes %llu ms on each link",
           (unsigned long long)(w->liveness.transfer_ns / NS_PER_MS));
@@ -232,7 +231,7 @@ static void run_slow(struct world *w, uint32_t all)
         }
         w->counts.slow_disks++;
     }
-    expect_commits(w, all, DETECTED_NS, "all nodes are only slow");
+    liveness_expect_commits(w, all, DETECTED_NS, "all nodes are only slow");
     if (read_claims(w).term != term) {
         violation(w, "all nodes are only slow, but there was an election");
     }
@@ -250,14 +249,14 @@ static void run_failures(struct world *w, uint32_t healthy)
     if (draw_below(&w->random, 4) == 0) {
         send_large(w, healthy);
     }
-    expect_commits(w, healthy, DETECTED_NS + LARGE_HOPS * w->liveness.transfer_ns,
-                   "a majority is healthy and connected");
+    liveness_expect_commits(w, healthy, DETECTED_NS + LARGE_HOPS * w->liveness.transfer_ns,
+                            "a majority is healthy and connected");
     for (uint32_t left = read_claims(w).failures_survived; left > 0; left--) {
         struct machine *victim = take_victim(w, &healthy);
         inflict(w, victim, draw_below(&w->random, 2) == 0 ? CRASH : HANG_DISK);
         w->counts.promised_failures++;
     }
-    expect_commits(w, healthy, 1, "status promised to survive these failures");
+    liveness_expect_commits(w, healthy, 1, "status promised to survive these failures");
 }
 
 /* Crashes so many of the running machines, and returns them. */
@@ -299,7 +298,8 @@ static uint32_t damage_signed_tails(struct world *w, uint32_t stopped)
 static void run_lagging(struct world *w, uint32_t running)
 {
     const uint32_t lagging = stop_some(w, &running, w->nodes / 2);
-    expect_commits(w, running, NS_PER_S * (2 + draw_below(&w->random, 15)), "a majority runs");
+    liveness_expect_commits(w, running, NS_PER_S * (2 + draw_below(&w->random, 15)),
+                            "a majority runs");
     const uint32_t stopped = stop_some(w, &running, w->nodes / 2);
     const uint32_t intact = running;
     start_all(w, lagging);
@@ -315,7 +315,7 @@ static void run_lagging(struct world *w, uint32_t running)
         }
         start_all(w, intact);
     }
-    expect_commits(w, intact | lagging, 1, "an undamaged majority is connected");
+    liveness_expect_commits(w, intact | lagging, 1, "an undamaged majority is connected");
 }
 
 /* One link is up for over a second before its first frames, which state the peer's level. */
@@ -335,7 +335,7 @@ void liveness_run(struct world *w)
 {
     const uint32_t all = (UINT32_C(1) << w->nodes) - 1;
     start_slowly(w);
-    expect_commits(w, all, 2 * NS_PER_S, "all nodes are healthy");
+    liveness_expect_commits(w, all, 2 * NS_PER_S, "all nodes are healthy");
     if (w->options.lagging) {
         run_lagging(w, all);
     } else if (draw_below(&w->random, 5) == 0) {

@@ -18,4 +18,10 @@ bool liveness_pool_hangs(const struct machine *m, const struct pool *pool);
 /* How long this frame occupies its link. */
 uint64_t liveness_transfer_ns(const struct world *w, uint8_t type, struct bytes frame);
 
+/* Sends a new request to the next machine of the set, and returns its envelope. */
+struct bytes liveness_send_probe(struct world *w, uint32_t healthy);
+
+/* Probes the healthy nodes until a request commits that was sent after for_ns. */
+void liveness_expect_commits(struct world *w, uint32_t healthy, uint64_t for_ns, const char *claim);
+
 #endif

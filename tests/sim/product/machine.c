@@ -494,8 +494,9 @@ static void start_config(const struct machine *m, struct config *ret)
         .head_key = path_of("head", fixture_dir(f), m->id),
         .election_timeout_ms = CONFIG_ELECTION_MS,
         .heartbeat_ms = CONFIG_HEARTBEAT_MS,
+        .block_ahead_max_s = 60,
         .workers = 2,
-        .auto_refuse_s = 600,
+        .auto_refuse_s = m->world->options.clocks ? 15 : 600, /* a liar returns in time to heal */
         .checkpoint_bytes = m->world->checkpoint_bytes,
         .log_tail_bytes = m->world->checkpoint_bytes / 2,
         .snapshot_rate = SNAPSHOT_RATE_DEFAULT,

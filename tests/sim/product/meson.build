@@ -3,7 +3,7 @@
 sim_wraps = []
 foreach name : [
   'consensus_open', 'consensus_close', 'ledger_open', 'ledger_close', 'ledger_apply_finish',
-  'ledger_apply_void', 'heads_plan_signing',
+  'ledger_apply_void', 'heads_plan_signing', 'clocks_leader',
   'logstore_open', 'logstore_close', 'logstore_submit', 'logstore_completed', 'logstore_stats',
   'ledger_block_apply', 'levels_admit', 'sign_check', 'cert_from_der', 'cert_free',
 ]
@@ -11,6 +11,7 @@ foreach name : [
 endforeach
 
 sim_sources = files(
+  'clock_faults.c',
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c', 'seam_rand.c',
   'liveness.c', 'pruning.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
@@ -33,7 +34,8 @@ foreach name : [
   'inflight_move', 'kv_batch_put', 'kv_commit', 'kv_get',
   'log_group_decode', 'memlog_truncate', 'peer_send', 'raft_step', 'refusal_send', 'seam_kv_takes',
   'seam_log_files',
-  'consensus_median_clock', 'frame_request_is_read', 'resume_signed', 'starts_judge',
+  'future_blocks_storable', 'ledger_time_advance', 'peer_refuse_for_a_while',
+  'frame_request_is_read', 'resume_signed', 'starts_judge',
   'submit_leadership_lost', 'submit_sweep', 'tables_heard', 'heads_accepted', 'heads_mark_read',
   'heads_mark_write', 'heads_plan_ripe', 'ledger_tree_root', 'levels_suit', 'threshold_count',
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
@@ -47,7 +49,7 @@ endforeach
 
 sim_bugs = executable(
   'sim_bugs',
-  sim_sources + files('bugs.c', 'bugs_council.c', 'bugs_liveness.c', 'bugs_recover.c'),
+  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_liveness.c', 'bugs_recover.c'),
   include_directories: root_inc,
   c_args: [
     '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root()),
@@ -117,6 +119,15 @@ test(
   'product_wrong_clock',
   sim_product,
   args: ['--wrong-clock', '--profile', 'calm', '--count', '4'],
+  suite: 'sim',
+  timeout: 300,
+)
+
+# Clocks jump and a leader lies about the time, during the other faults and after them.
+test(
+  'product_clocks',
+  sim_product,
+  args: ['--clocks', '--level', '4', '--steps', '8000', '--count', sim_sanitized ? '3' : '16'],
   suite: 'sim',
   timeout: 300,
 )
@@ -331,3 +342,17 @@ if not sim_sanitized
     timeout: 600,
   )
 endif
+
+# Those of ledger time.
+foreach bug : sim_sanitized ? [] : [
+  'median-clock', 'lowest-clock', 'objection-forgotten', 'unheard-ignored', 'future-stored',
+  'leads-add-up', 'liar-leads',
+]
+  test(
+    'product_bug_' + bug,
+    sim_bugs,
+    args: ['--bug', bug, '--clocks', '--profile', 'calm', '--nodes', '3', '--steps', '0', '--count', '100'],
+    suite: 'sim',
+    timeout: 600,
+  )
+endforeach

@@ -261,15 +261,15 @@ void pruning_free(struct sim_pruning *p)
     free(p);
 }
 
-/* Clocks do not heal. Timers wait until those of a running majority pass the ledger's time. */
+/* Clocks do not heal, and one that is behind the last block can keep ledger time there. */
 static bool are_timers_stalled(const struct world *w, uint64_t time_ns)
 {
-    uint32_t ahead = 0;
+    bool behind = false;
     for (uint32_t i = 0; i < w->nodes; i++) {
         struct machine *m = w->machines[i];
-        ahead += m->up && !m->dead && machine_wall_ns(m) >= time_ns;
+        behind = behind || (m->up && !m->dead && machine_wall_ns(m) < time_ns);
     }
-    return ahead <= w->nodes / 2;
+    return behind;
 }
 
 bool pruning_is_idle(const struct world *w)

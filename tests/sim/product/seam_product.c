@@ -9,6 +9,7 @@
 #include "server/heads/heads_plan.h"
 #include "server/members/levels.h"
 #include "tests/sim/product/check.h"
+#include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/releases.h"
 #ifdef SIM_PLANTED
@@ -41,6 +42,8 @@ err __wrap_ledger_block_apply(struct ledger *l, const struct ledger_input *input
                               const struct ledger_result **ret, struct errtext *reterr);
 bool __real_levels_admit(struct node *n, const struct ledger_admission *a, struct refusal *ret);
 bool __wrap_levels_admit(struct node *n, const struct ledger_admission *a, struct refusal *ret);
+uint64_t __real_clocks_leader(struct node *n);
+uint64_t __wrap_clocks_leader(struct node *n);
 bool __real_ledger_apply_void(struct ledger *l, uint64_t raft_index);
 bool __wrap_ledger_apply_void(struct ledger *l, uint64_t raft_index);
 void __real_heads_plan_signing(struct heads_plan *p, uint64_t size, uint64_t now_ns);
@@ -123,6 +126,11 @@ err __wrap_ledger_block_apply(struct ledger *l, const struct ledger_input *input
     m->ledger = l;
     model_recomputed(m, *ret);
     return err_ok();
+}
+
+uint64_t __wrap_clocks_leader(struct node *n)
+{
+    return clock_faults_stamp(machine_running(), __real_clocks_leader(n));
 }
 
 bool __wrap_ledger_apply_void(struct ledger *l, uint64_t raft_index)

@@ -8,6 +8,7 @@
 #include "ledger/state/level.h"
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/client.h"
+#include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/council.h"
 #include "tests/sim/product/directed.h"
 #include "tests/sim/product/faults.h"
@@ -42,6 +43,7 @@ static const char HELP[] =
     "  --profile NAME general (all faults), calm (none), network, disks, crashes: some classes\n"
     "  --slow-leader  the leader's disk becomes slow; it must hand over (with --profile calm)\n"
     "  --wrong-clock  the leader's clock becomes wrong; the ledger's time must not\n"
+    "  --clocks       clocks jump by up to years, and a leader lies; ledger time must stay right\n"
     "  --burn         twice all machines but one burn; the ledger must go on (with calm)\n"
     "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
     "  --lagging      voters stop or lose their log tails while the others lag\n"
@@ -143,21 +145,26 @@ static void add_counts(const struct counts *of, struct tally *sum)
 #undef SIM_COUNT_ADD
 }
 
+static void seed_streams(struct world *w)
+{
+    w->random_net = draw(&w->random);
+    w->random_product = draw(&w->random);
+    w->random_work = draw(&w->random);
+    w->random_member = draw(&w->random);
+    w->random_store = ~w->random_member;
+    w->random_copy = w->random_member ^ UINT64_C(0x5555555555555555);
+    w->random_level = w->random_member ^ UINT64_C(0x3333333333333333);
+    w->random_recover = w->random_member ^ UINT64_C(0x0f0f0f0f0f0f0f0f);
+    w->random_council = w->random_member ^ UINT64_C(0x6969696969696969);
+    w->random_keys = w->random_member ^ UINT64_C(0x9696969696969696);
+    w->random_join = ~w->random_keys;
+    w->random_tail = ~w->random_level;
+}
+
 static void history(const struct options *o, struct fixture *fixtures[], struct tally *sum)
 {
     struct world w = {.options = *o, .random = o->seed};
-    w.random_net = draw(&w.random);
-    w.random_product = draw(&w.random);
-    w.random_work = draw(&w.random);
-    w.random_member = draw(&w.random);
-    w.random_store = ~w.random_member;
-    w.random_copy = w.random_member ^ UINT64_C(0x5555555555555555);
-    w.random_level = w.random_member ^ UINT64_C(0x3333333333333333);
-    w.random_recover = w.random_member ^ UINT64_C(0x0f0f0f0f0f0f0f0f);
-    w.random_council = w.random_member ^ UINT64_C(0x6969696969696969);
-    w.random_keys = w.random_member ^ UINT64_C(0x9696969696969696);
-    w.random_join = ~w.random_keys;
-    w.random_tail = ~w.random_level;
+    seed_streams(&w);
     arena_init(&w.signed_anew, SIGNED_BYTES_MAX);
     w.founders = o->nodes != 0 ? o->nodes : 3 + 2 * (uint32_t)(draw_below(&w.random, 8) / 3);
     w.nodes = w.begun = w.founders;
@@ -174,6 +181,9 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
         machine_start_after(w.machines[i], draw_below(&w.random, 500 * NS_PER_MS));
     }
     faults_start(&w);
+    if (o->clocks) {
+        clock_faults_start(&w);
+    }
     w.officer = officer_new(&w, false);
     w.releases = releases_new(&w);
     w.council = council_new(&w);
@@ -207,6 +217,10 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
         liveness_run(&w);
     }
     heal(&w);
+    if (o->clocks) {
+        clock_faults_run(&w);
+        heal(&w);
+    }
     check_end(&w);
     trace(&w, "well: height %llu, %llu steps", (unsigned long long)model_height(w.model),
           (unsigned long long)w.steps);
@@ -278,6 +292,11 @@ static bool take_flag(struct run *run, const char *name)
     if (strcmp(name, "--help") == 0) {
         fputs(HELP, stdout);
         exit(0);
+    }
+    if (strcmp(name, "--clocks") == 0) {
+        run->options.clocks = true;
+        run->options.off |= faults_parse("clock"); /* it spares no clock */
+        return true;
     }
     if (strcmp(name, "--liveness") == 0 || strcmp(name, "--lagging") == 0) {
         run->options.lagging = strcmp(name, "--lagging") == 0;

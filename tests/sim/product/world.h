@@ -89,6 +89,7 @@ struct options {
     bool trace;       /* prints every step */
     bool slow_leader; /* directed.h */
     bool wrong_clock; /* the same */
+    bool clocks;      /* clock_faults.h */
     bool burn;        /* the same */
     bool liveness;    /* liveness.h */
     bool lagging;     /* the same */
@@ -126,6 +127,8 @@ struct sim_recovery;
     X(partitions, "partitions")                                                                    \
     X(pauses, "pauses")                                                                            \
     X(jumps, "clocks jump")                                                                        \
+    X(clock_episodes, "... all but one institution's at most")                                     \
+    X(time_liars, "leaders replaced for lying about the time")                                     \
     X(kills, "kills")                                                                              \
     X(power_cuts, "power cuts")                                                                    \
     X(stops, "SIGTERM")                                                                            \
@@ -274,6 +277,14 @@ struct world {
         uint64_t since_ns;
         bool handed; /* it does not lead any more */
     } directed;
+    struct clock_faults {
+        uint64_t random;
+        struct machine *keeper; /* its clock is right; NULL: all are */
+        struct machine *liar;
+        bool creeps; /* the liar adds a little to each block's time, instead of a year */
+        bool lied;   /* ever */
+        bool calm;   /* the other faults are over */
+    } clock_faults;
     struct liveness {
         struct bytes large;      /* the envelope that is slow to send; the fixture's */
         uint64_t transfer_ns;    /* how slow */

@@ -269,7 +269,32 @@ static void an_entry_that_reads_back_wrong_stops_the_node(void **state)
     }
 }
 
-/* The leader's stamp: the lower median, without those that were never heard. */
+/* Not even when a majority has committed them, and the leader says so. */
+static void refused_entries_are_not_stored(void **state)
+{
+    (void)state;
+    struct lab *l = lab_of("vvv", 1 << 20);
+    struct consensus_status status;
+    lab_campaign(l, 1, LAB_ALL);
+    lab_settle(l, 1, LAB_ALL);
+    consensus_status(l->nodes[3].c, &status);
+    const uint64_t last = status.last_index;
+    l->nodes[3].refuses_from = last + 2;
+    for (int i = 0; i < 3; i++) {
+        assert_int_equal(lab_command(l, 1, 10), CONSENSUS_OK);
+    }
+    lab_settle(l, 1, LAB_BIT(1) | LAB_BIT(2));
+    lab_settle(l, 1, LAB_ALL);
+    consensus_status(l->nodes[3].c, &status);
+    assert_int_equal(l->nodes[2].applied, last + 3);
+    assert_int_equal(status.last_index, last + 1);
+    assert_int_equal(l->nodes[3].applied, last + 1);
+    l->nodes[3].refuses_from = 0;
+    lab_settle(l, 1, LAB_ALL);
+    assert_int_equal(l->nodes[3].applied, last + 3);
+    lab_free(l);
+}
+
 static void clocks_travel_with_heartbeats(void **state)
 {
     (void)state;
@@ -280,20 +305,18 @@ static void clocks_travel_with_heartbeats(void **state)
     l->nodes[3].clock_ns = UINT64_MAX; /* it may say anything */
     l->nodes[4].clock_ns = 1;          /* does not vote */
     struct consensus *c = l->nodes[1].c;
-    assert_int_equal(consensus_median_clock(c, 100 * second), 100 * second);
     lab_campaign(l, 1, LAB_BIT(1) | LAB_BIT(2));
     lab_settle(l, 1, LAB_BIT(1) | LAB_BIT(2));
-    assert_int_equal(consensus_median_clock(c, 100 * second), 100 * second);
+    assert_int_equal(l->nodes[2].heard_clocks_ns[1], 100 * second);
+    assert_int_equal(l->nodes[1].heard_clocks_ns[2], 105 * second);
+    assert_int_equal(l->nodes[1].heard_clocks_ns[3], 0);
     lab_settle(l, 1, LAB_ALL);
-    uint64_t median = consensus_median_clock(c, 100 * second);
-    assert_true(median >= 105 * second && median < 106 * second);
-    l->now_ms += 3000; /* carried on by the monotonic clock */
-    assert_true(consensus_median_clock(c, 100 * second) >= median + 3 * second);
+    assert_int_equal(l->nodes[1].heard_clocks_ns[3], UINT64_MAX);
+    assert_int_equal(l->nodes[1].heard_clocks_ns[4], 1);
     struct consensus_status status;
     consensus_status(c, &status);
     assert_int_equal(status.peer_count, 3);
     assert_int_equal(status.peers[0].id, 2);
-    assert_int_equal(status.peers[0].clock_ns, 105 * second);
     assert_int_equal(status.peers[2].member, CONSENSUS_STANDBY);
     lab_free(l);
 }
@@ -342,6 +365,7 @@ int main(void)
         cmocka_unit_test(what_is_not_stored_stays_in_memory),
         cmocka_unit_test(a_restart_reads_what_it_applies),
         cmocka_unit_test(an_entry_that_reads_back_wrong_stops_the_node),
+        cmocka_unit_test(refused_entries_are_not_stored),
         cmocka_unit_test(clocks_travel_with_heartbeats),
         cmocka_unit_test(status_says_who_is_where),
     };

@@ -20,6 +20,25 @@ static uint64_t host_wall(void *ctx)
     return x->clock_ns;
 }
 
+static void host_clock(void *ctx, uint64_t from, uint64_t clock_ns)
+{
+    struct lab_node *x = ctx;
+    if (from <= LAB_NODES_MAX) {
+        x->heard_clocks_ns[from] = clock_ns;
+    }
+}
+
+static uint32_t host_storable(void *ctx, const struct consensus_offer *offer)
+{
+    const struct lab_node *x = ctx;
+    uint32_t count = 0;
+    while (count < offer->count &&
+           (x->refuses_from == 0 || offer->first + count < x->refuses_from)) {
+        count++;
+    }
+    return count;
+}
+
 static void host_write(void *ctx, struct consensus_job *job)
 {
     struct lab_node *x = ctx;
@@ -179,6 +198,8 @@ void lab_up(struct lab *l, uint64_t id)
         .ctx = x,
         .now_ms = host_now,
         .wall_ns = host_wall,
+        .clock = host_clock,
+        .storable = host_storable,
         .write = host_write,
         .send = host_send,
         .committed = host_committed,

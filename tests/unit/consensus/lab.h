@@ -35,6 +35,8 @@ struct lab_node {
     uint32_t read_count;
     uint32_t committed_calls, fetches, restores;
     uint64_t clock_ns;
+    uint64_t heard_clocks_ns[LAB_NODES_MAX + 1];
+    uint64_t refuses_from; /* stores no entry from this index on; 0: all */
 };
 
 struct lab {

@@ -1,4 +1,4 @@
-foreach name : ['codec', 'conf', 'memlog', 'peer_clock']
+foreach name : ['codec', 'conf', 'memlog']
   test(
     'consensus_' + name,
     executable(

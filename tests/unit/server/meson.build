@@ -2,6 +2,7 @@ foreach path : [
   'chain', 'disk', 'services',
   'access/access_log_dedup', 'access/access_log_store', 'access/session_token',
   'checkpoint/manifest',
+  'clock/ledger_time', 'clock/peer_clock',
   'config/config', 'config/fd_limit',
   'heads/heads_plan',
   'members/identity', 'members/plan', 'members/rollback_guard', 'members/tables',

@@ -125,9 +125,12 @@ static void a_clock_set_back_keeps_no_alarm(void **state)
 
 static enum clock_verdict judge(uint64_t a, uint64_t b, uint64_t c, size_t count, size_t i)
 {
-    const uint64_t clocks[] = {a * NS_PER_S, b * NS_PER_S, c * NS_PER_S};
-    uint64_t median = 0;
-    return clocks_judge(clocks, count, i, &median);
+    struct time_verdict v = {.count = count};
+    v.clocks[0].clock_ns = a * NS_PER_S;
+    v.clocks[1].clock_ns = b * NS_PER_S;
+    v.clocks[2].clock_ns = c * NS_PER_S;
+    v.median_ns = v.clocks[(count - 1) / 2].clock_ns;
+    return clock_skew_judge(&v, v.clocks[i].clock_ns);
 }
 
 static void the_wrong_clock_is_named(void **state)

@@ -1,4 +1,4 @@
-#include "consensus/peer_clock.h"
+#include "server/clock/peer_clock.h"
 
 enum { DRIFT_DIVISOR = 64 }; /* 1.6 %: a minute of backlog shifts the estimate by under a second */
 

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "base/clock.h"
-#include "consensus/peer_clock.h"
+#include "server/clock/peer_clock.h"
 
 /* Adds a sample and returns the estimate, all in rounded seconds. */
 static uint64_t sample(struct peer_clock *clock, uint64_t sample_s, uint64_t now_s)

@@ -3,8 +3,8 @@
  * A delay only makes a clock seem behind, and delayed timestamps still increase. So a timestamp is
  * accepted if it is ahead of the estimate, or before the previous one (the clock was set back).
  * Any other lowers the estimate no faster than a clock can drift. Pure. */
-#ifndef CONSENSUS_PEER_CLOCK_H
-#define CONSENSUS_PEER_CLOCK_H
+#ifndef SERVER_CLOCK_PEER_CLOCK_H
+#define SERVER_CLOCK_PEER_CLOCK_H
 
 #include <stdbool.h>
 #include <stdint.h>
