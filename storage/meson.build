@@ -5,7 +5,7 @@ storage_lib = static_library(
     'kv_pack.c', 'kv_peek.c', 'kv_rocks.c', 'kv_rocks_flush.c',
     'kv_rocks_iter.c', 'kv_rocks_layout.c', 'kv_rocks_merge.c', 'latency.c', 'logfiles.c',
     'logformat.c', 'logindex.c', 'logrecover.c', 'logrepair.c', 'logscan.c', 'logscrub.c',
-    'logstore.c', 'logwriter.c', 'proved.c', 'smallfile.c', 'spill.c', 'tempdir.c',
+    'logstore.c', 'logwriter.c', 'owner.c', 'proved.c', 'smallfile.c', 'spill.c', 'tempdir.c',
     'tree.c',
   ),
   include_directories: root_inc,

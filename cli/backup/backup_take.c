@@ -12,6 +12,7 @@
 #include "base/limits.h"
 #include "cli/audit/layout.h"
 #include "cli/backup/backup_copy.h"
+#include "cli/backup/backup_epoch.h"
 #include "cli/backup/backup_node.h"
 #include "crypto/snapshot_note.h"
 #include "ledger/state/stored.h"
@@ -288,7 +289,12 @@ static err copy_all(struct copying *c, const struct taking *t, struct node_files
     c->made->checkpoint = c->made->height = n->height;
     TRY(small_files_put(c, t, n, reterr));
     TRY(heads_put(c, t, n, reterr));
-    err e = log_check(c->made, t->key == NULL ? c->made->dir : c->view, reterr);
+    const char *plain = t->key == NULL ? c->made->dir : c->view;
+    struct ledger_epoch epoch;
+    TRY(backup_epoch_read(plain, &epoch, reterr));
+    c->made->epoch = epoch.number;
+    c->made->epoch_height = epoch.height;
+    err e = log_check(c->made, plain, reterr);
     /* While a group was read it may have been written. */
     return err_is(e, ERR_CORRUPT) ? err_fail(reterr, ERR_AGAIN, "%s", reterr->text) : e;
 }

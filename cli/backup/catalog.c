@@ -16,6 +16,7 @@
 #include "base/require.h"
 #include "clients/core/json_bytes.h"
 #include "storage/dir.h"
+#include "storage/owner.h"
 #include "storage/proved.h"
 #include "storage/smallfile.h"
 #include "storage/tree.h"
@@ -138,6 +139,8 @@ err backup_write(const struct backup *b, struct errtext *reterr)
         "cosigned_size", (json_int_t)b->cosigned_size, "files", files);
     json_object_set_new(document, "purged_height", json_integer((json_int_t)b->purged_height));
     json_object_set_new(document, "current_ns", json_integer((json_int_t)b->current_ns));
+    json_object_set_new(document, "epoch", json_integer(b->epoch));
+    json_object_set_new(document, "epoch_height", json_integer((json_int_t)b->epoch_height));
     if (b->key_id[0] != '\0') {
         json_object_set_new(document, "concordat_backup", json_integer(FORMAT_ENCRYPTED));
         json_object_set_new(document, "key_id", json_string(b->key_id));
@@ -197,6 +200,8 @@ static bool manifest_take(struct backup *b, json_t *j)
     b->checkpoint = (uint64_t)n[3];
     b->cosigned_size = (uint64_t)n[4];
     b->purged_height = (uint64_t)json_integer_value(json_object_get(j, "purged_height"));
+    b->epoch = (uint32_t)json_integer_value(json_object_get(j, "epoch"));
+    b->epoch_height = (uint64_t)json_integer_value(json_object_get(j, "epoch_height"));
     const json_t *current = json_object_get(j, "current_ns"); /* not written by release 0.2 */
     b->current_ns = current == NULL ? b->made_ns : (uint64_t)json_integer_value(current);
     const char *key_id = json_string_value(json_object_get(j, "key_id"));
@@ -243,6 +248,11 @@ err backup_read(const char *dir, struct backup *ret, struct errtext *reterr)
     return e;
 }
 
+bool backup_precedes(const struct backup *b, uint32_t epoch)
+{
+    return epoch > 1 && b->epoch < epoch;
+}
+
 err backup_plain_check(const char *dir, struct errtext *reterr)
 {
     struct backup b;
@@ -272,6 +282,35 @@ static bool is_backup(const char *dir, const char *name)
     return n > 0 && (size_t)n < sizeof path && access(path, F_OK) == 0;
 }
 
+/* A recovery may abandon backups whose names are later, because a clock was wrong or the old data
+ * directory was still backed up. A backup of an older release counts as of the first epoch, and
+ * one with a damaged manifest as of its predecessor's. */
+static void order_by_epoch(const char *dir, struct backup_names *names)
+{
+    uint32_t *epochs = mem_new(names->count + 1, sizeof *epochs);
+    uint32_t epoch = 1;
+    for (size_t i = 0; i < names->count; i++) {
+        char path[BACKUP_PATH_MAX];
+        char name[BACKUP_NAME_SIZE];
+        struct backup b;
+        memcpy(name, names->list[i], sizeof name);
+        snprintf(path, sizeof path, "%s/%s", dir, name);
+        if (!failed(backup_read(path, &b, NULL))) {
+            epoch = b.epoch > 1 ? b.epoch : 1;
+        }
+        backup_done(&b);
+        size_t place = i;
+        for (; place > 0 && epochs[place - 1] > epoch; place--) {
+            epochs[place] = epochs[place - 1];
+            memcpy(names->list[place], names->list[place - 1], sizeof name);
+        }
+        epochs[place] = epoch;
+        memcpy(names->list[place], name, sizeof name);
+    }
+    names->epoch = names->count > 0 ? epochs[names->count - 1] : 1;
+    free(epochs);
+}
+
 err backups_list(const char *dir, struct backup_names *ret, struct errtext *reterr)
 {
     const struct fileops files = fileops_reading();
@@ -287,6 +326,7 @@ err backups_list(const char *dir, struct backup_names *ret, struct errtext *rete
         }
     }
     tree_names_done(&names);
+    order_by_epoch(dir, ret);
     return err_ok();
 }
 
@@ -353,7 +393,7 @@ void backup_check_read(const char *dir, struct backup_check *ret)
                     &height, "size", &size, "time_ns", &time_ns, "why", &why) == 0) {
         *ret =
             (struct backup_check){true,           proved != 0,       (uint64_t)at, (uint64_t)height,
-                                  (uint64_t)size, (uint64_t)time_ns, {0}};
+                                  (uint64_t)size, (uint64_t)time_ns, {0},          0};
         snprintf(ret->why, sizeof ret->why, "%s", why);
     }
     json_decref(j);
@@ -365,15 +405,17 @@ static err tell_node(const char *folder, const struct backup *b, const struct ba
                      struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
-    const struct proved p = {b->current_ns, check->height, check->size};
+    const struct proved p = {b->current_ns, check->height, check->size, check->epoch};
     char path[BACKUP_PATH_MAX + sizeof PROVED_FILE];
     struct proved known = {0};
     struct buf text;
     snprintf(path, sizeof path, "%s/" PROVED_FILE, folder);
     buf_init(&text, PROVED_BYTES_MAX);
-    const bool superseded = !failed(smallfile_read(&files, path, &text, NULL)) &&
-                            !failed(proved_decode(buf_bytes(&text), &known)) &&
-                            known.at_ns > p.at_ns && known.at_ns <= check->at_ns;
+    const bool superseded =
+        !failed(smallfile_read(&files, path, &text, NULL)) &&
+        !failed(proved_decode(buf_bytes(&text), &known)) &&
+        (known.epoch != p.epoch ? known.epoch > p.epoch
+                                : known.at_ns > p.at_ns && known.at_ns <= check->at_ns);
     buf_clear(&text);
     proved_encode(&p, &text);
     err e = superseded ? err_ok()
@@ -390,6 +432,7 @@ err backup_check_write(const struct backup *b, const struct backup_check *check,
     json_t *j =
         json_pack("{s:b,s:I}", "proved", check->proved, "checked_ns", (json_int_t)check->at_ns);
     note_place(b->dir, folder, name);
+    owner_adopt(folder);
     if (check->proved) {
         json_object_set_new(j, "height", json_integer((json_int_t)check->height));
         json_object_set_new(j, "size", json_integer((json_int_t)check->size));
@@ -413,34 +456,4 @@ err backup_remove(const char *dir, struct errtext *reterr)
     note_place(dir, folder, name);
     snprintf(path, sizeof path, "%s/%s", folder, name);
     return tree_unlink(&files, path, reterr);
-}
-
-err backups_prune(const char *folder, uint64_t keep, uint64_t keep_above_height, size_t *ret_erased,
-                  struct errtext *reterr)
-{
-    struct backup_names names;
-    bool proved = false;
-    uint64_t purged = 0; /* of the newest one that is proved */
-    *ret_erased = 0;
-    TRY(backups_list(folder, &names, reterr));
-    err e = err_ok();
-    for (size_t i = names.count; i > 0 && !failed(e); i--) {
-        char dir[BACKUP_PATH_MAX];
-        struct backup b;
-        struct backup_check check;
-        snprintf(dir, sizeof dir, "%s/%s", folder, names.list[i - 1]);
-        backup_check_read(dir, &check);
-        const bool erased = !failed(backup_read(dir, &b, NULL)) && b.purged_height < purged;
-        const bool surplus = keep > 0 && names.count - i >= keep && b.height <= keep_above_height;
-        if (check.proved && !proved) {
-            proved = true;
-            purged = b.purged_height;
-        } else if (erased || surplus) {
-            e = backup_remove(dir, reterr);
-            *ret_erased += erased;
-        }
-        backup_done(&b);
-    }
-    free(names.list);
-    return e;
 }

@@ -7,7 +7,8 @@
  *   DIR/new/                                   a backup in progress, or an interrupted one
  *   DIR/lock                                   locked during a backup
  *
- * Names sort by time. Files that two backups share are hard links. */
+ * Backups are ordered by epoch, then by name, which is their time. Files that two backups share are
+ * hard links. */
 #ifndef CLI_BACKUP_CATALOG_H
 #define CLI_BACKUP_CATALOG_H
 
@@ -39,6 +40,8 @@ struct backup {
     uint64_t checkpoint;      /* height of the state; 0: there is none, the log begins at entry 1 */
     uint64_t cosigned_size;   /* records under the newest cosigned head in it; 0: no such head */
     uint64_t purged_height;   /* it holds nothing that was erased up to there */
+    uint32_t epoch;           /* 0: not known, up to release 0.4 */
+    uint64_t epoch_height;    /* of the recovery block that began it */
     const char *key_id;       /* with which its files are encrypted; "": they are not */
     struct backup_file *files; /* owned */
     size_t file_count, file_room;
@@ -51,6 +54,7 @@ struct backup_check {
     uint64_t at_ns;                 /* wall clock */
     uint64_t height, size, time_ns; /* proved: up to where */
     char why[ERR_TEXT_MAX];         /* not proved */
+    uint32_t epoch;                 /* proved; only for writing */
 };
 
 /* An empty one for a directory; backup_done frees it. */
@@ -73,6 +77,9 @@ err backup_write(const struct backup *b, struct errtext *reterr) ERR_MUST_USE;
  * this is no backup, or one that was interrupted. INVALID, UNSUPPORTED, IO. */
 err backup_read(const char *dir, struct backup *ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* Whether it is from before the recovery that began that epoch, or may be. */
+bool backup_precedes(const struct backup *b, uint32_t epoch);
+
 /* DENIED, with what to do, if its manifest says that it is encrypted. */
 err backup_plain_check(const char *dir, struct errtext *reterr) ERR_MUST_USE;
 
@@ -83,24 +90,20 @@ void backup_name(uint64_t wall_ns, char ret[BACKUP_NAME_SIZE]);
 struct backup_names {
     char (*list)[BACKUP_NAME_SIZE];
     size_t count;
+    uint32_t epoch; /* of the newest, and at least 1 */
 };
 err backups_list(const char *dir, struct backup_names *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The directory of one backup: `dir` itself if it is one, else the newest in it. NOT_FOUND. */
 err backups_newest(const char *dir, char ret[BACKUP_PATH_MAX], struct errtext *reterr) ERR_MUST_USE;
 
-/* What is noted beside a backup; writing replaces it. A missing or broken note: is = false. */
+/* What is noted beside a backup; writing replaces it. A missing or broken note: is = false. Root
+ * writes as the owner of the directory of backups, and stays so (storage/owner.h). */
 void backup_check_read(const char *dir, struct backup_check *ret);
 err backup_check_write(const struct backup *b, const struct backup_check *check,
                        struct errtext *reterr) ERR_MUST_USE;
 
 /* Removes a backup and the note beside it: first the manifest, so that half of one never counts. */
 err backup_remove(const char *dir, struct errtext *reterr) ERR_MUST_USE;
-
-/* Removes all but the newest `keep` (0: any number) and the newest that is proved; and all that
- * hold erased content of which a proved one is free, whose number *ret_erased is. Backups beyond
- * keep_above_height are exempt from `keep`. */
-err backups_prune(const char *folder, uint64_t keep, uint64_t keep_above_height, size_t *ret_erased,
-                  struct errtext *reterr) ERR_MUST_USE;
 
 #endif

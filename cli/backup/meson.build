@@ -2,7 +2,7 @@ backup_deps = [client_dep, audit_dep, server_dep]
 backup_lib = static_library(
   'backup',
   files(
-    'access_log_restore.c', 'recovery_attestations.c',
+    'access_log_restore.c', 'backup_epoch.c', 'backup_rotate.c', 'recovery_attestations.c',
     'backup_cipher.c', 'backup_copy.c', 'backup_node.c', 'backup_take.c', 'catalog.c',
     'recovery_compare.c', 'recovery_copy.c', 'recovery_loss.c', 'recovery_order.c',
     'recovery_source.c',

@@ -183,14 +183,42 @@ err signed_snapshot_copy(const char *source, const char *to, struct errtext *ret
     return tree_sync(&files, copy, reterr);
 }
 
-uint64_t signed_snapshot_base(const char *work)
+/* 0: there is no such note. */
+static uint64_t note_height(const char *dir, const char *name)
 {
-    struct snapshot_note base = {0};
+    struct snapshot_note parsed = {0};
     struct errtext why;
     struct buf note;
     buf_init(&note, NOTE_BYTES_MAX);
-    const bool found = !failed(read_file(work, BASE_FILE, &note, &why)) &&
-                       !failed(parse_note(buf_bytes(&note), &base, &why));
+    const bool found = !failed(read_file(dir, name, &note, &why)) &&
+                       !failed(parse_note(buf_bytes(&note), &parsed, &why));
     buf_done(&note);
-    return found ? base.height : 0;
+    return found ? parsed.height : 0;
+}
+
+uint64_t signed_snapshot_height(const char *source)
+{
+    char dir[SCRATCH_PATH_SIZE];
+    struct errtext why;
+    return failed(locate(source, dir, &why)) ? 0 : note_height(dir, SNAPSHOT_NOTE_FILE);
+}
+
+uint64_t signed_snapshot_base(const char *work)
+{
+    return note_height(work, BASE_FILE);
+}
+
+err signed_snapshot_clear(const char *work, struct errtext *reterr)
+{
+    const struct fileops files = fileops_system();
+    char path[SCRATCH_PATH_SIZE];
+    char removed[SCRATCH_PATH_SIZE];
+    TRY(scratch_join(path, work, BASE_FILE, reterr));
+    TRY(tree_unlink(&files, path, reterr));
+    /* Renamed first, so that an interruption leaves no half of a state. */
+    TRY(scratch_join(path, work, "state", reterr));
+    TRY(scratch_join(removed, work, "unverified", reterr));
+    TRY(dir_remove(removed, reterr));
+    TRY(tree_move(&files, path, removed, reterr));
+    return dir_remove(removed, reterr);
 }

@@ -20,6 +20,9 @@ struct signed_snapshot_options {
 /* Whether the source has a snapshot with any signatures. */
 bool signed_snapshot_exists(const char *source);
 
+/* The height that its note claims; 0: there is none. */
+uint64_t signed_snapshot_height(const char *source);
+
 /* Verifies the snapshot and makes it the state of the work directory. If verification fails, the
  * finding says why and no state is left. IO, FULL, UNSUPPORTED. */
 err signed_snapshot_restore(const struct signed_snapshot_options *o, struct finding *finding,
@@ -30,5 +33,8 @@ err signed_snapshot_copy(const char *source, const char *to, struct errtext *ret
 
 /* The height of the snapshot that a work directory started from; 0: it started from the genesis. */
 uint64_t signed_snapshot_base(const char *work);
+
+/* Removes the state of a work directory, and the note of where it started. IO. */
+err signed_snapshot_clear(const char *work, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

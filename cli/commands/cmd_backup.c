@@ -13,6 +13,7 @@
 #include "base/mem.h"
 #include "cli/backup/access_log_restore.h"
 #include "cli/backup/backup_copy.h"
+#include "cli/backup/backup_rotate.h"
 #include "cli/backup/backup_take.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -22,6 +23,7 @@
 #include "proto/service.h"
 #include "server/config/config.h"
 #include "server/config/genesis_files.h"
+#include "storage/owner.h"
 
 enum {
     RATE_MIB = 64,
@@ -58,7 +60,10 @@ static const struct option BACKUP_OPTIONS[] = {
     {"config", "FILE", "node configuration; default: /etc/concordat/node.yaml", false},
     {"data", "DATA", "the node's data directory, instead of --config", false},
     {"node", "NAME", "with --data: the node's name in the profile", false},
-    {"keep", "N", "keep only the N newest backups and the newest verified one", false},
+    {"keep", "N",
+     "keep only the N newest backups, the newest verified one, and\nthe last one of a history that "
+     "a recovery abandoned",
+     false},
     {"key", "FILE", "encrypt the backup with this key (64 hexadecimal digits)", false},
     {"rate", "MIB", "limit copying to this many MiB per second; default: 64", false},
     {"require-current", NULL, "exit with 1 and keep no backup if the node is behind the ledger",
@@ -295,6 +300,13 @@ static void warn_stale(const char *data, const struct backup *b, uint64_t ledger
                    data, age, b->height, ledger_height);
 }
 
+static void tell_abandoned(const struct backup *b, bool removed)
+{
+    (void)complain(EXIT_DONE, "%s may hold blocks that a recovery abandoned. %s", b->dir,
+                   removed ? "It was removed, because it may also hold erased data"
+                           : "It is kept despite --keep: delete it once it is not needed");
+}
+
 /* Twice what the node needs to take requests: it goes on writing. */
 static uint64_t reserve_of(const struct config *c)
 {
@@ -332,6 +344,9 @@ static int run_backup(const struct given *g)
                            .key = given_has(g, "key") ? &a.key : NULL,
                            .require_current = given_has(g, "require-current"),
                            .silent = g->json};
+        if (owner_is_same(t.folder, t.data)) { /* nobody else is given the ledger's data */
+            owner_adopt(t.folder);
+        }
         ledger_height_find(&a, &t);
         ledger_height = t.ledger_height;
         err e = backup_take(&t, &taken, &a.why);
@@ -339,15 +354,14 @@ static int run_backup(const struct given *g)
     }
     if (code == EXIT_DONE) {
         const bool stale = taken.backup.height < ledger_height;
-        /* A stale backup must not displace one that holds more of the ledger. */
-        const uint64_t keep_above_height = stale ? taken.backup.height : UINT64_MAX;
+        const struct rotation rotation = {keep, stale ? &taken.backup : NULL, tell_abandoned};
         taken_tell(g, &taken, stale);
         if (stale) {
             warn_stale(a.data, &taken.backup, ledger_height);
         }
-        backup_done(&taken.backup);
         size_t erased = 0;
-        err e = backups_prune(g->arguments[0], keep, keep_above_height, &erased, &a.why);
+        err e = backups_rotate(g->arguments[0], &rotation, &erased, &a.why);
+        backup_done(&taken.backup);
         if (erased > 0) {
             (void)complain(EXIT_DONE,
                            "older backups that were taken before an erasure, and are removed: %zu",
@@ -461,6 +475,7 @@ static json_t *listed_json(const struct backup *b, const struct backup_check *ch
                   (json_int_t)b->height, "bytes", (json_int_t)backup_bytes(b), "checked", check->is,
                   "proved", check->proved);
     json_object_set_new(j, "current_at", show_time_json(b->current_ns));
+    json_object_set_new(j, "epoch", b->epoch == 0 ? json_null() : json_integer(b->epoch));
     if (check->is) {
         json_object_set_new(j, "checked_at", show_time_json(check->at_ns));
     }
@@ -470,21 +485,23 @@ static json_t *listed_json(const struct backup *b, const struct backup_check *ch
     return j;
 }
 
-static void listed_tell(const struct backup *b, const char *name, const struct backup_check *check)
+static void listed_tell(const struct backup *b, const char *name, const struct backup_check *check,
+                        bool before_recovery)
 {
     char at[SHOW_TIME_SIZE] = "";
     if (check->is) {
         show_time(check->at_ns, at);
     }
-    printf("%-26s  height %-10" PRIu64 " %8" PRIu64 " MiB  %s%s%s%s\n", name, b->height,
+    printf("%-26s  height %-10" PRIu64 " %8" PRIu64 " MiB  %s%s%s%s%s\n", name, b->height,
            (backup_bytes(b) + (1 << 20) - 1) >> 20,
            !check->is      ? "not checked"
            : check->proved ? "proved "
                            : "DAMAGED, seen ",
-           at, check->why[0] == '\0' ? "" : ": ", check->why);
+           at, check->why[0] == '\0' ? "" : ": ", check->why,
+           before_recovery ? " (before the recovery)" : "");
 }
 
-/* When the newest verified backup was up to date; 0: none is verified. */
+/* When the newest verified backup of the latest epoch was up to date; 0: none is verified. */
 static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errtext *reterr)
 {
     uint64_t proved_ns = 0;
@@ -503,16 +520,17 @@ static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errt
             continue;
         }
         backup_check_read(dir, &check);
-        if (check.proved && check.at_ns > proved_ns) {
+        const bool counts = check.proved && !backup_precedes(&b, names.epoch);
+        if (counts && check.at_ns > proved_ns) {
             proved_ns = check.at_ns;
         }
-        if (check.proved && b.current_ns > *ret_current_ns) {
+        if (counts && b.current_ns > *ret_current_ns) {
             *ret_current_ns = b.current_ns;
         }
         if (g->json) {
             json_array_append_new(list, listed_json(&b, &check));
         } else {
-            listed_tell(&b, names.list[i], &check);
+            listed_tell(&b, names.list[i], &check, backup_precedes(&b, names.epoch));
         }
         backup_done(&b);
     }

@@ -9,11 +9,13 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "cli/backup/backup_copy.h"
+#include "cli/backup/backup_epoch.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/recovery/replaying.h"
 #include "ledger/state/stored.h"
 #include "storage/dir.h"
+#include "storage/owner.h"
 #include "storage/tempdir.h"
 
 /* ---- verify ---- */
@@ -165,6 +167,7 @@ static int verdict(struct replaying *r, const struct backup *b)
         if (failed(e)) {
             return complain(EXIT_REFUSED, "%s", r->why.text);
         }
+        check.epoch = ledger_epoch(replay_ledger(r->replay)).number;
         proved_tell(r, b, &check);
     }
     if (failed(backup_check_write(b, &check, &why))) {
@@ -183,6 +186,18 @@ static err copy_make(const struct given *g, const struct backup *b, char ret[SCR
     return backup_decrypt(b, given_value(g, "key"), ret, g->json, reterr);
 }
 
+static err cache_fit(const struct given *g, const char *plain, struct errtext *reterr)
+{
+    const char *cache = given_value(g, "from");
+    bool cleared = false;
+    TRY(cache == NULL ? err_ok() : backup_epoch_fit_cache(plain, cache, &cleared, reterr));
+    if (cleared) {
+        (void)complain(EXIT_DONE, "%s held the state from before a recovery, and is rebuilt",
+                       cache);
+    }
+    return err_ok();
+}
+
 static int prove(const struct given *g, const struct backup *b, char copy[SCRATCH_PATH_SIZE])
 {
     struct replaying r = {.given = g};
@@ -191,6 +206,7 @@ static int prove(const struct given *g, const struct backup *b, char copy[SCRATC
     int code = EXIT_DONE;
     err e = encrypted ? copy_make(g, b, copy, &r.why) : backup_plain_check(b->dir, &r.why);
     e = failed(e) ? e : files_check(plain, g->json, &r.why);
+    e = failed(e) ? e : cache_fit(g, plain, &r.why);
     if (err_is(e, ERR_CORRUPT)) {
         finding_set(&r.finding, FINDING_SOURCE, "%s", r.why.text);
     } else if (failed(e)) {
@@ -215,6 +231,7 @@ static int run_verify(const struct given *g)
     char copy[SCRATCH_PATH_SIZE] = "";
     struct backup b = {0};
     struct errtext why;
+    owner_adopt(given_value(g, "from")); /* before a database starts its threads */
     err e = newest_read(g, &b, &why);
     e = failed(e) ? e : ledger_check(g, &b, &why);
     const int code = failed(e) ? complain_err(e, &why) : prove(g, &b, copy);

@@ -21,6 +21,7 @@
 #include "ledger/state/tree.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
+#include "storage/owner.h"
 #include "storage/tempdir.h"
 
 /* ---- the source ---- */
@@ -115,6 +116,7 @@ int replaying_open(struct replaying *r, const struct given *g, const char *sourc
     *r = (struct replaying){.given = g};
     const char *policy = given_value(g, "policy");
     buf_init(&r->policy, POLICY_BYTES_MAX);
+    owner_adopt(given_value(g, "from"));
     err e = source_open(r, source);
     if (err_is(e, ERR_CORRUPT) || err_is(e, ERR_LIMIT)) {
         finding_set(&r->finding, FINDING_SOURCE, "%s", r->why.text);

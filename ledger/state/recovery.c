@@ -67,26 +67,33 @@ struct ledger_epoch ledger_epoch(const struct ledger *l)
     return l->epoch.number == 0 ? first : l->epoch;
 }
 
-err recovery_load(struct ledger *l, struct errtext *reterr)
+err recovery_epoch_read(struct kv *kv, struct ledger_epoch *ret, struct errtext *reterr)
 {
-    require(l != NULL);
-    buf_clear(&l->value);
-    l->epoch = (struct ledger_epoch){0};
-    err e = kv_get(l->kv, FAMILY_META, bytes_text(EPOCH_KEY), &l->value, reterr);
-    if (err_is(e, ERR_NOT_FOUND)) {
-        return err_ok();
-    }
-    TRY(e);
-    struct cursor c = cursor_of(buf_bytes(&l->value));
-    uint8_t version = cursor_u8(&c);
+    struct buf value;
+    buf_init(&value, ROW_BYTES_MAX);
+    const err e = kv_get(kv, FAMILY_META, bytes_text(EPOCH_KEY), &value, reterr);
+    struct cursor c = cursor_of(buf_bytes(&value));
+    const uint8_t version = cursor_u8(&c);
     struct ledger_epoch epoch = {.number = cursor_u32(&c)};
     epoch.height = cursor_u64(&c);
     epoch.size = cursor_u64(&c);
+    buf_done(&value);
+    if (err_is(e, ERR_NOT_FOUND)) {
+        *ret = (struct ledger_epoch){.number = 1};
+        return err_ok();
+    }
+    TRY(e);
     if (!cursor_done(&c) || version != EPOCH_VERSION || epoch.number < 2) {
         return err_fail(reterr, ERR_CORRUPT, "the stored epoch does not decode");
     }
-    l->epoch = epoch;
+    *ret = epoch;
     return err_ok();
+}
+
+err recovery_load(struct ledger *l, struct errtext *reterr)
+{
+    require(l != NULL);
+    return recovery_epoch_read(l->kv, &l->epoch, reterr);
 }
 
 void recovery_begin_epoch(struct ledger *l, uint32_t epoch)

@@ -36,6 +36,10 @@ struct ledger_epoch {
 };
 struct ledger_epoch ledger_epoch(const struct ledger *l);
 
+/* The same of a state database, in any thread. CORRUPT, IO. */
+err recovery_epoch_read(struct kv *kv, struct ledger_epoch *ret,
+                        struct errtext *reterr) ERR_MUST_USE;
+
 /* What a recovery document says. Of a node institution, name, addresses, transport and head key
  * count; all of them will vote. */
 struct recovery {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "ledger/state/recovery.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
 
@@ -31,6 +32,9 @@ static void judge(struct node *n)
     uint64_t age = now > b->proved.at_ns ? now - b->proved.at_ns : 0;
     if (age < BACKUP_OLD_NS) {
         alarm_clear(n, ALARM_BACKUP, n->id);
+    } else if (b->proved.at_ns == 0 && b->epoch > 1) {
+        alarm_raise(n, ALARM_BACKUP, n->id, "no backup in %s has been verified since the recovery",
+                    n->config.backups);
     } else if (b->proved.at_ns == 0) {
         alarm_raise(n, ALARM_BACKUP, n->id, "no backup in %s has been verified", n->config.backups);
     } else {
@@ -44,7 +48,7 @@ static void has_read(struct pool_job *job)
     struct backups *b = (struct backups *)job;
     b->reading = false;
     b->read = true;
-    b->proved = b->latest;
+    b->proved = b->latest.epoch == b->epoch ? b->latest : (struct proved){0};
 }
 
 void backups_init(struct node *n)
@@ -71,6 +75,7 @@ void backups_second(struct node *n)
     if (b->path == NULL) {
         return;
     }
+    b->epoch = n->ledger == NULL ? b->epoch : ledger_epoch(n->ledger).number;
     if (!b->reading && (b->asked_ns == 0 || now - b->asked_ns > READ_EVERY_NS)) {
         b->reading = !failed(pool_submit(n->names, &b->job));
         b->asked_ns = now;

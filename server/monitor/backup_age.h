@@ -13,6 +13,7 @@ struct backups {
     char *path;           /* owned; NULL: none is configured */
     bool reading;         /* the job is out */
     bool read;            /* it came back once */
+    uint32_t epoch;       /* the ledger's: a backup from before its recovery does not count */
     uint64_t asked_ns;    /* loop time */
     struct proved latest; /* the job's while it is out */
     struct proved proved;
