@@ -49,15 +49,16 @@ err recovery_attestations_write(const struct recovery_source *s, const char *dat
     const struct fileops files = fileops_system();
     struct attestations all = {0};
     struct buf wire;
-    offer_directory(&all, s->ledger, s->dir);
-    if (s->base != NULL) {
+    const struct recovery_source *from = s->rewound_from != NULL ? s->rewound_from : s;
+    offer_directory(&all, s->ledger, from->dir);
+    if (from->base != NULL) {
         char backup[BACKUP_PATH_MAX];
-        const bool found = !failed(backups_newest(s->base, backup, NULL));
-        offer_directory(&all, s->ledger, found ? backup : s->base);
+        const bool found = !failed(backups_newest(from->base, backup, NULL));
+        offer_directory(&all, s->ledger, found ? backup : from->base);
     }
-    attestations_search(&all, s->ledger, s->kv);
-    if (s->source != NULL) { /* a replayed state has no tree heads of its own */
-        offer_heads(&all, s->ledger, s->source);
+    attestations_search(&all, s->ledger, from->kv);
+    if (from->source != NULL) { /* a replayed state has no tree heads of its own */
+        offer_heads(&all, s->ledger, from->source);
     }
     buf_init(&wire, ATTESTATIONS_BYTES_MAX);
     attestations_encode(&all, &wire);

@@ -41,6 +41,9 @@ struct recovery_source {
     struct replay *replay;
     uint64_t log_first; /* has_log: its first entry */
     const char *base;   /* the source whose state replaces its own; NULL: none */
+    /* Of recovery_rewind: the source that continues it, and the height where the replay began. */
+    const struct recovery_source *rewound_from;
+    uint64_t replayed_from;
 };
 
 /* Opens a source into an all-zero struct, with its copy in scratch/NUMBER. Whatever is wrong with

@@ -8,23 +8,32 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "cli/backup/recovery_compare.h"
 #include "cli/backup/recovery_loss.h"
 #include "cli/common/show.h"
+#include "cli/recovery/recovery_annex.h"
 #include "cli/recovery/recovery_cas.h"
 #include "cli/recovery/recovery_file.h"
+#include "cli/recovery/recovery_height.h"
 #include "storage/dir.h"
+
+#define FUTURE_NS (NS_PER_S * 3600) /* more than the clocks of two machines plausibly differ */
 
 struct plan {
     const struct given *given;
+    struct recovery_height asked;
     struct recovery_source *sources;
     size_t count;
     const struct recovery_source *best; /* NULL: none can be read */
-    const struct recovery_source *than; /* --than; NULL: none */
-    uint64_t *lacks;                    /* records that the best one has and this one has not */
-    json_t *lost;                       /* with --json; else NULL */
+    const struct recovery_source *base; /* what a recovery continues: best, or rewound */
+    struct recovery_source rewound;
+    const struct recovery_source *than; /* --than, or rewound; NULL: none */
+    json_t *annex;
+    uint64_t *lacks; /* records that the best one has and this one has not */
+    json_t *lost;    /* with --json; else NULL */
     uint64_t lost_count;
     json_t *receipts;
     bool doubtful; /* exit code 1 */
@@ -59,6 +68,25 @@ static int choose(struct plan *p)
     }
     err e = recovery_source_furthest(p->sources, p->count, &p->best, &p->why);
     return failed(e) ? complain_err(e, &p->why) : EXIT_DONE;
+}
+
+static err base_choose(struct plan *p, const char *scratch)
+{
+    const struct recovery_rewind r = {
+        .sources = p->sources, .count = p->count, .best = p->best, .scratch = scratch};
+    uint64_t height = 0;
+    TRY(recovery_height_find(&p->asked, &r, &height, &p->why));
+    p->base = p->best;
+    if (height != p->best->head.height) {
+        TRY(recovery_height_open(p->given, r, height, &p->rewound, &p->why));
+        p->base = p->than = &p->rewound;
+    }
+    return recovery_annex_new(p->base->ledger, &p->annex, &p->why);
+}
+
+static bool goes_back(const struct plan *p)
+{
+    return p->base != p->best;
 }
 
 /* ---- receipts ---- */
@@ -144,8 +172,13 @@ static void tell_json(struct plan *p, json_t *proposed)
                           show_hex(bytes_of(ledger_id(p->best->ledger), 32)), "best",
                           show_text(bytes_text(p->best->name)), "sources", sources, "receipts",
                           p->receipts);
-    if (p->than != NULL) {
+    json_object_set_new(j, "height", json_integer((json_int_t)p->base->head.height));
+    json_object_set_new(j, "records", json_integer((json_int_t)p->base->head.position));
+    json_object_set(j, "annex", p->annex);
+    if (given_has(p->given, "than")) {
         json_object_set_new(j, "than", show_text(bytes_text(p->than->name)));
+    }
+    if (p->than != NULL) {
         json_object_set(j, "lost", p->lost);
     }
     if (proposed != NULL) {
@@ -206,7 +239,35 @@ static void tell_receipts(const struct plan *p)
                json_string_value(json_object_get(r, "file")),
                (long long)json_integer_value(json_object_get(r, "position")),
                json_is_true(json_object_get(r, "kept")) ? "kept in" : "NOT in",
-               p->than != NULL ? p->than->name : p->best->name);
+               goes_back(p)      ? "the blocks that are kept"
+               : p->than != NULL ? p->than->name
+                                 : p->best->name);
+    }
+}
+
+static void tell_base(const struct plan *p)
+{
+    char time[SHOW_TIME_SIZE];
+    show_time(p->base->head.time_ns, time);
+    printf("\nA recovery continues at height %" PRIu64 ", %s, with %" PRIu64 " records.\n",
+           p->base->head.height, time, p->base->head.position);
+    recovery_annex_print(p->annex);
+}
+
+/* The recovered ledger would keep that time, and its timers would stand still until then. */
+static void warn_future(const struct plan *p)
+{
+    const struct clock clock = clock_system();
+    const uint64_t now_ns = clock_wall_ns(&clock);
+    char stamped[SHOW_TIME_SIZE];
+    char now[SHOW_TIME_SIZE];
+    if (p->base->head.time_ns > now_ns + FUTURE_NS) {
+        show_time(p->base->head.time_ns, stamped);
+        show_time(now_ns, now);
+        (void)complain(EXIT_DONE,
+                       "warning: block %" PRIu64 " is stamped %s, which is in the future. To give "
+                       "up the blocks since the jump, pass --before %s",
+                       p->base->head.height, stamped, now);
     }
 }
 
@@ -230,20 +291,22 @@ static void tell_next(const struct plan *p)
             "     `concordat ledger export` cannot write it: its state keeps no cosigned head.\n");
     }
     printf("  3. Go on with new nodes: concordat recovery propose --help\n");
+    if (goes_back(p)) {
+        printf("     Pass the same sources, and --height %" PRIu64 ".\n", p->base->head.height);
+    }
 }
 
 /* ---- proposing ---- */
 
-/* The document goes on from the source that reaches furthest. */
 static err propose(const struct plan *p, struct arena *a, struct recovery_file *ret,
                    struct errtext *reterr)
 {
-    const struct ledger *ledger = p->best->ledger;
+    const struct ledger *ledger = p->base->ledger;
     const char *path = given_value(p->given, "out");
     const char *institution = given_value(p->given, "institution");
     const char *key = NULL;
-    uint64_t epoch = ledger_epoch(ledger).number + 1;
-    struct recovery r = {.height = p->best->head.height};
+    uint64_t epoch = ledger_epoch(p->best->ledger).number + 1; /* an abandoned one stays used */
+    struct recovery r = {.height = p->base->head.height};
     struct ledger_party party;
     const char *on_behalf = arena_printf(a, "ledger.%s", institution);
     if (!given_number(p->given, "epoch", epoch, EPOCH_LIMIT, &epoch)) {
@@ -260,10 +323,10 @@ static err propose(const struct plan *p, struct arena *a, struct recovery_file *
                         institution);
     }
     r.epoch = (uint32_t)epoch;
-    memcpy(r.base, p->best->head.block_hash, sizeof(r.base));
+    memcpy(r.base, p->base->head.block_hash, sizeof(r.base));
     TRY(recovery_nodes(given_value(p->given, "nodes"), a, &r, reterr));
     TRY(recovery_cas_take(p->given, ledger, a, &r, reterr));
-    TRY(recovery_file_write(path, ledger_id(ledger), on_behalf, &r, reterr));
+    TRY(recovery_file_write(path, ledger_id(ledger), on_behalf, &r, p->annex, reterr));
     err e = recovery_file_read(path, a, ret, reterr);
     for (size_t i = 0; !failed(e) && (key = given_each(p->given, "key", i)) != NULL; i++) {
         e = recovery_file_sign(ret, key, reterr);
@@ -279,12 +342,18 @@ static void tell_proposal(const struct plan *p, const struct recovery_file *f)
 {
     printf("\n");
     recovery_file_tell(f);
+    if (f->annex.size == 0) {
+        recovery_annex_print(p->annex);
+    }
     printf("\nWhat now:\n"
            "  1. Each institution reads and signs it: concordat recovery sign %s --key KEY\n"
            "  2. With a majority's signatures each makes the data of its new node from the same\n"
            "     source, or a copy of it: concordat recovery start %s %s%s%s --data DIR\n",
            f->path, f->path, p->best->name, p->best->base != NULL ? " " : "",
            p->best->base != NULL ? p->best->base : "");
+    if (goes_back(p) && p->count > 1) {
+        puts("     Pass the other sources too: the replay may need their snapshots or blocks.");
+    }
 }
 
 /* ---- the command ---- */
@@ -294,14 +363,22 @@ static err losses_tell(struct plan *p)
     if (p->than == NULL) {
         return err_ok();
     }
-    if (p->lost == NULL) {
+    if (p->lost == NULL && goes_back(p)) {
+        printf("\nLost after height %" PRIu64 ":\n", p->base->head.height);
+    } else if (p->lost == NULL) {
         printf("\nLost if %s were taken:\n", p->than->name);
     }
-    TRY(recovery_loss_each(p->best, p->than, p, on_loss, &p->why));
+    const err e = recovery_loss_each(p->best, p->than, p, on_loss, &p->why);
+    if (goes_back(p) && err_is(e, ERR_PRUNED)) {
+        (void)complain(EXIT_DONE, "warning: the lost requests cannot be listed: some were pruned");
+        return recovery_annex_abandon(p->annex, p->base, NULL, &p->why);
+    }
+    TRY(e);
     if (p->lost == NULL) {
         printf("  %" PRIu64 " request%s\n", p->lost_count, p->lost_count == 1 ? "" : "s");
     }
-    return err_ok();
+    return goes_back(p) ? recovery_annex_abandon(p->annex, p->base, &p->lost_count, &p->why)
+                        : err_ok();
 }
 
 static err next_tell(struct plan *p)
@@ -309,7 +386,7 @@ static err next_tell(struct plan *p)
     struct arena a;
     struct recovery_file f = {.path = NULL};
     const bool proposes = given_has(p->given, "out");
-    arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
+    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = proposes ? propose(p, &a, &f, &p->why) : err_ok();
     if (!failed(e) && p->given->json) {
         tell_json(p, proposes ? recovery_file_json(&f) : NULL);
@@ -318,6 +395,7 @@ static err next_tell(struct plan *p)
         if (proposes) {
             tell_proposal(p, &f);
         } else {
+            tell_base(p);
             tell_next(p);
         }
     }
@@ -342,6 +420,7 @@ static int plan_tell(struct plan *p)
     if (failed(e)) {
         return complain_err(e, &p->why);
     }
+    warn_future(p);
     return p->doubtful ? EXIT_REFUSED : EXIT_DONE;
 }
 
@@ -367,7 +446,8 @@ static int plan_make(struct plan *p, const char *scratch)
         }
         return code;
     }
-    return plan_tell(p);
+    const err e = base_choose(p, scratch);
+    return failed(e) ? complain_err(e, &p->why) : plan_tell(p);
 }
 
 static bool than_given(const struct given *g)
@@ -385,6 +465,9 @@ static int run_plan(const struct given *g)
     char scratch[SCRATCH_PATH_SIZE];
     struct errtext why;
     struct plan p = {.given = g, .count = g->argument_count};
+    if (!recovery_height_given(g, &p.asked)) {
+        return EXIT_USAGE;
+    }
     if (!than_given(g)) {
         return complain(EXIT_USAGE, "--than %s: it is none of the sources that are named",
                         given_value(g, "than"));
@@ -401,12 +484,14 @@ static int run_plan(const struct given *g)
     p.receipts = json_array();
     p.lost = g->json ? json_array() : NULL;
     code = code == EXIT_DONE ? plan_make(&p, scratch) : code;
+    recovery_source_close(&p.rewound);
     for (size_t i = 0; i < p.count; i++) {
         recovery_source_close(&p.sources[i]);
     }
     if (failed(dir_remove(scratch, &why))) {
         complain(code, "%s", why.text);
     }
+    json_decref(p.annex);
     json_decref(p.receipts);
     json_decref(p.lost);
     free(p.sources);
@@ -415,8 +500,14 @@ static int run_plan(const struct given *g)
 }
 
 #define LOSS_OPTIONS                                                                               \
-    {"than", "SOURCE", "list the requests that would be lost by using this source instead",        \
-     false},                                                                                       \
+    {"height", "N", "continue at this block, and give up the later ones", false},                  \
+        {"before", "TIME", "continue at the last block before this RFC 3339 time", false},         \
+        {"before-record", "POSITION", "continue at the last block before this record's", false},   \
+        {"from-snapshot", NULL, "replay to that block from a signed snapshot, not from genesis",   \
+         false},                                                                                   \
+        {"policy", "FILE", "trust policy for that snapshot; default: the chain of trust", false},  \
+        {"than", "SOURCE", "list the requests that would be lost by using this source instead",    \
+         false},                                                                                   \
     {                                                                                              \
         "receipt", "FILE", "check that the record of this receipt survives", true                  \
     }
@@ -439,10 +530,14 @@ const struct command RECOVERY_PLAN = {
     "All checksums are verified. If a state is damaged, its log is applied to the\n"
     "state of another source, such as an earlier backup.\n"
     "Exits with 1 if a source is unreadable or suspect, or a receipt's record is\n"
-    "lost.",
+    "lost.\n\n"
+    "With --height, --before or --before-record, the ledger is replayed up to an\n"
+    "earlier block, and what would be given up is listed. A pruned ledger needs a\n"
+    "source with a signed snapshot at or before that block.",
     PLAN_OPTIONS,
     "  concordat recovery plan /mnt/ville/concordat /mnt/social/concordat ./export-2026\n"
-    "  concordat recovery plan /mnt/ville /mnt/social --than /mnt/social --receipt bill.receipt\n",
+    "  concordat recovery plan /mnt/ville /mnt/social --than /mnt/social --receipt bill.receipt\n"
+    "  concordat recovery plan /mnt/ville/concordat --before 2026-07-01T14:30:00+02:00\n",
     run_plan};
 
 static int run_propose(const struct given *g)
@@ -483,8 +578,10 @@ const struct command RECOVERY_PROPOSE = {
     "document is valid once a majority of institutions has signed it with their\n"
     "governance keys. All previous nodes are then permanently excluded. --nodes takes\n"
     "a file as for `genesis new` and uses only its `nodes`. Each node needs a new\n"
-    "certificate, head key and directory (`node keygen`).",
+    "certificate, head key and directory (`node keygen`).\n\n"
+    "The recovery ends all proposals that are open for votes, because objections may\n"
+    "be lost. With --height it gives up the later blocks, and repeats their erasures.",
     PROPOSE_OPTIONS,
     "  concordat recovery propose /mnt/ville/concordat --nodes nodes.json --institution ville \\\n"
-    "      --key governance.key --out recovery.request\n",
+    "      --out recovery.request\n",
     run_propose};

@@ -10,10 +10,12 @@
 #include "base/mem.h"
 #include "cli/backup/access_log_restore.h"
 #include "cli/common/show.h"
+#include "cli/recovery/recovery_annex.h"
 #include "cli/recovery/recovery_begin.h"
-#include "crypto/keyfile.h"
+#include "cli/recovery/recovery_height.h"
 #include "ledger/state/history.h"
 #include "storage/dir.h"
+#include "storage/owner.h"
 #include "storage/tree.h"
 
 /* ---- sign ---- */
@@ -24,7 +26,7 @@ static int run_sign(const struct given *g)
     struct recovery_file f;
     struct errtext why;
     const char *key = NULL;
-    arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
+    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = recovery_file_read(g->arguments[0], &a, &f, &why);
     for (size_t i = 0; !failed(e) && (key = given_each(g, "key", i)) != NULL; i++) {
         e = recovery_file_sign(&f, key, &why);
@@ -51,7 +53,8 @@ const struct command RECOVERY_SIGN = {
     1,
     1,
     "Review and sign a recovery document\n\n"
-    "Without a key, only shows the document. A key signs one document per epoch.\n\n"
+    "Without a key, only shows the document. A key signs one document per epoch,\n"
+    "together with the votes and erasures that the document lists.\n\n"
     "Warning: stop your old nodes permanently before you sign.",
     SIGN_OPTIONS,
     "  concordat recovery sign recovery.request\n"
@@ -63,8 +66,10 @@ const struct command RECOVERY_SIGN = {
 struct start {
     const struct given *given;
     struct recovery_file document;
+    json_t *annex; /* the document's; NULL: it has none */
     struct recovery_source *sources;
     size_t count;
+    struct recovery_source rewound;  /* if the document abandons blocks of the source */
     char scratch[SCRATCH_PATH_SIZE]; /* beside the new directory: on its disk */
     struct checkpoint_id id;         /* of the state that the node begins with */
     uint64_t snapshot_height;        /* where the replay started */
@@ -77,18 +82,20 @@ static void start_tell(const struct start *s, const char *data)
     char digest[65];
     hex_encode(bytes_of(id->state_digest, 32), digest);
     if (s->given->json) {
-        show_json_line(json_pack("{s:b,s:o,s:i,s:I,s:I,s:s,s:I}", "ok", 1, "data",
-                                 show_text(bytes_text(data)), "epoch",
-                                 (int)s->document.recovery.epoch, "height", (json_int_t)id->height,
-                                 "records", (json_int_t)id->position, "state_digest", digest,
-                                 "snapshot_height", (json_int_t)s->snapshot_height));
+        show_json_line(json_pack(
+            "{s:b,s:o,s:i,s:I,s:I,s:s,s:I,s:O?}", "ok", 1, "data", show_text(bytes_text(data)),
+            "epoch", (int)s->document.recovery.epoch, "height", (json_int_t)id->height, "records",
+            (json_int_t)id->position, "state_digest", digest, "snapshot_height",
+            (json_int_t)s->snapshot_height, "annex", s->annex));
         return;
     }
+    show_plain_output();
     printf("%s: epoch %u begins at block %" PRIu64 " with %" PRIu64 " records\n"
            "  state digest %s\n"
            "  The institutions compare it: it is the same for all of them. Then start the node\n"
            "  with `data: %s` in its configuration.\n",
            data, s->document.recovery.epoch, id->height, id->position, digest, data);
+    recovery_annex_print(s->annex);
 }
 
 /* Where the directory will stand: nothing, or an empty directory. */
@@ -161,13 +168,9 @@ static void access_logs_merge(struct start *s, const char *data)
 
 static err use_snapshot(struct start *s, const struct recovery_source *source)
 {
-    const char *path = given_value(s->given, "policy");
     struct buf policy;
     buf_init(&policy, POLICY_BYTES_MAX);
-    err e = path == NULL ? err_ok() : keyfile_read_public(path, &policy, &s->why);
-    if (!failed(e) && path != NULL && policy.size == 0) {
-        e = err_fail(&s->why, ERR_INVALID, "%s: the policy file is empty", path);
-    }
+    err e = recovery_policy_read(s->given, &policy, &s->why);
     if (!failed(e)) {
         e = recovery_source_use_snapshot(source, s->scratch, buf_bytes(&policy),
                                          &s->snapshot_height, &s->why);
@@ -177,6 +180,14 @@ static err use_snapshot(struct start *s, const struct recovery_source *source)
         (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
     }
     return e;
+}
+
+/* Blocks are given up only if the signers were told so. */
+static bool must_rewind(const struct start *s, const struct recovery_source *source)
+{
+    const struct recovery *r = &s->document.recovery;
+    return json_object_get(s->annex, "abandoned") != NULL && source->head.height > r->height &&
+           ledger_epoch(source->ledger).number < r->epoch;
 }
 
 static err start_run(struct start *s, const char *data)
@@ -189,7 +200,13 @@ static err start_run(struct start *s, const char *data)
     recovery_source_combine(s->sources, s->count, s->given->json);
     TRY(source_choose(s, &source));
     const bool pruned = ledger_history(source->ledger)->deleted.height > 0;
-    if (given_has(s->given, "from-snapshot") || (pruned && !given_has(s->given, "trust"))) {
+    if (must_rewind(s, source)) {
+        const struct recovery_rewind r = {
+            .sources = s->sources, .count = s->count, .best = source, .scratch = s->scratch};
+        TRY(recovery_height_open(s->given, r, s->document.recovery.height, &s->rewound, &s->why));
+        s->snapshot_height = s->rewound.replayed_from;
+        source = &s->rewound;
+    } else if (given_has(s->given, "from-snapshot") || (pruned && !given_has(s->given, "trust"))) {
         TRY(use_snapshot(s, source));
     }
     const struct recovery_place place = {.data = data,
@@ -218,9 +235,14 @@ static int run_start(const struct given *g)
     if (given_has(g, "policy") && !given_has(g, "from-snapshot")) {
         return complain(EXIT_USAGE, "--policy verifies a signed snapshot; add --from-snapshot");
     }
-    arena_init(&a, (size_t)8 * ENVELOPE_ARENA_MAX);
+    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = recovery_file_read(g->arguments[0], &a, &s.document, &s.why);
     e = failed(e) ? e : place_check(data, parent, &s.why);
+    if (!failed(e)) {
+        s.annex = recovery_file_annex(&s.document);
+        owner_adopt(parent);
+        owner_adopt(data); /* if it exists */
+    }
     scratch_hold();
     e = failed(e) ? e : scratch_make(parent, s.scratch, &s.why);
     if (!failed(e)) {
@@ -228,6 +250,7 @@ static int run_start(const struct given *g)
         s.sources = mem_new(s.count, sizeof *s.sources);
         e = scratch_watch(&s.why);
         e = failed(e) ? e : start_run(&s, data);
+        recovery_source_close(&s.rewound);
         for (size_t i = 0; i < s.count; i++) {
             recovery_source_close(&s.sources[i]);
         }
@@ -239,6 +262,7 @@ static int run_start(const struct given *g)
     if (!failed(e)) {
         start_tell(&s, data);
     }
+    json_decref(s.annex);
     arena_done(&a);
     return failed(e) ? complain_err(e, &s.why) : EXIT_DONE;
 }
@@ -264,7 +288,8 @@ const struct command RECOVERY_START = {
     "DOCUMENT must be signed by a majority of institutions. SOURCE is the source that\n"
     "the document was made from, a copy of it, or an unused directory created by this\n"
     "command. It is not modified. If its state is damaged, add a backup that its log\n"
-    "continues. The result is the same for every node: compare the digests.",
+    "continues. The result is the same for every node: compare the digests. Run by\n"
+    "root, it gives the files to the owner of DIR, or of the directory above it.",
     START_OPTIONS,
     "  concordat recovery start recovery.request /mnt/ville/concordat --data /var/lib/concordat/2\n"
     "  concordat recovery start recovery.request /mnt/damaged /mnt/backup --data ./epoch2\n",

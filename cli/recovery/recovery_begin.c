@@ -5,7 +5,10 @@
 #include <string.h>
 
 #include "cli/backup/recovery_attestations.h"
+#include "cli/common/command.h"
+#include "cli/recovery/recovery_annex.h"
 #include "consensus/consensus.h"
+#include "ledger/state/erasures.h"
 #include "ledger/state/stored.h"
 #include "proto/block.h"
 #include "server/checkpoint/checkpoint_work.h"
@@ -32,7 +35,9 @@ static err already_begun(const struct begin *b, bool *ret, struct errtext *reter
     struct buf wire;
     struct block *block = NULL;
     *ret = false;
-    if (epoch.height == 0 || epoch.height != b->source->head.height ||
+    if (epoch.height == 0 ||
+        epoch.height + recovery_followups_blocks(&b->document->followups) !=
+            b->source->head.height ||
         epoch.number != b->document->recovery.epoch) {
         return err_ok();
     }
@@ -86,7 +91,47 @@ static err document_apply(const struct begin *b, struct errtext *reterr)
                                        .block = buf_bytes(&block)};
     err e = ledger_block_apply(l, &input, &result, reterr);
     buf_done(&block);
+    e = failed(e) ? e : recovery_followups_apply(&b->document->followups, l, reterr);
     return failed(e) ? err_wrapf(reterr, e, "%s does not count", b->document->path) : e;
+}
+
+/* Documents of releases up to 0.4 end no proposal, and must still start. */
+static err proposals_check(const struct begin *b, struct errtext *reterr)
+{
+    json_t *left = NULL;
+    TRY(recovery_annex_new(b->source->ledger, &left, reterr));
+    const json_t *open = json_object_get(left, "ended_proposals");
+    err e = err_ok();
+    for (size_t i = 0; i < json_array_size(open) && !failed(e); i++) {
+        const json_t *p = json_array_get(open, i);
+        const long long number = json_integer_value(json_object_get(p, "number"));
+        if (b->document->annex.size > 0) {
+            e = err_fail(reterr, ERR_DENIED, "%s leaves proposal %lld open; propose again",
+                         b->document->path, number);
+        } else {
+            (void)complain(EXIT_DONE,
+                           "warning: %s is of an earlier release and leaves proposal %lld (%s) "
+                           "open. Objections to it may be lost, and it can take effect as soon as "
+                           "the nodes start. To end it, propose again with --epoch %u",
+                           b->document->path, number,
+                           json_string_value(json_object_get(p, "action")),
+                           b->document->recovery.epoch + 1);
+        }
+    }
+    json_decref(left);
+    return e;
+}
+
+/* No audit would accept a ledger with an erased request and no decision to erase it. */
+static err stubs_check(const struct begin *b, struct errtext *reterr)
+{
+    uint64_t height = 0;
+    TRY(ledger_stub_undecided(b->source->ledger, &height, reterr));
+    return height == 0 ? err_ok()
+                       : err_fail(reterr, ERR_DENIED,
+                                  "%s has erased a request of block %" PRIu64
+                                  ", and %s does not; use the source that it was made from",
+                                  b->source->name, height, b->document->path);
 }
 
 /* ---- the new directory ---- */
@@ -118,7 +163,8 @@ static err state_put(struct begin *b, const struct checkpoint_paths *p, struct e
 /* A checkpoint of the state, which a node that joins later fetches: the log begins behind it. */
 static err checkpoint_put(struct begin *b, const struct checkpoint_paths *p, struct errtext *reterr)
 {
-    const uint64_t index = b->document->recovery.height + 1;
+    const uint64_t index =
+        b->document->recovery.height + 1 + recovery_followups_blocks(&b->document->followups);
     const struct consensus_mark mark = {
         .index = index, .term = 1, .conf_index = index, .conf = b->conf};
     const struct work_known nothing = {0};
@@ -193,10 +239,12 @@ err recovery_begin(const struct recovery_file *document, struct recovery_source 
                    struct errtext *reterr)
 {
     struct begin b = {.document = document, .source = source, .place = place};
-    if (!place->trust) {
+    if (!place->trust && source->rewound_from == NULL) {
         TRY(recovery_source_compute(source, place->scratch, place->silent, reterr));
     }
     TRY(document_apply(&b, reterr));
+    TRY(proposals_check(&b, reterr));
+    TRY(stubs_check(&b, reterr));
     err e = data_put(&b, reterr);
     if (!failed(e)) {
         *ret = b.manifest->id;

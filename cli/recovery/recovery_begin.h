@@ -1,6 +1,6 @@
 /* How a new node begins after a recovery (ledger/state/recovery.h):
  *
- *   source --copy, computed again--> + the document's block --> state, checkpoint, empty log
+ *   source --copy, computed again--> + the document's blocks --> state, checkpoint, empty log
  *
  * The same source and document give the same state for every node. */
 #ifndef CLI_RECOVERY_RECOVERY_BEGIN_H

@@ -2,42 +2,153 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/cursor.h"
 #include "base/hex.h"
 #include "cli/common/key_source.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/genesis/genesis_spec.h"
+#include "cli/recovery/recovery_annex.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 
-enum { NOTE_BYTES = 1 << 16, NOTE_LINE = 256 };
+enum { NOTE_BYTES = 1 << 16, NOTE_LINE = 256, FILE_BYTES_MAX = 64 << 20 };
+
+#define MAGIC "concordat recovery 2\n"
+#define ANNEX_TAG "concordat/recovery-annex/v1\n"
+#define ANNEX_ID_TAG "concordat/recovery-annex-id/v1\n"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
 /* ---- reading and writing ---- */
 
+static void bind_annex(struct bytes annex, struct body *body)
+{
+    uint8_t id[SHA256_SIZE];
+    if (annex.size > 0) {
+        sha256_tagged(ANNEX_TAG, &annex, 1, body->salt);
+    }
+    const struct bytes salt = bytes_of(body->salt, sizeof body->salt);
+    sha256_tagged(ANNEX_ID_TAG, &salt, 1, id);
+    memcpy(body->request_id, id, sizeof body->request_id);
+}
+
+static err binding_check(const struct recovery_file *f, struct errtext *reterr)
+{
+    const struct body *body = &f->envelope.body;
+    struct body bound = *body;
+    bind_annex(f->annex, &bound);
+    const bool is_bound = memcmp(bound.request_id, body->request_id, REQUEST_ID_SIZE) == 0 &&
+                          memcmp(bound.salt, body->salt, REQUEST_SALT_SIZE) == 0;
+    return is_bound == (f->annex.size > 0)
+               ? err_ok()
+               : err_fail(reterr, ERR_INVALID,
+                          "%s: its annex was changed or removed; get the document again", f->path);
+}
+
+static err request_read(struct recovery_file *f, struct arena *a, struct errtext *reterr)
+{
+    struct envelope *e = NULL;
+    if (!failed(envelope_decode(f->wire, a, &e, reterr))) {
+        f->envelope = *e;
+    } else {
+        f->envelope.body_bytes = f->wire;
+        TRY(body_decode(f->wire, a, &f->envelope.body, reterr));
+    }
+    return recovery_read(&f->envelope.body, &f->recovery, reterr);
+}
+
+/* A key signs these too, so each must be exactly what the annex describes. */
+static bool followups_read(struct recovery_file *f, struct cursor *c, struct errtext *reterr)
+{
+    for (size_t i = 0; i < f->followups.count; i++) {
+        struct recovery_followup *one = &f->followups.list[i];
+        struct envelope e = {.body_bytes = one->body};
+        one->wire = cursor_sized(c, ENVELOPE_BYTES_MAX);
+        if ((one->wire.size > 0 && failed(envelope_read(one->wire, &e, reterr))) ||
+            !bytes_equal(e.body_bytes, one->body) ||
+            e.signature_count != f->envelope.signature_count) {
+            return false;
+        }
+    }
+    return cursor_done(c);
+}
+
+static err followups_make(struct recovery_file *f, struct arena *a, struct errtext *reterr)
+{
+    json_t *annex = recovery_file_annex(f);
+    const err e = json_is_object(annex)
+                      ? recovery_followups_make(&f->envelope.body, annex, a, &f->followups, reterr)
+                      : err_fail(reterr, ERR_INVALID, "%s: its annex is not JSON", f->path);
+    json_decref(annex);
+    return e;
+}
+
+static err file_decode(struct recovery_file *f, struct arena *a, struct errtext *reterr)
+{
+    const bool has_annex = bytes_has_prefix(f->wire, bytes_text(MAGIC));
+    struct cursor c = cursor_of(f->wire);
+    if (has_annex) {
+        (void)cursor_bytes(&c, strlen(MAGIC));
+        f->wire = cursor_sized(&c, ENVELOPE_BYTES_MAX);
+        f->annex = cursor_sized(&c, FILE_BYTES_MAX);
+    }
+    if (!cursor_ok(&c) || failed(request_read(f, a, reterr))) {
+        return err_fail(reterr, ERR_INVALID, "%s is no recovery document", f->path);
+    }
+    TRY(binding_check(f, reterr));
+    if (!has_annex) {
+        return err_ok();
+    }
+    TRY(followups_make(f, a, reterr));
+    return followups_read(f, &c, reterr)
+               ? err_ok()
+               : err_fail(reterr, ERR_INVALID,
+                          "%s: its votes or erasures are damaged; get the document again", f->path);
+}
+
 err recovery_file_read(const char *path, struct arena *a, struct recovery_file *ret,
                        struct errtext *reterr)
 {
     struct buf wire;
-    struct envelope *e = NULL;
-    buf_init(&wire, ENVELOPE_BYTES_MAX);
-    err r = keyfile_read_public(path, &wire, reterr);
+    buf_init(&wire, FILE_BYTES_MAX);
+    const err e = keyfile_read_public(path, &wire, reterr);
     *ret = (struct recovery_file){.path = path};
-    ret->wire = failed(r) ? bytes_of(NULL, 0) : arena_copy(a, buf_bytes(&wire));
+    ret->wire = failed(e) ? bytes_of(NULL, 0) : arena_copy(a, buf_bytes(&wire));
     buf_done(&wire);
-    TRY(r);
-    if (!failed(envelope_decode(ret->wire, a, &e, reterr))) {
-        ret->envelope = *e;
-    } else {
-        ret->envelope.body_bytes = ret->wire;
-        r = body_decode(ret->wire, a, &ret->envelope.body, reterr);
+    return failed(e) ? e : file_decode(ret, a, reterr);
+}
+
+json_t *recovery_file_annex(const struct recovery_file *f)
+{
+    return f->annex.size == 0 ? NULL
+                              : json_loadb((const char *)f->annex.data, f->annex.size,
+                                           JSON_REJECT_DUPLICATES, NULL);
+}
+
+static err file_write(const struct recovery_file *f, struct errtext *reterr)
+{
+    struct buf out;
+    if (f->annex.size == 0) {
+        return keyfile_write_public(f->path, f->wire, reterr);
     }
-    r = failed(r) ? r : recovery_read(&ret->envelope.body, &ret->recovery, reterr);
-    return failed(r) ? err_fail(reterr, ERR_INVALID, "%s is no recovery document", path) : r;
+    buf_init(&out, FILE_BYTES_MAX);
+    buf_put_text(&out, MAGIC);
+    buf_put_sized(&out, f->wire);
+    buf_put_sized(&out, f->annex);
+    for (size_t i = 0; i < f->followups.count; i++) {
+        buf_put_sized(&out, f->followups.list[i].wire);
+    }
+    const err e =
+        out.overflow ? err_fail(reterr, ERR_LIMIT, "%s would be over %d MiB; choose a later height",
+                                f->path, FILE_BYTES_MAX >> 20)
+                     : keyfile_write_public(f->path, buf_bytes(&out), reterr);
+    buf_done(&out);
+    return e;
 }
 
 err recovery_nodes(const char *path, struct arena *a, struct recovery *ret, struct errtext *reterr)
@@ -64,10 +175,14 @@ err recovery_nodes(const char *path, struct arena *a, struct recovery *ret, stru
 }
 
 err recovery_file_write(const char *path, const uint8_t ledger_id[32], const char *on_behalf,
-                        const struct recovery *r, struct errtext *reterr)
+                        const struct recovery *r, const json_t *annex, struct errtext *reterr)
 {
+    struct arena a;
     struct buf args;
     struct buf wire;
+    char *text = recovery_annex_is_needed(annex) ? json_dumps(annex, JSON_COMPACT) : NULL;
+    struct recovery_file f = {.path = path, .annex = bytes_text(text == NULL ? "" : text)};
+    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     buf_init(&args, ARGS_BYTES_MAX);
     buf_init(&wire, ENVELOPE_BYTES_MAX);
     recovery_args(r, &args);
@@ -78,10 +193,17 @@ err recovery_file_write(const char *path, const uint8_t ledger_id[32], const cha
     memcpy(body.ledger_id, ledger_id, sizeof body.ledger_id);
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
+    if (text != NULL) {
+        bind_annex(f.annex, &body);
+    }
     body_encode(&body, &wire);
-    err e = keyfile_write_public(path, buf_bytes(&wire), reterr);
+    f.wire = buf_bytes(&wire);
+    err e = recovery_followups_make(&body, annex, &a, &f.followups, reterr);
+    e = failed(e) ? e : file_write(&f, reterr);
     buf_done(&wire);
     buf_done(&args);
+    arena_done(&a);
+    free(text);
     return e;
 }
 
@@ -121,17 +243,42 @@ static err note_keep(const struct recovery_file *f, const char *key, const struc
     return e;
 }
 
+static err signature_add(const struct envelope *e, const struct signers *signers, struct arena *a,
+                         struct bytes *ret, struct errtext *reterr)
+{
+    struct buf out;
+    buf_init(&out, ENVELOPE_BYTES_MAX);
+    const err added = request_add(e, signers, &out, reterr);
+    *ret = arena_copy(a, buf_bytes(&out));
+    buf_done(&out);
+    return added;
+}
+
+static err sign_all(struct recovery_file *f, const struct signers *signers, struct arena *a,
+                    struct errtext *reterr)
+{
+    const struct recovery_followup *before = f->followups.list;
+    f->followups.list = arena_new(a, f->followups.count + 1, sizeof *before);
+    for (size_t i = 0; i < f->followups.count; i++) {
+        struct envelope e = {.body_bytes = before[i].body};
+        TRY(before[i].wire.size == 0 ? err_ok() : envelope_read(before[i].wire, &e, reterr));
+        TRY(signature_add(&e, signers, a, &f->followups.list[i].wire, reterr));
+    }
+    return signature_add(&f->envelope, signers, a, &f->wire, reterr);
+}
+
 err recovery_file_sign(const struct recovery_file *f, const char *key, struct errtext *reterr)
 {
     struct signers signers = {.count = 0};
-    struct buf out;
-    buf_init(&out, ENVELOPE_BYTES_MAX);
+    struct recovery_file next = *f;
+    struct arena a;
+    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = signers_add(&signers, key, key, reterr);
     e = failed(e) ? e : note_keep(f, key, signers.list[0].key, reterr);
-    e = failed(e) ? e : request_add(&f->envelope, &signers, &out, reterr);
-    e = failed(e) ? e : keyfile_write_public(f->path, buf_bytes(&out), reterr);
+    e = failed(e) ? e : sign_all(&next, &signers, &a, reterr);
+    e = failed(e) ? e : file_write(&next, reterr);
     signers_done(&signers);
-    buf_done(&out);
+    arena_done(&a);
     return e;
 }
 
@@ -182,10 +329,11 @@ json_t *recovery_file_json(const struct recovery_file *f)
                              show_hex(n->transport_key), "head_key", show_hex(n->head_key)));
     }
     return json_pack(
-        "{s:o,s:o,s:i,s:I,s:o,s:i,s:o,s:o}", "document", show_text(bytes_text(f->path)),
+        "{s:o,s:o,s:i,s:I,s:o,s:i,s:o,s:o,s:o?}", "document", show_text(bytes_text(f->path)),
         "ledger_id", show_hex(bytes_of(f->envelope.body.ledger_id, 32)), "epoch", (int)r->epoch,
         "height", (json_int_t)r->height, "base", show_hex(bytes_of(r->base, sizeof r->base)),
-        "signatures", (int)f->envelope.signature_count, "nodes", nodes, "authorities", cas_json(r));
+        "signatures", (int)f->envelope.signature_count, "nodes", nodes, "authorities", cas_json(r),
+        "annex", recovery_file_annex(f));
 }
 
 void recovery_file_tell(const struct recovery_file *f)
@@ -211,4 +359,7 @@ void recovery_file_tell(const struct recovery_file *f)
                key);
     }
     cas_print(r);
+    json_t *annex = recovery_file_annex(f);
+    recovery_annex_print(annex);
+    json_decref(annex);
 }

@@ -1,22 +1,34 @@
 /* The document by which institutions go on after most nodes were lost (ledger/state/recovery.h), as
- * a file that goes from one to the next: a request, or its body while nobody has signed it. */
+ * a file that goes from one to the next: a request, or its body while nobody has signed it.
+ *
+ * With an annex (recovery_annex.h) the file is
+ *
+ *   "concordat recovery 2\n" | sized request | sized annex | for each follow-up: sized envelope
+ *
+ * The request's salt is then the annex's hash and its id the salt's, so the signatures cover the
+ * annex, and a request that was separated from it is recognised. */
 #ifndef CLI_RECOVERY_RECOVERY_FILE_H
 #define CLI_RECOVERY_RECOVERY_FILE_H
 
 #include <jansson.h>
 
 #include "base/arena.h"
+#include "cli/recovery/recovery_followup.h"
 #include "clients/core/request.h"
 #include "ledger/state/recovery.h"
 
+#define RECOVERY_FILE_ARENA_MAX ((size_t)1 << 30) /* for reading it again after each key */
+
 struct recovery_file {
     const char *path;
-    struct bytes wire;        /* of the whole file, in the arena */
+    struct bytes wire;        /* of the request, in the arena */
     struct envelope envelope; /* signature_count 0: nobody has signed yet */
     struct recovery recovery;
+    struct bytes annex; /* JSON; empty: it has none */
+    struct recovery_followups followups;
 };
 
-/* Reads one into the arena, which has room for two envelopes. INVALID: it is something else; IO. */
+/* Reads one into the arena. INVALID: it is something else; IO. */
 err recovery_file_read(const char *path, struct arena *a, struct recovery_file *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
@@ -26,7 +38,11 @@ err recovery_nodes(const char *path, struct arena *a, struct recovery *ret,
 
 /* Writes the document, which nobody has signed yet, on behalf of the party "ledger.X". */
 err recovery_file_write(const char *path, const uint8_t ledger_id[32], const char *on_behalf,
-                        const struct recovery *r, struct errtext *reterr) ERR_MUST_USE;
+                        const struct recovery *r, const json_t *annex,
+                        struct errtext *reterr) ERR_MUST_USE;
+
+/* Its annex, which the caller owns; NULL: it has none. */
+json_t *recovery_file_annex(const struct recovery_file *f);
 
 /* Adds the signature of a governance key, and writes the file again. Beside the key a note is kept
  * of the document that it signed for an epoch (KEY.recovered): CONFLICT for another one of the same

@@ -227,9 +227,12 @@ err members_check_left(struct node *n, struct errtext *reterr)
 static bool is_as_founded(const struct node *n)
 {
     struct consensus_status s;
-    const struct ledger_epoch epoch = ledger_epoch(n->ledger);
     consensus_status(n->consensus, &s);
-    return s.last_index == (epoch.number == 1 ? 1 : epoch.height);
+    if (ledger_epoch(n->ledger).number == 1) {
+        return s.last_index == 1;
+    }
+    /* A recovered log begins at its state's height. A leader's first entry is not a block. */
+    return s.last_index == s.snapshot_index && s.last_index == ledger_head(n->ledger).height;
 }
 
 void members_stranger(struct node *n, uint64_t from, struct bytes frame)

@@ -43,6 +43,7 @@ scripts += {
   'receipts_unsalted': [files('receipts.py'), ['--level', '1']],
   'recover': [files('recover.py'), []],
   'recover_again': [files('recover_again.py'), []],
+  'recover_height': [files('recover_height.py'), []],
   'recover_plan': [files('recover_plan.py'), []],
   'restart': [files('restart.py'), ['--times', '5']],
   'restore': [files('restore.py'), []],

@@ -322,6 +322,23 @@ def export(town, source, name):
     check(not audit_page.audit(bench, folder, code=1)[0]["ok"], "an audit finds a changed balance")
 
 
+def earlier_heights(town, source, before_pruning):
+    """The stopped node has one payment more than its backup."""
+    bench, data = town.bench, town.bench.lab.path("ville", "data")
+    said = bench.run("recovery", "plan", data, "--height=5", code=2).stderr
+    check("Earlier history was pruned" in said, f"a pruned block is refused: {said.strip()}")
+    told = bench.json("recovery", "plan", data, before_pruning, "--height=5")
+    check("prune" in [undone["action"] for undone in told["annex"]["undone"]],
+          "an earlier backup reaches it, and the pruning is named as undone")
+    height = json.loads(pathlib.Path(source, "backup.json").read_text())["height"]
+    epoch = epochs.Epoch(bench, 9, data)
+    epoch.propose(source, f"--height={height}", "--epoch=9")
+    epoch.sign("energie")
+    begun = json.loads(epoch.begin("ville", source).stdout)
+    check(0 < begun["snapshot_height"] <= height == begun["height"] - 1,
+          "a retained block is replayed from the signed snapshot")
+
+
 def operations(town):
     bench, folder = town.bench, town.folder
     machine = membership.Machine(bench, "ville", "second")
@@ -335,7 +352,9 @@ def operations(town):
           "a backup is verified by signatures")
     equal(len(list(folder.glob("backups/*/backup.json"))), 2, "earlier backups stay")
     export(town, source, "exported")
+    town.pay("ann", "bob", 1, "--node=ville")
     stop(bench, *bench.nodes, how=signal.SIGTERM)
+    earlier_heights(town, source, str(min(folder.glob("backups/*/backup.json")).parent))
     epoch = epochs.Epoch(bench, 2, source)
     epoch.propose()
     epoch.sign("energie")

@@ -10,6 +10,7 @@ scripts += {
   'founding': [files('founding.py'), []],
   'guide_backup_restore': [files('operator_guides.py'), ['--page', 'operate/backup-restore']],
   'guide_disaster_recovery': [files('operator_guides.py'), ['--page', 'operate/disaster-recovery']],
+  'guide_go_back': [files('operator_guides.py'), ['--page', 'operate/go-back-to-a-block']],
   'guide_move_a_node': [files('operator_guides.py'), ['--page', 'operate/move-a-node']],
   'guide_restore_a_machine': [files('operator_guides.py'), ['--page', 'operate/restore-a-machine']],
   'guide_rotate_keys': [files('operator_guides.py'), ['--page', 'operate/rotate-keys']],

@@ -16,6 +16,7 @@ others_too() {
     local name
     for name in energie social; do
         on $name
+        # shellcheck disable=SC2153  # tests/lib/guide.py sets it
         eval "${BLOCK//ville/$name}"
     done
     on ville
@@ -87,6 +88,53 @@ refused() { if "$@"; then return 1; fi; }
 pay() {
     concordat submit transfer.roquefort pay --as pmo.roquefort --arg debtor=lea --arg creditor=tom \
         --arg 'amount=1.00 EUR' --receipt "$HOME/payment.receipt" "$@"
+}
+
+# Records a payment while all clocks are a year ahead.
+stamp_in_future() {
+    local name
+    for name in "${ALL[@]}"; do on "$name" && systemctl stop concordat-node; done
+    printf '%-20s' $((366 * 86400)) >"$MACHINES/clock"
+    local -x CLOCK=$MACHINES/clock LD_PRELOAD
+    LD_PRELOAD=$(dirname "$(command -v concordat)")/../tests/faulty/wrong_clock.so
+    for name in "${ALL[@]}"; do on "$name" && systemctl start concordat-node; done
+    on ville
+    pay --node ville
+}
+
+# Steps 1 and 2 of "Start new nodes" in disaster-recovery.md.
+new_node_keys() {
+    local name config nodes=()
+    for name in "${ALL[@]}"; do
+        on "$name"
+        concordat node keygen "$name" --institution-dir founding/institution --dir "$name" \
+            --host 127.0.0.1
+        config=etc/concordat/node.yaml
+        nodes+=("{\"institution\": \"$name\", \"name\": \"$name\",
+            \"peer\": \"127.0.0.1:$(grep -oP '^listen_peer:.*:\K\d+' $config)\",
+            \"client\": \"127.0.0.1:$(grep -oP '^listen_client:.*:\K\d+' $config)\",
+            \"certificate\": \"../$name/$name/node.crt\",
+            \"head_key\": \"../$name/$name/head.key.pub\"}")
+    done
+    on ville
+    (IFS=, && echo "{\"nodes\": [${nodes[*]}]}" >nodes.json)
+}
+
+# Its steps 4 to 7.
+finish_recovery() {
+    local name
+    concordat recovery sign recovery.request --key founding/institution/governance.key \
+        --key ../energie/founding/institution/governance.key
+    for name in "${ALL[@]}"; do
+        on "$name"
+        concordat recovery start ../ville/recovery.request mnt/survivor --data var/lib/concordat/2
+        set_node data "$HOME/var/lib/concordat/2"
+        cp "$name"/* founding/node/
+        rm -f founding/node/nodes.txt
+        concordat-configure
+    done
+    on ville
+    healthy
 }
 
 # Takes the client port and the peer port of each institution.

@@ -1,6 +1,7 @@
 /* The planted bugs of recoveries; the ledger's own headers and those of the services do not go
  * together. */
 #include "cli/backup/recovery_source.h"
+#include "cli/recovery/recovery_annex.h"
 #include "consensus/objects.h"
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/headkeys.h"
@@ -11,6 +12,7 @@
 
 WRAP(err, recovery_source_furthest, const struct recovery_source sources[], size_t count,
      const struct recovery_source **ret, struct errtext *reterr);
+WRAP(err, recovery_annex_new, const struct ledger *base, json_t **ret, struct errtext *reterr);
 WRAP(err, logstore_peek, const struct logstore *ls, uint64_t index, struct logstore_info *ret);
 WRAP(void, govern_recover_check, struct deed *d);
 WRAP(void, govern_nodes_remove_all, struct deed *d);
@@ -25,6 +27,15 @@ err __wrap_recovery_source_furthest(const struct recovery_source sources[], size
         *ret = *ret == sources ? &sources[count - 1] : sources;
     }
     return e;
+}
+
+err __wrap_recovery_annex_new(const struct ledger *base, json_t **ret, struct errtext *reterr)
+{
+    TRY(__real_recovery_annex_new(base, ret, reterr));
+    if (bugs_is(BUG_VETO_LOST)) {
+        json_array_clear(json_object_get(*ret, "ended_proposals"));
+    }
+    return err_ok();
 }
 
 err __wrap_logstore_peek(const struct logstore *ls, uint64_t index, struct logstore_info *ret)

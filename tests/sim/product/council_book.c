@@ -566,6 +566,27 @@ void book_epoch(struct council_book *b, uint32_t nodes)
     roster_begin(&now(b)->nodes, nodes, b->world->founders);
 }
 
+void book_vote_down(struct council_book *b)
+{
+    struct page *page = now(b);
+    struct motion *p = page->motions;
+    const struct motion *last = page->motions + page->count;
+    const uint32_t members = keyring_members(&b->keys, b->height - 1);
+    while (p < last && (p->state != PROPOSAL_OPEN || b->now >= p->closes)) {
+        p++;
+    }
+    if (p == last) {
+        return; /* one about pruning, which this book does not follow */
+    }
+    for (int i = 0, signers = __builtin_popcount(members) / 2 + 1; signers > 0; i++) {
+        if ((members >> i & 1) != 0) {
+            p->votes[i] = BALLOT_NO;
+            signers--;
+        }
+    }
+    settle(b, page, p);
+}
+
 /* ---- what a node says ---- */
 
 static void check_settings(const struct page *page, const struct machine *m, struct arena *a)

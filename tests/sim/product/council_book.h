@@ -30,6 +30,9 @@ void book_change(struct council_book *b, uint64_t number, const struct ledger_ou
 /* An epoch begins, with so many nodes. */
 void book_epoch(struct council_book *b, uint32_t nodes);
 
+/* The signers of the recovery in the block before vote against the first proposal that is open. */
+void book_vote_down(struct council_book *b);
+
 /* Blocks above this height are gone. */
 void book_cut(struct council_book *b, uint64_t height);
 

@@ -39,7 +39,7 @@ foreach name : [
   'submit_leadership_lost', 'submit_sweep', 'tables_heard', 'heads_accepted', 'heads_mark_read',
   'heads_mark_write', 'heads_plan_ripe', 'ledger_tree_root', 'levels_suit', 'threshold_count',
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
-  'recovery_source_furthest', 'watch_request_decode',
+  'recovery_annex_new', 'recovery_source_furthest', 'watch_request_decode',
   'consensus_arriving', 'mesh_healthy_voters', 'slow_link_first_unsent', 'step_down_second',
   'lost_tail_record', 'resend_acknowledged', 'signatures_confirm',
   'deed_quorum', 'govern_apply', 'govern_vote', 'ledger_institutions', 'request_check', 'settings_load',
@@ -324,6 +324,13 @@ foreach bug : sim_sanitized ? [] : [
 endforeach
 
 if not sim_sanitized
+  test(
+    'product_bug_veto-lost',
+    sim_bugs,
+    args: ['--bug', 'veto-lost', '--level', '4', '--count', '60'],
+    suite: 'sim',
+    timeout: 600,
+  )
   test(
     'product_bug_poorer-disk',
     sim_bugs,

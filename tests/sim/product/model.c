@@ -236,7 +236,7 @@ static void check_void(struct model *model, uint64_t number, const struct ledger
     }
 }
 
-/* The document of a recovery: never in a ledger that runs. */
+/* The document of a recovery, or one of its votes: never in a ledger that runs. */
 static void record_document(struct machine *m, const struct ledger_applied *a)
 {
     struct model *model = m->model;
@@ -248,6 +248,10 @@ static void record_document(struct machine *m, const struct ledger_applied *a)
     }
     slot_set(model, outcome->position,
              &(struct slot){model->level_count, NO_REQUEST, LEDGER_ACCEPTED});
+    if (bytes_equal(outcome->action, bytes_text("vote"))) {
+        book_vote_down(model->book);
+        return;
+    }
     (void)ledger_nodes(m->ledger, &nodes);
     book_epoch(model->book, (uint32_t)nodes);
 }
@@ -456,7 +460,7 @@ void model_recomputed(struct machine *m, const struct ledger_result *r)
                   (unsigned long long)height);
     }
     bool document =
-        r->applied_count == 1 && request_number(r->applied[0].request_id) >= RECOVERY_NUMBERS;
+        r->applied_count > 0 && request_number(r->applied[0].request_id) >= RECOVERY_NUMBERS;
     model->world->counts.log_only += !document;
     cut(model, height - 1);
     model->levels[height - 1].raft_index = height - 1; /* the log begins anew */

@@ -7,7 +7,9 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "cli/backup/recovery_loss.h"
+#include "cli/recovery/recovery_annex.h"
 #include "cli/recovery/recovery_begin.h"
+#include "ledger/governance/proposals.h"
 #include "ledger/state/history.h"
 #include "proto/genesis.h"
 #include "tests/sim/product/check.h"
@@ -140,6 +142,7 @@ struct plan {
     uint32_t key_count;
     struct arena arena;    /* of documents */
     struct recovery forms; /* the right document */
+    json_t *annex;
     struct recovery_file document;
     struct checkpoint_id begun; /* what the first new node begins with */
 };
@@ -188,6 +191,7 @@ static void desk_close(struct plan *p)
         free(p->names[i]);
     }
     free(p->late);
+    json_decref(p->annex);
     arena_done(&p->arena);
     machine_free(p->desk);
 }
@@ -242,6 +246,9 @@ static void look(struct machine *desk, void *arg)
     p->head = best->head;
     memcpy(p->ledger_id, ledger_id(best->ledger), sizeof p->ledger_id);
     p->key_count = signing_keys_of(best->ledger, p->keys);
+    if (failed(recovery_annex_new(best->ledger, &p->annex, &why))) {
+        violation(desk->world, "the open proposals cannot be listed: %s", why.text);
+    }
     for (size_t i = 0; i < p->count; i++) {
         if (is_further(&p->sources[i], best)) {
             violation(
@@ -301,10 +308,15 @@ static struct recovery_file sign(struct plan *p, const struct recovery *r, uint3
     f.wire = signing_by(&p->arena, p->keys, signers, buf_bytes(&bytes));
     err e = envelope_decode(f.wire, &p->arena, &envelope, &why);
     e = failed(e) ? e : recovery_read(&envelope->body, &f.recovery, &why);
+    e = failed(e) ? e : recovery_followups_make(&body, p->annex, &p->arena, &f.followups, &why);
     if (failed(e)) {
         violation(p->world, "a recovery document cannot be read: %s", why.text);
     }
     f.envelope = *envelope;
+    for (size_t i = 0; i < f.followups.count; i++) {
+        struct recovery_followup *vote = &f.followups.list[i];
+        vote->wire = signing_by(&p->arena, p->keys, signers, vote->body);
+    }
     buf_done(&args);
     buf_done(&bytes);
     return f;
@@ -361,6 +373,32 @@ static void refuse(struct plan *p)
     w->counts.refused_documents++;
 }
 
+/* An objection to a proposal may be among the lost blocks, so none that took votes may go on. */
+static void check_proposals_ended(struct machine *desk, void *arg)
+{
+    const struct beginning *b = arg;
+    const struct ledger_proposals_query query = {.limit = PROPOSALS_OPEN_MAX};
+    const int64_t base_s = (int64_t)(b->plan->head.time_ns / NS_PER_S);
+    struct ledger_proposals left = {.count = 0};
+    struct recovery_source begun;
+    struct errtext why = {""};
+    struct arena a;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    recovery_source_open(&begun, b->data, desk_folder(b->plan), 0, true);
+    if (!begun.readable || failed(ledger_query_proposals(begun.ledger, &query, &a, &left, &why))) {
+        violation(desk->world, "a new node's proposals cannot be read: %s%s", begun.why.text,
+                  why.text);
+    }
+    for (size_t i = 0; i < left.count; i++) {
+        if (left.list[i].closes > base_s) {
+            violation(desk->world, "proposal %llu is still open after a recovery",
+                      (unsigned long long)left.list[i].number);
+        }
+    }
+    recovery_source_close(&begun);
+    arena_done(&a);
+}
+
 /* Each institution makes its own, and all make the same. */
 static void begin_all(struct plan *p)
 {
@@ -375,6 +413,7 @@ static void begin_all(struct plan *p)
         if (i == 0) {
             p->begun = b.id;
             model_recovery_held(w->model);
+            machine_call(p->desk, check_proposals_ended, &b);
         }
         if (!checkpoint_id_equal(&b.id, &p->begun)) {
             violation(w, "new nodes %u and 1 begin with different states", i + 1);

@@ -7,7 +7,8 @@
  *   old machines --burn, stop--> desk: choose, sign, begin --> new machines
  *        \--some are started again later, and must be told that their epoch is over
  *
- * What the survivor had must be there, byte for byte; what was lost can be asked for again. */
+ * What the survivor had must be there, byte for byte; what was lost can be asked for again. No
+ * proposal stays open for votes. */
 #ifndef TESTS_SIM_PRODUCT_RECOVER_H
 #define TESTS_SIM_PRODUCT_RECOVER_H
 

@@ -1,0 +1,244 @@
+#include "cli/recovery/recovery_annex.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/require.h"
+#include "cli/common/show.h"
+#include "ledger/governance/proposals.h"
+#include "ledger/state/contracts.h"
+#include "ledger/state/erasures.h"
+#include "ledger/state/history.h"
+#include "ledger/state/level.h"
+#include "ledger/state/stored.h"
+
+enum { EFFECT_ARGUMENTS_FROM = 3 }; /* after its name, clause and line */
+
+/* ---- proposals ---- */
+
+static void proposal_add(json_t *annex, const struct ledger_proposal *p, uint64_t next_block_ns)
+{
+    const bool takes_votes =
+        p->state == PROPOSAL_OPEN && (int64_t)(next_block_ns / NS_PER_S) < p->closes;
+    json_array_append_new(
+        json_object_get(annex, takes_votes ? "ended_proposals" : "decided_proposals"),
+        json_pack("{s:I,s:o,s:o}", "number", (json_int_t)p->number, "action", show_text(p->action),
+                  "institution", show_text(p->institution)));
+}
+
+err recovery_annex_new(const struct ledger *base, json_t **ret, struct errtext *reterr)
+{
+    const uint64_t time_ns = ledger_head(base).time_ns;
+    json_t *annex =
+        json_pack("{s:I,s:[],s:[],s:b}", "base_time_ns", (json_int_t)time_ns, "ended_proposals",
+                  "decided_proposals", "pruning", ledger_history(base)->phase != HISTORY_IDLE);
+    struct ledger_proposals page = {.next = 1};
+    struct arena a;
+    err e = err_ok();
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    while (!failed(e) && page.next != 0) {
+        const struct ledger_proposals_query query = {.from = page.next,
+                                                     .limit = PROPOSALS_OPEN_MAX};
+        arena_reset(&a);
+        e = ledger_query_proposals(base, &query, &a, &page, reterr);
+        for (size_t i = 0; !failed(e) && i < page.count; i++) {
+            proposal_add(annex, &page.list[i], time_ns + 1);
+        }
+    }
+    arena_done(&a);
+    if (failed(e)) {
+        json_decref(annex);
+        return e;
+    }
+    *ret = annex;
+    return err_ok();
+}
+
+/* ---- abandoned blocks ---- */
+
+/* The source holds only a stub of an erased request, and an audit accepts a stub only with its
+ * decision. That cannot be repeated below level 2, or for the void copy of an abandoned request. */
+static err erasure_add(json_t *positions, const struct recovery_source *base,
+                       const struct ledger_erasure *erasure, struct errtext *reterr)
+{
+    const uint64_t height = base->head.height;
+    if (erasure->lowest > height) {
+        return err_ok(); /* the request is abandoned too */
+    }
+    if (erasure->height > height || ledger_level(base->ledger) < LEVEL_2) {
+        return err_fail(reterr, ERR_INVALID,
+                        "block %" PRIu64 " holds a request whose erasure cannot be repeated at "
+                        "height %" PRIu64 "; choose a height below that block, or from %" PRIu64
+                        " on",
+                        erasure->lowest, height, erasure->decided_height);
+    }
+    json_array_append_new(positions, json_integer((json_int_t)erasure->position));
+    return err_ok();
+}
+
+static err erasures_list(json_t *positions, const struct recovery_source *base,
+                         struct errtext *reterr)
+{
+    struct ledger_erasures later;
+    err e = erasures_since(base->rewound_from->kv, base->head.height, &later, reterr);
+    for (size_t i = 0; !failed(e) && i < later.count; i++) {
+        e = erasure_add(positions, base, &later.list[i], reterr);
+    }
+    free(later.list);
+    return e;
+}
+
+/* Effects that can take a right away, or delete data. */
+static bool is_protective(const char *effect)
+{
+    static const char *const NAMES[] = {
+        "key_revoke",         "keys_restore", "party_close", "certificate_revoke", "authority_end",
+        "institution_remove", "sight_grant",  "policy_set",  "setting_change",     "prune",
+    };
+    for (size_t i = 0; effect != NULL && i < sizeof NAMES / sizeof *NAMES; i++) {
+        if (strcmp(effect, NAMES[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void undone_add(json_t *undone, const struct ledger_record *r)
+{
+    json_t *effects = show_parsed(r->effects_json);
+    for (size_t i = 0; i < json_array_size(effects); i++) {
+        const json_t *effect = json_array_get(effects, i);
+        const char *name = json_string_value(json_array_get(effect, 0));
+        if (!is_protective(name)) {
+            continue;
+        }
+        json_t *details = json_array();
+        for (size_t k = EFFECT_ARGUMENTS_FROM; k < json_array_size(effect); k++) {
+            json_array_append(details, json_array_get(effect, k));
+        }
+        json_array_append_new(undone,
+                              json_pack("{s:I,s:s,s:o}", "position", (json_int_t)r->record.position,
+                                        "action", name, "details", details));
+    }
+    json_decref(effects);
+}
+
+static err undone_list(json_t *undone, const struct recovery_source *base, struct errtext *reterr)
+{
+    const struct recovery_source *full = base->rewound_from;
+    const uint64_t oldest = ledger_history(full->ledger)->deleted.position;
+    struct buf value;
+    err e = err_ok();
+    buf_init(&value, ROW_BYTES_MAX);
+    for (uint64_t position = base->head.position > oldest ? base->head.position : oldest;
+         !failed(e) && position < full->head.position; position++) {
+        struct ledger_record r;
+        buf_clear(&value);
+        e = stored_record(full->kv, position, &value, &r, reterr);
+        if (!failed(e) && bytes_equal(r.record.contract, bytes_text(GOVERNANCE_CONTRACT))) {
+            undone_add(undone, &r);
+        }
+    }
+    buf_done(&value);
+    return e;
+}
+
+err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
+                           const uint64_t *lost_requests, struct errtext *reterr)
+{
+    require(base->rewound_from != NULL);
+    const struct ledger_head *end = &base->rewound_from->head;
+    json_object_set_new(
+        annex, "abandoned",
+        json_pack("{s:I,s:I,s:o,s:o}", "blocks", (json_int_t)(end->height - base->head.height),
+                  "records", (json_int_t)(end->position - base->head.position), "requests",
+                  lost_requests == NULL ? json_null() : json_integer((json_int_t)*lost_requests),
+                  "until", show_time_json(end->time_ns)));
+    json_object_set_new(annex, "erasures", json_array());
+    json_object_set_new(annex, "undone", json_array());
+    TRY(erasures_list(json_object_get(annex, "erasures"), base, reterr));
+    return undone_list(json_object_get(annex, "undone"), base, reterr);
+}
+
+bool recovery_annex_is_needed(const json_t *annex)
+{
+    return json_array_size(json_object_get(annex, "ended_proposals")) > 0 ||
+           json_object_get(annex, "abandoned") != NULL;
+}
+
+/* ---- printing ---- */
+
+static long long number_of(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+static const char *text_of(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text == NULL ? "" : text;
+}
+
+static void proposals_print(const json_t *list, const char *heading)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *p = json_array_get(list, i);
+        printf("%s    proposal %lld of %s: %s\n", i == 0 ? heading : "", number_of(p, "number"),
+               text_of(p, "institution"), text_of(p, "action"));
+    }
+}
+
+static void abandoned_print(const json_t *abandoned, uint64_t base_time_ns)
+{
+    char from[SHOW_TIME_SIZE];
+    show_time(base_time_ns, from);
+    printf("  GIVEN UP: everything after %s, until %s\n    blocks: %lld, records: %lld", from,
+           text_of(abandoned, "until"), number_of(abandoned, "blocks"),
+           number_of(abandoned, "records"));
+    if (json_is_integer(json_object_get(abandoned, "requests"))) {
+        printf(", requests: %lld\n", number_of(abandoned, "requests"));
+    } else {
+        puts("\n    Some were pruned, so not all of their erasures and revocations are known.");
+    }
+}
+
+static void undone_print(const json_t *list)
+{
+    if (json_array_size(list) > 0) {
+        puts("  UNDONE: revoked keys and rights are valid again. Repeat these decisions at once:");
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *one = json_array_get(list, i);
+        char *details = json_dumps(json_object_get(one, "details"), 0);
+        printf("    record %lld: %s %s\n", number_of(one, "position"), text_of(one, "action"),
+               details == NULL ? "" : details);
+        free(details);
+    }
+}
+
+void recovery_annex_print(const json_t *annex)
+{
+    const json_t *abandoned = json_object_get(annex, "abandoned");
+    const json_t *erasures = json_object_get(annex, "erasures");
+    if (abandoned != NULL) {
+        abandoned_print(abandoned, (uint64_t)number_of(annex, "base_time_ns"));
+    }
+    undone_print(json_object_get(annex, "undone"));
+    for (size_t i = 0; i < json_array_size(erasures); i++) {
+        printf("%s    the request of record %lld\n",
+               i == 0 ? "  The recovery repeats these erasures:\n" : "",
+               (long long)json_integer_value(json_array_get(erasures, i)));
+    }
+    proposals_print(json_object_get(annex, "ended_proposals"),
+                    "  The recovery ends these proposals, because objections may be lost. They can "
+                    "be\n  proposed again:\n");
+    proposals_print(json_object_get(annex, "decided_proposals"),
+                    "  Voting on these had closed, so they take effect if they were agreed. Only "
+                    "an\n  earlier --height ends them:\n");
+    if (json_is_true(json_object_get(annex, "pruning"))) {
+        puts("  A pruning had begun, and continues. Only an earlier --height stops it.");
+    }
+}

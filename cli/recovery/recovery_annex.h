@@ -1,0 +1,38 @@
+/* The annex of a recovery document: what the recovery does besides replacing the nodes. It is a
+ * JSON object, so that signers without a source can read it (docs/reference/formats/records.md).
+ *
+ *   base_time_ns        of the block that the recovery continues
+ *   ended_proposals     [{number, action, institution}]: still open for votes there. An objection
+ *                       may be among the lost blocks, so the signers vote them down
+ *   decided_proposals   the same, but past their closing date: no objection can have been lost
+ *   pruning             true: a pruning has begun, and goes on
+ *
+ * Only if the recovery goes back to an earlier block of its source:
+ *
+ *   abandoned           {blocks, records, requests, until}; requests is null if some were pruned
+ *   erasures            positions of kept requests that were erased later; the signers repeat that
+ *   undone              [{position, action, details}]: revocations and the like, to repeat by hand
+ */
+#ifndef CLI_RECOVERY_RECOVERY_ANNEX_H
+#define CLI_RECOVERY_RECOVERY_ANNEX_H
+
+#include <jansson.h>
+
+#include "cli/backup/recovery_source.h"
+
+/* The annex of a recovery from the ledger's last block; the caller owns it. IO, CORRUPT. */
+err recovery_annex_new(const struct ledger *base, json_t **ret,
+                       struct errtext *reterr) ERR_MUST_USE;
+
+/* Adds what a rewound source (cli/backup/recovery_rewind.h) gives up. lost_requests NULL: they
+ * could not be counted. INVALID: an erasure could not be repeated at that height. IO, CORRUPT. */
+err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
+                           const uint64_t *lost_requests, struct errtext *reterr) ERR_MUST_USE;
+
+/* False: the signers have nothing to agree to, so the document is a plain request. */
+bool recovery_annex_is_needed(const json_t *annex);
+
+/* For people. Accepts any JSON, and NULL. */
+void recovery_annex_print(const json_t *annex);
+
+#endif

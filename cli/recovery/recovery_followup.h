@@ -1,0 +1,41 @@
+/* Follow-ups: ordinary governance requests that the signers of a recovery document sign with it.
+ * They vote "no" on the annex's open proposals and repeat its erasures (recovery_annex.h).
+ *
+ *   base at T --> recovery block at T + 1 ns --> follow-ups at T + 2 ns, ... --> the new nodes
+ *
+ * No closing date can pass in between, and apply needs no rule of its own, so this works at every
+ * feature level that has proposals. Each expires with its block, so it is useless anywhere else. */
+#ifndef CLI_RECOVERY_RECOVERY_FOLLOWUP_H
+#define CLI_RECOVERY_RECOVERY_FOLLOWUP_H
+
+#include <jansson.h>
+
+#include "ledger/ledger.h"
+#include "proto/envelope.h"
+
+enum { FOLLOWUPS_MAX = 20000 }; /* each is signed separately, perhaps by a slow token */
+
+struct recovery_followup {
+    bool erases;       /* else it votes */
+    uint64_t subject;  /* the record's position, or the proposal's number */
+    struct bytes body; /* follows from the recovery request and the annex alone */
+    struct bytes wire; /* its envelope; empty: nobody has signed */
+};
+
+struct recovery_followups {
+    struct recovery_followup *list;
+    size_t count;
+};
+
+/* The unsigned follow-ups of a recovery request, in the arena. LIMIT: over FOLLOWUPS_MAX. */
+err recovery_followups_make(const struct body *recovery, const json_t *annex, struct arena *a,
+                            struct recovery_followups *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* How many blocks they fill. */
+uint64_t recovery_followups_blocks(const struct recovery_followups *f);
+
+/* Applies them to a ledger whose last block is the recovery. DENIED: one had no effect. FULL. */
+err recovery_followups_apply(const struct recovery_followups *f, struct ledger *l,
+                             struct errtext *reterr) ERR_MUST_USE;
+
+#endif
