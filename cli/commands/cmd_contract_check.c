@@ -31,12 +31,31 @@ static void add_risk(void *to, const struct rules_lint_finding *r)
                                            [RULES_LINT_FULL] = {"", " may be full"},
                                            [RULES_LINT_REQUIRE] = {"require ", ""}};
     json_t *list = json_object_get(to, r->kind == RULES_LINT_ROW ? "unguarded" : "may_fail");
-    if (list != NULL) {
+    if (list != NULL && r->kind != RULES_LINT_MULTIPLY) {
         json_array_append_new(list,
                               json_sprintf("line %u: %s%.*s%s%s%.*s%s", r->line, WORDS[r->kind][0],
                                            BYTES_ARG(r->what), WORDS[r->kind][1],
                                            r->inside.size > 0 ? " (in " : "", BYTES_ARG(r->inside),
                                            r->inside.size > 0 ? ")" : ""));
+    }
+}
+
+static void warn_if_multiplying(void *path, const struct rules_lint_finding *r)
+{
+    if (r->kind == RULES_LINT_MULTIPLY) {
+        complain(EXIT_DONE,
+                 "%s:%u: warning: the timer '%.*s' schedules itself inside a loop, so its timers "
+                 "can multiply each time they fire; move `schedule` out of the loop",
+                 *(const char **)path, r->line, BYTES_ARG(r->what));
+    }
+}
+
+static void warn_of_timers(const struct rules_program *p, const char *path)
+{
+    for (size_t i = 0; i < rules_program_facts(p)->event_count; i++) {
+        if (rules_program_event(p, i)->clock) {
+            rules_lint(p, i, (void *)&path, warn_if_multiplying);
+        }
     }
 }
 
@@ -120,6 +139,7 @@ static int run_check(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
+    warn_of_timers(t.program, g->arguments[0]);
     if (given_has(g, "against")) {
         return law_file_close(&t, check_against(g, &t));
     }
@@ -135,7 +155,7 @@ static int run_check(const struct given *g)
     "Compile a contract or read policy and print bounds\n\n"                                       \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
-    "required feature level, if above 1."
+    "required feature level, if above 1. Warns if a timer schedules itself in a loop."
 
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",

@@ -21,6 +21,8 @@ struct walk {
     size_t edition_count;
     const struct node *use; /* the outermost use of a definition that is being walked, or NULL */
     struct bytes inside;    /* the name of the innermost */
+    const struct event *event;
+    uint32_t loops; /* around the statement that is being walked */
     struct tree told;
     void *to;
     void (*on_risk)(void *to, const struct rules_lint_finding *risk);
@@ -487,6 +489,9 @@ static void post(struct walk *w, const struct stmt *s)
     if (s->when != NULL) {
         (void)value_of(w, s->when);
     }
+    if (s->kind == STMT_SCHEDULE && s->event == w->event && w->loops > 0) {
+        tell(w, RULES_LINT_MULTIPLY, (struct span){s->name_token, s->name_token + 1});
+    }
     if (amount == NULL) {
         return;
     }
@@ -573,7 +578,9 @@ static struct claim *walk_loop(struct walk *w, struct claim *list, uint32_t slot
     renew_all(w, body);
     struct claim *item = item_of(w, list);
     w->slots[slot] = item;
+    w->loops++;
     struct claim *learnt = walk_branch(w, claim_true(&w->claims), body);
+    w->loops--;
     w->known = before;
     renew_all(w, body);
     return of_all(w, list, item, learnt);
@@ -638,6 +645,7 @@ void rules_lint(const struct rules_program *program, size_t index, void *to,
     const struct event *e = program->events[index];
     struct arena arena;
     struct walk w = {.p = program, .told = {.arena = &arena}, .to = to, .on_risk = on_risk};
+    w.event = e;
     w.inside = bytes_text("");
     arena_init(&arena, CLAIMS_ARENA_MAX);
     claims_init(&w.claims, &arena);

@@ -10,10 +10,11 @@
 #include "rules/rules.h"
 
 enum rules_lint_kind {
-    RULES_LINT_ROW,     /* a row is read, or a field of it written, without a guard: a fault */
-    RULES_LINT_MONEY,   /* an account with a limit is debited, its balance unasked: clause 0.4 */
-    RULES_LINT_FULL,    /* a row may be new in a table with a `max`: clause 0.5 */
-    RULES_LINT_REQUIRE, /* a require that does not follow from what came before */
+    RULES_LINT_ROW,      /* a row is read, or a field of it written, without a guard: a fault */
+    RULES_LINT_MONEY,    /* an account with a limit is debited, its balance unasked: clause 0.4 */
+    RULES_LINT_FULL,     /* a row may be new in a table with a `max`: clause 0.5 */
+    RULES_LINT_REQUIRE,  /* a require that does not follow from what came before */
+    RULES_LINT_MULTIPLY, /* a timer schedules its own event inside a loop */
 };
 
 struct rules_lint_finding {

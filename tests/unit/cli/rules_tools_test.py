@@ -6,6 +6,7 @@ import os
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 HEAD = 'rules 1\ncontract a.b version 1 effective 2026-07-01\n"A till"\nmeasure EUR to 0.01\n'
 UGLY = HEAD + '''party p="x"
@@ -124,6 +125,21 @@ def test_explain(path):
     check("a bad line", run("explain", path, "-", "1", stdin="{}\n")[0], 2)
 
 
+def test_multiplying_timers(path):
+    table = "table member [who: party] max 9 { n: int }\non charge() signed by clock {\n"
+    again = 'schedule charge() at now + duration("24h")'
+    for body, warned in ((f"for m in member {{ {again} }}", True),
+                         (f"for m in member {{ }} {again}", False)):
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(f"{HEAD}{table}{body} }}\n")
+        code, _, err = run("check", path)
+        check(body, (code, ":7: warning: the timer 'charge' schedules itself" in err), (0, warned))
+    delivered = sorted((Path(__file__).resolve().parents[3] / "contracts").glob("*.rules"))
+    check("delivered contracts are found", bool(delivered), True)
+    for contract in delivered:
+        check(f"warnings about {contract.name}", run("check", str(contract))[2], "")
+
+
 def main():
     for name in ("fmt", "mutate", "explain"):
         code, out, _ = run(name, "--help")
@@ -137,6 +153,7 @@ def main():
         test_help()
         test_mutate(path)
         test_explain(path)
+        test_multiplying_timers(path)
     print("fmt, mutate, explain, help: as stated")
 
 
