@@ -2,7 +2,6 @@
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
-#include <unistd.h>
 
 #include "base/limits.h"
 #include "cli/common/policy_file.h"
@@ -55,18 +54,6 @@ static void print_settings(const struct given *g, struct template_input *in)
            "# A term takes one value or a dated list: [19 pct, 20 pct from 2027-01-01]\n\n",
            in->from.source.name);
     (void)fwrite(yaml.data, 1, yaml.size, stdout);
-}
-
-static err check_overwrite(const struct given *g, const char *path, struct bytes content,
-                           struct arena *a, struct errtext *reterr)
-{
-    struct bytes old = {0};
-    if (given_has(g, "force") || access(path, F_OK) != 0 ||
-        (!failed(template_file_read(path, a, &old, reterr)) && bytes_equal(old, content))) {
-        return err_ok();
-    }
-    return err_fail(reterr, ERR_INVALID, "%s exists with other content; --force overwrites it",
-                    path);
 }
 
 static json_t *output_json(const struct output *o)
@@ -131,13 +118,13 @@ static err build_output(const struct given *g, struct template_input *in, struct
     e = failed(e) ? e : template_check_level(in, &o->built, reterr);
     e = failed(e) ? e : template_check_strict(g, &in->from, &o->built, reterr);
     TRY(blame_input(g, e, reterr));
-    TRY(check_overwrite(g, o->path, source->text, &in->arena, reterr));
+    TRY(template_check_overwrite(g, o->path, source->text, &in->arena, reterr));
     if (source->policy.size == 0) {
         return err_ok();
     }
     o->policy_path =
         arena_printf(&in->arena, "%.*s.access", (int)(strrchr(o->path, '.') - o->path), o->path);
-    return check_overwrite(g, o->policy_path, source->policy, &in->arena, reterr);
+    return template_check_overwrite(g, o->policy_path, source->policy, &in->arena, reterr);
 }
 
 static err write_output(const struct output *o, struct arena *a, struct errtext *reterr)

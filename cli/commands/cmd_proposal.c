@@ -13,6 +13,7 @@
 #include "cli/governance/history.h"
 #include "cli/governance/proposal_diff.h"
 #include "cli/governance/proposals.h"
+#include "cli/governance/version_review.h"
 #include "rules/rules.h"
 
 #define KEY_OPTION                                                                                 \
@@ -302,6 +303,7 @@ static int send_votes(const struct given *g, const uint64_t *numbers, size_t cou
         buf_init(&args, 256);
         put_vote(g, numbers[i], &args);
         if (strcmp(g->arguments[count], "yes") == 0) {
+            version_review_warn_vote(&s, numbers[i]);
             e = history_check_vote(&s, numbers[i]);
         }
         e = failed(e) ? e : proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);

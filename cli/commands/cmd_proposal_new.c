@@ -13,6 +13,7 @@
 #include "cli/governance/node_change.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/template_upgrades.h"
+#include "cli/governance/version_review.h"
 #include "crypto/cert.h"
 #include "crypto/public_key.h"
 #include "ledger/state/govern.h"
@@ -103,6 +104,9 @@ static err propose_upgrades(struct session *s, struct template_input *in, struct
     for (const struct template_upgrade *u = plan; u != NULL; u = u->next) {
         int code = u->state == UPGRADE_FAILED ? EXIT_REFUSED : EXIT_DONE;
         print_upgrade(s->given, u);
+        if (u->state == UPGRADE_READY) {
+            version_review_warn(s, &u->args, 1);
+        }
         if (u->state == UPGRADE_READY && !dry) {
             struct buf args;
             buf_init_in(&args, &in->arena, BODY_BYTES_MAX);

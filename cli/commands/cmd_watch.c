@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "cli/commands/personal_data.h"
+#include "cli/commands/posting_list.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
 #include "proto/chunks.h"
@@ -17,11 +18,13 @@ static const struct option OPTIONS[] = {
     {"from", "POSITION", "start position; default: 0", false},
     {"digest", "HEX", "expected digest of the record before the start position", false},
     {"contract", "NAME", "only records of this contract", true},
+    {"version", "N", "with --contract: only records that this version decided", false},
     {"action", "NAME", "only records of this event or action", true},
     {"end", "END", "only records with this outcome: accepted, rejected or fault", true},
     {"account", "ACCOUNT", "only records that post to or from this account", true},
     {"party", "NAME", "only records whose postings or rows refer to this party", true},
     {"skip-pruned", NULL, "start at the oldest record if --from was pruned", false},
+    {"postings", NULL, "print one CSV row for each posting instead of the records", false},
     {"follow", NULL, "keep waiting for new records", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -38,6 +41,7 @@ struct watching {
     struct session *s;
     struct watch_request asked; /* its filter */
     uint32_t revision;          /* that this needs */
+    uint64_t version;           /* of the contract; 0: any */
     uint64_t next;
     uint64_t last; /* of the digest, which goes on with it: the next position then; 0: none */
     uint8_t digest[32];
@@ -95,6 +99,20 @@ static void print_entry(const struct watch_entry *w, const uint8_t digest[32], b
     }
 }
 
+static void take_entry(struct watching *w, const struct watch_entry *entry)
+{
+    if (w->version != 0 && entry->contract_version != w->version) {
+        return;
+    }
+    if (w->collected != NULL) {
+        json_array_append_new(w->collected, entry_json(entry, w->digest));
+    } else if (given_has(w->s->given, "postings")) {
+        posting_list_print(entry, w->s->given->json, &w->s->arena);
+    } else {
+        print_entry(entry, w->digest, w->s->given->json);
+    }
+}
+
 static void on_message(void *ctx, struct bytes message)
 {
     struct watching *w = ctx;
@@ -127,11 +145,7 @@ static void on_message(void *ctx, struct bytes message)
         if (!failed(w->e)) {
             memcpy(w->digest, record.digest, sizeof w->digest);
             w->last = record.position + 1;
-            if (w->collected != NULL) {
-                json_array_append_new(w->collected, entry_json(&r->entries[i], w->digest));
-            } else {
-                print_entry(&r->entries[i], w->digest, w->s->given->json);
-            }
+            take_entry(w, &r->entries[i]);
         }
     }
     if (r->entry_count > 0) {
@@ -293,8 +307,12 @@ static int run(const struct given *g)
     struct watching w = {.s = &s};
     uint64_t deadline_s = CLIENT_DEADLINE_NS / NS_PER_S;
     if (!filter_given(g, &filter, &w) || !given_number(g, "from", 0, UINT64_MAX / 2, &w.next) ||
+        !given_number(g, "version", 1, UINT64_MAX / 2, &w.version) ||
         !given_number(g, "deadline", 1, 86400, &deadline_s)) {
         return EXIT_USAGE;
+    }
+    if (w.version != 0 && w.asked.contract.size == 0) {
+        return complain(EXIT_USAGE, "--version needs exactly one --contract");
     }
     const char *digest = given_value(g, "digest");
     w.last = digest == NULL ? 0 : w.next;
@@ -306,6 +324,9 @@ static int run(const struct given *g)
     int code = session_open_with(g, policy, &s);
     if (code != EXIT_DONE) {
         return code;
+    }
+    if (given_has(g, "postings") && !g->json) {
+        posting_list_print_header();
     }
     const err e = follow(&w, deadline_s * NS_PER_S);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
@@ -330,6 +351,7 @@ const struct command WATCH = {
     "  concordat ledger watch --from 100 --follow\n"
     "  concordat ledger watch --from 100 --digest 9f86d081884c7d65... --follow\n"
     "  concordat ledger watch --contract solar.roq --json\n"
+    "  concordat ledger watch --contract club.town --version 2 --postings > wrong.csv\n"
     "  concordat ledger watch --end rejected --end fault --follow\n"
     "  concordat ledger watch --account 'solar.roq/wallet[solar.roq.m1]'\n",
     run};

@@ -34,7 +34,7 @@ struct obstacle {
 /* Sets the session, and adds the listed contracts; allocates from the list's arena. */
 void fit_target_add_list(struct fit_target *t, const struct version_list *deployed);
 
-/* The same after listing them into `a`; also sets the level. Resets the session's arena. */
+/* The same after listing them into `a`; also sets the level. */
 err fit_target_fetch(struct session *s, struct arena *a, struct fit_target *t) ERR_MUST_USE;
 
 void fit_target_add(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a);

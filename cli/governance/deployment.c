@@ -6,6 +6,7 @@
 #include "cli/common/policy_level.h"
 #include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
+#include "cli/governance/version_review.h"
 #include "cli/template/tokens.h"
 #include "crypto/keyfile.h"
 #include "ledger/query/successors.h"
@@ -279,6 +280,9 @@ static err deploy_file(struct session *s, bool without_vote, const char **ret_ac
     const err e = put_contract(s, without_vote, &file, &arena, args);
     law_file_close(&file, EXIT_DONE);
     arena_done(&arena);
+    if (!failed(e)) {
+        version_review_warn(s, &(struct bytes){args->data, args->size}, 1);
+    }
     return e;
 }
 

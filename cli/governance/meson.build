@@ -3,9 +3,10 @@ cli_governance_dep = declare_dependency(
   link_with: static_library(
     'cli_governance',
     files(
-      'address_check.c', 'backtest.c', 'contract_fit.c', 'deployment.c', 'govern.c', 'node_change.c',
-      'proposal_diff.c', 'proposals.c', 'pauses.c', 'provenance_show.c', 'template_upgrades.c', 'templates.c',
-      'version_choice.c', 'version_list.c',
+      'address_check.c', 'backtest.c', 'contract_fit.c', 'deployment.c', 'govern.c',
+      'node_change.c', 'pauses.c', 'proposal_diff.c', 'proposals.c', 'provenance_show.c',
+      'read_widening.c', 'restoration.c', 'template_upgrades.c', 'templates.c', 'timer_review.c',
+      'version_choice.c', 'version_list.c', 'version_review.c',
     ),
     c_args: cli_args,
     dependencies: cli_governance_deps,

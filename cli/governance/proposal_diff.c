@@ -12,6 +12,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/version_list.h"
+#include "cli/governance/version_review.h"
 #include "clients/core/node_table.h"
 #include "rules/rules.h"
 
@@ -344,6 +345,9 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     }
     json_object_set_new(ret->json, "provenance",
                         provenance_json(text, proposal_argument(p, "policy")));
+    if (replaced != NULL && p->ended_height == 0) {
+        json_object_update_new(ret->json, version_review_json(s, &p->args, 1));
+    }
     return err_ok();
 }
 
@@ -516,4 +520,5 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
     if (json_object_get(d->json, "policy") != NULL) {
         policy_show_print(json_object_get(d->json, "policy"), r);
     }
+    version_review_print(d->json, r);
 }

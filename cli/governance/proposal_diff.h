@@ -5,7 +5,8 @@
  *   {"node":{"before":"ville2 of ville, standby, ...","after":"ville2 of ville, voter, ..."},
  *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1}}
  *
- * A contract has "provenance" (provenance_show.h).
+ * A contract has "provenance" (provenance_show.h) and, while it is open, the keys of
+ * version_review.h.
  * A proposal with a read policy has "policy" (cli/common/policy_show.h); null if it drops one. */
 #ifndef CLI_GOVERNANCE_PROPOSAL_DIFF_H
 #define CLI_GOVERNANCE_PROPOSAL_DIFF_H

@@ -88,8 +88,7 @@ static bool has_own_policy(const struct planner *p, const struct get_contract_re
         return false;
     }
     template_provenance(deployed->text, p->from.arena, &old);
-    if (old.status == PROVENANCE_VERIFIED &&
-        bytes_equal(old.rendered.source.policy, deployed->policy)) {
+    if (bytes_equal(old.rendered.source.policy, deployed->policy)) {
         return false;
     }
     return !template_header_read(deployed->text, p->from.arena, &header) ||

@@ -24,6 +24,18 @@ err template_file_read(const char *path, struct arena *a, struct bytes *ret, str
     return file.size > 0 ? err_ok() : err_fail(reterr, ERR_INVALID, "%s: is empty", path);
 }
 
+err template_check_overwrite(const struct given *g, const char *path, struct bytes content,
+                             struct arena *a, struct errtext *reterr)
+{
+    struct bytes old = {0};
+    if (given_has(g, "force") || access(path, F_OK) != 0 ||
+        (!failed(template_file_read(path, a, &old, reterr)) && bytes_equal(old, content))) {
+        return err_ok();
+    }
+    return err_fail(reterr, ERR_INVALID, "%s exists with other content; --force overwrites it",
+                    path);
+}
+
 /* The file's stem, reduced to the characters that a header can record. */
 static const char *name_of(const char *path, struct arena *a)
 {

@@ -69,6 +69,10 @@ void template_warn_overridden(const struct upgrade_step *step);
 err template_file_read(const char *path, struct arena *a, struct bytes *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
+/* INVALID: the file exists with other content, and --force is not given. */
+err template_check_overwrite(const struct given *g, const char *path, struct bytes content,
+                             struct arena *a, struct errtext *reterr) ERR_MUST_USE;
+
 /* A warning if the worked example faults, otherwise NULL. */
 const char *template_example_fault(const struct contract_template *from,
                                    const struct template_build *built);

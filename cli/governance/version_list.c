@@ -47,22 +47,32 @@ void version_list_add(struct version_list *list, const struct contract_info *inf
         (struct deployed_version){(int64_t)info->version, info->effective_date};
 }
 
-err version_list_fetch(struct session *s, struct arena *a, struct version_list *ret)
+static err fetch_pages(struct session *s, struct arena *page, struct version_list *list)
 {
-    *ret = (struct version_list){.session = s, .arena = a};
-    for (bool more = true; more;) {
-        const struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX,
-                                                 .page_token = buf_bytes(&s->token)};
+    struct list_contracts_request q = {.page_size = PAGE_SIZE_MAX};
+    do {
         struct list_contracts_reply *r = NULL;
         struct bytes answer;
         list_contracts_request_encode(&q, &s->request);
-        TRY(session_ask(s, METHOD_LIST_CONTRACTS, &answer));
-        TRY(list_contracts_reply_decode(answer, &s->arena, &r, &s->why));
+        arena_reset(page);
+        TRY(session_ask_into(s, METHOD_LIST_CONTRACTS, page, &answer));
+        TRY(list_contracts_reply_decode(answer, page, &r, &s->why));
         for (size_t i = 0; i < r->contract_count; i++) {
-            version_list_add(ret, &r->contracts[i]);
+            version_list_add(list, &r->contracts[i]);
         }
-        more = session_next_page(s, r->next_page_token);
-    }
+        q.page_token = r->next_page_token;
+    } while (q.page_token.size > 0);
+    return err_ok();
+}
+
+err version_list_fetch(struct session *s, struct arena *a, struct version_list *ret)
+{
+    struct arena page;
+    *ret = (struct version_list){.session = s, .arena = a};
+    arena_init(&page, SESSION_ARENA);
+    const err e = fetch_pages(s, &page, ret);
+    arena_done(&page);
+    TRY(e);
     for (struct contract_versions *c = ret->first; c != NULL; c = c->next) {
         TRY(law_ledger_day(s, &c->history.today));
     }

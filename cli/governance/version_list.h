@@ -24,7 +24,7 @@ struct version_list {
 /* Adds the next version of a listing. The history's `today` is left for the caller to set. */
 void version_list_add(struct version_list *list, const struct contract_info *info);
 
-/* Lists all versions, and sets `today`. Resets the session's arena, which `a` must not be. */
+/* Lists all versions, and sets `today`. */
 err version_list_fetch(struct session *s, struct arena *a, struct version_list *ret) ERR_MUST_USE;
 
 /* NULL if the ledger has no such contract. */

@@ -2,8 +2,8 @@ template_dep = declare_dependency(
   link_with: static_library(
     'template',
     files(
-      'build.c', 'conditions.c', 'exact.c', 'fragment.c',
-      'header.c', 'optional.c', 'provenance.c', 'render.c',
+      'build.c', 'carry_over.c', 'conditions.c', 'exact.c', 'fragment.c',
+      'header.c', 'optional.c', 'provenance.c', 'render.c', 'restore.c',
       'review.c', 'settings.c', 'template.c', 'tokens.c', 'upgrade.c', 'values.c',
     ),
     custom_target(

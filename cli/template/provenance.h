@@ -14,10 +14,10 @@ enum provenance_status {
 struct provenance {
     enum provenance_status status;
     bool has_tests;
+    struct template_output rendered; /* what its header describes; zero if that is unknown */
     /* Only if verified: */
     const char *template_name, *template_hash;
     int64_t version, template_version;
-    struct template_output rendered;
     struct violation *violations;
 };
 

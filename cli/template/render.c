@@ -1,6 +1,5 @@
 #include "cli/template/render.h"
 
-#include "base/limits.h"
 #include "cli/template/exact.h"
 #include "cli/template/header.h"
 #include "cli/template/optional.h"
@@ -9,11 +8,6 @@
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 
-struct edit {
-    const char *text; /* NULL keeps the token; "" also removes the blanks before it */
-    size_t end;       /* the token after the replaced ones */
-};
-
 struct renderer {
     const struct contract_template *from;
     const struct template_settings *settings;
@@ -21,7 +15,7 @@ struct renderer {
     int64_t version;
     bool keep_tests;
     struct source_tokens tokens;
-    struct edit *edits; /* by first token */
+    struct token_edit *edits; /* by first token */
     const char *merged_signers;
 };
 
@@ -54,30 +48,16 @@ static const char *party_at(const struct renderer *r, size_t token)
 
 /* ---- declarations of a contract ---- */
 
-static size_t next_declaration(const struct renderer *r, size_t i)
-{
-    static const char *const WORDS[] = {"measure", "party", "term",    "parameter", "define", "on",
-                                        "record",  "table", "account", "uses",      "test"};
-    for (; i < r->tokens.count; i = tokens_skip(&r->tokens, i)) {
-        for (size_t w = 0; w < sizeof WORDS / sizeof *WORDS; w++) {
-            if (token_is(&r->tokens.at[i], WORDS[w])) {
-                return i;
-            }
-        }
-    }
-    return i;
-}
-
 static void edit_heading(struct renderer *r)
 {
     const size_t name = tokens_find(&r->tokens, 0, "contract") + 1;
     const char *replaces =
         r->version == 1 ? "" : arena_printf(r->arena, " replaces %lld", (long long)r->version - 1);
-    r->edits[name] = (struct edit){
+    r->edits[name] = (struct token_edit){
         arena_printf(r->arena, "%s version %lld effective %s%s\n%s", value_of(r, SETTING_NAME, ""),
                      (long long)r->version, value_of(r, SETTING_EFFECTIVE, ""), replaces,
                      setting_quote(value_of(r, SETTING_TITLE, ""), r->arena)),
-        next_declaration(r, tokens_name_end(&r->tokens, name))};
+        tokens_next_declaration(&r->tokens, tokens_name_end(&r->tokens, name))};
 }
 
 static void edit_party(struct renderer *r, const struct party *party)
@@ -88,7 +68,7 @@ static void edit_party(struct renderer *r, const struct party *party)
         const bool in_test = r->keep_tests && k->silent && k->kind == TOKEN_STRING &&
                              bytes_equal(k->text, party->text);
         if (in_test || i == (size_t)party->token + 2) {
-            r->edits[i] = (struct edit){literal, i + 1};
+            r->edits[i] = (struct token_edit){literal, i + 1};
         }
     }
 }
@@ -103,7 +83,8 @@ static void edit_term(struct renderer *r, const struct template_setting *s)
     }
     const struct template_setting code = {.values = values, .count = s->count};
     const size_t first = tokens_find(&r->tokens, term->token, "=") + 1;
-    r->edits[first] = (struct edit){setting_display(&code, r->arena), next_declaration(r, first)};
+    r->edits[first] = (struct token_edit){setting_display(&code, r->arena),
+                                          tokens_next_declaration(&r->tokens, first)};
 }
 
 /* The words of "a | b | c" as an enumeration in source code. */
@@ -154,7 +135,7 @@ static err edit_enumerations(struct renderer *r, const struct template_setting *
         }
         const char *words = end > first + 1 ? tokens_join(&r->tokens, first, end, r->arena) : NULL;
         if (words != NULL && strcmp(enumeration_of(words, r->arena), old) == 0) {
-            r->edits[first] = (struct edit){new, end};
+            r->edits[first] = (struct token_edit){new, end};
         }
         first = end - 1;
     }
@@ -170,7 +151,7 @@ static void edit_exact_reads(struct renderer *r)
     for (size_t i = 1; exact != NULL && i + NAME_TO_VALUE < k->count; i++) {
         if (token_is(&k->at[i - 1], "define") && token_is(&k->at[i], "exact_reads") &&
             token_is(&k->at[i + NAME_TO_VALUE], "false")) {
-            r->edits[i + NAME_TO_VALUE] = (struct edit){exact, i + NAME_TO_VALUE + 1};
+            r->edits[i + NAME_TO_VALUE] = (struct token_edit){exact, i + NAME_TO_VALUE + 1};
         }
     }
 }
@@ -183,7 +164,7 @@ static void merge_signers(struct renderer *r, const struct event *e)
         const size_t token = e->signer_tokens[i];
         for (size_t earlier = 0; earlier < i; earlier++) {
             if (strcmp(party_at(r, token), party_at(r, e->signer_tokens[earlier])) == 0) {
-                r->edits[token - 1] = (struct edit){"", token + 1};
+                r->edits[token - 1] = (struct token_edit){"", token + 1};
                 merged = true;
             }
         }
@@ -204,12 +185,12 @@ static void edit_references(struct renderer *r)
     for (size_t i = 0; i < k->count; i++) {
         const size_t at = zone == NULL ? 0 : tokens_zone(k, i);
         if (at > 0) {
-            r->edits[at] = (struct edit){setting_quote(zone, r->arena), at + 1};
+            r->edits[at] = (struct token_edit){setting_quote(zone, r->arena), at + 1};
         }
         if (k->at[i].kind == TOKEN_NAME && k->at[i].text.data[0] <= 'Z') {
             const char *unit = arena_text(r->arena, k->at[i].text);
-            r->edits[i] =
-                (struct edit){template_settings_text(r->settings, SETTING_MEASURE, unit), i + 1};
+            r->edits[i] = (struct token_edit){
+                template_settings_text(r->settings, SETTING_MEASURE, unit), i + 1};
         }
     }
     for (size_t i = 0; i < k->count; i = tokens_skip(k, i)) {
@@ -217,40 +198,9 @@ static void edit_references(struct renderer *r)
         if (first > 0) {
             const size_t end = tokens_name_end(k, first);
             const char *name = tokens_join(k, first, end, r->arena);
-            r->edits[first] = (struct edit){value_of(r, SETTING_USES, name), end};
+            r->edits[first] = (struct token_edit){value_of(r, SETTING_USES, name), end};
         }
     }
-}
-
-static err write_edited(const struct renderer *r, struct bytes *ret, struct errtext *reterr)
-{
-    const struct source_tokens *k = &r->tokens;
-    const char *text = (const char *)k->text.data;
-    size_t copied = 0;
-    struct buf out;
-    buf_init_in(&out, r->arena, CONTRACT_BYTES_MAX);
-    for (size_t i = 0; i < k->count;) {
-        const size_t test_end = r->keep_tests ? 0 : tokens_test_end(k, i);
-        const size_t gap = k->at[i].offset - copied;
-        if (test_end > 0) { /* with the comments above it, but not one behind the previous line */
-            const size_t line = strcspn(text + copied, "\n");
-            buf_put(&out, text + copied, line < gap ? line : gap);
-            buf_put_text(&out, line > 0 ? "\n" : "");
-            i = test_end;
-        } else if (r->edits[i].text != NULL) {
-            buf_put(&out, text + copied, r->edits[i].text[0] == '\0' ? 0 : gap);
-            buf_put_text(&out, r->edits[i].text);
-            i = r->edits[i].end;
-        } else {
-            buf_put(&out, text + copied, gap + k->at[i++].size);
-        }
-        copied = (size_t)k->at[i - 1].offset + k->at[i - 1].size;
-    }
-    buf_put_text(&out, text + copied);
-    *ret = buf_bytes(&out);
-    return out.overflow ? err_fail(reterr, ERR_LIMIT, "the contract would exceed %d bytes",
-                                   CONTRACT_BYTES_MAX)
-                        : err_ok();
 }
 
 static err render_body(struct renderer *r, struct bytes *ret, struct errtext *reterr)
@@ -273,7 +223,7 @@ static err render_body(struct renderer *r, struct bytes *ret, struct errtext *re
     for (size_t i = 0; i < p->event_count; i++) {
         merge_signers(r, p->events[i]);
     }
-    return write_edited(r, ret, reterr);
+    return tokens_write(&r->tokens, r->edits, r->keep_tests, r->arena, ret, reterr);
 }
 
 static err render_contract(struct renderer *r, struct bytes *ret, struct errtext *reterr)
@@ -305,8 +255,9 @@ static err render_policy(struct renderer *r, struct bytes *ret, struct errtext *
     TRY(begin(r, source, reterr));
     edit_references(r);
     const size_t at = tokens_find(&r->tokens, 0, "version") + 1;
-    r->edits[at] = (struct edit){arena_printf(r->arena, "%lld", (long long)r->version), at + 1};
-    return write_edited(r, ret, reterr);
+    r->edits[at] =
+        (struct token_edit){arena_printf(r->arena, "%lld", (long long)r->version), at + 1};
+    return tokens_write(&r->tokens, r->edits, r->keep_tests, r->arena, ret, reterr);
 }
 
 /* An event faults if it reads a term before the term's first date. */

@@ -80,6 +80,13 @@ const char *setting_key(const struct template_setting *s, struct arena *a)
                                    : arena_printf(a, "%s.%s", KEYS[s->kind], s->name);
 }
 
+const char *setting_day(int32_t day, struct arena *a)
+{
+    char text[11];
+    rules_day_print(day, text);
+    return arena_text(a, bytes_text(text));
+}
+
 const char *setting_dated(const char *text, int32_t from, struct arena *a)
 {
     char day[11];

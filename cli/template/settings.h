@@ -75,6 +75,9 @@ bool setting_equal(const struct template_setting *a, const struct template_setti
 const char *setting_key(const struct template_setting *s, struct arena *a);
 const char *setting_display(const struct template_setting *s, struct arena *a);
 
+/* "2027-01-01". */
+const char *setting_day(int32_t day, struct arena *a);
+
 /* `text`, followed by " from DATE" if it is dated. */
 const char *setting_dated(const char *text, int32_t from, struct arena *a);
 

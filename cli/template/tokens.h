@@ -1,4 +1,4 @@
-/* Finds the configurable parts among the tokens of a contract or a read policy. */
+/* Finds and edits parts among the tokens of a contract or a read policy. */
 #ifndef CLI_TEMPLATE_TOKENS_H
 #define CLI_TEMPLATE_TOKENS_H
 
@@ -34,5 +34,26 @@ size_t tokens_zone(const struct source_tokens *t, size_t i);
 
 /* If token i begins a test, the index after it; otherwise 0. */
 size_t tokens_test_end(const struct source_tokens *t, size_t i);
+
+/* The index of the first declaration or policy statement from i on, or t->count. */
+size_t tokens_next_declaration(const struct source_tokens *t, size_t i);
+
+/* The index after the declaration that begins at i. */
+size_t tokens_declaration_end(const struct source_tokens *t, size_t i);
+
+/* The tokens [first, end) as written, with what stands between them. */
+struct bytes tokens_source(const struct source_tokens *t, size_t first, size_t end);
+
+/* Whether two sources differ only in layout, comments and tests. */
+bool tokens_same_code(const struct source_tokens *a, const struct source_tokens *b);
+
+struct token_edit {
+    const char *text; /* NULL keeps the token; "" also removes the blanks before it */
+    size_t end;       /* the token after the replaced ones */
+};
+
+/* The source with the edits, which are indexed by their first token. LIMIT. */
+err tokens_write(const struct source_tokens *k, const struct token_edit *edits, bool keep_tests,
+                 struct arena *a, struct bytes *ret, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

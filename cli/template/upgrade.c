@@ -24,9 +24,8 @@ struct origin {
 
 /* ---- dates ---- */
 
-/* Among the first `count` versions; NULL before the earliest. */
-static const struct deployed_version *in_force(const struct version_history *h, size_t count,
-                                               int32_t day)
+const struct deployed_version *version_in_force(const struct version_history *h, size_t count,
+                                                int32_t day)
 {
     const struct deployed_version *found = NULL;
     for (const struct deployed_version *v = h->versions; v < h->versions + count; v++) {
@@ -37,8 +36,7 @@ static const struct deployed_version *in_force(const struct version_history *h, 
     return found;
 }
 
-/* The first effective date after a day, or INT32_MAX. */
-static int32_t next_date(const struct version_history *h, int32_t day)
+int32_t version_next_date(const struct version_history *h, int32_t day)
 {
     int32_t next = INT32_MAX;
     for (const struct deployed_version *v = h->versions; v < h->versions + h->count; v++) {
@@ -60,8 +58,8 @@ static bool follows_newer(const struct version_history *h, const struct deployed
 /* The first version from a day up to the horizon that follows a newer one. */
 static const struct deployed_version *first_unfinished(const struct version_history *h, int32_t day)
 {
-    for (; day <= h->today + UPGRADE_HORIZON_DAYS; day = next_date(h, day)) {
-        const struct deployed_version *v = in_force(h, h->count, day);
+    for (; day <= h->today + UPGRADE_HORIZON_DAYS; day = version_next_date(h, day)) {
+        const struct deployed_version *v = version_in_force(h, h->count, day);
         if (v != NULL && follows_newer(h, v)) {
             return v;
         }
@@ -72,13 +70,6 @@ static const struct deployed_version *first_unfinished(const struct version_hist
 const struct deployed_version *version_history_unfinished(const struct version_history *history)
 {
     return first_unfinished(history, history->today);
-}
-
-static const char *day_text(int32_t day, struct arena *a)
-{
-    char text[11];
-    rules_day_print(day, text);
-    return arena_text(a, bytes_text(text));
 }
 
 /* ---- settings ---- */
@@ -230,7 +221,7 @@ static err read_predecessor(const struct planner *p, const struct deployed_versi
                             struct origin *ret, bool *ret_found)
 {
     const struct deployed_version *before =
-        in_force(p->history, (size_t)(v - p->history->versions), v->effective - 1);
+        version_in_force(p->history, (size_t)(v - p->history->versions), v->effective - 1);
     *ret_found = false;
     return before == NULL ? err_ok() : read_origin_if_any(p, before, ret, ret_found);
 }
@@ -246,7 +237,7 @@ static err catch_up(const struct planner *p, const struct deployed_version *pend
     bool found = false;
     TRY(read_predecessor(p, pending, &then, &found));
     if (found && previous == NULL) {
-        TRY(read_origin(p, in_force(h, h->count, pending->effective - 1), &now));
+        TRY(read_origin(p, version_in_force(h, h->count, pending->effective - 1), &now));
     }
     const struct template_settings *latest = previous == NULL ? &now.settings : &previous->settings;
     for (size_t i = 0; found && i < p->t->defaults.count; i++) {
@@ -284,8 +275,8 @@ static const struct deployed_version *base_of(const struct planner *p, int32_t d
     const struct version_history *h = p->history;
     const int32_t kept_until = p->from > h->today ? p->from - 1 : h->today;
     const int32_t on = p->request->drop_pending && day > kept_until ? kept_until : day;
-    const struct deployed_version *base = in_force(h, h->count, on);
-    return base != NULL ? base : in_force(h, h->count, next_date(h, on));
+    const struct deployed_version *base = version_in_force(h, h->count, on);
+    return base != NULL ? base : version_in_force(h, h->count, version_next_date(h, on));
 }
 
 /* Fills in the step of a day. *ret_needed is false if the ledger already has its equivalent. */
@@ -295,7 +286,7 @@ static err plan_step(const struct planner *p, const struct upgrade_step *previou
     const struct version_history *h = p->history;
     const int32_t day = step->effective;
     const struct deployed_version *base = base_of(p, day);
-    const struct deployed_version *held = in_force(h, h->count, day);
+    const struct deployed_version *held = version_in_force(h, h->count, day);
     struct origin origin;
     TRY(read_origin(p, base, &origin));
     step->based_on = base->number;
@@ -318,7 +309,7 @@ static err plan_step(const struct planner *p, const struct upgrade_step *previou
                   (replaces ? follows_newer(h, held) : p->forced);
     struct arena *a = p->t->arena;
     return template_settings_put(&step->settings,
-                                 setting_of(SETTING_EFFECTIVE, "", day_text(day, a), a), p->why);
+                                 setting_of(SETTING_EFFECTIVE, "", setting_day(day, a), a), p->why);
 }
 
 /* A replaced party must not regain her role, however distant the date. */
@@ -335,7 +326,7 @@ static bool names_party(const struct template_settings *changes)
 static err plan_steps(const struct planner *p, struct upgrade_step **ret)
 {
     const struct version_history *h = p->history;
-    const struct deployed_version *unfinished = first_unfinished(h, next_date(h, h->today));
+    const struct deployed_version *unfinished = first_unfinished(h, version_next_date(h, h->today));
     const int32_t horizon = (p->from > h->today ? p->from : h->today) + UPGRADE_HORIZON_DAYS;
     const int32_t last =
         p->request->drop_pending || names_party(&p->changes) ? INT32_MAX - 1 : horizon;
@@ -358,7 +349,7 @@ static err plan_steps(const struct planner *p, struct upgrade_step **ret)
             previous = *ret = step;
             ret = &step->next;
         }
-        const int32_t next = next_date(h, day);
+        const int32_t next = version_next_date(h, day);
         day = day < p->from && p->from < next ? p->from : next;
     }
     return err_ok();
@@ -392,7 +383,8 @@ static err check_past_terms(const struct planner *p, const struct origin *curren
             return setting_refuse(s, p->why,
                                   "a repair cannot change past values, which are %s; leave the "
                                   "term out, or write 'VALUE from %s'",
-                                  setting_display(had, p->t->arena), day_text(today, p->t->arena));
+                                  setting_display(had, p->t->arena),
+                                  setting_day(today, p->t->arena));
         }
     }
     return err_ok();
@@ -416,14 +408,14 @@ static err check_repair(const struct planner *p, const struct deployed_version *
     return err_fail(p->why, ERR_INVALID,
                     "effective: must be after %s, when version %lld began; --repair also replaces "
                     "versions that have begun",
-                    day_text(current->effective, p->t->arena), (long long)current->number);
+                    setting_day(current->effective, p->t->arena), (long long)current->number);
 }
 
 static err find_first_day(struct planner *p)
 {
     const struct version_history *h = p->history;
     const char *given = template_settings_text(&p->changes, SETTING_EFFECTIVE, "");
-    const int32_t earliest = next_date(h, INT32_MIN);
+    const int32_t earliest = version_next_date(h, INT32_MIN);
     const bool dropped = p->request->drop_pending && earliest > h->today;
     if (given == NULL || !rules_day_parse(bytes_text(given), &p->from)) {
         return err_fail(p->why, ERR_INVALID, "effective: an upgrade needs its first day");
@@ -433,7 +425,7 @@ static err find_first_day(struct planner *p)
             p->why, ERR_INVALID,
             "effective: must be after %s, because earlier days need the ledger's versions; "
             "use a profile, and give the latest deployed version as --replaces",
-            day_text(earliest, p->t->arena));
+            setting_day(earliest, p->t->arena));
     }
     if (p->from < earliest && !dropped) { /* an upgrade does not make a contract begin earlier */
         p->from = earliest;
@@ -451,7 +443,8 @@ err template_upgrade_plan(const struct contract_template *t, const struct versio
     TRY(template_check_settings(t, request->changes, &p.changes, reterr));
     TRY(find_first_day(&p));
     TRY(plan_steps(&p, &ret->first));
-    const struct deployed_version *current = in_force(history, history->count, history->today);
+    const struct deployed_version *current =
+        version_in_force(history, history->count, history->today);
     p.forced = ret->first == NULL && request->even_unchanged;
     if (p.forced) {
         TRY(plan_steps(&p, &ret->first));
@@ -460,7 +453,7 @@ err template_upgrade_plan(const struct contract_template *t, const struct versio
         return err_fail(
             reterr, ERR_INVALID,
             "effective: must be after %s, since the version of that day already has these settings",
-            day_text(p.from, t->arena));
+            setting_day(p.from, t->arena));
     }
     if (ret->first == NULL || current == NULL || ret->first->effective > current->effective) {
         return err_ok();

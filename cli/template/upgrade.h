@@ -62,6 +62,13 @@ err template_inherit_settings(const struct contract_template *t,
                               const struct template_settings *recorded,
                               struct template_settings *ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* Among the first `count` versions; NULL before the earliest. */
+const struct deployed_version *version_in_force(const struct version_history *h, size_t count,
+                                                int32_t day);
+
+/* The first effective date after a day, or INT32_MAX. */
+int32_t version_next_date(const struct version_history *h, int32_t day);
+
 /* The first version, current or due within the horizon, that takes over from a newer one: the sign
  * of an unfinished plan. NULL if there is none. Does not use `source`. */
 const struct deployed_version *version_history_unfinished(const struct version_history *history);

@@ -14,6 +14,7 @@ import { visit } from "../shell/visit";
 import { isWord, t, UserError } from "../shell/words";
 import { headingOf, type Motion, named } from "./motion";
 import { type Origin, Provenance } from "./provenance";
+import { type Review, VersionReview } from "./review";
 import { termSentences } from "./terms";
 
 interface Part {
@@ -39,7 +40,7 @@ interface Loss {
   data: string[];
 }
 
-interface Difference {
+interface Difference extends Review {
   /** Null: the contract is left without a policy. */
   policy?: { statements?: Statement[]; removes?: Loss[]; error?: string } | null;
   parts?: Part[];
@@ -249,6 +250,7 @@ function Contract({ motion }: { motion: Motion }) {
   const kept = useLoad(() => keepsPolicy(motion, earlier), [earlier]);
   return (
     <>
+      <VersionReview review={load.value} />
       {!replaces && <Provenance origin={origin} />}
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}

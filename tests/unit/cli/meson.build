@@ -3,6 +3,7 @@ foreach path : [
   'commands/command_table',
   'common/pipeline', 'common/query_options',
   'governance/proposal_diff',
+  'template/restore',
 ]
   name = path.split('/')[-1]
   test(

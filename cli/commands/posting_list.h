@@ -1,0 +1,12 @@
+/* Prints the postings of records as a list that a spreadsheet and `request import` read. */
+#ifndef CLI_COMMANDS_POSTING_LIST_H
+#define CLI_COMMANDS_POSTING_LIST_H
+
+#include "proto/service.h"
+
+void posting_list_print_header(void);
+
+/* One CSV row, or JSON line, for each transfer, issue and retirement that the entry shows. */
+void posting_list_print(const struct watch_entry *entry, bool json, struct arena *scratch);
+
+#endif

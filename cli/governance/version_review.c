@@ -1,0 +1,318 @@
+#include "cli/governance/version_review.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/common/measures.h"
+#include "cli/common/show.h"
+#include "cli/governance/proposals.h"
+#include "cli/governance/restoration.h"
+#include "cli/governance/timer_review.h"
+#include "clients/core/contract_fetch.h"
+
+/* ---- reviewing ---- */
+
+struct reviewer {
+    struct session *session;
+    struct arena arena;
+    struct rules_registry *registry;                /* owned */
+    struct rules_program *added[UPGRADE_STEPS_MAX]; /* owned */
+    struct bytes policies[UPGRADE_STEPS_MAX];
+    size_t count;
+    json_t *result;
+};
+
+static struct bytes argument(struct bytes args, const char *name)
+{
+    return proposal_argument(&(struct proposal_shown){.args = args}, name);
+}
+
+/* Stops at a text that is not a later version of the same contract; the ledger reports it. */
+static void compile_all(struct reviewer *r, const struct bytes *args, size_t count)
+{
+    for (size_t i = 0; i < count && i < UPGRADE_STEPS_MAX; i++) {
+        struct rules_diag diag;
+        struct rules_program *p =
+            law_compile_deployed(argument(args[i], "text"), r->registry, &diag);
+        if (p == NULL || rules_program_facts(p)->replaces == 0 ||
+            (i > 0 && failed(rules_successor_check(r->added[i - 1], p, NULL)))) {
+            rules_program_free(p);
+            return;
+        }
+        r->policies[r->count] = argument(args[i], "policy");
+        r->added[r->count++] = p;
+    }
+}
+
+static struct version_history history_after(struct reviewer *r,
+                                            const struct version_history *before)
+{
+    struct version_history after = *before;
+    struct deployed_version *all = arena_new(&r->arena, before->count + r->count, sizeof *all);
+    memcpy(all, before->versions, before->count * sizeof *all);
+    for (size_t i = 0; i < r->count; i++) {
+        const struct rules_facts *f = rules_program_facts(r->added[i]);
+        all[after.count++] = (struct deployed_version){f->version, f->effective};
+    }
+    after.versions = all;
+    return after;
+}
+
+static void review_date(struct reviewer *r, const struct version_history *after)
+{
+    const struct deployed_version *first = after->versions + after->count - r->count;
+    const struct deployed_version *today = version_in_force(after, after->count, after->today);
+    if (today != NULL && today < first && today->effective > first->effective) {
+        char day[11];
+        rules_day_print(today->effective, day);
+        json_object_set_new(r->result, "shadowed",
+                            json_pack("{s:I,s:I,s:s}", "version", (json_int_t)first->number, "by",
+                                      (json_int_t)today->number, "effective", day));
+    }
+}
+
+static void review_timers(struct reviewer *r, struct bytes contract,
+                          const struct version_history *after)
+{
+    const struct timer_review review = {contract, after,
+                                        (const struct rules_program *const *)r->added, r->count};
+    json_t *timers = timer_review(r->session, &review);
+    if (json_is_false(json_object_get(timers, "complete")) ||
+        json_array_size(json_object_get(timers, "groups")) > 0) {
+        json_object_set(r->result, "timers", timers);
+    }
+    json_decref(timers);
+}
+
+static err review_restorations(struct reviewer *r, const struct contract_versions *c)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        json_t *found = NULL;
+        TRY(restoration_recognize(c, r->added[i], r->policies[i], &found));
+        if (found != NULL && json_object_get(r->result, "restores") == NULL) {
+            json_object_set_new(r->result, "restores", json_array());
+        }
+        if (found != NULL) {
+            json_array_append_new(json_object_get(r->result, "restores"), found);
+        }
+    }
+    return err_ok();
+}
+
+static err review(struct reviewer *r, const struct bytes *args, size_t count)
+{
+    struct version_list deployed;
+    TRY(registry_ask(r->session, &r->registry));
+    compile_all(r, args, count);
+    if (r->count == 0) {
+        return err_ok();
+    }
+    const struct rules_facts *first = rules_program_facts(r->added[0]);
+    TRY(version_list_fetch(r->session, &r->arena, &deployed));
+    const struct contract_versions *c = version_list_find(&deployed, first->contract);
+    if (c == NULL || c->history.versions[c->history.count - 1].number >= first->version) {
+        return err_ok();
+    }
+    const struct version_history after = history_after(r, &c->history);
+    review_date(r, &after);
+    review_timers(r, first->contract, &after);
+    return review_restorations(r, c);
+}
+
+json_t *version_review_json(struct session *s, const struct bytes *args, size_t count)
+{
+    struct reviewer r = {.session = s, .result = json_object()};
+    arena_init(&r.arena, TEMPLATE_ARENA_MAX);
+    if (failed(review(&r, args, count))) {
+        s->why.text[0] = '\0'; /* a lasting failure recurs when the request is sent */
+    }
+    s->refusal.reason = REASON_NONE;
+    if (json_object_size(r.result) > 0) {
+        json_object_set_new(r.result, "contract",
+                            show_text(rules_program_facts(r.added[0])->contract));
+    }
+    for (size_t i = 0; i < r.count; i++) {
+        rules_program_free(r.added[i]);
+    }
+    rules_registry_free(r.registry);
+    arena_done(&r.arena);
+    return r.result;
+}
+
+/* ---- in words ---- */
+
+struct printer {
+    const struct reader *reader;
+    const char *contract;
+    bool to_stderr;
+    size_t lines;
+};
+
+static const char *text_of(const struct printer *p, const json_t *object, const char *key)
+{
+    const json_t *value = json_object_get(object, key);
+    return json_is_integer(value)
+               ? arena_printf(p->reader->arena, "%lld", (long long)json_integer_value(value))
+               : json_string_value(value);
+}
+
+static const char *joined(const struct printer *p, const json_t *list)
+{
+    const char *text = "";
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        text = arena_printf(p->reader->arena, "%s%s%s", text, i == 0 ? "" : ", ",
+                            json_string_value(json_array_get(list, i)));
+    }
+    return text;
+}
+
+static void say(struct printer *p, const char *line)
+{
+    if (p->to_stderr) {
+        complain(EXIT_DONE, "%s", line);
+    } else {
+        printf("%s%s\n", p->lines++ == 0 ? "\n" : "", line);
+    }
+}
+
+static void warn(struct printer *p, const char *line)
+{
+    say(p, TOLD(p->reader, WORD_WARNING,
+                p->to_stderr ? arena_printf(p->reader->arena, "%s: %s", p->contract, line) : line));
+}
+
+static void print_restoration(struct printer *p, const json_t *one)
+{
+    const struct reader *r = p->reader;
+    const char *version = text_of(p, one, "version");
+    const json_t *widening = json_object_get(one, "widening");
+    const json_t *unmarked = json_object_get(widening, "not_sensitive");
+    const bool same_policy = json_is_true(json_object_get(one, "same_policy"));
+    const char *reader;
+    json_t *data;
+    say(p, TOLD(r, same_policy ? WORD_RESTORES : WORD_RESTORES_RULES, version,
+                text_of(p, one, "rules_of")));
+    if (text_of(p, one, "adapted")[0] != '\0') {
+        say(p, TOLD(r, WORD_RESTORES_ADAPTED, text_of(p, one, "adapted")));
+    }
+    json_object_foreach(json_object_get(widening, "readers"), reader, data)
+    {
+        warn(p, TOLD(r, WORD_READS_MORE, version, reader, joined(p, data)));
+    }
+    if (json_array_size(unmarked) > 0) {
+        warn(p, TOLD(r, WORD_NOT_SENSITIVE, version, joined(p, unmarked)));
+    }
+}
+
+static enum word reason_word(const char *reason)
+{
+    return strcmp(reason, "earlier") == 0     ? WORD_TIMERS_EARLIER
+           : strcmp(reason, "later") == 0     ? WORD_TIMERS_LATER
+           : strcmp(reason, "no_event") == 0  ? WORD_TIMERS_NO_EVENT
+           : strcmp(reason, "arguments") == 0 ? WORD_TIMERS_ARGUMENTS
+                                              : WORD_TIMERS_HIDDEN;
+}
+
+static void print_timers(struct printer *p, const json_t *timers)
+{
+    const struct reader *r = p->reader;
+    const json_t *groups = json_object_get(timers, "groups");
+    const bool incomplete = json_is_false(json_object_get(timers, "complete"));
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        const json_t *g = json_array_get(groups, i);
+        const enum word word = reason_word(text_of(p, g, "reason"));
+        const char *count =
+            reader_number(r, (uint64_t)json_integer_value(json_object_get(g, "count")));
+        const char *events = joined(p, json_object_get(g, "events"));
+        const char *line = TOLD(r, word, incomplete ? TOLD(r, WORD_AT_LEAST, count) : count,
+                                events[0] == '\0' ? "" : arena_printf(r->arena, " (%s)", events),
+                                text_of(p, g, "version"), text_of(p, g, "date"));
+        if (word == WORD_TIMERS_EARLIER) {
+            line = arena_printf(
+                r->arena, "%s; %s", line,
+                TOLD(r, WORD_TIMERS_REMEDY, text_of(p, g, "first_legal"), p->contract));
+        }
+        warn(p, line);
+    }
+    if (incomplete) {
+        warn(p, TOLD(r, WORD_TIMERS_INCOMPLETE, p->contract));
+    }
+}
+
+static void print_review(const json_t *review, struct printer *p)
+{
+    const json_t *restores = json_object_get(review, "restores");
+    const json_t *shadowed = json_object_get(review, "shadowed");
+    p->contract = text_of(p, review, "contract");
+    for (size_t i = 0; i < json_array_size(restores); i++) {
+        print_restoration(p, json_array_get(restores, i));
+    }
+    if (shadowed != NULL) {
+        warn(p, TOLD(p->reader, WORD_SHADOWED, text_of(p, shadowed, "version"),
+                     text_of(p, shadowed, "by"), text_of(p, shadowed, "effective")));
+    }
+    print_timers(p, json_object_get(review, "timers"));
+}
+
+void version_review_print(const json_t *review, const struct reader *r)
+{
+    print_review(review, &(struct printer){.reader = r});
+}
+
+void version_review_complain(const json_t *review)
+{
+    struct arena a;
+    arena_init(&a, SESSION_ARENA);
+    print_review(review, &(struct printer){.reader = &(struct reader){RULES_ENGLISH, &a},
+                                           .to_stderr = true});
+    arena_done(&a);
+}
+
+/* ---- for signers ---- */
+
+void version_review_warn(struct session *s, const struct bytes *args, size_t count)
+{
+    json_t *review = version_review_json(s, args, count);
+    version_review_complain(review);
+    json_decref(review);
+}
+
+static bool is_deployment(struct bytes action)
+{
+    return bytes_equal(action, bytes_text("contract_deploy"));
+}
+
+void version_review_warn_vote(struct session *s, uint64_t number)
+{
+    struct list_proposals_reply *r = NULL;
+    if (!failed(proposals_ask(s, &(struct list_proposals_request){.number = number}, &r)) &&
+        r->proposal_count == 1 && r->proposals[0].ended_height == 0 &&
+        is_deployment(r->proposals[0].action)) {
+        version_review_warn(s, &r->proposals[0].args, 1);
+    }
+}
+
+void version_review_warn_request(struct session *s, const struct body *body)
+{
+    struct bytes args[UPGRADE_STEPS_MAX];
+    size_t count = 0;
+    int64_t vote = 0;
+    for (const struct event *e = body->events;
+         e < body->events + body->event_count && count < UPGRADE_STEPS_MAX; e++) {
+        if (!bytes_equal(e->contract, bytes_text("ledger"))) {
+            continue;
+        }
+        if (is_deployment(e->action)) {
+            args[count++] = e->args;
+        } else if (is_deployment(argument(e->args, "action"))) {
+            args[count++] = argument(e->args, "args");
+        } else if (bytes_equal(argument(e->args, "vote"), bytes_text("yes"))) {
+            vote = proposal_number(&(struct proposal_shown){.args = e->args}, "proposal");
+        }
+    }
+    if (count > 0) {
+        version_review_warn(s, args, count);
+    } else if (vote > 0) {
+        version_review_warn_vote(s, (uint64_t)vote);
+    }
+}

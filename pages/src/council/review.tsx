@@ -1,0 +1,80 @@
+/** What a voter should know about a proposed version (cli/governance/version_review.h). */
+import * as format from "../shell/format";
+import { Notice } from "../shell/layout";
+import { t } from "../shell/words";
+
+interface TimerGroup {
+  reason: "earlier" | "later" | "no_event" | "arguments" | "hidden";
+  version: number;
+  date: string;
+  count: number;
+  events: string[];
+}
+
+interface Restoration {
+  rules_of: number;
+  same_policy: boolean;
+  adapted: string;
+  widening: { readers: Record<string, string[]>; not_sensitive: string[] } | null;
+}
+
+export interface Review {
+  shadowed?: { by: number; effective: string };
+  /** Missing if none is affected, or if the user may not list timers. */
+  timers?: { complete: boolean; groups: TimerGroup[] };
+  restores?: Restoration[];
+}
+
+function Restores({ restoration }: { restoration: Restoration }) {
+  const { rules_of: version, same_policy, adapted, widening } = restoration;
+  const unmarked = widening?.not_sensitive ?? [];
+  return (
+    <>
+      <p>
+        {t(same_policy ? "council.restores" : "council.restores.rules", { version })}{" "}
+        {adapted && t("council.restores.adapted", { what: adapted })}
+      </p>
+      {Object.entries(widening?.readers ?? {}).map(([reader, data]) => (
+        <Notice key={reader} tone="warn">
+          {t("council.restores.readers", { reader, data: data.join(", ") })}
+        </Notice>
+      ))}
+      {unmarked.length > 0 && (
+        <Notice tone="warn">
+          {t("council.restores.sensitive", { data: unmarked.join(", ") })}
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function Timers({ group, complete }: { group: TimerGroup; complete: boolean }) {
+  const { reason, version, date, count, events } = group;
+  const counted = format.number(count) + (events.length > 0 ? ` (${events.join(", ")})` : "");
+  const timers = complete ? counted : t("council.timers.at_least", { timers: counted });
+  return (
+    <Notice tone="warn">
+      {t(`council.timers.${reason}`, { timers, version, day: format.day(date) })}
+    </Notice>
+  );
+}
+
+export function VersionReview({ review = {} }: { review: Review | undefined }) {
+  const { shadowed, timers, restores = [] } = review;
+  return (
+    <>
+      {restores.map((one) => (
+        <Restores key={one.rules_of} restoration={one} />
+      ))}
+      {shadowed && (
+        <Notice tone="warn">
+          {t("council.shadowed", { version: shadowed.by, day: format.day(shadowed.effective) })}
+        </Notice>
+      )}
+      {timers?.groups.map((group) => (
+        <Timers key={group.reason + group.version} group={group} complete={timers.complete} />
+      ))}
+      {timers?.complete === false && <Notice tone="warn">{t("council.timers.incomplete")}</Notice>}
+    </>
+  );
+}
