@@ -15,7 +15,8 @@
 #define UNHEARD_NS (1400 * NS_PER_MS) /* more than between two reports, less than a step waits */
 #define AHEAD_NS_MAX (CLOCK_AHEAD_NS_MAX + CLOCK_LEAD_NS_MAX + NS_PER_S)
 #define ALLOWANCE_NS (60 * NS_PER_S)
-#define BEHIND_NS_MAX (15 * NS_PER_S) /* nodes that restart together resume at their last block */
+#define BEHIND_NS_MAX (5 * NS_PER_S)
+#define RESTARTED_BEHIND_NS_MAX (15 * NS_PER_S) /* those that restart resume at their last block */
 #define REPLACED_NS (10 * NS_PER_S)
 #define YEAR_NS (UINT64_C(365) * 86400 * NS_PER_S)
 
@@ -54,7 +55,9 @@ void clock_faults_check(const struct machine *m, const struct logstore_job *job)
         struct cursor c = cursor_of(bytes_of(e->data.data + BLOCK_TIME_OFFSET, 8));
         const int64_t off_ns = (int64_t)(cursor_u64(&c) - true_time_ns(w));
         const bool ahead = off_ns > (int64_t)(AHEAD_NS_MAX + (f->lied ? ALLOWANCE_NS : 0));
-        if (ahead || (f->calm && m->node->proposing && off_ns < -(int64_t)BEHIND_NS_MAX)) {
+        const bool behind =
+            f->behind_ns_max != 0 && m->node->proposing && off_ns < -(int64_t)f->behind_ns_max;
+        if (ahead || behind) {
             violation(w, "node %llu stores a block that is %lld s %s", (unsigned long long)m->id,
                       llabs(off_ns / (int64_t)NS_PER_S), ahead ? "ahead" : "behind");
         }
@@ -235,6 +238,7 @@ static void run_wrong_clocks(struct world *w)
     struct machine *victim = event == KEEPER_STOPS ? keeper : leader_of(w);
     trace(w, "clock event %d", (int)event);
     if (event == WRONG_ONES_RESTART || victim == NULL) {
+        w->clock_faults.behind_ns_max = RESTARTED_BEHIND_NS_MAX;
         restart_wrong_ones(w, keeper);
         liveness_expect_commits(w, voters, 5 * NS_PER_S, "all nodes run again");
     } else {
@@ -312,10 +316,10 @@ void clock_faults_run(struct world *w)
         return;
     }
     liveness_expect_commits(w, running_voters(w), 4 * NS_PER_S, "all has healed");
-    w->clock_faults.calm = true;
+    w->clock_faults.behind_ns_max = BEHIND_NS_MAX;
     run_wrong_clocks(w);
     if (can_spare_a_voter(w)) {
         run_liar(w);
     }
-    w->clock_faults.calm = false;
+    w->clock_faults.behind_ns_max = 0;
 }

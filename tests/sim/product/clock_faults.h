@@ -6,7 +6,7 @@
  * restart, and one with a lying leader. The invariants:
  *
  *  1. No honest node stores a block that is over 8 s ahead, or over 68 s once a leader has lied.
- *  2. In the last two episodes, no honest leader stamps a block over 15 s behind,
+ *  2. In the last two episodes, no block is stamped over 5 s behind (15 s after restarts),
  *  3. the honest majority commits, and a lying leader is replaced within 10 s. */
 #ifndef TESTS_SIM_PRODUCT_CLOCK_FAULTS_H
 #define TESTS_SIM_PRODUCT_CLOCK_FAULTS_H

@@ -281,9 +281,9 @@ struct world {
         uint64_t random;
         struct machine *keeper; /* its clock is right; NULL: all are */
         struct machine *liar;
-        bool creeps; /* the liar adds a little to each block's time, instead of a year */
-        bool lied;   /* ever */
-        bool calm;   /* the other faults are over */
+        bool creeps;            /* the liar adds a little to each block's time, instead of a year */
+        bool lied;              /* ever */
+        uint64_t behind_ns_max; /* of a new block; 0: other faults go on */
     } clock_faults;
     struct liveness {
         struct bytes large;      /* the envelope that is slow to send; the fixture's */
