@@ -269,6 +269,18 @@ static void state_changed(struct loop_task *task)
     loop_post(n->loop, &n->members.task);
 }
 
+/* A leader answers only for the entries of its own term. Who sent those on disk is not known. */
+static void note_proposer(struct node *n, const struct consensus_status *s, uint64_t from)
+{
+    for (size_t i = n->chain.count; i > 0 && s->leader == from; i--) {
+        struct chained *b = chain_at(&n->chain, i - 1);
+        if (b->proposer != 0 || b->term != s->term || b->index <= n->recovered.last) {
+            return;
+        }
+        b->proposer = from;
+    }
+}
+
 /* Only the leader of the present term appends. The driver's own hint may be of an earlier one. */
 static void note_appender(struct node *n, uint64_t from)
 {
@@ -277,6 +289,7 @@ static void note_appender(struct node *n, uint64_t from)
         n->appended = false;
         consensus_status(n->consensus, &s);
         note_leader(n, s.term, from);
+        note_proposer(n, &s, from);
     }
 }
 

@@ -24,7 +24,7 @@ server_lib = static_library(
     'members/bootstrap.c', 'members/disks.c', 'members/handover.c', 'members/identity.c',
     'members/leadership.c', 'members/levels.c', 'members/lookup.c', 'members/members.c',
     'members/plan.c', 'members/rollback_guard.c', 'members/step_down.c', 'members/tables.c',
-    'members/refused_peers.c',
+    'members/refused_peers.c', 'request/ignored.c', 'request/void_proposer.c',
     'monitor/alarms.c', 'monitor/backup_age.c', 'monitor/clock_skew.c', 'monitor/expiry.c',
     'monitor/metrics.c', 'monitor/metrics_port.c', 'monitor/pace.c', 'monitor/prometheus.c',
     'monitor/disk_probe.c',

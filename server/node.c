@@ -34,6 +34,7 @@
 #include "server/parts.h"
 #include "server/reload.h"
 #include "server/request/apply.h"
+#include "server/request/ignored.h"
 #include "server/request/sequence.h"
 #include "server/request/submit.h"
 #include "server/resume.h"
@@ -223,6 +224,7 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
     struct node *n = ctx;
     const struct ledger_node *row = node_row(n, id);
     signatures_link_changed(n, id);
+    ignored_link_changed(n, id);
     log_info("link %s %.*s is %s%s%s", direction == PEER_DIRECTION_OUT ? "to" : "from",
              row == NULL ? 0 : (int)row->name.size, row == NULL ? "" : (const char *)row->name.data,
              state == PEER_LINK_UP ? "up" : "down", state == PEER_LINK_UP ? "" : ": ",

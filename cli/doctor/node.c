@@ -10,6 +10,10 @@ static void list_protections(struct doctor *d, const struct config *c)
         diagnosis_add(node, DIAGNOSIS_OFF, "set `person_quota_mib: 8` on all nodes",
                       "one person can write without limit");
     }
+    if (c->auto_refuse_s == 0) {
+        diagnosis_add(node, DIAGNOSIS_OFF, "remove `auto_refuse_s: 0`",
+                      "a leader with a proven fault is not cut off");
+    }
     if (c->security_log_per_s == 0) {
         diagnosis_add(node, DIAGNOSIS_OFF, "set `security_log_per_s: 20`",
                       "there is no security log");

@@ -36,6 +36,8 @@ NO_ACTION = ("node/client.*", "node/profile.json", "node/ca-*", "node/backup.key
              "node/nodes.txt", "gateway/backup.*", "gateway/registrar/client.*", "proxy/staff.map",
              "systemd/concordat-*backup*")
 RELOADED = ("node/node.crt", "gateway/staff/*", "gateway/tokens/*")
+# These are set while a voter is cut off, when a restart would cost the quorum.
+RELOADED_NODE_KEYS = {"refuse_peers", "auto_refuse_s"}
 
 
 def unit_of(layout: Layout, service: str) -> str:
@@ -72,6 +74,13 @@ def require_packages(files: dict[str, bytes]) -> None:
                       f"{'them' if len(missing) > 1 else 'it'} there with apt")
 
 
+def reload_applies(change: Change) -> bool:
+    if change.name != CONFIGS["node"]:
+        return matches(change.name, RELOADED)
+    lines = changes.settings_of(change.old) ^ changes.settings_of(change.new)
+    return bool(lines) and {line.partition(":")[0] for line in lines} <= RELOADED_NODE_KEYS
+
+
 def action_for(layout: Layout, service: str, planned: list[Change], wanted: bool) -> str:
     """What the service needs: stop, start, restart, reload or ""."""
     unit = unit_of(layout, service)
@@ -83,7 +92,7 @@ def action_for(layout: Layout, service: str, planned: list[Change], wanted: bool
             "restart" if service == "proxy" else "stop")
     if not runs:
         return "start"
-    if any(not matches(name, RELOADED) for name in names):
+    if any(change.name in names and not reload_applies(change) for change in planned):
         return "restart"
     return "reload" if names else ""
 

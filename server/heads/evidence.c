@@ -61,6 +61,7 @@ void evidence_encode(const struct evidence_list *l, struct buf *ret)
 
 static bool decode_one(struct cursor *c, struct evidence *ret)
 {
+    ret->refuse_by_ns = 0;
     ret->node = cursor_u64(c);
     uint8_t two_faced = cursor_u8(c);
     ret->two_faced = two_faced == 1;

@@ -14,6 +14,7 @@ enum {
     SEARCH_STEP_SECONDS = 2, /* no answer for so long: another node is asked */
     ANSWER_SECONDS = 2,      /* so long a node that is contradicted answers the others at least, */
     ALONE_SECONDS = 5,       /* and then it stops, though it has not found the position itself */
+    REFUSE_SECONDS = 5,      /* the search for the position delays a refusal at most so long */
 };
 
 /* ---- keeping and telling ---- */
@@ -105,6 +106,29 @@ static void tell(struct node *n, uint64_t to, const struct evidence *e)
     buf_done(&frame);
 }
 
+/* Heads that do not name their ledger prove no guilt: anybody may show one that an honest node
+ * signed for a trial with the same origin and keys. */
+static void plan_refusal(struct node *n, struct evidence *e)
+{
+    struct heads_head heads[2];
+    if (heads_of(n, e, heads) && heads[0].named && heads[1].named) {
+        e->refuse_by_ns = loop_now_ns(n->loop) + REFUSE_SECONDS * NS_PER_S;
+    }
+}
+
+/* The search for the position needs the link, so it goes first. */
+static void refuse_two_faced(struct node *n)
+{
+    for (size_t i = 0; i < n->lies.kept.count; i++) {
+        struct evidence *e = &n->lies.kept.items[i];
+        if (e->refuse_by_ns != 0 &&
+            (e->position != EVIDENCE_NO_POSITION || loop_now_ns(n->loop) >= e->refuse_by_ns)) {
+            e->refuse_by_ns = 0;
+            peer_refuse_for_a_while(n, e->node, "signed two different tree heads of one size");
+        }
+    }
+}
+
 /* Two notes against a node. */
 struct accusation {
     uint64_t node;
@@ -132,6 +156,7 @@ static void keep(struct node *n, const struct accusation *a)
     tell(n, 0, e);
     if (a->two_faced) {
         heads_members(n); /* its key counts no more */
+        plan_refusal(n, e);
     }
 }
 
@@ -521,6 +546,7 @@ void lies_second(struct node *n)
     }
     seek(n);
     forget_removed(n);
+    refuse_two_faced(n);
 }
 
 /* An institution's node may keep what was signed in a trial with the same keys. */

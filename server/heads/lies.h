@@ -3,7 +3,8 @@
  *   heard, judged OTHER --> evidence (both notes), to all, alarm --> search: the first record that
  *                                                                    differs, by asking for roots
  *   two roots of one size under one key ("two-faced"): its key counts no more, business requests
- *   are refused (LEDGER_FORKED) until it is removed or replaced; governance and reads go on
+ *   are refused (LEDGER_FORKED) until it is removed or replaced; governance and reads go on;
+ *   after the search its links are closed for a while (server/members/refused_peers.h)
  *   no majority for either root: business requests are refused until there is one
  *   a majority contradicts this node, its root or its digest: it serves no client any more, looks
  *   for the position, answers the others, who look for it too, and stops

@@ -288,7 +288,8 @@ static void view_contact(struct node *n, const struct consensus_status *s, struc
     uint64_t up_ms = (loop_now_ns(n->loop) - n->started_ns) / NS_PER_MS;
     uint64_t silent_ms = p->silent_ms < up_ms ? p->silent_ms : up_ms;
     p->dead = tables_is_lost(n, p->id) || (!p->answers && silent_ms > DEAD_ELECTIONS * election);
-    if (progress_reports_log_stall(n, p->id)) { /* it responds, but cannot help a quorum */
+    /* It may have responded just now, but it cannot help a quorum. */
+    if (progress_reports_log_stall(n, p->id) || peer_is_refused(n, p->id)) {
         p->answers = false;
         p->dead = true;
     }

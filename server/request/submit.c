@@ -20,6 +20,7 @@
 #include "server/members/levels.h"
 #include "server/parts.h"
 #include "server/request/builder.h"
+#include "server/request/ignored.h"
 #include "server/request/sequence.h"
 #include "server/request/submit.h"
 #include "server/service/answers.h"
@@ -515,6 +516,7 @@ void submit_refused(struct node *n, uint64_t from, struct bytes frame)
     struct refusal no =
         refusal_of(f.reason, "%.*s", shown_size(f.text, 400), (const char *)f.text.data);
     no.retry = f.retry;
+    ignored_refused(n, r, f.reason);
     submit_refuse(n, r, &no);
 }
 
@@ -529,6 +531,7 @@ static void end_unknown(struct node *n, struct inflight *r, const char *why)
 
 void submit_settle(struct node *n, const struct ledger_result *result)
 {
+    ignored_applied(n, result);
     for (size_t i = 0; i < result->applied_count; i++) {
         const struct ledger_applied *a = &result->applied[i];
         struct inflight *r = a->on_behalf.size == 0
@@ -638,6 +641,7 @@ static bool waited_too_long(const struct node *n, const struct inflight *r, uint
 
 void submit_sweep(struct node *n)
 {
+    ignored_second(n);
     end_where(n, waited_too_long, 0, "no majority answered in time");
     if (n->progress.blocked && n->role != CONSENSUS_LEADER) {
         end_where(n, lost_with_state, 0, "this node's disk does not respond");
@@ -655,6 +659,7 @@ void submit_init(struct node *n)
     queue_init(&n->queue, seeds[1], seeds[0]);
     person_quotas_init(&n->quotas, seeds[0], seeds[1]);
     builder_init(n);
+    ignored_init(n);
     buf_init(&n->block, BLOCK_BYTES_MAX);
 }
 
@@ -663,6 +668,7 @@ void submit_done(struct node *n)
     queue_done(&n->queue);
     inflight_done(&n->inflight);
     sequences_done(n);
+    ignored_done(n);
     person_quotas_done(&n->quotas);
     buf_done(&n->block);
 }

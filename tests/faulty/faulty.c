@@ -17,6 +17,7 @@
  *   swap     the first two events of each request are exchanged, its signature is what it was
  *   faces    the number of a node: that one is shown other heads than the rest, well signed
  *   charter  clients are told that one institution's authority certifies for another one, too
+ *   ignore   a name: requests in which it occurs are dropped (ignoring.c)
  *   replay   before each head it sends the frames in the file replay.frames beside, as they are:
  *            u8 type, u32 size, the frame
  *

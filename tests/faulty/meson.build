@@ -1,7 +1,7 @@
 # The node of the tests that need a wrong one: product code with faults on command.
 concordatd_faulty = executable(
   'concordatd_faulty',
-  files('../../server/main.c', 'charter.c', 'faulty.c', 'liar.c'),
+  files('../../server/main.c', 'charter.c', 'faulty.c', 'ignoring.c', 'liar.c'),
   c_args: [
     # The linker chooses the names of what it wraps.
     '-Wno-missing-prototypes'],
@@ -9,7 +9,8 @@ concordatd_faulty = executable(
     '-Wl,--wrap=logstore_open', '-Wl,--wrap=kv_batch_put',
     '-Wl,--wrap=rules_apply', '-Wl,--wrap=effects_apply', '-Wl,--wrap=record_write',
     '-Wl,--wrap=request_decode', '-Wl,--wrap=heads_sign', '-Wl,--wrap=peer_send',
-    '-Wl,--wrap=charter_reply_encode', '-Wl,--wrap=names_take'],
+    '-Wl,--wrap=charter_reply_encode', '-Wl,--wrap=names_take',
+    '-Wl,--wrap=submit_call', '-Wl,--wrap=submit_forwarded'],
   dependencies: server_dep,
 )
 

@@ -238,6 +238,10 @@ def survive_mistakes(town):
     town.servers["social"].must("systemctl stop concordat-node")
     wait_for(lambda: anna.run("concordat-configure --dry-run").stderr, "the quorum is kept",
              lambda said: "another voter is down" in said)
+    anna.settings.write_text(right, encoding="utf-8")
+    anna.edit("node:\n  refuse_peers: social\n")
+    check("reload concordat-node" in anna.run("concordat-configure --dry-run").stdout,
+          "a peer is refused without a restart")
     town.servers["social"].must("systemctl start concordat-node")
     wait_for(lambda: anna.run("concordat status").returncode == 0, "the ledger is healthy again")
 

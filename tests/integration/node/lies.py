@@ -13,6 +13,7 @@ import sys
 import threading
 import time
 
+import dishonest_leader
 import faulty
 import harness
 import membership as members
@@ -328,6 +329,10 @@ def two_faced(world, leads):
     for name in world.honest:
         wait_named(world, name, "two-heads", [f"of {liar} signed", "only that head is false"])
     check_evidence(world, True, NO_RECORD)
+    for name in world.honest:
+        wait_named(world, name, "peer-refused", [f"{name} refuses", "two different tree heads"])
+    wait_for(lambda: dishonest_leader.leader_at(bench, world.honest[0]) in world.honest,
+             "an honest leader")
     for name in world.names:
         wait_shut(world, name)
     later = govern(world, "of.meanwhile")

@@ -2,10 +2,12 @@
 """A leader that has committed what is no block: every node passes over it, names the leader, goes on.
 
 The leader is a test build of the node that spoils its blocks on command; the others judge alone.
+Then they refuse it: automatically for a void block, and by a setting when it ignores a party.
 """
 import os
 import time
 
+import dishonest_leader
 import faulty
 import harness
 from harness import check
@@ -23,7 +25,7 @@ def submit(bench, name):
 def main(bench, _args):
     """Garbage, wrong version, height, previous hash and time: void on all nodes, who go on."""
     faulty.needs(bench)
-    bench.up(3)
+    bench.up(3, auto_refuse_s=0)
     honest = bench.nodes[0]
     leader = faulty_leader(bench, honest)
     height = bench.wait_level()[0]
@@ -59,6 +61,11 @@ def main(bench, _args):
     check(counts(bench) == void, "after kill -9 of all the count is the same: the log is read again")
     submit(bench, "after.restart")
     check(bench.wait_level()[0] == head[0] + 2, "and the ledger goes on, equal on all nodes")
+    bench.kill(leader, 15)
+    faulty.start(bench, leader)
+    bench.wait_level()
+    dishonest_leader.void_block_is_refused(bench, leader)
+    dishonest_leader.ignoring_leader_is_replaced(bench, leader)
 
 
 if __name__ == "__main__":

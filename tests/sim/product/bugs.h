@@ -59,6 +59,9 @@
     X(INCOMPLETE_VOTES, "incomplete-votes") /* a node that lost its log tail votes at once */      \
     X(TAIL_UNRESTORED, "tail-unrestored")   /* a leader resends nothing that was acknowledged */   \
     X(SIGNATURES_IGNORED, "signatures-ignored") /* only running voters confirm a snapshot */       \
+    X(BUSY_BELIEVED, "busy-believed")       /* a leader that says BUSY is never named */           \
+    X(DISKS_UNEXCUSED, "disks-unexcused")   /* one that refuses for low disks is */                \
+    X(REFUSED_ADMITTED, "refused-admitted") /* a refused peer keeps its links */                   \
     X(LEVEL_UNASKED, "level-unasked")     /* the level is raised without asking who knows it */    \
     X(LEVEL_DEAF, "level-deaf")           /* who does not know the level is told the log */        \
     X(DECREE_UNSIGNED, "decree-unsigned") /* one institution alone may raise the level */          \

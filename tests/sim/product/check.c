@@ -12,6 +12,7 @@
 #include "server/parts.h"
 #include "tests/sim/product/check_heads.h"
 #include "tests/sim/product/clock_faults.h"
+#include "tests/sim/product/dishonest.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/view.h"
@@ -548,6 +549,7 @@ void check_turn(struct machine *m)
         return;
     }
     count_in_node(m);
+    dishonest_check(m);
     heads_check_turn(m, &t->heads);
     consensus_status(m->consensus, &s);
     if (s.role == CONSENSUS_LEADER) {

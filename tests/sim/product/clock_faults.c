@@ -287,6 +287,7 @@ static void run_liar(struct world *w)
     begin_episode(w, any_of(w, honest));
     f->creeps = random_below(w, 2) == 0;
     f->liar = liar;
+    liar->was_dishonest = true;
     f->lied = true;
     trace(w, "%llu lies about the time%s", (unsigned long long)liar->id,
           f->creeps ? ", step by step" : "");

@@ -468,6 +468,7 @@ void faults_heal(struct world *w)
         m->stalled_until_ns = m->full_until_ns = m->paused_until_ns = 0;
         m->sync_ns = NS_PER_MS;
         m->fuse = 0;
+        m->lie = NULL;
         m->kv_fault = 0;
         if (!m->rotten) {
             m->disk.fault = DISK_FAULT_NONE;

@@ -497,6 +497,7 @@ static void start_config(const struct machine *m, struct config *ret)
         .block_ahead_max_s = 60,
         .workers = 2,
         .auto_refuse_s = m->world->options.clocks ? 15 : 600, /* a liar returns in time to heal */
+        .refuse_peers = mem_text(m->refuse_peers),
         .checkpoint_bytes = m->world->checkpoint_bytes,
         .log_tail_bytes = m->world->checkpoint_bytes / 2,
         .snapshot_rate = SNAPSHOT_RATE_DEFAULT,

@@ -79,6 +79,11 @@ struct machine {
     bool went_back;           /* ... and it had a newer one before */
     uint64_t old_since_ns;    /* when it got the release that it has */
 
+    /* dishonest.h */
+    const struct lie *lie; /* what it does as leader; NULL: it is honest now */
+    bool was_dishonest;    /* others may name and refuse it */
+    char refuse_peers[24]; /* its node's setting */
+
     /* process */
     struct node *node;
     uint64_t life; /* counts starts: what belongs to an earlier one is void */

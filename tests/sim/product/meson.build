@@ -15,6 +15,7 @@ sim_sources = files(
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c', 'seam_rand.c',
   'liveness.c', 'pruning.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
+  'dishonest.c',
 )
 
 sim_product = executable(
@@ -41,6 +42,7 @@ foreach name : [
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
   'recovery_annex_new', 'recovery_source_furthest', 'watch_request_decode',
   'consensus_arriving', 'mesh_healthy_voters', 'slow_link_first_unsent', 'step_down_second',
+  'ignored_refused', 'ignored_second', 'peer_is_refused',
   'lost_tail_record', 'resend_acknowledged', 'signatures_confirm',
   'deed_quorum', 'govern_apply', 'govern_vote', 'ledger_institutions', 'request_check', 'settings_load',
 ]
@@ -49,7 +51,7 @@ endforeach
 
 sim_bugs = executable(
   'sim_bugs',
-  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_liveness.c', 'bugs_recover.c'),
+  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_dishonest.c', 'bugs_liveness.c', 'bugs_recover.c'),
   include_directories: root_inc,
   c_args: [
     '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root()),
@@ -137,6 +139,15 @@ test(
   'product_liveness',
   sim_product,
   args: ['--liveness', '--level', '4', '--count', sim_sanitized ? '10' : '100'],
+  suite: 'sim',
+  timeout: 300,
+)
+
+# A leader ignores requests, during the other faults and after them.
+test(
+  'product_dishonest',
+  sim_product,
+  args: ['--dishonest', '--level', '4', '--steps', '4000', '--count', sim_sanitized ? '3' : '16'],
   suite: 'sim',
   timeout: 300,
 )
@@ -290,6 +301,16 @@ foreach bug : sim_sanitized ? [] : ['stalled-leads', 'stalled-counts', 'bytes-ig
   )
 endforeach
 
+# Those of a dishonest leader.
+foreach bug : sim_sanitized ? [] : ['busy-believed', 'disks-unexcused', 'refused-admitted']
+  test(
+    'product_bug_' + bug,
+    sim_bugs,
+    args: ['--bug', bug, '--dishonest', '--profile', 'calm', '--nodes', '3', '--steps', '0', '--count', '100'],
+    suite: 'sim',
+    timeout: 600,
+  )
+endforeach
 # Those of lagging voters and lost log tails.
 foreach bug : sim_sanitized ? [] : [
   ['incomplete-votes', '--lagging'],

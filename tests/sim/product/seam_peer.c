@@ -10,6 +10,7 @@
 #include "net/loop.h"
 #include "server/parts.h"
 #include "tests/sim/product/check.h"
+#include "tests/sim/product/dishonest.h"
 #include "tests/sim/product/liveness.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/releases.h"
@@ -442,7 +443,10 @@ void seam_peer_frame(struct machine *m, const struct arrival *input)
     }
     peer->status.received_frames++;
     peer->status.received_bytes += input->bytes.size;
-    links->host.on_frame(links->host.ctx, input->peer, input->type, input->bytes);
+    if (!dishonest_intercepts(m, input)) {
+        links->host.on_frame(links->host.ctx, input->peer, input->type, input->bytes);
+        dishonest_received(m, input);
+    }
     m->met |= input->type == FRAME_DISK && !m->dead ? UINT32_C(1) << node_number(input->peer) : 0;
 }
 

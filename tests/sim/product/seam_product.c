@@ -8,6 +8,7 @@
 #include "consensus/consensus.h"
 #include "server/heads/heads_plan.h"
 #include "server/members/levels.h"
+#include "server/parts.h"
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/model.h"
@@ -149,7 +150,7 @@ bool __wrap_levels_admit(struct node *n, const struct ledger_admission *a, struc
 #ifdef SIM_PLANTED
     admitted = admitted || bugs_admit_level(a);
 #endif
-    if (admitted && a->raises_to != 0) {
+    if (admitted && a->raises_to != 0 && n->role == CONSENSUS_LEADER) {
         releases_admitted(machine_running());
     }
     return admitted;

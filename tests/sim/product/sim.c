@@ -11,6 +11,7 @@
 #include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/council.h"
 #include "tests/sim/product/directed.h"
+#include "tests/sim/product/dishonest.h"
 #include "tests/sim/product/faults.h"
 #include "tests/sim/product/liveness.h"
 #include "tests/sim/product/model.h"
@@ -47,6 +48,7 @@ static const char HELP[] =
     "  --burn         twice all machines but one burn; the ledger must go on (with calm)\n"
     "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
     "  --lagging      voters stop or lose their log tails while the others lag\n"
+    "  --dishonest    a leader ignores requests; it must be named, and the others go on\n"
     "  --prune        history is pruned, at level 4; institutions vote on nothing else\n"
     "  --trace        every step on standard output: the same bytes for the same seed\n"
     "  --minimise     finds fewer steps, nodes and faults with which the seed still fails, and\n"
@@ -97,8 +99,11 @@ static void heal(struct world *w)
     uint64_t until_ns = w->now_ns + HEAL_NS;
     struct errtext why = {""};
     trace(w, "everything heals");
+    const bool again = w->healing; /* the officers who would raise the level have gone by then */
     faults_heal(w);
-    releases_heal(w);
+    if (!again) {
+        releases_heal(w);
+    }
     for (uint64_t i = 1; i % QUIET_EVERY != 0 || !is_well(w, &why); i++) {
         if (i % QUIET_EVERY == 0) {
             officer_help(w);
@@ -161,6 +166,38 @@ static void seed_streams(struct world *w)
     w->random_tail = ~w->random_level;
 }
 
+static void run_phases(struct world *w)
+{
+    const struct options *o = &w->options;
+    if (o->dishonest) {
+        dishonest_start(w);
+    }
+    bool directed = o->slow_leader || o->wrong_clock || o->burn || o->liveness;
+    while (!directed && w->steps < o->steps && world_step(w)) {
+    }
+    if (o->slow_leader) {
+        directed_slow_leader(w);
+    }
+    if (o->wrong_clock) {
+        directed_wrong_clock(w);
+    }
+    if (o->burn) {
+        directed_burn(w);
+    }
+    if (o->liveness) {
+        liveness_run(w);
+    }
+    heal(w);
+    if (o->clocks) {
+        clock_faults_run(w);
+        heal(w);
+    }
+    if (o->dishonest) {
+        dishonest_run(w);
+        heal(w);
+    }
+}
+
 static void history(const struct options *o, struct fixture *fixtures[], struct tally *sum)
 {
     struct world w = {.options = *o, .random = o->seed};
@@ -201,26 +238,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     for (uint32_t i = 0; i < w.client_count; i++) {
         w.clients[i] = client_new(&w, i);
     }
-    bool directed = o->slow_leader || o->wrong_clock || o->burn || o->liveness;
-    while (!directed && w.steps < o->steps && world_step(&w)) {
-    }
-    if (o->slow_leader) {
-        directed_slow_leader(&w);
-    }
-    if (o->wrong_clock) {
-        directed_wrong_clock(&w);
-    }
-    if (o->burn) {
-        directed_burn(&w);
-    }
-    if (o->liveness) {
-        liveness_run(&w);
-    }
-    heal(&w);
-    if (o->clocks) {
-        clock_faults_run(&w);
-        heal(&w);
-    }
+    run_phases(&w);
     check_end(&w);
     trace(&w, "well: height %llu, %llu steps", (unsigned long long)model_height(w.model),
           (unsigned long long)w.steps);
@@ -302,6 +320,10 @@ static bool take_flag(struct run *run, const char *name)
         run->options.lagging = strcmp(name, "--lagging") == 0;
         run->options.liveness = true;
         run->options.off |= faults_profile("calm");
+        return true;
+    }
+    if (strcmp(name, "--dishonest") == 0) {
+        run->options.dishonest = true;
         return true;
     }
     bool is_trace = strcmp(name, "--trace") == 0;

@@ -19,7 +19,7 @@
  *     keyring.c    who has which key     signing.c    who signs with which
  *     keepers.c    keys, and who joins    polls.c      votes on nodes
  *     roster.c     which nodes take part   liveness.c  hung disks and slow links
- *     pruning.c    history is pruned
+ *     pruning.c    history is pruned     dishonest.c  a leader ignores requests
  *
  * A *machine* is what a node runs on: its disks and clocks outlive the *process* (struct node). A
  * *step* is one event: a turn of a node's loop, a frame that arrives, a write that is done, ... */
@@ -92,6 +92,7 @@ struct options {
     bool clocks;      /* clock_faults.h */
     bool burn;        /* the same */
     bool liveness;    /* liveness.h */
+    bool dishonest;   /* dishonest.h */
     bool lagging;     /* the same */
     bool prune;       /* pruning.h */
     bool expected;    /* a violation is what is looked for */
@@ -137,6 +138,10 @@ struct sim_recovery;
     X(hung_disks, "disks hung")                                                                    \
     X(slow_links, "large requests on slow links")                                                  \
     X(promised_failures, "failures injected as status promised")                                   \
+    X(ignored, "requests ignored by a dishonest leader")                                           \
+    X(named, "... leaders named for it")                                                           \
+    X(refusals, "... and refused, while the others commit")                                        \
+    X(honest_troubles, "long troubles of an honest leader")                                        \
     X(bad_disks, "EIO: log and files")                                                             \
     X(bad_states, "EIO: state database")                                                           \
     X(full_disks, "disks full")                                                                    \
@@ -239,6 +244,7 @@ struct world {
     uint64_t random, random_net, random_product, random_work, random_member, random_store,
         random_copy, random_level, random_recover, random_council, random_keys, random_join,
         random_tail; /* streams of their own */
+    uint64_t random_dishonest;
     struct happening **heap;
     size_t heap_count, heap_capacity;
     uint32_t founders; /* institutions, each with a node in the genesis */

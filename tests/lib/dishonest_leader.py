@@ -1,0 +1,132 @@
+"""The others go on without a leader of the test build: automatically, and by `refuse_peers`."""
+import re
+import subprocess
+import time
+
+import faulty
+import membership
+from harness import check
+from spoiled_blocks import spoil
+
+
+def reload(bench, name, **settings):
+    """Changes the node's settings, and gives the result of `concordatd --reload`."""
+    path = bench.lab.path(name, "node.yaml")
+    with open(path, encoding="utf-8") as f:
+        kept = [line for line in f if line.partition(":")[0] not in settings]
+    with open(path, "w", encoding="utf-8") as f:
+        f.writelines(kept + [f"{k}: {v}\n" for k, v in settings.items() if v is not None])
+    return subprocess.run([bench.lab.facts["concordatd"], "--config", path, "--reload"],
+                          capture_output=True, text=True, timeout=60, check=False)
+
+
+def alarms(bench, name, code):
+    facts = bench.status(name)[1] or {"alarms": []}
+    return [a for a in facts["alarms"] if a["code"] == code]
+
+
+def refusal(bench, name):
+    """The node's own alarm `peer-refused`, as opposed to those that it has heard; or ""."""
+    texts = [a["text"] for a in alarms(bench, name, "peer-refused")]
+    return next((text for text in texts if text.startswith(f"{name} refuses")), "")
+
+
+def wait_for(what, text, seconds=30):
+    deadline = time.time() + seconds
+    while not (found := what()):
+        if time.time() > deadline:
+            raise AssertionError(f"not in {seconds} s: {text}")
+        time.sleep(0.5)
+    check(True, text)
+    return found
+
+
+def leader_at(bench, name):
+    nodes = (bench.status(name)[1] or {}).get("nodes", [])
+    return next((n["name"] for n in nodes if n["role"] == "leader"), None)
+
+
+def make_leader(bench, name):
+    if wait_for(lambda: leader_at(bench, name), f"{name} has a leader") != name:
+        bench.run("node", "transfer", name, "--node", name, profile=bench.officer(node=name))
+
+
+def add_party(bench, name, officer, node, *options, code=0):
+    key = bench.lab.path("parties", name + ".key")
+    bench.run("keygen", "party", name, "--out", key)
+    bench.run("party", "add", name, "--key", key + ".pub", "--as", f"{officer}.officer",
+              "--node", node, *options, code=code)
+
+
+def void_block_is_refused(bench, liar):
+    honest = [name for name in bench.nodes if name != liar]
+    for name in honest:
+        reload(bench, name, auto_refuse_s=None).check_returncode()
+    make_leader(bench, liar)
+    spoil(bench, liar, "previous")
+    wait_for(lambda: leader_at(bench, honest[0]) in honest, "the others elect another leader", 10)
+    for name in honest:
+        words = rf"{name} refuses node \d \({liar}\) until \d\d:\d\d UTC, because it proposed a"
+        check(re.search(words, refusal(bench, name)), f"{name} says whom, until when and why")
+    add_party(bench, "without.it", honest[0], honest[0])
+    bench.kill(honest[1])
+    add_party(bench, "with.it", honest[0], honest[0], "--deadline", "40")
+    check(not refusal(bench, honest[0]), "it is let in while the quorum needs it")
+    bench.start(honest[1])
+    wait_for(lambda: refusal(bench, honest[0]), "and refused again afterwards")
+    reload(bench, honest[0], auto_refuse_s=0).check_returncode()
+    wait_for(lambda: not refusal(bench, honest[0]), "`auto_refuse_s: 0` ends that")
+    bench.wait_level()
+
+
+def bad_settings_are_refused(bench, name):
+    for value, words in ("nobody", "there is no node 'nobody'"), (name, "is this node"):
+        done = reload(bench, name, refuse_peers=value)
+        check(done.returncode != 0 and words in done.stderr, f"refuse_peers: {value}: {words}")
+
+
+def ignoring_leader_is_replaced(bench, liar):
+    honest = [name for name in bench.nodes if name != liar]
+    number = membership.node_of(bench, liar)["id"]
+    make_leader(bench, liar)
+    faulty.set_fault(bench, liar, "ignore", f"ledger.{honest[0]}")
+    began = time.time()
+    add_party(bench, "ignored", honest[0], honest[0], "--deadline", "1", code=3)
+    add_party(bench, "served", honest[1], honest[0])
+    time.sleep(max(0, began + 27 - time.time()))
+    check(time.time() > began + 30 or not alarms(bench, honest[0], "leader-ignores"),
+          "no alarm before 30 s")
+    alarm = wait_for(lambda: alarms(bench, honest[1], "leader-ignores"),
+                     "the other follower shows the alarm")[0]
+    check(alarm["node"] == liar, "the alarm names the leader")
+    check(f"ledger.{honest[0]}" in alarm["text"], "and the party")
+    check(f"`refuse_peers: {number}`" in alarm["text"], f"and the next step: {alarm['text']}")
+
+    bad_settings_are_refused(bench, honest[0])
+    for name in honest:
+        reload(bench, name, refuse_peers=liar).check_returncode()
+    wait_for(lambda: leader_at(bench, honest[0]) in honest, "the others elect another leader", 10)
+    membership.save_profile(bench, lambda p: p.update(
+        nodes=[n for n in p["nodes"] if n["name"] != liar]))
+    add_party(bench, "heard", honest[0], honest[0])
+
+    said = bench.run("node", "remove", liar, code=(1, 2)).stderr
+    check("3 are needed" in said, "of three voters none can be removed")
+    fourth = membership.Machine(bench, honest[0], "fourth")
+    bench.run("node", "add", fourth.name, "--institution", honest[0], *fourth.said())
+    fourth.start()
+    membership.wait_settled(bench)
+    said = bench.run("node", "promote", fourth.name, code=(1, 2)).stderr
+    check("QUORUM_AT_RISK" in said, "nor can a fourth be promoted")
+    heir = membership.Machine(bench, liar, liar + ".new")
+    bench.run("node", "replace", liar, heir.name, *heir.said())
+    heir.start()
+    membership.wait_stopped(bench, liar, "was removed from the ledger", 120)
+    membership.forget(bench, liar)
+    membership.wait_settled(bench)
+    check(membership.node_of(bench, heir.name)["member"] == "voter", "its successor votes")
+    wait_for(lambda: not refusal(bench, honest[0]), "and no refusal is left")
+    bench.kill(honest[0])
+    bench.start(honest[0])
+    bench.wait_level()
+    check(not alarms(bench, honest[0], "refuse-peers-invalid"), "it may name a former node")
