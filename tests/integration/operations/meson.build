@@ -14,6 +14,7 @@ scripts += {
   'guide_move_a_node': [files('operator_guides.py'), ['--page', 'operate/move-a-node']],
   'guide_restore_a_machine': [files('operator_guides.py'), ['--page', 'operate/restore-a-machine']],
   'guide_rotate_keys': [files('operator_guides.py'), ['--page', 'operate/rotate-keys']],
+  'guide_stop_a_contract': [files('stop_a_contract.py'), []],
   'metrics': [files('metrics.py'), []],
   'node_process': [files('node_process.py'), []],
   'packages': [files('packages.py'), []],
