@@ -72,6 +72,7 @@ static void write_run(struct pool_job *job) /* worker */
 static void write_done(struct pool_job *job)
 {
     struct attest *t = attest_of(job);
+    t->node->heads.writes_finished++;
     t->writing = false;
     if (failed(t->result) || t->file.size > WRITE_AT_ONCE_BYTES) {
         t->write_ns = loop_now_ns(t->node->loop) + WRITE_PAUSE_NS;

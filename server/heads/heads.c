@@ -147,6 +147,7 @@ static void mark_written(struct pool_job *job)
     struct heads_writing *w =
         (struct heads_writing *)((char *)job - offsetof(struct heads_writing, job));
     struct node *n = (struct node *)((char *)w - offsetof(struct node, heads.writing));
+    n->heads.writes_finished++;
     if (failed(w->result)) {
         node_fail_as_leader(n, "the mark of the heads it signs cannot be written: %s", w->why.text);
         return;

@@ -61,6 +61,7 @@ struct heads {
     uint64_t uncovered_from; /* ... that is newer than the one of this size */
     struct heads_wait *waits;
     struct pool *pool;
+    uint64_t writes_finished; /* by the pool; a job that queues behind a hung one is no progress */
     struct heads_writing writing;
     struct heads_keeping keeping;
     struct attest *attest; /* owned (attest.h) */

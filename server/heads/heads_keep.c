@@ -25,6 +25,8 @@ static void keep_write(struct pool_job *job) /* worker */
 static void keep_written(struct pool_job *job)
 {
     struct heads_keeping *k = keeping_of(job);
+    struct heads *h = (struct heads *)((char *)k - offsetof(struct heads, keeping));
+    h->writes_finished++;
     k->busy = false;
     if (failed(k->result)) { /* what the node cannot do without fails by itself */
         log_warn("the newest checkpoint is not kept: %s", k->why.text);

@@ -44,8 +44,7 @@ static void sample_own(struct node *n, const struct consensus_status *s)
      * entries count, or a stalled leader would hide the stall of its successor. */
     bool due = s->applied < s->stored;
     sample(&own[PROGRESS_STATE], due && (checkpoint_pauses(n) || kv_busy(n->kv)), s->applied);
-    sample(&own[PROGRESS_MARKER], pool_busy(h->pool) > 0,
-           2 * h->plan.signed_size + h->keeping.busy);
+    sample(&own[PROGRESS_MARKER], pool_busy(h->pool) > 0, h->writes_finished);
     sample(&own[PROGRESS_SNAPSHOT], k->taking == TAKING_COPY || k->fetch.writing > 0,
            k->mark.index + k->fetch.bytes);
 }
