@@ -53,7 +53,8 @@ ERRORS = {
     "413": ("TooLarge", "The request is too large."),
     "429": ("Busy", "Too much at once: try again later."),
     "503": ("Unavailable", "Ask again, or ask another node's gateway."),
-    "504": ("Late", "The time ran out. A submitted request may have entered: send it again."),
+    "504": ("Late", "The time ran out. A submitted request may have entered: send the same bytes "
+            "again. Under a new request id it could be recorded twice."),
     "default": ("Failed", "Any other error."),
 }
 EVENTS = """\

@@ -15,7 +15,7 @@ enum exit_code {
     EXIT_DONE = 0,
     EXIT_REFUSED = 1, /* refused or rejected by the ledger, or a check failed */
     EXIT_USAGE = 2,   /* wrong use, or a bad input file */
-    EXIT_UNKNOWN = 3, /* no node answers, or the outcome is not known: run it again */
+    EXIT_UNKNOWN = 3, /* no node answers, or the outcome is not known */
 };
 
 enum { OPTION_VALUES_MAX = 1024, ARGUMENTS_MAX = 4096 }; /* a folder of meter files is named by * */

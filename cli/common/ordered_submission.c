@@ -11,10 +11,12 @@ static size_t window(const struct ordered_submission *o)
     return 2 * o->recorded < SEQUENCE_REQUESTS_MAX ? 2 * o->recorded : SEQUENCE_REQUESTS_MAX;
 }
 
-static void deliver(struct ordered_submission *o, const struct submit_reply *replies, size_t count)
+static void deliver(struct ordered_submission *o, struct submit_reply *replies, size_t count)
 {
     require(count <= o->count);
     for (size_t i = 0; i < count; i++) {
+        const bool is_own = o->queue[i].is_resent && replies[i].height > o->first_height;
+        replies[i].duplicate = replies[i].duplicate && !is_own;
         o->on_reply(o->ctx, o->queue[i].tag, &replies[i]);
         o->bytes -= o->queue[i].envelope.size;
         buf_done(&o->queue[i].envelope);
@@ -22,6 +24,25 @@ static void deliver(struct ordered_submission *o, const struct submit_reply *rep
     o->count -= count;
     memmove(o->queue, o->queue + count, o->count * sizeof *o->queue);
     o->recorded = count;
+}
+
+static void mark_resent(struct ordered_submission *o, size_t from, size_t until)
+{
+    for (size_t i = from; i < until; i++) {
+        o->queue[i].is_resent = true;
+    }
+}
+
+/* Sends the session's message, which holds the first `count` requests. */
+static err ask(struct ordered_submission *o, const char *method, size_t count, struct arena *a,
+               struct bytes *ret)
+{
+    const uint64_t resent = client_resent(o->session->client);
+    const err e = session_ask_into(o->session, method, a, ret);
+    if (client_resent(o->session->client) != resent) {
+        mark_resent(o, 0, count);
+    }
+    return e;
 }
 
 static err submit_first(struct ordered_submission *o, struct arena *a)
@@ -32,7 +53,7 @@ static err submit_first(struct ordered_submission *o, struct arena *a)
     struct submit_reply *reply = NULL;
     struct bytes answer = {0};
     submit_request_encode(&q, &s->request);
-    TRY(session_ask_into(s, METHOD_SUBMIT, a, &answer));
+    TRY(ask(o, METHOD_SUBMIT, 1, a, &answer));
     TRY(submit_reply_decode(answer, a, &reply, &s->why));
     deliver(o, reply, 1);
     return err_ok();
@@ -49,7 +70,7 @@ static err submit_sequence(struct ordered_submission *o, size_t count, struct ar
     }
     submit_sequence_request_encode(&(struct submit_sequence_request){envelopes, count},
                                    &s->request);
-    const err e = session_ask_into(s, METHOD_SUBMIT_SEQUENCE, a, &answer);
+    const err e = ask(o, METHOD_SUBMIT_SEQUENCE, count, a, &answer);
     if (failed(e) && s->refusal.unimplemented) {
         o->unsupported = true;
         return err_ok();
@@ -60,7 +81,21 @@ static err submit_sequence(struct ordered_submission *o, size_t count, struct ar
         return err_fail(&s->why, ERR_INVALID, "the node sent %zu replies to %zu requests",
                         r->reply_count, count);
     }
+    mark_resent(o, r->reply_count, count); /* those without a reply may still be recorded */
     deliver(o, r->replies, r->reply_count);
+    return err_ok();
+}
+
+static err begin(struct ordered_submission *o, struct arena *a)
+{
+    struct session *s = o->session;
+    struct status_reply *r = NULL;
+    struct bytes answer = {0};
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask_into(s, METHOD_STATUS, a, &answer));
+    TRY(status_reply_decode(answer, a, &r, &s->why));
+    o->first_height = r->at.height;
+    o->has_begun = true;
     return err_ok();
 }
 
@@ -69,7 +104,10 @@ static err submit_some(struct ordered_submission *o)
     const size_t count = o->count < window(o) ? o->count : window(o);
     struct arena a;
     arena_init(&a, SESSION_ARENA);
-    const err e = count == 1 ? submit_first(o, &a) : submit_sequence(o, count, &a);
+    err e = o->has_begun ? err_ok() : begin(o, &a);
+    if (!failed(e)) {
+        e = count == 1 ? submit_first(o, &a) : submit_sequence(o, count, &a);
+    }
     arena_done(&a);
     return e;
 }

@@ -14,7 +14,8 @@
 
 struct ordered_submission {
     struct session *session;
-    /* Once for each recorded request, in order. The reply is valid until it returns. */
+    /* Once for each recorded request, in order. The reply is valid until it returns. It is a
+     * `duplicate` only if somebody else recorded the request, and not if a reply to us was lost. */
     void (*on_reply)(void *ctx, void *tag, const struct submit_reply *reply);
     void *ctx;
 
@@ -22,10 +23,13 @@ struct ordered_submission {
     struct queued_request {
         struct buf envelope;
         void *tag;
+        bool is_resent; /* an earlier copy may have been recorded */
     } queue[SEQUENCE_REQUESTS_MAX];
     size_t count, bytes;
-    size_t recorded;  /* by the last call */
-    bool unsupported; /* a node lacks SubmitSequence */
+    bool has_begun;
+    uint64_t first_height; /* of the ledger before anything was sent */
+    size_t recorded;       /* by the last call */
+    bool unsupported;      /* a node lacks SubmitSequence */
 };
 
 /* Queues a copy of a signed request, and submits when enough are queued. A failure's reason is in

@@ -152,8 +152,10 @@ static void fail_rejected(struct concordat_done *done, struct concordat_error **
 {
     const struct concordat_outcome *const *o = done->outcomes;
     const struct error_facts facts = {.kind = CONCORDAT_REJECTED,
-                                      .remedy = "that is recorded, and `concordat request explain` "
-                                                "shows why; a retry needs a new request id",
+                                      .remedy =
+                                          "that is recorded, and `concordat request explain` "
+                                          "shows why; a retry needs a new request id, and must "
+                                          "omit accepted events, or they are recorded twice",
                                       .done = done};
     /* Clause 0.7 only says that another event of an atomic request was not accepted. */
     while (o[1] != NULL &&

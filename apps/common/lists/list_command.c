@@ -61,9 +61,9 @@ static void print_skipped(const struct list_import *m)
     }
     if (m->there > 0 && !m->by_state) {
         complain(EXIT_DONE,
-                 "if a skipped row is a new payment or restores an earlier value, import it with a "
-                 "new --batch LABEL; that records every row of the file, so first remove the rows "
-                 "that must not count again");
+                 "skipped rows are on the ledger, and need nothing more. A new --batch LABEL would "
+                 "record every row of the file a second time: use it only for a file with just "
+                 "those rows that are new payments, or that restore an earlier value");
     }
 }
 

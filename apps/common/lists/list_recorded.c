@@ -212,7 +212,8 @@ static err find_rows_of_predecessors(struct list_import *m, struct bytes owner)
     if (history.hidden && m->options.batch == NULL) {
         return err_fail(&m->session->why, ERR_INVALID,
                         "has %s already imported this list? This profile cannot read that party's "
-                        "requests%s; if the rows are new, name the list with --batch",
+                        "requests%s; if the rows are new, name the list with --batch (rows that it "
+                        "has imported would then be recorded twice)",
                         name, history.pruned ? ", or they were pruned" : "");
     }
     complain(EXIT_DONE,

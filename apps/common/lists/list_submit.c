@@ -181,12 +181,13 @@ static err name_signers(struct submission *s, struct request *request)
 
 static err stopped_at(const struct list_import *m, const struct import_row *row, err e)
 {
+    const char *how = m->options.batch == NULL ? "" : " with the same --batch";
     if (m->path == NULL) {
-        return err_wrapf(&m->session->why, e, "stopped at %s; it is safe to run again",
-                         row->at.file);
+        return err_wrapf(&m->session->why, e, "stopped at %s; it is safe to run again%s",
+                         row->at.file, how);
     }
-    return err_wrapf(&m->session->why, e, "stopped at line %llu; it is safe to run again",
-                     (unsigned long long)row->at.line);
+    return err_wrapf(&m->session->why, e, "stopped at line %llu; it is safe to run again%s",
+                     (unsigned long long)row->at.line, how);
 }
 
 static err flush(struct submission *s)

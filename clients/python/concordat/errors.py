@@ -93,7 +93,9 @@ class Rejected(ConcordatError):
             f"{first.contract}.{first.action} {how} clause {first.clause}"
             + (f": {first.text}" if first.text else ""),
             f"this is recorded, and ledger.explain({first.position}) tells why; "
-            "to try again make a new request with another id")
+            "to try again make a new request with another id"
+            + (", without the accepted events, which would be recorded twice"
+               if len(failed) < len(done.outcomes) else ""))
         self.done = done
 
 

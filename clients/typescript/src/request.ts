@@ -49,10 +49,13 @@ function rejected(done: Done): Rejected | undefined {
   if (outcome === undefined) return undefined;
   const { contract, action, position, clause, text, kind } = outcome;
   const how = outcome.end === "fault" ? `ended in a fault (${kind})` : "was rejected";
+  const partly = done.outcomes.some(({ end }) => end === "accepted")
+    ? ", without the accepted events, which would be recorded twice"
+    : "";
   return new Rejected(
     done,
     `${contract} ${action} ${how} by clause ${clause}${text && `: ${text}`}`,
-    `this is recorded: fix the cause and use another id; ledger.explain(${position}) tells more`,
+    `this is recorded: fix the cause and use another id${partly}; ledger.explain(${position}) tells more`,
   );
 }
 

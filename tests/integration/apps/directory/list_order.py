@@ -64,12 +64,15 @@ class Office:
         for fifth in 1, 2, 3:
             command = subprocess.Popen(
                 [self.bench.cli, *words, *node, "--profile", self.bench.lab.profile],
-                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
             while self.size() - first < fifth * ROWS // 5 and command.poll() is None:
                 pass
             in_time |= self.size() - first < ROWS // 2
             trouble(command)
-            command.wait(120)
+            said = command.communicate(timeout=120)[0]
+            if fifth == 1 and command.returncode == 0:
+                equal(said.strip(), f"{ROWS} accepted, 0 rejected, 0 already recorded",
+                      f"{name}: rows whose replies were lost count as this run's")
         self.bench.run(*words)
         equal((self.size() - first, self.last(name)), (ROWS, ROWS),
               f"{name}: each row is recorded once, in order")
