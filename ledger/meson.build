@@ -6,7 +6,7 @@ ledger_lib = static_library(
     'apply/apply_timers.c', 'apply/finish.c', 'apply/retry.c', 'apply/sweep.c',
     'apply/voidblock.c',
     'governance/govern.c', 'governance/govern_contracts.c', 'governance/govern_erase_list.c',
-    'governance/govern_erase.c', 'governance/govern_grants.c',
+    'governance/govern_approval.c', 'governance/govern_erase.c', 'governance/govern_grants.c',
     'governance/govern_institutions.c', 'governance/govern_names.c', 'governance/govern_nodes.c',
     'governance/govern_key_change.c', 'governance/govern_keys.c',
     'governance/govern_parties.c', 'governance/govern_proposals.c', 'governance/govern_recover.c',

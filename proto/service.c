@@ -555,6 +555,10 @@ static const struct shape_field FIELDS_status_reply[] = {
     F_VALUE(status_reply, read_revision),
     F_LIST(status_reply, hours, hour_count, &SHAPE_hour_status),
     F_VALUE(status_reply, strict_reads),
+    F_VALUE(status_reply, institutions),
+    F_VALUE(status_reply, cosigners_needed),
+    F_VALUE(status_reply, cosigners),
+    F_VALUE(status_reply, receipt_failures_survived),
 };
 SHAPE(status_reply, concordat__v1__status_reply__descriptor);
 
@@ -614,8 +618,18 @@ static const struct shape_field FIELDS_setting_shown[] = {
 };
 SHAPE(setting_shown, concordat__v1__setting__descriptor);
 
-static const struct shape SHAPE_institutions_request = {
-    &concordat__v1__institutions_request__descriptor, NULL, 0, sizeof(struct institutions_request)};
+static const struct shape_field FIELDS_institutions_request[] = {
+    F_VALUE(institutions_request, envelope),
+};
+SHAPE(institutions_request, concordat__v1__institutions_request__descriptor);
+
+static const struct shape_field FIELDS_approval[] = {
+    F_VALUE(approval, needed),
+    F_ITEMS(approval, signed_by, signed_count),
+    F_ITEMS(approval, may_sign, may_sign_count),
+    F_VALUE(approval, invalid),
+};
+SHAPE(approval, concordat__v1__approval__descriptor);
 
 static const struct shape_field FIELDS_institutions_reply[] = {
     F_INNER(institutions_reply, at, &SHAPE_at),
@@ -623,6 +637,7 @@ static const struct shape_field FIELDS_institutions_reply[] = {
     F_VALUE(institutions_reply, changed_height),
     F_LIST(institutions_reply, institutions, institution_count, &SHAPE_institution_shown),
     F_LIST(institutions_reply, settings, setting_count, &SHAPE_setting_shown),
+    F_INNER(institutions_reply, approval, &SHAPE_approval),
 };
 SHAPE(institutions_reply, concordat__v1__institutions_reply__descriptor);
 

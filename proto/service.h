@@ -20,6 +20,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/limits.h"
+#include "proto/approval.h"
 #include "proto/at.h"
 #include "proto/methods.h"
 #include "proto/query.h"
@@ -473,6 +474,7 @@ struct status_reply {
     bool draft, closed_books, strict_reads;
     struct hour_status *hours;
     size_t hour_count;
+    uint32_t institutions, cosigners_needed, cosigners, receipt_failures_survived;
 };
 
 enum node_wish {
@@ -521,7 +523,7 @@ struct institution_shown {
 };
 
 struct institutions_request {
-    char none; /* the message has no fields */
+    struct bytes envelope;
 };
 
 struct setting_shown {
@@ -537,6 +539,7 @@ struct institutions_reply {
     size_t institution_count;
     struct setting_shown *settings;
     size_t setting_count;
+    struct approval approval;
 };
 
 struct charter_request {

@@ -40,6 +40,7 @@ server_lib = static_library(
     'service/pages.c', 'service/proposals.c', 'service/query.c', 'service/read_scheduler.c',
     'service/reads.c', 'service/receipts.c', 'service/reflection.c', 'service/row_search.c', 'service/rows_batch.c', 'service/rows.c',
     'service/schema.c', 'service/statement.c', 'service/status.c', 'service/timers.c',
+    'service/status_receipts.c',
     'service/accounts.c',
     'service/trial_balance.c', 'service/watch.c', 'service/watch_entry.c', 'service/watch_filter.c',
   ),

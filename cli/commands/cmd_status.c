@@ -92,6 +92,16 @@ static json_t *node_json(const struct node_status *n)
     return j;
 }
 
+/* null: the node's release does not report it. */
+static json_t *receipts_json(const struct status_reply *r)
+{
+    return r->cosigners_needed == 0
+               ? json_null()
+               : json_pack("{s:i,s:i,s:i,s:i}", "institutions", (int)r->institutions, "needed",
+                           (int)r->cosigners_needed, "cosigners", (int)r->cosigners,
+                           "failures_survived", (int)r->receipt_failures_survived);
+}
+
 static json_t *status_json(const struct status_reply *r)
 {
     json_t *nodes = json_array();
@@ -116,6 +126,7 @@ static json_t *status_json(const struct status_reply *r)
         (json_int_t)r->leader_id, "term", (json_int_t)r->term);
     json_object_update(j, rest);
     json_decref(rest);
+    json_object_set_new(j, "receipts", receipts_json(r));
     json_object_set_new(j, "nodes", nodes);
     json_object_set_new(j, "alarms", alarms);
     json_object_set_new(j, "pending", show_pending(r->pending, r->pending_count));
@@ -191,6 +202,26 @@ static void print_node(const struct node_status *n)
            (int)n->software_version.size, (const char *)n->software_version.data);
 }
 
+static void print_margins(const struct status_reply *r)
+{
+    printf("quorum     %u of %u voters answer, %u needed; survives %u more failure%s\n",
+           r->voters_reachable, r->voters, r->quorum, r->failures_survived,
+           r->failures_survived == 1 ? "" : "s");
+    if (r->cosigners_needed > 0) {
+        printf("receipts   %u of %u institutions sign, %u needed; ", r->cosigners, r->institutions,
+               r->cosigners_needed);
+        if (r->cosigners < r->cosigners_needed || r->health == HEALTH_NO_QUORUM) {
+            puts("new requests get none");
+        } else if (r->receipt_failures_survived == 0) {
+            puts("the next failure can stop them");
+        } else {
+            printf("%u more node%s may fail\n", r->receipt_failures_survived,
+                   r->receipt_failures_survived == 1 ? "" : "s");
+        }
+    }
+    putchar('\n');
+}
+
 static void print_status(const struct status_reply *r)
 {
     char time[SHOW_TIME_SIZE];
@@ -236,9 +267,7 @@ static void print_status(const struct status_reply *r)
     printf("latency    of the node asked, last minute: heartbeats at most %llu ms late, event loop "
            "stalled %llu ms\n",
            (unsigned long long)r->heartbeat_late_us / 1000, (unsigned long long)r->stall_us / 1000);
-    printf("quorum     %u of %u voters answer, %u needed; survives %u more failure%s\n\n",
-           r->voters_reachable, r->voters, r->quorum, r->failures_survived,
-           r->failures_survived == 1 ? "" : "s");
+    print_margins(r);
     printf("%-14s %-14s %-12s %5s %8s %6s %8s  %-9s %8s %9s %7s  %s\n", "INSTITUTION", "NODE",
            "ROLE", "TERM", "HEIGHT", "LAG", "COSIGNED", "CONTACT", "DISK", "SYNC P99", "CERT",
            "VERSION");

@@ -233,7 +233,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}void-block: a committed log entry is not a valid block; every node skipped it and recorded nothing; the named node was the leader; status counts such entries"
-          remedy: "stop that node and examine its software; resubmit the requests that were sent to it"
+          remedy: "stop that node and examine its software; resend its requests under the same request ids"
       - alert: ConcordatOutdated
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='outdated'}) == 1"
         for: 0s
@@ -411,6 +411,13 @@ groups:
         annotations:
           summary: "One more failure and nothing can be committed"
           remedy: "bring back the nodes that `concordat status` names"
+      - alert: ConcordatReceiptsAtRisk
+        expr: "min by (job) (concordat_receipt_failures_survived) == 0 and on (job) min by (job) (concordat_failures_survived) > 0"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failure and requests get no receipts, although they still commit"
+          remedy: "run a node for each institution; `concordat status` shows how many sign"
       - alert: ConcordatCertificateExpired
         expr: "concordat_certificate_expiry_time_seconds < time()"
         for: 0s

@@ -40,6 +40,11 @@ METRIC_ALERTS = [
      "min by (job) (concordat_raft_has_leader) == 1",
      "One more failure and nothing can be committed",
      "bring back the nodes that `concordat status` names"),
+    ("ConcordatReceiptsAtRisk", "warning", "5m",
+     "min by (job) (concordat_receipt_failures_survived) == 0 and on (job) "
+     "min by (job) (concordat_failures_survived) > 0",
+     "One more failure and requests get no receipts, although they still commit",
+     "run a node for each institution; `concordat status` shows how many sign"),
     ("ConcordatCertificateExpired", "critical", "0s",
      "concordat_certificate_expiry_time_seconds < time()",
      "The certificate of {{ $labels.instance }} has expired: its clients refuse it",

@@ -125,7 +125,7 @@
     X(VOID_BLOCK, "void-block", MEMBER,                                                            \
       "a committed log entry is not a valid block; every node skipped it and recorded nothing; "   \
       "the named node was the leader; status counts such entries",                                 \
-      "stop that node and examine its software; resubmit the requests that were sent to it")       \
+      "stop that node and examine its software; resend its requests under the same request ids")   \
     X(OUTDATED, "outdated", MEMBER,                                                                \
       "the named node's release does not support the ledger's feature level; it keeps its data "   \
       "but does not participate until it is upgraded",                                             \

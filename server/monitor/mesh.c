@@ -140,9 +140,10 @@ static bool is_healthy(struct node *n, const struct consensus_status *s, uint64_
            !mesh_abstains(n, id);
 }
 
-/* Tries every group: there are few voters, and the first try succeeds when all is well. */
+/* Tries every group: there are few nodes, and the first try succeeds when all is well. */
 static uint32_t largest_clique(const uint32_t links[], uint32_t count)
 {
+    uint32_t best = 0;
     uint32_t largest = 0;
     for (uint32_t group = (UINT32_C(1) << count) - 1; group > 0 && largest < count; group--) {
         uint32_t size = (uint32_t)__builtin_popcount(group);
@@ -151,25 +152,39 @@ static uint32_t largest_clique(const uint32_t links[], uint32_t count)
             whole = (group >> i & 1) == 0 || (links[i] & group) == group;
         }
         largest = whole ? size : largest;
+        best = whole ? group : best;
     }
-    return largest;
+    return best;
+}
+
+uint32_t mesh_keep_healthy(struct node *n, const struct consensus_status *s, uint64_t ids[],
+                           uint32_t count)
+{
+    uint32_t links[NODES_MAX] = {0};
+    uint32_t healthy = 0;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (is_healthy(n, s, ids[i])) {
+            ids[healthy++] = ids[i];
+        }
+    }
+    for (uint32_t a = 0; a < healthy; a++) {
+        for (uint32_t b = 0; b < healthy; b++) {
+            links[a] |= (uint32_t)mesh_linked(n, ids[a], ids[b]) << b;
+        }
+    }
+    const uint32_t group = largest_clique(links, healthy);
+    for (uint32_t i = 0; i < healthy; i++) {
+        if ((group >> i & 1) != 0) {
+            ids[kept++] = ids[i];
+        }
+    }
+    return kept;
 }
 
 uint32_t mesh_healthy_voters(struct node *n, const struct consensus_status *s)
 {
     uint64_t voters[NODES_MAX];
-    uint32_t links[NODES_MAX] = {0};
-    uint32_t count = list_voters(s, voters);
-    uint32_t healthy = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (is_healthy(n, s, voters[i])) {
-            voters[healthy++] = voters[i];
-        }
-    }
-    for (uint32_t a = 0; a < healthy; a++) {
-        for (uint32_t b = 0; b < healthy; b++) {
-            links[a] |= (uint32_t)mesh_linked(n, voters[a], voters[b]) << b;
-        }
-    }
-    return largest_clique(links, healthy);
+    const uint32_t count = list_voters(s, voters);
+    return mesh_keep_healthy(n, s, voters, count);
 }

@@ -35,7 +35,12 @@ bool mesh_abstains(const struct node *n, uint64_t id);
  * and is not ignored for its disk or its release. */
 bool mesh_replicates(const struct node *n, const struct consensus_status *s, uint64_t id);
 
-/* The size of the largest group of voters that all make progress and all reach each other. */
+/* Reduces `ids` to the largest group of these nodes that all make progress and all reach each
+ * other, and returns its size. */
+uint32_t mesh_keep_healthy(struct node *n, const struct consensus_status *s, uint64_t ids[],
+                           uint32_t count);
+
+/* The size of that group among the voters. */
 uint32_t mesh_healthy_voters(struct node *n, const struct consensus_status *s);
 
 #endif

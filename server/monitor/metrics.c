@@ -188,6 +188,9 @@ static void show_raft(struct view *v)
           s->voters_reachable);
     gauge(v, "concordat_failures_survived", "Voters that can fail without loss of quorum.",
           s->failures_survived);
+    gauge(v, "concordat_receipt_failures_survived",
+          "Nodes that can fail while new requests still get receipts.",
+          s->receipt_failures_survived);
 }
 
 static void show_machine(struct view *v)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "ledger/governance/approval.h"
 #include "ledger/state/institutions.h"
 #include "ledger/state/settings.h"
 #include "proto/service.h"
@@ -137,6 +138,28 @@ static struct institution_shown shown_institution(const struct ledger_institutio
     return shown;
 }
 
+/* Of the request's envelope. All zero if it has none, or a malformed one, which Submit explains. */
+static struct approval approval_asked(const struct ledger *l, struct bytes message, struct arena *a)
+{
+    struct institutions_request *q = NULL;
+    struct envelope e = {.signature_count = 0};
+    struct approval approval = {0};
+    struct errtext why;
+    struct arena decoded;
+    arena_init(&decoded, (1 << 20) + message.size * 4);
+    if (!failed(institutions_request_decode(message, &decoded, &q, &why)) &&
+        !failed(envelope_read(q->envelope, &e, &why))) {
+        struct arena events; /* a hostile message may have used up the other arena */
+        arena_init(&events, 2 * ENVELOPE_ARENA_MAX);
+        if (!failed(body_decode(e.body_bytes, &events, &e.body, &why))) {
+            approval = govern_approval(l, &e, a);
+        }
+        arena_done(&events);
+    }
+    arena_done(&decoded);
+    return approval;
+}
+
 void institutions_call(struct grpc_call *call, struct bytes message)
 {
     struct node *n = grpc_call_server_ctx(call);
@@ -145,13 +168,13 @@ void institutions_call(struct grpc_call *call, struct bytes message)
     struct buf reply;
     size_t count = 0;
     const struct ledger_institution *all = ledger_institutions_ever(n->ledger, &count);
-    (void)message; /* it asks for nothing in particular */
     arena_init(&a, 1 << 20);
     struct institutions_reply r = {
         .at = {.height = head.height, .time_ns = head.time_ns, .size = head.position},
         .changed_height = ledger_institutions_height(n->ledger),
         .institutions = arena_new(&a, count + 1, sizeof *r.institutions),
         .institution_count = count,
+        .approval = approval_asked(n->ledger, message, &a),
     };
     memcpy(r.at.digest, head.digest, 32);
     memcpy(r.ledger_id, ledger_id(n->ledger), 32);

@@ -13,6 +13,7 @@
 #include "ledger/state/settings.h"
 #include "ledger/state/timer_growth.h"
 #include "ledger/state/timers_list.h"
+#include "proto/margin.h"
 #include "proto/service.h"
 #include "server/checkpoint/scrub.h"
 #include "server/gossip.h"
@@ -21,6 +22,7 @@
 #include "server/monitor/mesh.h"
 #include "server/parts.h"
 #include "server/service/status.h"
+#include "server/service/status_receipts.h"
 
 enum { ALARMS_MAX = ALARMS_RAISED_MAX + 4 * NODES_MAX + 4 };
 
@@ -520,7 +522,8 @@ static void judge(struct report *p)
     r->quorum = r->voters / 2 + 1;
     p->has_quorum = has_quorum(p);
     healthy = healthy < r->voters_reachable ? healthy : r->voters_reachable;
-    r->failures_survived = p->has_quorum && healthy > r->quorum ? healthy - r->quorum : 0;
+    r->failures_survived = p->has_quorum ? margin_of_commits(r->voters, healthy) : 0;
+    status_add_receipt_margin(p->n, &p->s, r);
     if (!p->has_quorum) {
         alarm_quorum(p);
     }

@@ -119,6 +119,29 @@ void liveness_expect_commits(struct world *w, uint32_t healthy, uint64_t for_ns,
     }
 }
 
+static bool is_cosigned(const struct world *w, uint32_t healthy, uint64_t size)
+{
+    for (uint32_t i = 0; i < w->nodes; i++) {
+        const struct node *n = w->machines[i]->node;
+        if ((healthy >> i & 1) != 0 && n != NULL && n->heads.newest_size >= size) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Waits until a healthy node can give receipts for all that is committed now. */
+static void expect_receipts(struct world *w, uint32_t healthy)
+{
+    const uint64_t size = model_records(w->model);
+    const uint64_t until_ns = w->now_ns + COMMIT_BOUND_NS + LARGE_HOPS * w->liveness.transfer_ns;
+    while (!is_cosigned(w, healthy, size) && world_step(w)) {
+        if (w->now_ns > until_ns) {
+            violation(w, "status promised receipts after these failures, but there are none");
+        }
+    }
+}
+
 /* ---- faults ---- */
 
 static void cut_links(struct world *w, const struct machine *m)
@@ -180,7 +203,7 @@ static void send_large(struct world *w, uint32_t healthy)
 
 /* The greatest values in any node's status. */
 struct claims {
-    uint32_t failures_survived;
+    uint32_t failures_survived, receipt_failures_survived;
     uint64_t term;
     bool has_quorum;
 };
@@ -196,6 +219,9 @@ static void read_status(struct machine *m, void *arg)
     c->term = r.term > c->term ? r.term : c->term;
     if (r.failures_survived > c->failures_survived) {
         c->failures_survived = r.failures_survived;
+    }
+    if (r.receipt_failures_survived > c->receipt_failures_survived) {
+        c->receipt_failures_survived = r.receipt_failures_survived;
     }
     for (size_t i = 0; i < r.alarm_count; i++) {
         const struct bytes text = r.alarms[i].text;
@@ -251,12 +277,17 @@ static void run_failures(struct world *w, uint32_t healthy)
     }
     liveness_expect_commits(w, healthy, DETECTED_NS + LARGE_HOPS * w->liveness.transfer_ns,
                             "a majority is healthy and connected");
-    for (uint32_t left = read_claims(w).failures_survived; left > 0; left--) {
+    const struct claims claims = read_claims(w);
+    for (uint32_t left = claims.failures_survived; left > 0; left--) {
         struct machine *victim = take_victim(w, &healthy);
         inflict(w, victim, draw_below(&w->random, 2) == 0 ? CRASH : HANG_DISK);
         w->counts.promised_failures++;
     }
     liveness_expect_commits(w, healthy, 1, "status promised to survive these failures");
+    if (claims.failures_survived > 0 &&
+        claims.receipt_failures_survived == claims.failures_survived) {
+        expect_receipts(w, healthy);
+    }
 }
 
 /* Crashes so many of the running machines, and returns them. */

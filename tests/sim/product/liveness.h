@@ -1,7 +1,8 @@
 /* Histories with hung disks, slow links and cut links that do not heal. The invariants:
  *
  *  1. A healthy, connected majority commits within a bound.
- *  2. If any node reports that the ledger survives N failures, it does when N are injected.
+ *  2. If any node reports that the ledger survives N failures, it does when N are injected;
+ *     and it issues receipts then, if that was reported too.
  *  3. Slow links, or equally slow disks, cause no election and no clock alarm.
  *  4. With --lagging: lagging voters and one intact log suffice; damaged logs do not. */
 #ifndef TESTS_SIM_PRODUCT_LIVENESS_H

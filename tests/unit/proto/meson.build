@@ -1,4 +1,4 @@
-foreach name : ['wire', 'envelope', 'block', 'record', 'genesis', 'reason', 'service', 'chunks']
+foreach name : ['wire', 'envelope', 'block', 'record', 'genesis', 'reason', 'service', 'chunks', 'margin']
   test(
     'proto_' + name,
     executable(

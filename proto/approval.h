@@ -1,0 +1,15 @@
+/* Approval of operator.proto. The ledger fills it in, and cannot include service.h. */
+#ifndef PROTO_APPROVAL_H
+#define PROTO_APPROVAL_H
+
+#include <stdint.h>
+
+#include "base/bytes.h"
+
+struct approval {
+    uint32_t needed, invalid;
+    struct bytes *signed_by, *may_sign;
+    size_t signed_count, may_sign_count;
+};
+
+#endif
