@@ -130,7 +130,8 @@ const struct command INSTITUTION_ADD = {
     1,
     "Add an institution to the ledger\n\n"
     "From the next block it votes and counts toward every majority, so add its node\n"
-    "immediately, as `concordat-configure --join` does. The institution runs `concordat\n"
+    "immediately, as `concordat-configure --join` does; until then, receipts may survive\n"
+    "fewer node failures, and the command warns of that. The institution runs `concordat\n"
     "founding keygen` and provides the two public files. `concordat ledger list-settings`\n"
     "shows how many institutions must approve. Requires feature level 2.",
     ADD_OPTIONS,

@@ -5,9 +5,12 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "cli/common/probe.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/request_list.h"
 #include "cli/common/show.h"
+#include "cli/governance/margin_change.h"
+#include "cli/governance/signature_count.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -129,6 +132,52 @@ static err read_request(const char *path, struct bytes wire, struct arena *a, st
     return failed(r) ? err_wrapf(reterr, r, "%s: no request", path) : r;
 }
 
+/* Works offline, and says more with a profile of the request's ledger and a node that answers. */
+static void show_request(const struct given *g, const struct envelope *e, struct arena *a)
+{
+    const struct event *first = &e->body.events[0];
+    struct profile p = {.path = NULL};
+    struct session probe;
+    struct errtext why;
+    const bool has_profile = profile_available(g) && !failed(profile_load(g, &p, &why)) &&
+                             memcmp(p.ledger_id, e->body.ledger_id, sizeof p.ledger_id) == 0;
+    const bool may_ask = has_profile && probe_open(&p, given_value(g, "node"), &probe);
+    struct signature_count count = signature_count_offline(e, has_profile ? &p : NULL);
+    const bool is_online = may_ask && !failed(signature_count_ask(&probe, e, &count));
+    json_t *shown = describe(&e->body, e->signature_count);
+    signature_count_to_json(&count, shown);
+    show_json(shown);
+    fflush(stdout);
+    if (is_online && bytes_equal(first->contract, bytes_text("ledger"))) {
+        margin_change_warn(&probe, first->action, first->args);
+    }
+    if (!g->json) {
+        complain(EXIT_DONE, "signatures: %s%s", signature_count_text(&count, a),
+                 count.needed == 0 && !is_online ? "; only a node can tell how many are needed"
+                                                 : "");
+    }
+    if (may_ask) {
+        probe_close(&probe);
+    }
+    profile_done(&p);
+}
+
+/* The lines of a list are signed together, so its first stands for all. */
+static void count_list(struct session *s, const json_t *lines)
+{
+    struct envelope *e = NULL;
+    struct bytes wire;
+    if (s->given->json || json_array_size(lines) == 0 ||
+        failed(request_list_envelope(s, json_array_get(lines, 0), &s->arena, &wire, &e))) {
+        return;
+    }
+    struct signature_count count = signature_count_offline(e, &s->profile);
+    if (!failed(signature_count_ask(s, e, &count))) {
+        complain(EXIT_DONE, "signatures of the first request: %s",
+                 signature_count_text(&count, &s->arena));
+    }
+}
+
 /* Needs a node, because the lines' arguments are typed by the deployed contract. */
 static int run_list(const struct given *g, const char *path, const char *to)
 {
@@ -144,6 +193,9 @@ static int run_list(const struct given *g, const char *path, const char *to)
     e = failed(e) ? e : request_list_sign(&s, lines, &signers);
     if (!failed(e) && signers.count > 0) {
         e = request_list_write(&s, lines, to);
+    }
+    if (!failed(e)) {
+        count_list(&s, lines);
     }
     for (size_t i = 0; i < json_array_size(lines) && !failed(e); i++) {
         json_object_del(json_array_get(lines, i), "envelope");
@@ -188,7 +240,7 @@ static int run(const struct given *g)
         r = read_request(path, buf_bytes(&out), &a, &e, &why);
     }
     if (!failed(r)) {
-        show_json(describe(&e.body, e.signature_count));
+        show_request(g, &e, &a);
     }
     signers_done(&signers);
     buf_done(&out);
@@ -203,7 +255,9 @@ const struct command SIGN = {"request sign",
                              1,
                              "Review a request file and add signatures\n\n"
                              "Without a key, only shows the request. FILE can also be a list of\n"
-                             "requests that an import wrote; that needs a profile and a node.",
+                             "requests that an import wrote; that needs a profile and a node.\n\n"
+                             "It reports who has signed and how many must. For a governance\n"
+                             "request, it asks a node of the profile, if one answers.",
                              OPTIONS,
                              "  concordat request sign deploy.request --key governance.key\n"
                              "  concordat request sign deploy.request\n"

@@ -13,6 +13,7 @@
 #include "cli/common/request_list.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "cli/governance/signature_count.h"
 #include "clients/core/cosigners.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
@@ -110,6 +111,12 @@ static err restore_recorded(struct session *s, struct bytes previous, const stru
     return err_ok();
 }
 
+/* Whether this command makes up the request's id, so that a second run would be another request. */
+static bool has_new_id(const struct given *g)
+{
+    return !given_has(g, "request-id") && (g->argument_count != 1 || given_has(g, "events"));
+}
+
 static err explain_timeout(struct session *s, const struct body *body, err e)
 {
     char id[2 * REQUEST_ID_SIZE + 1];
@@ -120,8 +127,11 @@ static err explain_timeout(struct session *s, const struct body *body, err e)
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
     return err_fail(&s->why, ERR_TIMEOUT,
                     "it is not known what became of the request; ask `concordat request show %.*s "
-                    "%s` (%.200s)",
-                    (int)body->on_behalf.size, (const char *)body->on_behalf.data, id, last.text);
+                    "%s`. %s (%.200s)",
+                    (int)body->on_behalf.size, (const char *)body->on_behalf.data, id,
+                    has_new_id(s->given) ? "Running this command again could record it twice"
+                                         : "Running this command again records it only once",
+                    last.text);
 }
 
 static void report(struct session *s, const struct body *body, const struct submit_reply *r,
@@ -158,6 +168,7 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     err e = session_ask(s, METHOD_SUBMIT, &answer);
     TRY(explain_timeout(s, body, e));
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
+    r->duplicate = r->duplicate && !has_new_id(s->given); /* else only a reply was lost */
     if (save != NULL && !is_recorded_as(envelope, r)) {
         TRY(restore_recorded(s, previous, r));
     }
@@ -189,6 +200,49 @@ static err pass_on(struct submitting *u, struct bytes envelope, struct bytes mis
     return err_ok();
 }
 
+/* Keeps back a request that the ledger would only reject for lack of signatures, since that would
+ * use up its id. The exit code is that of the rejection. */
+static err hold_if_incomplete(struct submitting *u, const char *path, const struct envelope *e,
+                              bool *ret_held)
+{
+    struct session *s = u->s;
+    struct signature_count count;
+    TRY(explain_timeout(s, &e->body, signature_count_check(s, e, &count, ret_held)));
+    if (!*ret_held) {
+        return err_ok();
+    }
+    u->code = EXIT_REFUSED;
+    if (s->given->json) {
+        json_t *j = json_pack("{s:o,s:b,s:i,s:[]}", "saved", show_text(bytes_text(path)), "entered",
+                              0, "signatures", (int)count.present, "outcomes");
+        signature_count_to_json(&count, j);
+        show_json_line(j);
+    } else {
+        printf("not sent: %s lacks signatures: %s\nAdd them with `concordat request sign %s`, and "
+               "submit the same file.\n",
+               path, signature_count_text(&count, &s->arena), path);
+    }
+    return err_ok();
+}
+
+/* Below level 2 a request cannot name its signers, so nodes do not refuse an incomplete one. */
+static err send_or_hold(struct submitting *u, struct bytes wire, const struct body *body,
+                        const struct rules_event_facts *const *facts)
+{
+    const char *path = given_value(u->s->given, "out");
+    bool may_lack = false;
+    bool held = false;
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        may_lack |= facts[i]->signer_count > u->signers.count;
+    }
+    if (may_lack && path != NULL) {
+        struct envelope *e = NULL;
+        TRY(envelope_decode(wire, &u->s->arena, &e, &u->s->why));
+        TRY(hold_if_incomplete(u, path, e, &held));
+    }
+    return held ? proofs_write(path, wire, &u->s->why) : send_envelope(u->s, wire, body, &u->code);
+}
+
 static err send_body(struct submitting *u, size_t from, size_t count, const uint8_t *id)
 {
     struct buf wire;
@@ -209,7 +263,7 @@ static err send_body(struct submitting *u, size_t from, size_t count, const uint
     buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
     request_sign(&body, &u->signers, &wire);
     err e = missing.size > 0 ? pass_on(u, buf_bytes(&wire), missing)
-                             : send_envelope(u->s, buf_bytes(&wire), &body, &u->code);
+                             : send_or_hold(u, buf_bytes(&wire), &body, u->events.facts + from);
     buf_done(&wire);
     return e;
 }
@@ -309,7 +363,14 @@ static err submit_lines(struct submitting *u, const json_t *lines)
     for (size_t i = 0; i < json_array_size(lines); i++) {
         struct envelope *e = NULL;
         struct bytes wire = {0};
+        bool held = false;
         TRY(read_line(u, lines, i, &wire, &e));
+        if (i == 0) { /* the lines are signed together */
+            TRY(hold_if_incomplete(u, u->s->given->arguments[0], e, &held));
+        }
+        if (held) {
+            return err_ok();
+        }
     }
     arena_init(&a, SIZE_MAX / 2);
     err e = queue_lines(u, lines, &queue, &a);
@@ -352,7 +413,11 @@ static err submit_file(struct submitting *u)
                            "%s: no signed request; `concordat request sign` adds a signature", path)
                 : r;
     }
+    bool held = false;
     if (!failed(r)) {
+        r = hold_if_incomplete(u, path, e, &held);
+    }
+    if (!failed(r) && !held) {
         r = send_envelope(u->s, buf_bytes(&wire), &e->body, &u->code);
     }
     buf_done(&wire);
@@ -400,6 +465,9 @@ const struct command SUBMIT = {
     "rejected, and with 3 if the outcome is unknown. If only the cosignatures for\n"
     "--receipt are missing at the deadline, it prints the outcome and a warning, and\n"
     "removes an earlier file of that name.\n\n"
+    "A request file that lacks signatures is not recorded (exit code 1): add them, and\n"
+    "submit the same file. After exit code 3, only a file or --request-id makes it\n"
+    "safe to repeat the command; otherwise the events could be recorded twice.\n\n"
     "A dry run records nothing and consumes no request ID. It also takes unsigned\n"
     "request files, and validates a deployment before its signatures are counted.",
     OPTIONS,

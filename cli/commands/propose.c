@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/margin_change.h"
 #include "cli/governance/proposals.h"
 #include "rules/rules.h"
 
@@ -79,6 +80,7 @@ static err propose(struct session *s, proposal_builder build, int *ret_code)
         warn_of_same_proposal(s, action, buf_bytes(&inner));
     }
     if (!failed(e) && action != NULL) {
+        margin_change_warn(s, bytes_text(action), buf_bytes(&inner));
         e = proposal_send(s, "propose", &args, 0, ret_code);
     }
     buf_done(&inner);

@@ -21,7 +21,7 @@ cli_common_dep = declare_dependency(
       'alias.c', 'command.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
       'events.c', 'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
-      'ordered_submission.c',
+      'ordered_submission.c', 'probe.c',
       'person_profile.c', 'pipeline.c', 'pkcs11_key.c', 'pkcs11_token.c', 'policy_file.c',
       'policy_level.c', 'policy_show.c', 'profile_options.c', 'prompt.c', 'proofs.c', 'query_options.c',
       'recent_recovery.c', 'session.c', 'show.c', 'request_list.c', 'unsigned.c',

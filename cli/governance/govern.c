@@ -6,6 +6,7 @@
 #include "cli/common/pkcs11_key.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/governance/margin_change.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "crypto/public_key.h"
@@ -222,6 +223,7 @@ err govern_decide(struct session *s, const char *action, const struct buf *args,
     struct event event = {
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(args)};
     *ret_height = 0;
+    margin_change_warn(s, event.action, event.args);
     err e = govern_signers(g, &s->profile, &s->profile.arena, &signers, &s->why);
     if (!failed(e)) {
         govern_body(&s->profile, &event, signers.list[0].party, &body);

@@ -10,6 +10,7 @@
 #include "cli/common/measures.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
+#include "cli/governance/margin_change.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
@@ -358,11 +359,6 @@ static json_t *two(size_t before, size_t after)
     return json_pack("{s:I,s:I}", "before", (json_int_t)before, "after", (json_int_t)after);
 }
 
-static size_t survived(size_t voters)
-{
-    return voters == 0 ? 0 : (voters - 1) / 2;
-}
-
 /* "ville2 of ville, voter, peers 10.0.0.9:7102, clients 10.0.0.9:7101"; "-": there is none. */
 static const char *node_words(const struct reader *r, const struct node_entry_shown *n,
                               bool next_key)
@@ -382,13 +378,6 @@ static const char *node_words(const struct reader *r, const struct node_entry_sh
 static struct node_entry_shown node_after(const struct proposal_shown *p,
                                           const struct node_entry_shown *before)
 {
-    static const struct {
-        const char *action;
-        enum node_wish wish;
-    } WISHES[] = {{"node_add", NODE_WISH_STANDBY},
-                  {"node_promote", NODE_WISH_VOTER},
-                  {"node_demote", NODE_WISH_STANDBY},
-                  {"node_remove", NODE_WISH_REMOVED}};
     struct node_entry_shown after = *before;
     const struct {
         const char *argument;
@@ -397,11 +386,7 @@ static struct node_entry_shown node_after(const struct proposal_shown *p,
                  {"name", &after.name},
                  {"peer", &after.peer_address},
                  {"client", &after.client_address}};
-    for (size_t i = 0; i < sizeof WISHES / sizeof *WISHES; i++) {
-        if (bytes_equal(p->action, bytes_text(WISHES[i].action))) {
-            after.wish = WISHES[i].wish;
-        }
-    }
+    after.wish = margin_change_wish(p->action, before->wish);
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         const struct bytes value = proposal_argument(p, texts[i].argument);
         *texts[i].field = value.size > 0 ? value : *texts[i].field;
@@ -415,11 +400,9 @@ static err node_difference(struct session *s, const struct proposal_shown *p,
     const struct reader english = {RULES_ENGLISH, &s->arena};
     struct nodes_reply *r = NULL;
     struct node_entry_shown before = {.id = 0};
-    size_t voters = 0;
     const uint64_t id = (uint64_t)proposal_number(p, "node");
     TRY(node_table_ask(s, false, &r));
     for (size_t i = 0; i < r->node_count; i++) {
-        voters += r->nodes[i].wish == NODE_WISH_VOTER;
         before = r->nodes[i].id == id ? r->nodes[i] : before;
     }
     const struct node_entry_shown after = node_after(p, &before);
@@ -427,12 +410,28 @@ static err node_difference(struct session *s, const struct proposal_shown *p,
     ret->after = after;
     ret->next_key = proposal_argument(p, "next_transport_key").size > 0 ||
                     proposal_argument(p, "next_head_key").size > 0;
-    const size_t then = voters + (after.wish == NODE_WISH_VOTER) - (before.wish == NODE_WISH_VOTER);
-    ret->json =
-        json_pack("{s:{s:s,s:s},s:o,s:o}", "node", "before", node_words(&english, &before, false),
-                  "after", node_words(&english, &after, ret->next_key), "voters", two(voters, then),
-                  "failures_survived", two(survived(voters), survived(then)));
+    json_object_set_new(ret->json, "node",
+                        json_pack("{s:s,s:s}", "before", node_words(&english, &before, false),
+                                  "after", node_words(&english, &after, ret->next_key)));
     return err_ok();
+}
+
+static err membership_difference(struct session *s, const struct proposal_shown *p,
+                                 struct proposal_diff *ret)
+{
+    struct margin_change c;
+    TRY(margin_change_ask(s, p->action, p->args, &c));
+    ret->json = json_pack("{s:o,s:o,s:o}", "voters", two(c.before.voters, c.after.voters),
+                          "failures_survived", two(c.before.commits, c.after.commits),
+                          "receipt_failures_survived",
+                          two(c.before.receipts.failures, c.after.receipts.failures));
+    const err e =
+        bytes_has_prefix(p->action, bytes_text("node_")) ? node_difference(s, p, ret) : err_ok();
+    if (failed(e)) {
+        json_decref(ret->json);
+        ret->json = NULL;
+    }
+    return e;
 }
 
 err proposal_diff_make(struct session *s, const struct proposal_shown *p, struct proposal_diff *ret)
@@ -443,8 +442,8 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p, struct
         e = contract_difference(s, p, ret);
     } else if (bytes_equal(p->action, bytes_text("policy_set"))) {
         e = policy_difference(s, p, ret);
-    } else if (bytes_has_prefix(p->action, bytes_text("node_")) && p->ended_height == 0) {
-        e = node_difference(s, p, ret);
+    } else if (margin_change_applies(p->action) && p->ended_height == 0) {
+        e = membership_difference(s, p, ret);
     }
     ret->json = ret->json == NULL && !failed(e) ? json_null() : ret->json;
     return e;
@@ -498,6 +497,21 @@ static void print_two(const json_t *both, const struct reader *r, enum word word
            TOLD(r, words, reader_number(r, (uint64_t)before), reader_number(r, (uint64_t)after)));
 }
 
+static void print_membership(const struct proposal_diff *d, const struct reader *r)
+{
+    const json_t *receipts = json_object_get(d->json, "receipt_failures_survived");
+    putchar('\n');
+    if (d->after.wish != NODE_WISH_UNSPECIFIED) {
+        printf("%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));
+        printf("%s\n", TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
+    }
+    print_two(json_object_get(d->json, "voters"), r, WORD_VOTERS);
+    print_two(json_object_get(d->json, "failures_survived"), r, WORD_SURVIVED);
+    if (receipts != NULL) {
+        print_two(receipts, r, WORD_RECEIPTS_SURVIVED);
+    }
+}
+
 void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
 {
     const json_t *parts = json_object_get(d->json, "parts");
@@ -512,10 +526,7 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
     } else if (json_is_array(parts) && !verified) {
         print_titles(parts, r);
     } else if (json_object_get(d->json, "voters") != NULL) {
-        printf("\n%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));
-        printf("%s\n", TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
-        print_two(json_object_get(d->json, "voters"), r, WORD_VOTERS);
-        print_two(json_object_get(d->json, "failures_survived"), r, WORD_SURVIVED);
+        print_membership(d, r);
     }
     if (json_object_get(d->json, "policy") != NULL) {
         policy_show_print(json_object_get(d->json, "policy"), r);

@@ -3,8 +3,10 @@
  *   {"contract":"tariff","version":2,"replaces":1,
  *    "parts":[{"part":"clause 4 \"Prices\"","change":"changed","lines":["- ...","+ ..."]}]}
  *   {"node":{"before":"ville2 of ville, standby, ...","after":"ville2 of ville, voter, ..."},
- *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1}}
+ *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1},
+ *    "receipt_failures_survived":{"before":0,"after":1}}
  *
+ * A proposal about an institution has the latter without "node".
  * A contract has "provenance" (provenance_show.h) and, while it is open, the keys of
  * version_review.h.
  * A proposal with a read policy has "policy" (cli/common/policy_show.h); null if it drops one. */

@@ -49,6 +49,7 @@ interface Difference extends Review {
   provenance?: Origin;
   voters?: Two;
   failures_survived?: Two;
+  receipt_failures_survived?: Two;
 }
 
 const TONES = { new: "good", changed: "warn", gone: "bad" } as const;
@@ -318,7 +319,7 @@ function Voters({ when, count, spare }: { when: keyof Two; count: number; spare:
 function Failures({ motion }: { motion: Motion }) {
   return (
     <Loaded load={useDifference(motion)}>
-      {({ voters, failures_survived: spare }) =>
+      {({ voters, failures_survived: spare, receipt_failures_survived: receipts }) =>
         voters &&
         spare && (
           <>
@@ -326,6 +327,9 @@ function Failures({ motion }: { motion: Motion }) {
             <Voters when="before" count={voters.before} spare={spare.before} />
             <Voters when="after" count={voters.after} spare={spare.after} />
             {spare.after < spare.before && <Notice tone="warn">{t("council.weaker")}</Notice>}
+            {receipts && receipts.after < receipts.before && (
+              <Notice tone="warn">{t("council.weaker.receipts", { ...receipts })}</Notice>
+            )}
           </>
         )
       }
@@ -365,7 +369,7 @@ export function Changes({ motion }: { motion: Motion }) {
   const pending = endedHeight === 0n;
   return (
     <Card title={t("council.changes")}>
-      {pending && action.startsWith("node_") && <Failures motion={motion} />}
+      {pending && /^(node|institution)_/.test(action) && <Failures motion={motion} />}
       {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
       {action === "policy_set" && <Policy motion={motion} />}
       {motion.args.policy && (

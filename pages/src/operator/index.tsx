@@ -16,6 +16,14 @@ import { type Answer, type Survey, useNow, useSurvey } from "./survey";
 
 const STALE_MS = 30_000;
 
+/** Empty unless receipts are more at risk than commits. Older nodes report nothing about them. */
+function receiptsOf(status: Answer["status"]): string {
+  const { cosigners, cosignersNeeded, receiptFailuresSurvived: count } = status;
+  if (cosigners < cosignersNeeded) return ` ${t("operator.receipts.none")}`;
+  const isLower = cosignersNeeded > 0 && count < status.failuresSurvived;
+  return isLower ? ` ${t("operator.receipts.spare", { count })}` : "";
+}
+
 function verdictOf({ best, silent, misses }: Survey, now: number): [Tone, string, string] {
   if (silent || best === undefined) {
     const refused = misses.every(([, error]) => error instanceof Refused);
@@ -28,7 +36,7 @@ function verdictOf({ best, silent, misses }: Survey, now: number): [Tone, string
     return ["bad", t(reachable < quorum ? "operator.no_quorum" : "operator.no_leader"), count];
   }
   const spare = failuresSurvived > 0 ? "operator.spare" : "operator.no_spare";
-  const more = `${count} ${t(spare, { count: failuresSurvived })}`;
+  const more = `${count} ${t(spare, { count: failuresSurvived })}${receiptsOf(best.status)}`;
   return health === Health.GOOD
     ? ["good", t("operator.good"), more]
     : ["warn", t("operator.degraded"), more];

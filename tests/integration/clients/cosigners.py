@@ -28,6 +28,25 @@ def one_less(bench, path):
             raise AssertionError("it was entered with one signature of two")
 
 
+def unnamed(bench, named):
+    """A request that does not name its signers, as at level 1, is not spent either."""
+    path, size = os.path.join(bench.folder, "unnamed"), bench.size()
+    messages = lab_client.Access(bench.lab.folder, bench.folder).ledger
+    with open(named, "rb") as f:
+        body = messages.Body.FromString(messages.Envelope.FromString(f.read()).body)
+    del body.signers[:]
+    body.request_id = os.urandom(16)
+    with open(path, "wb") as f:
+        f.write(body.SerializeToString())
+    bench.run("request", "sign", path, "--as", OFFICE)
+    early = bench.run("submit", path, code=1)
+    check(f"can still sign: {CITY}" in early.stdout, early.stdout.strip())
+    equal(bench.size(), size, "nothing is recorded")
+    bench.run("request", "sign", path, "--as", CITY)
+    check("not signed" not in bench.run("submit", path, code=(0, 1)).stdout, "then it is judged")
+    equal(bench.size(), size + 1, "and recorded")
+
+
 def main(bench, args):
     """Office and city sign a holiday together."""
     del args
@@ -45,12 +64,15 @@ def main(bench, args):
     check(f"waits for the signature of {CITY}" in early.stdout, early.stdout.strip())
     again = bench.run("submit", path, code=(1, 2))
     check("NOT_A_SIGNER" in again.stderr, "sent too early it is refused")
+    check("signatures: 1 of 2 needed" in bench.run("request", "sign", path).stderr,
+          "the file tells how many must sign")
     [shown] = json.loads(bench.run("request", "sign", path, "--as", CITY).stdout)["events"]
     equal(shown["arguments"], {"free_day": "2099-05-05", "name": "liberation"},
           "the second signer sees every argument")
     one_less(bench, path)
     done = bench.run("submit", path)
     check("accepted" in done.stdout, "and with both signatures it is accepted")
+    unnamed(bench, path)
 
 
 if __name__ == "__main__":

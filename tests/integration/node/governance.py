@@ -31,12 +31,15 @@ def deploy(bench):
     request = os.path.join(bench.folder, "deploy.req")
     key = {n: bench.lab.path(n, "keys", "governance.key") for n in bench.nodes}
     bench.run("contract", "deploy", text, "--key", f"ville={key['ville']}", "--out", request)
+    size = bench.size()
     done = bench.run("submit", request, code=1)
-    check("rejected" in done.stdout and "2 are needed" in done.stdout,
-          f"one signature of three: {done.stdout.strip().splitlines()[-1].strip()}")
-    bench.run("contract", "deploy", text, "--key", f"ville={key['ville']}", "--out", request + "2")
-    bench.run("sign", request + "2", "--key", key["energie"])
-    bench.run("submit", request + "2")
+    check("1 of 2 needed; signed by ville; can still sign: energie, social" in done.stdout,
+          f"one signature of three: {done.stdout.strip()}")
+    check(bench.size() == size, "an early submit records nothing")
+    check(bench.json("request", "sign", request)["signatures_needed"] == 2, "showing counts too")
+    signed = bench.run("request", "sign", request, "--key", key["energie"])
+    check("2 of 2 needed; signed by energie, ville" in signed.stderr, signed.stderr.strip())
+    bench.run("submit", request)
     names = [c["name"] for c in bench.lines("contract", "list")]
     check(names == [CONTRACT], "two signatures of three: the contract is in force")
 

@@ -1,0 +1,117 @@
+#include "cli/governance/margin_change.h"
+
+#include "base/require.h"
+#include "cli/common/probe.h"
+#include "cli/governance/govern.h"
+#include "cli/governance/proposals.h"
+#include "clients/core/node_table.h"
+
+struct membership {
+    struct bytes signers[NODES_MAX]; /* the institution of each node */
+    size_t count;
+    uint32_t voters, institutions;
+};
+
+static bool is(struct bytes action, const char *name)
+{
+    return bytes_equal(action, bytes_text(name));
+}
+
+bool margin_change_applies(struct bytes action)
+{
+    return bytes_has_prefix(action, bytes_text("node_")) ||
+           bytes_has_prefix(action, bytes_text("institution_"));
+}
+
+enum node_wish margin_change_wish(struct bytes action, enum node_wish before)
+{
+    if (is(action, "node_add") || is(action, "node_demote")) {
+        return NODE_WISH_STANDBY;
+    }
+    if (is(action, "node_promote")) {
+        return NODE_WISH_VOTER;
+    }
+    return is(action, "node_remove") ? NODE_WISH_REMOVED : before;
+}
+
+static void add_node(struct membership *m, struct bytes institution, enum node_wish wish)
+{
+    if (wish != NODE_WISH_REMOVED && m->count < NODES_MAX) {
+        m->signers[m->count++] = institution;
+        m->voters += wish == NODE_WISH_VOTER;
+    }
+}
+
+static struct margins margins_of(const struct membership *m)
+{
+    const uint32_t commits = margin_of_commits(m->voters, m->voters);
+    return (struct margins){m->voters, m->institutions, commits,
+                            margin_of_receipts(m->signers, m->count, m->institutions, commits)};
+}
+
+err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
+                      struct margin_change *ret)
+{
+    require(margin_change_applies(action));
+    const struct proposal_shown change = {.action = action, .args = args};
+    const uint64_t id = (uint64_t)proposal_number(&change, "node");
+    struct nodes_reply *table = NULL;
+    struct institutions_reply *members = NULL;
+    struct membership before = {.count = 0};
+    TRY(node_table_ask(s, false, &table));
+    TRY(govern_ask(s, &members));
+    for (size_t i = 0; i < members->institution_count; i++) {
+        before.institutions += members->institutions[i].left_height == 0;
+    }
+    struct membership after = before;
+    after.institutions += is(action, "institution_add");
+    after.institutions -= is(action, "institution_remove") && after.institutions > 0;
+    for (size_t i = 0; i < table->node_count; i++) {
+        const struct node_entry_shown *n = &table->nodes[i];
+        add_node(&before, n->institution, n->wish);
+        add_node(&after, n->institution,
+                 n->id == id ? margin_change_wish(action, n->wish) : n->wish);
+    }
+    if (is(action, "node_add")) {
+        add_node(&after, proposal_argument(&change, "institution"), NODE_WISH_STANDBY);
+    }
+    *ret = (struct margin_change){margins_of(&before), margins_of(&after)};
+    return err_ok();
+}
+
+static void warn(const struct margin_change *c)
+{
+    const struct receipt_margin *after = &c->after.receipts;
+    if (c->after.commits < c->before.commits) {
+        complain(EXIT_DONE,
+                 "warning: with %u voters, the node failures that commits survive fall from %u to "
+                 "%u",
+                 c->after.voters, c->before.commits, c->after.commits);
+    }
+    if (after->cosigners < after->needed) {
+        complain(EXIT_DONE,
+                 "warning: no receipts could be issued: %u institutions must sign, and only %u "
+                 "would have a node",
+                 after->needed, after->cosigners);
+    } else if (after->failures < c->before.receipts.failures) {
+        complain(EXIT_DONE,
+                 "warning: the node failures that receipts survive fall from %u to %u: %u of %u "
+                 "institutions must sign, and %u would have a node",
+                 c->before.receipts.failures, after->failures, after->needed, c->after.institutions,
+                 after->cosigners);
+    }
+}
+
+void margin_change_warn(const struct session *s, struct bytes action, struct bytes args)
+{
+    struct session probe;
+    struct margin_change change;
+    if (!margin_change_applies(action) ||
+        !probe_open(&s->profile, s->given == NULL ? NULL : given_value(s->given, "node"), &probe)) {
+        return;
+    }
+    if (!failed(margin_change_ask(&probe, action, args, &change))) {
+        warn(&change);
+    }
+    probe_close(&probe);
+}
