@@ -21,6 +21,7 @@ cli_lib = static_library(
     'commands/cmd_founding.c', 'commands/cmd_founding_check.c', 'commands/cmd_genesis.c',
     'commands/cmd_history.c', 'commands/cmd_institution.c', 'commands/cmd_keygen.c',
     'commands/cmd_ledger_settings.c', 'commands/cmd_letter.c', 'commands/cmd_node.c',
+    'commands/cmd_node_delete_data.c', 'commands/cmd_node_update_profile.c', 'doctor/removal.c',
     'commands/cmd_node_keygen.c', 'commands/cmd_node_list.c', 'commands/cmd_party.c',
     'commands/cmd_party_export.c', 'commands/cmd_party_list.c', 'commands/cmd_party_profile.c',
     'commands/cmd_proposal.c', 'commands/cmd_proposal_new.c', 'commands/cmd_query.c',

@@ -66,18 +66,21 @@ static void check_ledger(const struct given *g, struct doctor *d)
     struct errtext why;
     if (!profile_available(g) && of_backup == NULL) {
         diagnosis_add(part, DIAGNOSIS_SKIPPED, "give --profile FILE", "the ledger was not asked");
+        doctor_find_removal(d, config_of(g, &SERVICES[0]), NULL);
         return;
     }
     if (failed(profile_available(g) ? profile_load(g, &p, &why)
                                     : profile_read(of_backup, &host, &p, &why))) {
         diagnosis_add(part, DIAGNOSIS_PROBLEM, "correct the profile", "%s", why.text);
+        doctor_find_removal(d, config_of(g, &SERVICES[0]), NULL);
         return;
     }
     d->profile = arena_text(&d->arena, bytes_text(p.path));
     addresses_find(&p, NULL);
+    doctor_find_removal(d, config_of(g, &SERVICES[0]), &p);
     doctor_check_ledger(d, &p);
     profile_done(&p);
-    if (of_backup != NULL && profile_available(g) &&
+    if (of_backup != NULL && profile_available(g) && !d->is_removed &&
         !failed(profile_read(of_backup, &host, &p, &why))) {
         const struct diagnosis backups = doctor_part(d, "backups");
         if (p.cert != NULL && diagnosis_certificate(backups, p.cert, DIAGNOSIS_RENEW)) {

@@ -170,15 +170,17 @@ const struct command NODE_DEMOTE = {"node demote",
                                     "  concordat node demote ville/ville --wait\n",
                                     run_demote};
 
-const struct command NODE_REMOVE = {"node remove",
-                                    "NODE",
-                                    1,
-                                    1,
-                                    "Permanently remove a node\n\n"
-                                    "Its number and keys can never be reused.",
-                                    CHANGE_OPTIONS,
-                                    "  concordat node remove 4 --wait\n",
-                                    run_remove};
+const struct command NODE_REMOVE = {
+    "node remove",
+    "NODE",
+    1,
+    1,
+    "Permanently remove a node\n\n"
+    "Its number and keys can never be reused. Afterwards, run `node\n"
+    "update-profile`, and `node delete-data` on its machine.",
+    CHANGE_OPTIONS,
+    "  concordat node remove 4 --wait\n",
+    run_remove};
 
 const struct command NODE_REPLACE = {
     "node replace",

@@ -90,6 +90,8 @@ const struct command *const COMMANDS[] = {
     &NODE_REPLACE,
     &NODE_UPDATE,
     &NODE_TRANSFER,
+    &NODE_UPDATE_PROFILE,
+    &NODE_DELETE_DATA,
     &CLOCK_SHOW,
     &CLOCK_CONFIRM,
     &UPGRADE_STATUS,

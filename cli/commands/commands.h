@@ -27,7 +27,7 @@ extern const struct command CA_ADD, CA_REVOKE, CA_LIST;
 extern const struct command INSTITUTION_ADD, INSTITUTION_REMOVE, INSTITUTION_LIST;
 extern const struct command LEDGER_LIST_SETTINGS;
 extern const struct command NODE_LIST, NODE_ADD, NODE_PROMOTE, NODE_DEMOTE, NODE_REMOVE,
-    NODE_REPLACE, NODE_UPDATE, NODE_TRANSFER;
+    NODE_REPLACE, NODE_UPDATE, NODE_TRANSFER, NODE_UPDATE_PROFILE, NODE_DELETE_DATA;
 extern const struct command SIGN, SUBMIT, EXPLAIN;
 int submit_dry_run(const struct given *g);
 extern const struct command DOCUMENT_CERTIFY;

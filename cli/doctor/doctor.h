@@ -12,6 +12,7 @@ struct doctor {
     const char *profile;       /* the file with which the ledger was asked; NULL: none */
     const char *lists_profile; /* one that reads as the lists' owners; NULL: none */
     uint32_t level;            /* the ledger's feature level; 0: no node has answered */
+    bool is_removed;           /* this machine's node was removed from the ledger */
 };
 
 static inline struct diagnosis doctor_part(const struct doctor *d, const char *part)
@@ -21,6 +22,9 @@ static inline struct diagnosis doctor_part(const struct doctor *d, const char *p
 
 /* The profile's credential, each node, the alarms and this machine's clock. */
 void doctor_check_ledger(struct doctor *d, const struct profile *p);
+
+/* Sets is_removed, which the other checks use. The profile may be NULL. */
+void doctor_find_removal(struct doctor *d, const char *config, const struct profile *p);
 
 /* This machine's node, with its backups. */
 void doctor_check_node(struct doctor *d, const char *config);

@@ -37,6 +37,10 @@ static bool check_health(struct doctor *d, const json_t *report)
     const struct http_result r = doctor_fetch(d, (struct http_probe){url, .is_local = true});
     if (r.status < 0) {
         diagnosis_add(gateway, DIAGNOSIS_SKIPPED, "install curl", "%s", r.error);
+    } else if (r.status != 200 && d->is_removed) {
+        diagnosis_add(gateway, DIAGNOSIS_PROBLEM,
+                      "disable concordat-gateway, or configure it for another node",
+                      "the gateway's node was removed from the ledger");
     } else if (r.status == 0) {
         diagnosis_add(gateway, DIAGNOSIS_PROBLEM,
                       "start it, and see `journalctl -u concordat-gateway`",

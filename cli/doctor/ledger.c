@@ -4,7 +4,10 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "cli/common/probe.h"
+#include "cli/governance/govern.h"
 #include "clients/core/addresses.h"
+#include "clients/core/node_table.h"
 #include "proto/methods.h"
 #include "proto/service.h"
 
@@ -48,6 +51,28 @@ static struct node_answer ask_node(struct doctor *d, const struct profile *p,
     return answer;
 }
 
+static void report_receipts(struct diagnosis ledger, const struct status_reply *r)
+{
+    if (r->cosigners_needed == 0) {
+        return; /* an earlier release */
+    }
+    if (r->cosigners < r->cosigners_needed) {
+        diagnosis_add(ledger, DIAGNOSIS_PROBLEM,
+                      "bring back the nodes that `concordat status` names",
+                      "requests get no receipts: %u of %u institutions sign, and %u are needed",
+                      r->cosigners, r->institutions, r->cosigners_needed);
+        return;
+    }
+    const bool is_lower = r->receipt_failures_survived < r->failures_survived;
+    diagnosis_add(ledger, is_lower ? DIAGNOSIS_OFF : DIAGNOSIS_OK,
+                  is_lower ? "run a node for each institution, or remove those that have left"
+                           : NULL,
+                  "%u of %u institutions sign, and %u are needed; node failures survived: %u for "
+                  "receipts, %u for commits",
+                  r->cosigners, r->institutions, r->cosigners_needed, r->receipt_failures_survived,
+                  r->failures_survived);
+}
+
 static void report_status(struct doctor *d, const struct status_reply *r)
 {
     const struct diagnosis ledger = doctor_part(d, "ledger");
@@ -59,6 +84,7 @@ static void report_status(struct doctor *d, const struct status_reply *r)
     } else {
         diagnosis_add(ledger, DIAGNOSIS_OK, NULL, "%u of %u voters answer, and %u are needed",
                       r->voters_reachable, r->voters, r->quorum);
+        report_receipts(ledger, r);
     }
     for (size_t i = 0; i < r->alarm_count; i++) {
         const struct alarm_status *a = &r->alarms[i];
@@ -95,17 +121,84 @@ static int compare_offsets(const void *a, const void *b)
     return (*x > *y) - (*x < *y);
 }
 
-void doctor_check_ledger(struct doctor *d, const struct profile *p)
+/* NULL unless the entry stands for a removed node. */
+static const struct node_entry_shown *removed_row(const struct nodes_reply *table,
+                                                  const struct profile_node *node)
 {
-    const struct diagnosis credential = doctor_part(d, "profile");
-    if ((p->cert != NULL && !diagnosis_certificate(credential, p->cert, DIAGNOSIS_RENEW)) ||
-        diagnosis_credential(credential, p) == DIAGNOSIS_REFUSED) {
+    const struct node_entry_shown *row = node_table_find(table, node->name, node->address);
+    return row != NULL && row->wish == NODE_WISH_REMOVED ? row : NULL;
+}
+
+static bool has_left(const struct institutions_reply *members, struct bytes name)
+{
+    for (size_t i = 0; i < members->institution_count; i++) {
+        if (bytes_equal(members->institutions[i].name, name)) {
+            return members->institutions[i].left_height != 0;
+        }
+    }
+    return false;
+}
+
+/* Reports the removed nodes in the profile's file, and marks those among p->nodes. */
+static void find_removed(struct doctor *d, const struct profile *p, bool ret[PROFILE_NODES_MAX])
+{
+    struct session probe;
+    struct nodes_reply *table = NULL;
+    struct institutions_reply *members = NULL;
+    if (!probe_open(p, NULL, &probe)) {
         return;
     }
+    if (!failed(node_table_ask(&probe, true, &table)) && !failed(govern_ask(&probe, &members))) {
+        for (size_t i = 0; i < p->node_count; i++) {
+            ret[i] = removed_row(table, &p->nodes[i]) != NULL;
+        }
+        for (size_t i = 0; i < p->written_count; i++) {
+            const struct node_entry_shown *row = removed_row(table, &p->written[i]);
+            if (row != NULL) {
+                diagnosis_add(doctor_part(d, "peers"), DIAGNOSIS_SKIPPED,
+                              "run `concordat node update-profile` for each profile, also the "
+                              "gateway's; or run concordat-configure",
+                              "node %s was removed%s, but %s still lists it%s", p->written[i].name,
+                              has_left(members, row->institution) ? " and its institution has left"
+                                                                  : "",
+                              p->path, p->written[i].gateway == NULL ? "" : " and its gateway");
+            }
+        }
+    }
+    probe_close(&probe);
+}
+
+/* The nodes refuse a former institution in the handshake, so they cannot tell it the reason. */
+static bool check_credential(struct doctor *d, const struct profile *p)
+{
+    const struct diagnosis credential = doctor_part(d, "profile");
+    if (p->cert != NULL && !diagnosis_certificate(credential, p->cert, DIAGNOSIS_RENEW)) {
+        return false;
+    }
+    const bool is_refused = diagnosis_credential(credential, p) == DIAGNOSIS_REFUSED;
+    if (is_refused && d->is_removed) {
+        json_object_set_new(
+            json_array_get(d->findings, json_array_size(d->findings) - 1), "remedy",
+            json_string("none if your institution has left the ledger, as its node "
+                        "has; `concordat institution list` at a member shows that"));
+    }
+    return !is_refused;
+}
+
+void doctor_check_ledger(struct doctor *d, const struct profile *p)
+{
+    bool is_removed[PROFILE_NODES_MAX] = {false};
+    if (!check_credential(d, p)) {
+        return;
+    }
+    find_removed(d, p, is_removed);
     const struct status_reply *best = NULL;
     int64_t offsets[PROFILE_NODES_MAX];
     size_t answers = 0;
     for (size_t i = 0; i < p->node_count; i++) {
+        if (is_removed[i]) {
+            continue;
+        }
         const struct node_answer answer = ask_node(d, p, &p->nodes[i]);
         if (answer.status != NULL) {
             offsets[answers++] = answer.clock_ahead_ns;

@@ -1,6 +1,7 @@
 /* The node and the mail service, which check their own configuration. */
 #include <string.h>
 
+#include "cli/doctor/removal.h"
 #include "cli/doctor/tool.h"
 
 static void list_protections(struct doctor *d, const struct config *c)
@@ -23,6 +24,16 @@ static void list_protections(struct doctor *d, const struct config *c)
     }
 }
 
+void doctor_find_removal(struct doctor *d, const char *config, const struct profile *p)
+{
+    struct config c;
+    struct errtext why;
+    if (config != NULL && !failed(config_load(config, &c, &why))) {
+        d->is_removed = removal_find(&c, p).state == REMOVAL_DONE;
+        config_done(&c);
+    }
+}
+
 void doctor_check_node(struct doctor *d, const char *config)
 {
     static const char REMEDY[] = "correct this before the node restarts";
@@ -31,6 +42,16 @@ void doctor_check_node(struct doctor *d, const char *config)
     struct errtext why;
     if (failed(config_load(config, &c, &why))) {
         diagnosis_add(node, DIAGNOSIS_PROBLEM, REMEDY, "%s", why.text);
+        return;
+    }
+    if (d->is_removed) {
+        diagnosis_add(node, DIAGNOSIS_PROBLEM,
+                      arena_printf(&d->arena,
+                                   "disable its service and backup timer, and run `concordat node "
+                                   "delete-data --config %s`",
+                                   config),
+                      "node %s was removed from the ledger, and cannot start again", c.node);
+        config_done(&c);
         return;
     }
     const struct tool_result r = doctor_run_as_service(

@@ -85,20 +85,6 @@ void addresses_take(struct profile *p)
 
 /* ---- learning ---- */
 
-/* The node at an address: the one in force, else one that was removed, else NULL. */
-static const struct node_entry_shown *node_at(const struct nodes_reply *r, const char *address)
-{
-    const struct node_entry_shown *found = NULL;
-    for (size_t i = 0; i < r->node_count; i++) {
-        const struct node_entry_shown *row = &r->nodes[i];
-        if (bytes_equal(row->client_address, bytes_text(address)) &&
-            (found == NULL || row->wish != NODE_WISH_REMOVED)) {
-            found = row;
-        }
-    }
-    return found;
-}
-
 static bool is_called(const struct nodes_reply *r, const char *name)
 {
     size_t i = 0;
@@ -141,7 +127,7 @@ static json_t *nodes_json(const struct profile *p, const struct nodes_reply *r)
     size_t direct = 0;
     for (size_t i = 0; i < p->node_count; i++) {
         const struct profile_node *node = &p->nodes[i];
-        const struct node_entry_shown *row = node_at(r, node->address);
+        const struct node_entry_shown *row = node_table_find(r, "", node->address);
         direct += row != NULL;
         if (row != NULL && row->wish != NODE_WISH_REMOVED) {
             add_node(list, name_of(node, row), bytes_text(node->address));

@@ -40,7 +40,8 @@ class Ledger:
              if one.institution == folder.institution and not self.is_live), None)
         if node is None:
             raise Failure(f"the ledger has no node with the keys in {folder.path / 'node'}; put "
-                          "the current ones there, or use --replace-node")
+                          "the current ones there, or use --replace-node. If the node was removed "
+                          "for good, run `concordat node delete-data` on the server")
         return node
 
 

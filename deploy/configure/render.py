@@ -47,7 +47,8 @@ class Renderer:
         for name in settings.other_gateways:
             if name not in institutions:
                 raise settings.top.section("other_gateways").error(
-                    name, f"is no institution of the ledger; these are {', '.join(institutions)}")
+                    name, f"is no institution of the ledger; these are {', '.join(institutions)}. "
+                    "If it has left, or its node was removed, delete this line")
             if name != folder.institution and settings.other_gateways[name] == settings.url:
                 raise settings.top.error("url", f"is the gateway of {name}; write your own")
         self.urls = settings.other_gateways | (

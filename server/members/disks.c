@@ -8,6 +8,7 @@
 #include "server/failure.h"
 #include "server/frames.h"
 #include "server/host.h"
+#include "server/members/left.h"
 #include "server/members/levels.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
@@ -194,15 +195,13 @@ void members_started(struct node *n, uint64_t from, struct bytes frame)
 
 /* ---- does this node still take part? ---- */
 
-static const char LEFT[] = "left";
-
 void members_leave(struct node *n, const char *why)
 {
     const struct fileops files = fileops_system();
     n->members.removed = true;
     node_fail(n, "%s", why);
     /* Without the mark the next start has to be told again, by those who are there then. */
-    err e = smallfile_write(&files, n->config.data, LEFT, bytes_text(why), NULL);
+    err e = smallfile_write(&files, n->config.data, LEFT_FILE, bytes_text(why), NULL);
     (void)e;
 }
 
@@ -211,7 +210,7 @@ err members_check_left(struct node *n, struct errtext *reterr)
     const struct fileops files = fileops_system();
     char path[PATH_BYTES_MAX];
     struct buf why;
-    snprintf(path, sizeof path, "%s/%s", n->config.data, LEFT);
+    snprintf(path, sizeof path, "%s/%s", n->config.data, LEFT_FILE);
     buf_init(&why, ERR_TEXT_MAX);
     err e = smallfile_read(&files, path, &why, reterr);
     if (!failed(e)) {
@@ -347,8 +346,9 @@ static void check_part(struct node *n)
     if (m->unwanted_seconds >= UNWANTED_SECONDS) {
         char why[ERR_TEXT_MAX];
         snprintf(why, sizeof why,
-                 "node %llu (%s of %s) was removed from the ledger%s; its data is not needed any "
-                 "more, and the machine can come back as a new node (`concordat node add`)",
+                 "node %llu (%s of %s) " LEFT_REMOVED "%s; its data is not needed any more "
+                 "(`concordat node delete-data`), and the machine can come back as a new node "
+                 "(`concordat node add`)",
                  (unsigned long long)n->id, n->config.node, n->config.institution,
                  gone ? "" : ", as most of the others say");
         members_leave(n, why);

@@ -1,10 +1,13 @@
 """A fourth institution joins with its node, and leaves again: who decides, who gets in, and what
 receipts from before are worth."""
+import fcntl
+import json
 import os
+import subprocess
 
 import harness
 import membership
-from harness import check, note
+from harness import check, equal, note, wait_for
 
 NEW = "sigra"
 
@@ -26,6 +29,14 @@ def holds(bench, *receipts):
         return f.read()
 
 
+def expect_margins(bench, commits, receipts):
+    def matches():
+        facts = bench.facts()
+        return (facts["failures_survived"],
+                facts["receipts"]["failures_survived"]) == (commits, receipts)
+    wait_for(matches, f"margins of {commits} for commits and {receipts} for receipts")
+
+
 def join(bench):
     keys = bench.lab.path(NEW, "keys")
     os.makedirs(bench.lab.path(NEW), mode=0o700)
@@ -37,12 +48,17 @@ def join(bench):
     alone = bench.run(*said, "--key", f"{first}={bench.lab.path(first, 'keys', 'governance.key')}",
                       code=1)
     check("2 are needed" in alone.stdout, "one institution alone lets nobody join")
-    bench.run(*said)
+    expect_margins(bench, 1, 1)
+    check("receipts survive fall from 1 to 0" in bench.run(*said).stderr, "the command warns")
+    expect_margins(bench, 1, 0)
+    check("3 of 4 institutions sign, 3 needed; the next failure can stop them"
+          in bench.run("status", code=(0, 1)).stdout, "and status says so")
     membership.save_profile(bench, lambda p: p["governance"].update(
         {NEW: os.path.join(keys, "governance.key")}))
     bench.run("party", "add", "sigra.meters", "--key", bench.made, "--as", NEW)
     note("it registers parties with its own key")
     membership.add(bench, NEW, "fourth")
+    expect_margins(bench, 1, 1)
 
 
 def get_in(bench, code):
@@ -62,11 +78,74 @@ def get_in(bench, code):
     membership.save_profile(bench, lambda p: p.update(kept))
 
 
+def delete_data(bench, *options, answer="", code=0):
+    done = subprocess.run(
+        [bench.cli, "node", "delete-data", "--config", bench.lab.path("fourth", "node.yaml"),
+         *options], input=answer, capture_output=True, text=True, check=False,
+        env={name: value for name, value in os.environ.items() if name != "CONCORDAT_PROFILE"})
+    assert done.returncode == code, done
+    return done.stdout + done.stderr
+
+
+def remove_node(bench):
+    """Returns a copy of the profile that still lists the node and its gateway."""
+    stale = bench.lab.path("stale.json")
+    with open(bench.lab.profile, encoding="utf-8") as f:
+        profile = json.load(f)
+    profile["nodes"][-1]["gateway"] = "https://ledger.sigra.example"
+    with open(stale, "w", encoding="utf-8") as f:
+        json.dump(profile, f)
+    bench.run("backup", "new", bench.lab.path("backups"),
+              "--config", bench.lab.path("fourth", "node.yaml"))
+    check("still belongs" in delete_data(bench, "--yes", "--profile", stale, code=1),
+          "a member's data is not deleted")
+    check("records no removal" in delete_data(bench, "--yes", code=1), "nor without a profile")
+    proposed = bench.run("proposal", "new", "node", "remove", "fourth", "--key",
+                         f"{NEW}={bench.lab.path(NEW, 'keys', 'governance.key')}")
+    check("receipts survive fall from 1 to 0" in proposed.stderr, "a proposal warns too")
+    number = str(bench.lines("proposal", "list")[0]["number"])
+    check("receipts survive: 1 before, 0 after" in bench.run("proposal", "show", number).stdout,
+          "and its voters see it")
+    membership.remove(bench, "fourth")
+    return stale
+
+
+def clean_up(bench, stale):
+    said = bench.run("doctor", "--node-config", bench.lab.path("fourth", "node.yaml"),
+                     profile=stale, code=1).stdout
+    check("start that node" not in said, "the doctor does not ask for a removed node")
+    check("node fourth was removed and its institution has left" in said, "it finds the entry")
+    check("concordat node delete-data" in said, "and the data")
+    changes = bench.run("node", "update-profile", stale).stdout
+    check("gateway https://ledger.sigra.example" in changes, "the gateway goes")
+    with open(stale, encoding="utf-8") as f:
+        equal([node["name"] for node in json.load(f)["nodes"]], list(bench.institutions),
+              "the profile has the remaining nodes")
+
+    data, backups = bench.lab.path("fourth", "data"), bench.lab.path("backups")
+    with open(os.path.join(data, "notes.txt"), "w", encoding="utf-8") as f:
+        f.write("not the node's")
+    before = sorted(os.listdir(data))
+    check(f"delete  {data}/state" in delete_data(bench, "--dry-run"), "a preview")
+    delete_data(bench, answer="yes\n", code=1)
+    with open(os.path.join(data, "log", "lock"), encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        check("is running" in delete_data(bench, "--yes", code=1), "it heeds the node's lock")
+    equal(sorted(os.listdir(data)), before, "nothing is deleted so far")
+    delete_data(bench, answer="fourth\n")
+    equal(sorted(os.listdir(data)), ["genesis.sig", "identity", "left", "notes.txt"],
+          "only markers and foreign files remain")
+    equal(len(json.loads(delete_data(bench, "--backups", backups, "--yes", "--json"))["backups"]),
+          1, "backups go on request")
+    equal([name for name in os.listdir(backups) if name[0].isdigit()], [], "and are gone")
+
+
 def leave(bench):
     early = bench.run("institution", "remove", NEW, code=1)
     check("first remove it" in early.stdout, f"its node goes first: {early.stdout.strip()}")
-    membership.remove(bench, "fourth")
+    stale = remove_node(bench)
     bench.run("institution", "remove", NEW)
+    clean_up(bench, stale)
     said = bench.run("party", "add", "late", "--key", bench.made, "--as", NEW, code=1)
     check("has left" in said.stdout, "then its keys count no more")
     last = bench.run("institution", "remove", bench.nodes[0], code=1)
