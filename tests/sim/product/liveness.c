@@ -263,6 +263,18 @@ static void run_slow(struct world *w, uint32_t all)
     }
 }
 
+/* Such a hang begins with the node's next snapshot, which may come after status was read. The node
+ * then still votes, but signs nothing. */
+static bool has_latent_hang(const struct world *w)
+{
+    for (uint32_t i = 0; i < w->nodes; i++) {
+        if (w->machines[i]->snapshot_hangs && !w->machines[i]->log_hangs) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void run_failures(struct world *w, uint32_t healthy)
 {
     for (uint64_t left = 1 + draw_below(&w->random, w->nodes / 2); left > 0; left--) {
@@ -284,7 +296,7 @@ static void run_failures(struct world *w, uint32_t healthy)
         w->counts.promised_failures++;
     }
     liveness_expect_commits(w, healthy, 1, "status promised to survive these failures");
-    if (claims.failures_survived > 0 &&
+    if (claims.failures_survived > 0 && !has_latent_hang(w) &&
         claims.receipt_failures_survived == claims.failures_survived) {
         expect_receipts(w, healthy);
     }

@@ -225,7 +225,7 @@ def check_tables(probe, types):
         assert row[2] in fault.cause and row[3] in fault.remedy, (row, fault)
     fault = probe.to_wire('{"signers": [{}, {},\n {"party": "é"}, {"party": 7}]}', SIMULATE)
     assert (fault.path, fault.place) == ("signers[3].party", "2:28"), fault
-    assert "has none" in probe.to_wire('{"a":1}', "concordat.v1.InstitutionsRequest").remedy
+    assert "has none" in probe.to_wire('{"a":1}', "concordat.v1.CloseRequest").remedy
     whole = json_format.MessageToJson(fill(types[KINDS](), random.Random(1), 1), indent=0).encode()
     cut = [(KINDS, whole[:size]) for size in range(1, len(whole), 1 + len(whole) // 500)]
     assert all(isinstance(fault, Fault) for fault in probe.ask(b"w", cut))
