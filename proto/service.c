@@ -436,7 +436,7 @@ SHAPE(cut_shown, concordat__v1__cut__descriptor);
 
 static const struct shape_field FIELDS_history_request[] = {
     F_VALUE(history_request, before_ns),
-    F_VALUE(history_request, local),
+    F_VALUE(history_request, local), F_VALUE(history_request, space),
 };
 SHAPE(history_request, concordat__v1__history_request__descriptor);
 
@@ -446,7 +446,8 @@ static const struct shape_field FIELDS_history_reply[] = {
     F_INNER(history_reply, cut, &SHAPE_cut_shown),
     F_INNER(history_reply, before, &SHAPE_cut_shown),
     F_VALUE(history_reply, phase),
-    F_VALUE(history_reply, purged),
+    F_VALUE(history_reply, purged), F_VALUE(history_reply, space_needed_bytes),
+    F_VALUE(history_reply, space_free_bytes), F_VALUE(history_reply, waits_for),
 };
 SHAPE(history_reply, concordat__v1__history_reply__descriptor);
 

@@ -375,7 +375,7 @@ struct cut_shown {
 
 struct history_request {
     uint64_t before_ns;
-    bool local;
+    bool local, space;
 };
 
 struct history_reply {
@@ -384,6 +384,8 @@ struct history_reply {
     struct cut_shown cut, before;
     struct bytes phase;
     bool purged;
+    uint64_t space_needed_bytes, space_free_bytes;
+    struct bytes waits_for;
 };
 
 struct heads_request {

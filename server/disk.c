@@ -27,12 +27,17 @@ static const char *level_name(enum disk_level level)
     return "?";
 }
 
+uint64_t disk_recovered_bytes(uint64_t threshold_bytes)
+{
+    return threshold_bytes + threshold_bytes / 8;
+}
+
 enum disk_level disk_level_next(enum disk_level now, uint64_t free_bytes, uint64_t low_bytes,
                                 uint64_t stop_bytes)
 {
     require(stop_bytes <= low_bytes);
-    uint64_t low = now >= DISK_LOW ? low_bytes + low_bytes / 8 : low_bytes;
-    uint64_t stop = now == DISK_STOP ? stop_bytes + stop_bytes / 8 : stop_bytes;
+    uint64_t low = now >= DISK_LOW ? disk_recovered_bytes(low_bytes) : low_bytes;
+    uint64_t stop = now == DISK_STOP ? disk_recovered_bytes(stop_bytes) : stop_bytes;
     if (free_bytes < stop) {
         return DISK_STOP;
     }

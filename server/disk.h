@@ -7,6 +7,8 @@
 
 struct node;
 
+/* The free space from which a disk that was below this threshold counts as above it again. */
+uint64_t disk_recovered_bytes(uint64_t threshold_bytes);
 /* The level after one sample, with hysteresis; stop_bytes <= low_bytes. Pure. */
 enum disk_level disk_level_next(enum disk_level now, uint64_t free_bytes, uint64_t low_bytes,
                                 uint64_t stop_bytes);

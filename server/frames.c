@@ -148,6 +148,31 @@ bool frame_levels_read(struct bytes frame, uint32_t *ret_known)
     return true;
 }
 
+bool frame_turn_read(struct bytes frame, struct frame_turn *ret)
+{
+    struct cursor c = cursor_of(frame);
+    const uint8_t version = cursor_u8(&c);
+    struct frame_turn f = {.claim = cursor_u64(&c)};
+    const uint8_t holds = cursor_u8(&c);
+    f.holds = holds != 0;
+    f.backed_node = cursor_u64(&c);
+    f.backed_claim = cursor_u64(&c);
+    if (!cursor_done(&c) || version != TURN_FRAME_VERSION || holds > (f.claim != 0)) {
+        return false;
+    }
+    *ret = f;
+    return true;
+}
+
+void frame_turn_write(const struct frame_turn *turn, struct buf *ret)
+{
+    buf_put_u8(ret, TURN_FRAME_VERSION);
+    buf_put_u64(ret, turn->claim);
+    buf_put_u8(ret, turn->holds);
+    buf_put_u64(ret, turn->backed_node);
+    buf_put_u64(ret, turn->backed_claim);
+}
+
 bool frame_transfer_read(struct bytes frame, struct frame_transfer *ret)
 {
     struct cursor c = cursor_of(frame);

@@ -47,6 +47,7 @@ enum frame_type {
     FRAME_MARKER = 33,      /* u8 version: to the leader, for a checkpoint (checkpoint/purge.h) */
     FRAME_BALANCE_ASK = 34, /* as MARK_ASK, for a mark that also signs the balance */
     FRAME_FORWARD_SEQUENCE = 35, /* u64 token and sized envelope, repeated (request/sequence.h) */
+    FRAME_TURN = 39, /* frames.h: a claim of the turn for background work (disk_turn.h) */
 
     FRAME_ATTESTATION_ASK = 40, /* u8 version, what the sender lacks (heads/attest.h) */
     FRAME_ATTESTATION = 41,     /* u8 version, a signed note */
@@ -124,6 +125,16 @@ struct frame_clock {
     uint64_t clock_ns, time_ns, confirmed_ns;
 };
 bool frame_clock_read(struct bytes frame, struct frame_clock *ret);
+
+/* u8 version | u64 claim | u8 holds | u64 backed node | u64 backed claim */
+enum { TURN_FRAME_VERSION = 1, TURN_FRAME_BYTES = 26 };
+struct frame_turn {
+    uint64_t claim;                     /* the sender's; 0: none */
+    bool holds;                         /* only with a claim */
+    uint64_t backed_node, backed_claim; /* 0: none */
+};
+bool frame_turn_read(struct bytes frame, struct frame_turn *ret);
+void frame_turn_write(const struct frame_turn *turn, struct buf *ret);
 
 struct frame_transfer {
     uint64_t token, node;

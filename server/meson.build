@@ -1,7 +1,8 @@
 server_lib = static_library(
   'server',
   files(
-    'chain.c', 'credentials.c', 'disk.c', 'failure.c', 'frames.c', 'gossip.c', 'gossip_table.c',
+    'chain.c', 'credentials.c', 'disk.c', 'disk_budget.c', 'disk_turn.c',
+    'failure.c', 'frames.c', 'gossip.c', 'gossip_table.c',
     'host.c', 'host_status.c', 'lost_tail.c', 'node.c', 'refusal.c', 'reload.c', 'resume.c', 'services.c',
     'state_open.c',
     'access/access_control.c', 'access/access_log.c', 'access/access_log_dedup.c',
@@ -13,6 +14,7 @@ server_lib = static_library(
     'checkpoint/checkpoint_install.c', 'checkpoint/checkpoint_serve.c',
     'checkpoint/checkpoint_work.c', 'checkpoint/manifest.c', 'checkpoint/migration.c',
     'checkpoint/migration_work.c', 'checkpoint/purge.c', 'checkpoint/purged.c',
+    'checkpoint/purge_work.c',
     'checkpoint/repair.c', 'checkpoint/scrub.c', 'checkpoint/signatures.c',
     'checkpoint/triggers.c', 'checkpoint/trusted_charter.c',
     'clock/clocks.c', 'clock/future_blocks.c', 'clock/ledger_time.c', 'clock/peer_clock.c',

@@ -70,7 +70,7 @@ static void fail_step(struct loop_timer *timer)
 
 /* ---- timers and frames ---- */
 
-/* Heads of the tree and what follows from them; questions for requests. */
+/* Heads of the tree and what follows from them; turns; questions for requests. */
 static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct bytes bytes)
 {
     switch (type) {
@@ -109,6 +109,9 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
         break;
     case FRAME_MARK_IS:
         marks_told(n, from, bytes);
+        break;
+    case FRAME_TURN:
+        disk_turn_received(n, from, bytes);
         break;
     case FRAME_REQUEST_ASK:
         outcome_asked(n, from, bytes);
@@ -235,6 +238,7 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
     }
     if (state == PEER_LINK_UP && direction == PEER_DIRECTION_OUT) {
         clocks_greet(n, id);
+        disk_turn_second(n); /* first: a node that gossips without it is taken to have no claim */
         gossip_send(n); /* whoever is connected is known: its release, its height */
         astray_link(&n->astray, id);
         lies_link(n, id);
@@ -265,6 +269,7 @@ static void each_second(struct loop_timer *timer)
     lost_tail_second(n);
     disk_probe_second(n); /* after the sample, which must not count a probe that just began */
     disk_sample(n);
+    disk_budget_second(n);
     scrub_second(n);
     gossip_send(n);
     checkpoint_tell(n);

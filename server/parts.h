@@ -21,6 +21,7 @@
 #include "server/checkpoint/purge.h"
 #include "server/clock/clocks.h"
 #include "server/config/config.h"
+#include "server/disk_budget.h"
 #include "server/frames.h"
 #include "server/gossip.h"
 #include "server/heads/heads.h"
@@ -220,7 +221,6 @@ struct node {
         uint32_t founded;  /* of a state that is made from genesis on */
         pid_t worker;      /* the process that makes the state again; 0: none */
         bool made;         /* what it made waits to take the place of the state */
-        bool said;         /* that there is no room */
         bool cleared;      /* nothing lies about */
         uint64_t again_ns; /* no process before; loop time */
         uint64_t log_first, log_last;
@@ -232,6 +232,7 @@ struct node {
     enum disk_level disk_level;  /* of this node */
     enum disk_level disks_short; /* too few voters are better than this; ROOM: enough are */
     uint64_t disk_handed_ns;     /* loop time of the last hand-over for it; 0: none */
+    struct disk_budget budget;
 
     uint16_t client_port;
     bool draining, stopping;

@@ -181,15 +181,41 @@ void kv_flush_begin(struct kv *kv);
 err kv_checkpoint(struct kv *kv, const char *dir, atomic_bool *ret_marked,
                   struct errtext *reterr) ERR_MUST_USE;
 
-/* Of a family whose keys are u64, and that is not folded: no file of the store holds any more what
- * stood from first to last before it was replaced or deleted; copies keep theirs. Cost: a flush,
- * and the tables with these keys are written again; a thread that may wait. AGAIN: a copy is being
- * made, or an iterator holds on to the old files. FULL, IO. */
-err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last,
+/* The u64 keys from first to last of a family that is not folded; or, from 0 to UINT64_MAX, all
+ * keys of any family, of which none may begin with eight bytes 0xff. */
+struct kv_purge_range {
+    size_t family;
+    uint64_t first, last;
+    uint64_t deleted_below; /* no smaller u64 key is stored any more; 0: unknown */
+};
+
+/* No file of the store holds any more what stood in the range before it was replaced or deleted;
+ * copies keep theirs. Cost: a flush, and the tables with these keys are written again; a thread
+ * that may wait. AGAIN: a copy is being made, or an iterator holds on to the old files. FULL: the
+ * free space fell below free_bytes_min, and the unfinished tables were removed. IO. */
+err kv_purge(struct kv *kv, const struct kv_purge_range *range, uint64_t free_bytes_min,
              struct errtext *reterr) ERR_MUST_USE;
 
-/* The same for all keys of any family. None of them may begin with eight bytes 0xff. */
-err kv_purge_family(struct kv *kv, size_t family, struct errtext *reterr) ERR_MUST_USE;
+struct kv_purge_cost {
+    uint64_t written_bytes; /* at most: the tables that hold keys which are still stored */
+    uint64_t pinned_bytes;  /* of those, the ones that have another hard link */
+    uint64_t freed_bytes;   /* tables below deleted_below that have no other link */
+};
+
+/* Directories that kv_checkpoint has made. */
+struct kv_copies {
+    const char *const *dirs;
+    size_t count;
+};
+
+/* What kv_purge of each range would cost after the `released` copies are removed. Writes that are
+ * not flushed may widen a range. Cost: a stat for each table. Any thread. */
+void kv_purge_costs(struct kv *kv, const struct kv_purge_range *ranges, size_t count,
+                    const struct kv_copies *released, struct kv_purge_cost *ret);
+
+/* Stops or resumes the background compaction of a family, until the store is closed. Writes and
+ * kv_purge go on, and reads get slower with each flush. A thread that may wait. */
+void kv_pause_compaction(struct kv *kv, size_t family, bool paused);
 
 /* Reads every block of every family and checks its checksum. CORRUPT names the file. Any thread. */
 err kv_verify(struct kv *kv, struct errtext *reterr) ERR_MUST_USE;

@@ -307,6 +307,7 @@ static void kv_release(struct kv *kv)
     rocksdb_cache_destroy(kv->cache);
     (void)pthread_mutex_destroy(&kv->writing);
     (void)pthread_mutex_destroy(&kv->merging.turn);
+    free(kv->dir);
     free(kv);
 }
 
@@ -321,6 +322,7 @@ err kv_open(const char *dir, const struct kv_options *o, struct kv **ret, struct
     uint32_t layout = 0;
     TRY(kv_rocks_layout(dir, o, &layout, reterr));
     struct kv *kv = mem_new(1, sizeof *kv);
+    kv->dir = mem_text(dir);
     kv->layout = layout;
     kv_prepare(kv, o);
     struct opening opening = {.kv = kv, .dir = dir, .read_only = o->read_only};

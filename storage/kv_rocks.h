@@ -17,11 +17,13 @@ struct merging {
     pthread_mutex_t turn; /* one at a time: a purge is one, too */
     bool begun; /* there is a thread to join */
     atomic_bool over, stop;
+    atomic_bool paused[KV_FAMILIES_MAX]; /* kv_pause_compaction */
     uint64_t written; /* since the last one began */
 };
 
 struct kv {
     rocksdb_t *db;
+    char *dir; /* owned */
     rocksdb_options_t *db_options;
     uint32_t layout;
     /* After the families of the options "default" and, but for the first layout, its mark. */
@@ -86,6 +88,13 @@ void kv_rocks_merge_end(struct kv *kv);
 /* A commit wrote so many bytes: begins a flush after each KV_UNFLUSHED_MAX commits. Never waits.
  * The thread that commits. */
 void kv_rocks_committed(struct kv *kv, uint64_t bytes);
+
+/* The first or last key of a table; a view into the list. */
+struct bytes kv_rocks_table_key(const rocksdb_livefiles_t *all, int at,
+                                const char *(*of)(const rocksdb_livefiles_t *, int, size_t *));
+
+/* Merges through all levels, so only the newest value of each key is left. False: not now. */
+bool kv_rocks_merge_range(struct kv *kv, size_t family, struct bytes first, struct bytes last);
 
 /* Merges small tables whose keys are neighbours; returns when it is done. */
 void kv_rocks_merge(struct kv *kv);

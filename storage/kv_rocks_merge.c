@@ -7,7 +7,6 @@
  * KV_MERGE_EVERY_BYTES were written. It costs writing them once more. */
 #include <pthread.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "base/mem.h"
 #include "base/require.h"
@@ -24,8 +23,8 @@ struct table {
     uint64_t size;
 };
 
-static struct bytes key_at(const rocksdb_livefiles_t *all, int at,
-                           const char *(*of)(const rocksdb_livefiles_t *, int, size_t *))
+struct bytes kv_rocks_table_key(const rocksdb_livefiles_t *all, int at,
+                                const char *(*of)(const rocksdb_livefiles_t *, int, size_t *))
 {
     size_t size = 0;
     const char *data = of(all, at, &size);
@@ -47,8 +46,8 @@ static size_t tables_of(const rocksdb_livefiles_t *all, const char *family, stru
         if (rocksdb_livefiles_level(all, i) > 0 &&
             strcmp(rocksdb_livefiles_column_family_name(all, i), family) == 0) {
             ret[count++] = (struct table){
-                .first = key_at(all, i, rocksdb_livefiles_smallestkey),
-                .last = key_at(all, i, rocksdb_livefiles_largestkey),
+                .first = kv_rocks_table_key(all, i, rocksdb_livefiles_smallestkey),
+                .last = kv_rocks_table_key(all, i, rocksdb_livefiles_largestkey),
                 .size = rocksdb_livefiles_size(all, i),
             };
         }
@@ -59,8 +58,7 @@ static size_t tables_of(const rocksdb_livefiles_t *all, const char *family, stru
     return count;
 }
 
-/* Through all levels, so only the newest value of each key is left. False: not now. */
-static bool merge_range(struct kv *kv, size_t family, struct bytes first, struct bytes last)
+bool kv_rocks_merge_range(struct kv *kv, size_t family, struct bytes first, struct bytes last)
 {
     (void)pthread_mutex_lock(&kv->merging.turn);
     const bool begun = kv_rocks_merge_begin(kv, family, first, last);
@@ -79,8 +77,9 @@ static bool merge_range(struct kv *kv, size_t family, struct bytes first, struct
 
 static void merge_run(struct kv *kv, size_t family, const struct table *run, size_t count)
 {
-    if (count >= RUN_FILES_MIN && !atomic_load(&kv->merging.stop)) {
-        (void)merge_range(kv, family, run[0].first, run[count - 1].last);
+    if (count >= RUN_FILES_MIN && !atomic_load(&kv->merging.stop) &&
+        !atomic_load(&kv->merging.paused[family])) {
+        (void)kv_rocks_merge_range(kv, family, run[0].first, run[count - 1].last);
     }
 }
 
@@ -145,60 +144,4 @@ void kv_rocks_merge_stop(struct kv *kv)
         (void)pthread_join(m->thread, NULL);
         m->begun = false;
     }
-}
-
-/* ---- purging ---- */
-
-/* A table that was merged into others is removed when the last reader has left it. */
-static bool merged_are_gone(const struct kv *kv, size_t family)
-{
-    const struct timespec pause = {.tv_nsec = 10000000};
-    for (int i = 0; i < 100; i++) {
-        if (kv_rocks_figure(kv, family, "rocksdb.total-sst-files-size") ==
-            kv_rocks_figure(kv, family, "rocksdb.live-sst-files-size")) {
-            return true;
-        }
-        (void)nanosleep(&pause, NULL);
-    }
-    return false;
-}
-
-static err purge_range(struct kv *kv, size_t family, struct bytes from, struct bytes to,
-                       struct errtext *reterr)
-{
-    const uint64_t errors = kv_rocks_errors(kv);
-    /* A table that overlaps none goes down a level as it is, and where the first round has ended
-     * depends on what RocksDB merged meanwhile by itself: the second one finds all in one place. */
-    for (int round = 0; round < 2; round++) {
-        if (!merge_range(kv, family, from, to)) {
-            return err_fail(reterr, ERR_AGAIN, "the state is being copied, or takes no writes");
-        }
-    }
-    if (kv_rocks_errors(kv) > errors) {
-        return err_fail(reterr, ERR_IO, "tables of the state could not be written again");
-    }
-    return merged_are_gone(kv, family)
-               ? err_ok()
-               : err_fail(reterr, ERR_AGAIN, "old tables of the state are still being read");
-}
-
-err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct errtext *reterr)
-{
-    require(kv != NULL && family < kv->families_count);
-    require(first <= last && last < UINT64_MAX);
-    const uint64_t before = kv->sequence[family] ? KV_PACK_VALUES : 0; /* where its pack began */
-    require(kv->folding[family] == NULL);
-    uint8_t from[KV_PACK_KEY_SIZE];
-    uint8_t to[KV_PACK_KEY_SIZE];
-    pack_key_put(first > before ? first - before : 0, from);
-    pack_key_put(last + 1, to);
-    return purge_range(kv, family, bytes_of(from, sizeof from), bytes_of(to, sizeof to), reterr);
-}
-
-err kv_purge_family(struct kv *kv, size_t family, struct errtext *reterr)
-{
-    require(kv != NULL && family < kv->families_count);
-    uint8_t to[KV_PACK_KEY_SIZE];
-    pack_key_put(UINT64_MAX, to);
-    return purge_range(kv, family, bytes_of(to, 0), bytes_of(to, sizeof to), reterr);
 }

@@ -3,7 +3,8 @@ storage_lib = static_library(
   files(
     'dir.c', 'fileops.c', 'fileops_reading.c', 'folder.c',
     'kv_pack.c', 'kv_peek.c', 'kv_rocks.c', 'kv_rocks_flush.c',
-    'kv_rocks_iter.c', 'kv_rocks_layout.c', 'kv_rocks_merge.c', 'latency.c', 'logfiles.c',
+    'kv_rocks_iter.c', 'kv_rocks_layout.c', 'kv_rocks_merge.c', 'kv_rocks_purge.c',
+    'latency.c', 'logfiles.c',
     'logformat.c', 'logindex.c', 'logrecover.c', 'logrepair.c', 'logscan.c', 'logscrub.c',
     'logstore.c', 'logwriter.c', 'owner.c', 'proved.c', 'smallfile.c', 'spill.c', 'tempdir.c',
     'tree.c',

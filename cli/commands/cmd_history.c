@@ -12,11 +12,13 @@ static const struct option OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, fals
 static void print_json(const struct history_reply *r)
 {
     show_json_line(json_pack(
-        "{s:I,s:I,s:I,s:o,s:I,s:o,s:b}", "history_days", (json_int_t)r->history_days,
+        "{s:I,s:I,s:I,s:o,s:I,s:o,s:b,s:o,s:I,s:I}", "history_days", (json_int_t)r->history_days,
         "oldest_position", (json_int_t)r->cut.position, "pruned_height", (json_int_t)r->cut.height,
         "pruned_until", r->cut.height == 0 ? json_null() : show_time_json(r->cut.time_ns),
         "records", (json_int_t)(r->at.size - r->cut.position), "phase", show_text(r->phase),
-        "purged", r->purged));
+        "purged", r->purged, "waits_for",
+        r->waits_for.size == 0 ? json_null() : show_text(r->waits_for), "space_needed_bytes",
+        (json_int_t)r->space_needed_bytes, "space_free_bytes", (json_int_t)r->space_free_bytes));
 }
 
 static void print_text(const struct history_reply *r)
@@ -39,6 +41,12 @@ static void print_text(const struct history_reply *r)
     if (!bytes_equal(r->phase, bytes_text("idle"))) {
         printf("progress  deleting, phase '%.*s'\n", (int)r->phase.size,
                (const char *)r->phase.data);
+    } else if (!r->purged && r->waits_for.size > 0) {
+        const bool turn = bytes_equal(r->waits_for, bytes_text("turn"));
+        printf("progress  deleted; this node waits for %s to rewrite its files\nspace     ",
+               turn ? "its turn" : "disk space");
+        history_print_space(r);
+        printf("\n");
     } else {
         printf("progress  %s\n", r->purged ? "complete on this node"
                                            : "deleted; this node is still rewriting its files");
@@ -53,7 +61,7 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    const err e = session_history(&s, 0, &r);
+    const err e = history_ask_space(&s, s.client, 0, &r);
     if (failed(e)) {
         return session_fail(&s, e);
     }
@@ -67,7 +75,8 @@ const struct command HISTORY_SHOW = {
     0,
     0,
     "Show how much history the ledger holds\n\n"
-    "After a pruning, ask each node with --node whether it has rewritten its files.",
+    "After a pruning, ask each node with --node whether it has rewritten its files.\n"
+    "A node that waits for disk space or for its turn says so.",
     OPTIONS,
     "  concordat history show\n"
     "  concordat history show --node energie --json\n",
@@ -75,7 +84,7 @@ const struct command HISTORY_SHOW = {
 
 static const struct option PRUNE_OPTIONS[] = {
     {"before", "DATE", "the first day to keep; required", false},
-    {"dry-run", NULL, "show what would be deleted, without proposing", false},
+    {"dry-run", NULL, "show what would be deleted and the disk space needed", false},
     PROPOSE_OPTIONS,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},

@@ -5,6 +5,14 @@
 #include "cli/common/session.h"
 #include "proto/service.h"
 
+/* Archive.History with the disk space of the node that the client asks: for a pruning before that
+ * time, or with 0 for a rewrite that waits. The reply is in the session's arena. */
+err history_ask_space(struct session *s, struct client *c, uint64_t before_ns,
+                      struct history_reply **ret) ERR_MUST_USE;
+
+/* Prints "needs 900 MiB free and has 700 MiB". */
+void history_print_space(const struct history_reply *r);
+
 /* The arguments of `prune` for the option --before, after showing what it would delete. No action:
  * a dry run. */
 err history_prune_args(struct session *s, const char **ret_action, struct buf *args) ERR_MUST_USE;

@@ -171,6 +171,13 @@ groups:
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}disk-low: a node has less free disk space than its `disk_low_mib`"
           remedy: "free or add disk space for its data directory"
+      - alert: ConcordatWorkNeedsSpace
+        expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='work-needs-space'}) == 1"
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}work-needs-space: a rewrite of tables, a migration, a repair, a snapshot download or the party index waits for disk space; the alarm gives the amount, and the node keeps serving"
+          remedy: "free or add that much disk space on {{ $labels.node }}, or move backups off its file system; the work then starts by itself"
       - alert: ConcordatDiskSlow
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-slow'}) == 1"
         for: 0s

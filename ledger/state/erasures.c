@@ -17,7 +17,6 @@
 enum {
     ERASURE_VERSION = 1,
     KEY_BYTES_MAX = 64,
-    PURGED_APART_MAX = 16, /* more, as a new node finds them, are purged as one range */
 };
 
 /* ---- entries ---- */
@@ -163,9 +162,15 @@ err erasures_since(struct kv *kv, uint64_t height, struct ledger_erasures *ret,
 
 /* ---- files ---- */
 
+static void add_range(struct erasures_ranges *ranges, struct kv_purge_range range)
+{
+    require(ranges->count < ERASURES_RANGES_MAX);
+    ranges->list[ranges->count++] = range;
+}
+
 /* Of these, which ascend by position, and of all between them. */
-static err purge(struct kv *kv, const struct ledger_erasure *list, size_t count,
-                 struct errtext *reterr)
+static void add_erased(struct erasures_ranges *ranges, const struct ledger_erasure *list,
+                       size_t count)
 {
     const uint64_t last = list[count - 1].position + list[count - 1].events - 1;
     uint64_t lowest = UINT64_MAX;
@@ -174,36 +179,54 @@ static err purge(struct kv *kv, const struct ledger_erasure *list, size_t count,
         lowest = list[i].lowest < lowest ? list[i].lowest : lowest;
         highest = list[i].highest > highest ? list[i].highest : highest;
     }
-    TRY(kv_purge(kv, FAMILY_BLOCKS, lowest, highest, reterr));
-    TRY(kv_purge(kv, FAMILY_TRACES, list[0].position, last, reterr));
-    return kv_purge(kv, FAMILY_INPUTS, list[0].position, last, reterr);
+    add_range(ranges, (struct kv_purge_range){FAMILY_BLOCKS, lowest, highest, 0});
+    add_range(ranges, (struct kv_purge_range){FAMILY_TRACES, list[0].position, last, 0});
+    add_range(ranges, (struct kv_purge_range){FAMILY_INPUTS, list[0].position, last, 0});
 }
 
-static err purge_everything(struct kv *kv, struct errtext *reterr)
+void erasures_ranges_of_cut(const struct history_cut *cut, struct erasures_ranges *ret)
 {
+    const uint64_t deleted_below[FAMILIES_COUNT] = {
+        [FAMILY_BLOCKS] = cut->height + 1, [FAMILY_RECORDS] = cut->position,
+        [FAMILY_TRACES] = cut->position,   [FAMILY_INPUTS] = cut->position,
+        [FAMILY_POSTINGS] = cut->posting,
+    };
+    ret->count = 0;
     for (size_t family = 0; family < FAMILIES_COUNT; family++) {
         if (family != FAMILY_TREE && family != FAMILY_HEADS) { /* large, and they lose nothing */
-            TRY(kv_purge_family(kv, family, reterr));
+            add_range(ret, (struct kv_purge_range){family, 0, UINT64_MAX, deleted_below[family]});
         }
     }
-    return err_ok();
 }
 
-err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr)
+err erasures_ranges_since(struct kv *kv, uint64_t height, struct erasures_ranges *ret,
+                          struct errtext *reterr)
 {
     struct ledger_erasures all;
     struct ledger_history history;
     TRY(history_read(kv, &history, reterr));
     if (history.swept_height > height) {
-        return purge_everything(kv, reterr);
+        erasures_ranges_of_cut(&history.deleted, ret);
+        return err_ok();
     }
-    err e = erasures_since(kv, height, &all, reterr);
-    const size_t together = all.count > PURGED_APART_MAX ? all.count : 1;
+    const err e = erasures_since(kv, height, &all, reterr);
+    const size_t together = all.count > ERASURES_APART_MAX ? all.count : 1;
+    ret->count = 0;
     for (size_t i = 0; !failed(e) && i < all.count; i += together) {
-        e = purge(kv, all.list + i, together, reterr);
+        add_erased(ret, all.list + i, together);
     }
     free(all.list);
     return e;
+}
+
+err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr)
+{
+    struct erasures_ranges ranges;
+    TRY(erasures_ranges_since(kv, height, &ranges, reterr));
+    for (size_t i = 0; i < ranges.count; i++) {
+        TRY(kv_purge(kv, &ranges.list[i], 0, reterr));
+    }
+    return err_ok();
 }
 
 /* ---- the block being applied ---- */

@@ -17,6 +17,9 @@
 
 #include "ledger/ledger.h"
 #include "ledger/tables/rows.h"
+#include "storage/kv.h"
+
+struct history_cut;
 
 enum { ERASURES_A_LIST_MAX = 1000 }; /* of one decision, which reads a record for each */
 
@@ -59,7 +62,23 @@ err erasures_since(struct kv *kv, uint64_t height, struct ledger_erasures *ret,
 /* Deletes the traces and inputs of all erased requests, in case another node has kept them. */
 err erasures_forget_explanations(struct kv *kv, struct errtext *reterr) ERR_MUST_USE;
 
-/* Rewrites the files that still hold what was erased or pruned above a height; as kv_purge. */
+enum {
+    ERASURES_APART_MAX = 16, /* more, as a new node finds them, are purged as one range */
+    ERASURES_RANGES_MAX = 3 * ERASURES_APART_MAX,
+};
+struct erasures_ranges {
+    struct kv_purge_range list[ERASURES_RANGES_MAX];
+    size_t count;
+};
+
+/* The key ranges whose files may still hold what was erased or pruned above a height. */
+err erasures_ranges_since(struct kv *kv, uint64_t height, struct erasures_ranges *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
+
+/* Those of a pruning up to that cut. */
+void erasures_ranges_of_cut(const struct history_cut *cut, struct erasures_ranges *ret);
+
+/* Rewrites the files of erasures_ranges_since, whatever the free space; as kv_purge. */
 err erasures_purge(struct kv *kv, uint64_t height, struct errtext *reterr) ERR_MUST_USE;
 
 /* ---- for this folder ---- */

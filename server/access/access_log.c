@@ -108,6 +108,24 @@ static bool write_start(struct node *n, struct buf notes)
     return true;
 }
 
+/* Reads go on while the disk is low, and must not use up the space of governance. Beyond a quarter
+ * of it, entries wait in memory, and those that do not fit there are marked as lost. */
+static bool may_write(struct node *n, size_t size)
+{
+    struct looks *l = &n->looks;
+    const uint64_t share = ((uint64_t)(n->config.disk_low_mib - n->config.disk_stop_mib) << 20) / 4;
+    if (n->disk_level == DISK_ROOM) {
+        l->written_while_low = 0;
+        return true;
+    }
+    if (l->written_while_low + size > share && !n->draining) {
+        tell_failure(l, &(struct errtext){"free space is below disk_low_mib"});
+        return false;
+    }
+    l->written_while_low += size;
+    return true;
+}
+
 static void flush(struct node *n)
 {
     struct access_log_dedup *t = &n->looks.trails;
@@ -120,7 +138,7 @@ static void flush(struct node *n)
         access_log_dedup_forget(t); /* They take for noted what is not. */
         t->lost = false;
     }
-    if (t->notes.size > 0 && write_start(n, t->notes)) {
+    if (t->notes.size > 0 && may_write(n, t->notes.size) && write_start(n, t->notes)) {
         buf_init(&t->notes, LOOKS_WAITING_BYTES_MAX);
     }
 }

@@ -22,6 +22,7 @@ struct looks {
     struct access_log_store store; /* that thread's */
     uint64_t forget_ns;            /* loop time at which the trails' hour is over */
     uint64_t trim_ns;              /* ... and at which old files are looked for */
+    uint64_t written_while_low;    /* bytes, since the disk became low */
     bool failing;                  /* the log has said so */
 };
 

@@ -78,8 +78,24 @@ static void remove_index(struct node *n)
     }
 }
 
+/* It grows in steps and can stop after each, so it needs space only for the next flush. */
+static uint64_t write_buffer_bytes(const struct node *n)
+{
+    return (uint64_t)n->config.index_mib << 19;
+}
+
+static bool has_space(const struct node *n)
+{
+    return write_buffer_bytes(n) <= disk_budget_room(n, DISK_WORK_INDEX);
+}
+
 void party_index_second(struct node *n)
 {
+    const struct disk_need need = {.peak_bytes = write_buffer_bytes(n)};
+    if (n->index.wanted) {
+        (void)disk_budget_ask(n, DISK_WORK_INDEX,
+                              need); /* for the alarm: each step checks itself */
+    }
     const uint64_t swept = ledger_history(n->ledger)->swept_height;
     if (swept > purged_height(&n->purge.pruned) && swept != n->index.removed_for) {
         n->index.removed_for = swept;
@@ -127,7 +143,7 @@ static err load_size(struct node *n, struct arena *a, struct errtext *reterr)
 static err open_index(struct node *n, struct arena *a, struct errtext *reterr)
 {
     static const struct kv_family FAMILY = {.name = "terms", .wordy = true, .gathers = true};
-    const size_t half = (size_t)n->config.index_mib << 19;
+    const size_t half = write_buffer_bytes(n);
     const struct kv_options options = {.families = &FAMILY,
                                        .families_count = 1,
                                        .write_buffer_bytes = half,
@@ -496,7 +512,7 @@ bool party_index_step(struct node *n)
     struct party_index *index = &n->index;
     struct errtext why;
     struct arena a;
-    if (!index->wanted || n->ledger == NULL || n->disk_level != DISK_ROOM ||
+    if (!index->wanted || n->ledger == NULL || !has_space(n) ||
         loop_now_ns(n->loop) < index->retry_ns || is_current(n) ||
         (index->kv != NULL && kv_busy(index->kv))) {
         return false;
@@ -636,7 +652,7 @@ void party_index_drop_row(struct node *n, struct bytes table, struct bytes value
 {
     struct errtext why;
     struct buf key;
-    if (!is_current(n) || n->disk_level != DISK_ROOM || kv_busy(n->index.kv)) {
+    if (!is_current(n) || !has_space(n) || kv_busy(n->index.kv)) {
         return;
     }
     struct kv_batch *batch = kv_batch_new();

@@ -140,6 +140,9 @@ static void let_go(struct node *n)
         uint64_t index = c->manifest->id.index;
         bool old = index < s.snapshot_index || (c->refuted && index != s.snapshot_index);
         count++;
+        /* While a majority waits to purge, none is agreed upon, and each one pins more tables. */
+        old = old || (n->purge.phase == PURGE_LOG && count > CHECKPOINTS_TOLD_MAX &&
+                      index > s.snapshot_index && index != n->checkpoints.cutting);
         if (c->whole && old && !is_pulled(n, c)) {
             c->whole = false;
             drop(n, index, false);
@@ -150,6 +153,36 @@ static void let_go(struct node *n)
             checkpoint_free(c);
         } else {
             at = &c->next;
+        }
+    }
+}
+
+bool checkpoint_may_release(struct node *n)
+{
+    struct consensus_status s;
+    consensus_status(n->consensus, &s);
+    bool may = n->checkpoints.cutting == 0 && n->checkpoints.taking == TAKING_NOTHING &&
+               !n->lost_tail && !n->repair.wanted; /* these may have to go back to one */
+    for (const struct checkpoint *c = n->checkpoints.newest; c != NULL; c = c->next) {
+        may = may && !(c->whole && is_pulled(n, c));
+        for (uint32_t i = 0; c->whole && i < s.peer_count; i++) {
+            const struct told *t = gossip_of(n, s.peers[i].id);
+            const uint64_t height = t != NULL && t->id == s.peers[i].id ? t->height : 0;
+            may = may && (s.peers[i].member != CONSENSUS_VOTER || height >= c->manifest->id.height);
+        }
+    }
+    return may;
+}
+
+void checkpoint_release(struct node *n)
+{
+    require(checkpoint_may_release(n));
+    for (struct checkpoint *c = n->checkpoints.newest; c != NULL; c = c->next) {
+        if (c->whole) {
+            log_info("the snapshot at height %llu is removed, to make room for a rewrite",
+                     llu(c->manifest->id.height));
+            c->whole = false;
+            drop(n, c->manifest->id.index, false);
         }
     }
 }

@@ -162,6 +162,13 @@ void checkpoint_close_state(struct node *n);
 /* Apply must wait: the state is being set apart for a copy. */
 bool checkpoint_pauses(const struct node *n);
 
+/* Whether nobody needs this node's checkpoints: none is being fetched, and every voter has reported
+ * a height beyond them, so that it can catch up from the log. */
+bool checkpoint_may_release(struct node *n);
+/* Removes the files of all of them, before the bulk worker's next job. Until it takes another, this
+ * node serves no snapshot, and has none to restore a damaged state from. */
+void checkpoint_release(struct node *n);
+
 /* Tells the others; each second, and when there is a new one. */
 void checkpoint_tell(struct node *n);
 void checkpoint_heard(struct node *n, uint64_t from, struct bytes frame);

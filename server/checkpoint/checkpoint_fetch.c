@@ -229,13 +229,12 @@ static void count_pieces(struct fetch *f)
 
 static void pump(struct node *n);
 
-/* What is still to come must leave room for what this node writes meanwhile: it would stop. */
-static bool has_room(const struct node *n)
+/* It takes no turn: until it has the checkpoint this node is of no use to the others. */
+static bool has_room(struct node *n)
 {
-    const struct fetch *f = &n->checkpoints.fetch;
-    uint64_t low = (uint64_t)n->config.disk_low_mib << 20;
-    uint64_t room = n->disk_free_bytes > low ? n->disk_free_bytes - low : 0;
-    return f->bytes >= f->total || f->total - f->bytes <= room;
+    const struct fetch *f = fetch_of(n);
+    const struct disk_need need = {.peak_bytes = f->total > f->bytes ? f->total - f->bytes : 0};
+    return disk_budget_ask(n, DISK_WORK_DOWNLOAD, need);
 }
 
 static void end_stage(struct node *n, const struct fetch_job *j)
@@ -248,8 +247,6 @@ static void end_stage(struct node *n, const struct fetch_job *j)
     count_pieces(f);
     f->total = f->manifest->total_bytes;
     if (!has_room(n)) {
-        log_warn("the checkpoint takes %llu MiB, and this disk has %llu MiB left",
-                 llu(f->total >> 20), llu(n->disk_free_bytes >> 20));
         give_up(n, "there is not enough disk space for it");
         return;
     }
@@ -663,6 +660,8 @@ void fetch_watch(struct node *n)
     uint64_t patience = is_up(n, f->source) ? FETCH_STALL_NS : FETCH_STALL_NS / 2;
     if (now - f->progress_ns > FETCH_GIVE_UP_NS) {
         give_up(n, "no node that can be reached serves it");
+    } else if (f->phase == FETCH_FILES && !has_room(n)) {
+        give_up(n, "the disk space has run out");
     } else if (now - f->progress_ns > patience && now - f->asked_ns > patience) {
         try_again(n);
     }

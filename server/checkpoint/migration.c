@@ -23,10 +23,9 @@
 #include "server/parts.h"
 #include "server/state_open.h"
 
-#define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when there is no room */
+#define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when space ran out */
 #define FAILED_AGAIN_NS (86400 * NS_PER_S) /* after a process that failed by itself */
 #define TOLD_EVERY_NS (30 * NS_PER_S)      /* how far it is */
-#define TURN_NS (4 * NS_PER_S)             /* of one voter to exchange its state */
 enum {
     LEVEL_OF_LAYOUT = LEVEL_2, /* the last layout's */
     BEHIND_MAX = 200,          /* blocks that another voter may lack: it may have to lead at once */
@@ -95,22 +94,13 @@ static bool is_wanted(const struct node *n)
 }
 
 /* The second state is hardly larger than the first. */
-static bool has_room(struct node *n)
+static bool may_begin(struct node *n)
 {
     struct kv_stats stats;
     kv_stats(n->kv, &stats);
-    const uint64_t wanted =
-        stats.disk_bytes + stats.disk_bytes / 4 + ((uint64_t)n->config.disk_low_mib << 20);
-    if (n->disk_free_bytes >= wanted) {
-        return true;
-    }
-    if (!n->layout.said) {
-        n->layout.said = true;
-        log_warn("the state stays in its older storage format until there is disk space to migrate "
-                 "it: %" PRIu64 " MiB, and %" PRIu64 " are free",
-                 wanted >> 20, n->disk_free_bytes >> 20);
-    }
-    return false;
+    const uint64_t size = stats.disk_bytes + stats.write_buffer_bytes;
+    const struct disk_need need = {.peak_bytes = size + size / 4, .shared_write_bytes = size};
+    return disk_budget_ask(n, DISK_WORK_MIGRATION, need);
 }
 
 static void begin(struct node *n)
@@ -124,8 +114,7 @@ static void begin(struct node *n)
                                NULL};
     posix_spawn_file_actions_t actions;
     pid_t pid = 0;
-    if (!has_room(n)) {
-        n->layout.again_ns = loop_now_ns(n->loop) + AGAIN_NS;
+    if (!may_begin(n)) {
         return;
     }
     snprintf(level, sizeof level, "%u", ledger_level(n->ledger));
@@ -151,6 +140,7 @@ static void give_up(struct node *n, const char *why)
     struct checkpoint_paths p = checkpoint_paths_of(n);
     struct errtext text;
     layout_done(n);
+    disk_budget_end(n, DISK_WORK_MIGRATION);
     n->layout.again_ns = loop_now_ns(n->loop) + AGAIN_NS;
     log_warn("the state stays in its older layout for now: %s", why);
     if (failed(migration_give_up(&p, &text))) {
@@ -184,7 +174,7 @@ static void clear_rest(struct node *n)
 static void look_after(struct node *n)
 {
     int status = 0;
-    if (n->disk_level != DISK_ROOM) {
+    if (!disk_budget_renew(n, DISK_WORK_MIGRATION)) {
         give_up(n, "disk space is low");
         return;
     }
@@ -254,23 +244,15 @@ static bool others_are_well(struct node *n, const struct consensus_status *s)
     return well;
 }
 
-/* Nodes that are done at the same time take turns, by the clock. */
-static bool is_turn(struct node *n, const struct consensus_status *s)
-{
-    uint64_t rank = 0;
-    for (uint32_t i = 0; i < s->peer_count; i++) {
-        rank += s->peers[i].id < n->id;
-    }
-    return clock_wall_ns(&n->clock) / TURN_NS % (s->peer_count + 1) == rank;
-}
-
 static void exchange_if_fit(struct node *n)
 {
     struct consensus_status s;
     consensus_status(n->consensus, &s);
     const bool busy = n->checkpoints.fetch.phase != FETCH_IDLE || n->checkpoints.cutting != 0 ||
                       n->checkpoints.taking != TAKING_NOTHING || n->repair.wanted;
-    if (busy || !others_are_well(n, &s) || !is_turn(n, &s)) {
+    /* The turn lapses some seconds after the swap, when the others know how far behind it is. */
+    if (busy || !others_are_well(n, &s) ||
+        !disk_budget_ask(n, DISK_WORK_MIGRATION, (struct disk_need){.pauses_node = true})) {
         return;
     }
     if (n->role == CONSENSUS_LEADER) {

@@ -1,9 +1,9 @@
 /* Migrates the state to the latest storage format once the feature level excludes releases that
  * cannot read it. Until then a downgrade remains possible.
  *
- *   level raised > check disk space > a low-priority process rebuilds the state from its blocks
- *   > compare entry by entry > (transfer leadership) > close driver, log and state > swap the
- *   state > reopen, as after a crash
+ *   level raised > await space and turn (disk_budget.h) > a low-priority process rebuilds the state
+ *   from its blocks > compare entry by entry > await turn > (transfer leadership) > close driver,
+ *   log and state > swap the state > reopen, as after a crash
  *
  * The node keeps serving except while it reopens. The rebuild is a separate process so that it
  * cannot crash the node; if it is killed or runs out of memory, the next one resumes. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/log.h"
+#include "base/mem.h"
 #include "ledger/state/erasures.h"
 #include "ledger/state/history.h"
 #include "server/checkpoint/checkpoint_work.h"
@@ -15,6 +16,7 @@
 
 #define PAUSE_NS_MIN (2 * NS_PER_S)   /* between two markers: the others may not have been ready */
 #define PAUSE_NS_MAX (600 * NS_PER_S) /* doubled up to this, for each costs all a checkpoint */
+#define MEASURE_EVERY_NS (10 * NS_PER_S)
 #define LATE_NS (3600 * NS_PER_S)
 
 static struct node *node_of(struct pool_job *job)
@@ -36,17 +38,146 @@ static void try_later(struct node *n)
     pause_longer(n);
 }
 
+/* ---- the space ---- */
+
+/* The directories of the checkpoints whose files are kept. */
+struct copies {
+    char *dirs[CHECKPOINTS_KEPT_MAX]; /* owned */
+    size_t count;
+};
+
+static void copies_list(const struct node *n, struct copies *ret)
+{
+    const struct checkpoint_paths paths = checkpoint_paths_of(n);
+    const struct checkpoint *c = n->checkpoints.newest;
+    for (ret->count = 0; c != NULL && ret->count < CHECKPOINTS_KEPT_MAX; c = c->next) {
+        if (c->whole) {
+            const uint64_t index = c->manifest->id.index;
+            ret->dirs[ret->count++] = mem_text(checkpoint_dir(&paths, index, "state").text);
+        }
+    }
+}
+
+static void copies_done(struct copies *copies)
+{
+    while (copies->count > 0) {
+        free(copies->dirs[--copies->count]);
+    }
+}
+
+static struct purge_needs needs_of(struct kv *kv, const struct erasures_ranges *ranges,
+                                   const struct copies *copies)
+{
+    const struct kv_copies none = {NULL, 0};
+    const struct kv_copies all = {(const char *const *)copies->dirs, copies->count};
+    return (struct purge_needs){purge_work_need(kv, ranges, &none),
+                                purge_work_need(kv, ranges, &all)};
+}
+
+/* The checkpoints are given up only if the rewrite does not fit otherwise. */
+static const struct purge_need *choose(struct node *n, const struct purge_needs *needs)
+{
+    const bool release = needs->keeping.peak_bytes > disk_budget_room(n, DISK_WORK_PURGE) &&
+                         needs->releasing.peak_bytes < needs->keeping.peak_bytes &&
+                         checkpoint_may_release(n);
+    return release ? &needs->releasing : &needs->keeping;
+}
+
+uint64_t purge_free_needed(struct node *n, const struct history_cut *cut)
+{
+    struct erasures_ranges ranges;
+    struct copies copies;
+    erasures_ranges_of_cut(cut, &ranges);
+    copies_list(n, &copies);
+    const struct purge_needs needs = needs_of(n->kv, &ranges, &copies);
+    copies_done(&copies);
+    return disk_budget_free_needed(n, DISK_WORK_PURGE, choose(n, &needs)->peak_bytes);
+}
+
+struct measure_job {
+    struct pool_job job;
+    struct node *node;
+    struct copies copies;
+    uint64_t room_bytes, height;
+    bool flush; /* the deletions may still be in memory, and decide which tables are rewritten */
+    struct purge_needs needs;
+};
+
+static void measure_run(struct pool_job *job) /* worker */
+{
+    struct measure_job *j = (struct measure_job *)job;
+    struct kv *kv = j->node->kv;
+    struct purge *p = &j->node->purge;
+    struct erasures_ranges ranges;
+    p->result = erasures_ranges_since(kv, p->state_height, &ranges, &p->why);
+    if (!failed(p->result) && j->flush) {
+        p->result = kv_flush(kv, &p->why);
+    }
+    if (!failed(p->result)) {
+        j->needs = needs_of(kv, &ranges, &j->copies);
+        purge_work_hold_back(kv, &ranges, j->room_bytes);
+    }
+}
+
+static void measure_done(struct pool_job *job)
+{
+    struct measure_job *j = (struct measure_job *)job;
+    struct node *n = j->node;
+    struct purge *p = &n->purge;
+    if (failed(p->result)) {
+        try_later(n);
+    } else {
+        p->needs = j->needs;
+        p->measured_ns = loop_now_ns(n->loop);
+        p->measured_height = j->height;
+        p->phase = PURGE_WAIT;
+        loop_post(n->loop, &p->task); /* the workers may be draining, with the driver closed */
+    }
+    copies_done(&j->copies);
+    free(j);
+}
+
+static void measure_begin(struct node *n)
+{
+    struct purge *p = &n->purge;
+    if (n->checkpoints.taking == TAKING_COPY) {
+        return; /* a copy must not meet a flush */
+    }
+    struct measure_job *j = mem_new(1, sizeof *j);
+    j->job = (struct pool_job){.run = measure_run, .done = measure_done};
+    j->node = n;
+    j->room_bytes = disk_budget_room(n, DISK_WORK_PURGE);
+    j->height = ledger_removed_height(n->ledger);
+    j->flush = purge_holds_checkpoints(n) && j->height != p->measured_height;
+    copies_list(n, &j->copies);
+    if (failed(pool_submit(n->checkpoints.bulk, &j->job))) {
+        copies_done(&j->copies);
+        free(j);
+        return;
+    }
+    if (j->height != p->measured_height) {
+        layout_begin_anew(n);
+    }
+    p->phase = PURGE_MEASURE;
+}
+
 /* ---- the state ---- */
 
 static void state_run(struct pool_job *job) /* worker */
 {
     struct node *n = node_of(job);
-    n->purge.result = erasures_purge(n->kv, n->purge.state_height, &n->purge.why);
+    struct purge *p = &n->purge;
+    struct erasures_ranges ranges;
+    p->result = erasures_ranges_since(n->kv, p->state_height, &ranges, &p->why);
+    if (!failed(p->result)) {
+        p->result = purge_work_rewrite(n->kv, &ranges, p->reserve_bytes, &p->why);
+    }
 }
 
 static void state_done(struct pool_job *job)
 {
     struct node *n = node_of(job);
+    disk_budget_end(n, DISK_WORK_PURGE);
     if (failed(n->purge.result)) {
         try_later(n);
         return;
@@ -61,10 +192,27 @@ static void state_begin(struct node *n)
     p->height = ledger_removed_height(n->ledger);
     p->erased = ledger_erased_height(n->ledger);
     p->swept = ledger_history(n->ledger)->swept_height;
+    p->reserve_bytes = disk_budget_reserve(n);
     logstore_seal(n->log);
-    layout_begin_anew(n);
     p->job = (struct pool_job){.run = state_run, .done = state_done};
     p->phase = failed(pool_submit(n->checkpoints.bulk, &p->job)) ? PURGE_IDLE : PURGE_STATE;
+}
+
+static void space_await(struct node *n)
+{
+    struct purge *p = &n->purge;
+    const struct purge_need *need = choose(n, &p->needs);
+    const struct disk_need asked = {.peak_bytes = need->peak_bytes,
+                                    .shared_write_bytes = need->written_bytes};
+    const bool measured = p->measured_height == ledger_removed_height(n->ledger);
+    if (measured && disk_budget_ask(n, DISK_WORK_PURGE, asked)) {
+        if (need == &p->needs.releasing) {
+            checkpoint_release(n);
+        }
+        state_begin(n);
+    } else if (!measured || loop_now_ns(n->loop) - p->measured_ns >= MEASURE_EVERY_NS) {
+        measure_begin(n);
+    }
 }
 
 bool purge_holds_checkpoints(const struct node *n)
@@ -209,7 +357,7 @@ static void log_await(struct node *n)
         p->job = (struct pool_job){.run = rest_run, .done = rest_done};
         p->phase = failed(pool_submit(n->checkpoints.bulk, &p->job)) ? PURGE_LOG : PURGE_REST;
     } else if (purge_holds_checkpoints(n) || !logstore_is_sealed(n->log)) {
-        state_begin(n); /* more was erased meanwhile, or the log was reopened */
+        measure_begin(n); /* more was erased meanwhile, or the log was reopened */
     } else if (!cut && loop_now_ns(n->loop) >= p->next_ns) {
         marker_ask(n);
     }
@@ -230,24 +378,35 @@ void purge_second(struct node *n)
     } else if (now - p->began_ns > LATE_NS) {
         alarm_raise(n, ALARM_ERASURE_LATE, n->id,
                     "what was erased at height %" PRIu64 " is still on this node's disk",
-                    p->height);
+                    ledger_removed_height(n->ledger));
     }
     if (p->phase == PURGE_IDLE && now >= p->next_ns) {
-        state_begin(n);
+        measure_begin(n);
+    } else if (p->phase == PURGE_WAIT) {
+        space_await(n);
+    } else if (p->phase == PURGE_STATE) {
+        (void)disk_budget_renew(n, DISK_WORK_PURGE); /* kv_purge stops by itself, and sooner */
     } else if (p->phase == PURGE_LOG) {
         log_await(n);
     }
 }
 
+static void run_measured(struct loop_task *task)
+{
+    purge_second(task->ctx);
+}
+
 void purge_forget(struct node *n)
 {
     n->purge.phase = PURGE_IDLE;
+    n->purge.measured_height = 0;
     n->purge.state_height = done_height(&n->purge);
 }
 
 err purge_open(struct node *n, struct errtext *reterr)
 {
     struct purge *p = &n->purge;
+    loop_task_init(&p->task, run_measured, n);
     p->pruned = (struct purged){.file = PRUNED_FILE};
     err e = purged_read(&n->checkpoints.files, n->config.data, PURGED_FILE, &p->done, reterr);
     if (!failed(e)) {

@@ -1,5 +1,8 @@
 /* What the ledger has erased (ledger/state/erasures.h) or pruned leaves this node's disk.
  *
+ *   MEASURE a worker computes the space that the rewrite needs (purge_work.h)
+ *   WAIT    for that space and this node's turn (disk_budget.h). If the rewrite fits only without
+ *           this node's checkpoints, whose links keep the old tables, they are removed first
  *   STATE   the log goes on in a new segment; a worker writes the tables again that held it
  *   LOG     the leader is asked for a *marker*, a block with nothing in it. All nodes take a
  *           checkpoint there; once it is agreed, older segments and checkpoints go
@@ -13,18 +16,28 @@
 
 #include "ledger/ledger.h"
 #include "net/pool.h"
+#include "server/checkpoint/purge_work.h"
 #include "server/checkpoint/purged.h"
 
 struct node;
 
+/* What a rewrite needs while this node keeps its checkpoints, and after it has removed them. */
+struct purge_needs {
+    struct purge_need keeping, releasing;
+};
+
 struct purge {
     struct purged done, pruned; /* of erasures, and of pruned history */
-    enum { PURGE_IDLE, PURGE_STATE, PURGE_LOG, PURGE_REST } phase;
+    enum { PURGE_IDLE, PURGE_MEASURE, PURGE_WAIT, PURGE_STATE, PURGE_LOG, PURGE_REST } phase;
     uint64_t height;        /* up to which erasures are being purged */
     uint64_t erased, swept; /* the last erasure and the last sweep up to there */
     uint64_t state_height;  /* up to which the open state is free of them */
     uint64_t began_ns, next_ns, pause_ns;
-    struct pool_job job; /* of STATE and REST, with its result */
+    struct purge_needs needs;              /* as last measured */
+    uint64_t measured_ns, measured_height; /* when, and up to which erasure */
+    uint64_t reserve_bytes;                /* of STATE: it stops below so much free space */
+    struct loop_task task;                 /* goes on after MEASURE */
+    struct pool_job job;                   /* of STATE and REST, with its result */
     err result;
     struct errtext why;
     bool marker_wanted; /* of this node, which leads */
@@ -36,6 +49,10 @@ err purge_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 void purge_close(struct node *n);
 
 void purge_second(struct node *n);
+
+/* How much space must be free on this node for the rewrite after a pruning up to that cut, if it
+ * began now. Cost: some file system calls for each table. */
+uint64_t purge_free_needed(struct node *n, const struct history_cut *cut);
 
 /* The state is about to be another one; the workers rest. */
 void purge_forget(struct node *n);

@@ -80,6 +80,14 @@ static bool choose(const struct node *n, struct checkpoint_id *ret)
     return found;
 }
 
+/* The damaged state is kept beside the new one. */
+static bool has_room_to_replay(struct node *n)
+{
+    struct kv_stats stats;
+    kv_stats(n->kv, &stats);
+    return disk_budget_ask(n, DISK_WORK_REPLAY, (struct disk_need){.peak_bytes = stats.disk_bytes});
+}
+
 void repair_second(struct node *n)
 {
     struct consensus_status s;
@@ -100,7 +108,7 @@ void repair_second(struct node *n)
         n->repair.again_ns = loop_now_ns(n->loop) + AGAIN_NS;
         fetch_repair(n, &id);
     } else if (!failed(logstore_peek(n->log, 1, &first))) {
-        n->repair.from_log = true;
+        n->repair.from_log = has_room_to_replay(n);
         loop_post(n->loop, &n->repair.task);
     } else {
         wait_for(n, "no checkpoint that its log goes on from is confirmed by a majority");

@@ -88,6 +88,11 @@
       "backup verify`")                                                                            \
     X(DISK_LOW, "disk-low", FIGURES, "a node has less free disk space than its `disk_low_mib`",    \
       "free or add disk space for its data directory")                                             \
+    X(WORK_NEEDS_SPACE, "work-needs-space", CAUSE,                                                 \
+      "a rewrite of tables, a migration, a repair, a snapshot download or the party index waits "  \
+      "for disk space; the alarm gives the amount, and the node keeps serving",                    \
+      "free or add that much disk space on NODE, or move backups off its file system; the work "   \
+      "then starts by itself")                                                                     \
     X(DISK_SLOW, "disk-slow", FIGURES,                                                             \
       "for 10 s, a node's log syncs have taken over 20 ms and over four times as long as the "     \
       "other nodes'; as leader it transfers leadership, at most every ten minutes, and it is not " \

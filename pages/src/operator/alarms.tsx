@@ -21,7 +21,7 @@ export function WithCode({ text }: { text: string }) {
 const GISTS = {
   clock: /clock|ahead$/,
   renew: /expiring$/,
-  space: /^disks?-(low|short)$/,
+  space: /^disks?-(low|short)$|^work-needs-space$/,
   disk: /^disk-(slow|stalled)$|^node-stalled$/,
   network: /unreachable$|^link-|^no-quorum$|^heads-stale$/,
   wait: /^(catching-up|installing|repairing)$/,

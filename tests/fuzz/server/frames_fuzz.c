@@ -11,7 +11,11 @@ static void about_disks(struct bytes frame, size_t size)
 {
     uint8_t disk[16];
     struct frame_start start;
+    struct frame_turn turn;
     uint32_t level = 0;
+    if (frame_turn_read(frame, &turn)) {
+        require(size == TURN_FRAME_BYTES && (turn.claim != 0 || !turn.holds));
+    }
     if (frame_levels_read(frame, &level)) {
         require(size == 5 && level > 0);
     }

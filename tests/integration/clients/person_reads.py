@@ -1,7 +1,10 @@
 """Persons and auditors read by their keys: what they see, when their sessions end, and what they
 are told of who looked. `--reads 100000` makes the long comparison with the rule."""
 import json
+import os
+import pathlib
 import random
+import signal
 import time
 
 import harness
@@ -52,6 +55,25 @@ def household(town, lea):
                     ("ville", "ville/client/lab", "balance"),
                     ("ville", "ville/client/lab", "simulation")], f"it sees who looked: {looks}")
     check("person/nurse" in lea.run("access-log", "show"), "also as a table")
+
+
+def low_disk(town, lea):
+    """With equal thresholds, no space is kept for governance, so the access log gets no share."""
+    bench, entry = town.bench, ("social", "person/pmo.roquefort", "balance")
+    config = pathlib.Path(bench.lab.path("social", "node.yaml"))
+    original = config.read_text()
+
+    def reload(settings, logged):
+        config.write_text(original + settings)
+        os.kill(bench.lab.pid("social"), signal.SIGHUP)
+        bench.wait_log("social", logged)
+
+    reload("disk_low_mib: 1048576\ndisk_stop_mib: 1048576\n", "disk space is nearly gone")
+    Reader(town, "social").open("pmo.roquefort").start("Query/Balance", account=WALLET)
+    check(entry not in lea.looks(), "on a low disk, the access log does not grow beyond its share")
+    reload("", "disk space is enough")
+    check(entry in lea.looks(), "the entry is written once there is space")
+    bench.wait_well()
 
 
 def looks_of_filters(town, lea):
@@ -175,6 +197,7 @@ def main(bench, args):
     lea = Home(town, "lea")
     household(town, lea)
     looks_of_filters(town, lea)
+    low_disk(town, lea)
     person_reads_model.fill(town, draw)
     person_reads_model.compare(town, draw, args.reads)
     persons_table.check_table(town)

@@ -37,6 +37,7 @@ scripts += {
   'procedures': [files('procedures.py'), ['--seed', '87']], # a seed with every kind of procedure
   'proposals': [files('proposals.py'), []],
   'pruning': [files('pruning.py'), []],
+  'pruning_disk': [files('pruning_disk.py'), []],
   'pruning_released': [files('pruning_released.py'), ['--fixture', '144274c']],
   'pruning_released_pruned': [files('pruning_released.py'), ['--fixture', 'pruned/*']],
   'receipts': [files('receipts.py'), []],

@@ -117,7 +117,7 @@ def main(bench, args):
     check(not any(MAKES in bench.log(name) for name in bench.nodes),
           "until the level is raised the state stays as the old build can open it")
     bench.raise_level()
-    bench.wait_log(full, "until there is disk space to migrate it")
+    bench.wait_log(full, "the storage format migration waits for disk space")
     check(process_of(bench, full) is None, "a node without room goes on as it is")
     bench.run("erase", "1")
     bench.kill(full, 15)

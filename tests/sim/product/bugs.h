@@ -62,6 +62,9 @@
     X(BUSY_BELIEVED, "busy-believed")       /* a leader that says BUSY is never named */           \
     X(DISKS_UNEXCUSED, "disks-unexcused")   /* one that refuses for low disks is */                \
     X(REFUSED_ADMITTED, "refused-admitted") /* a refused peer keeps its links */                   \
+    X(SPACE_UNCHECKED, "space-unchecked")     /* a rewrite never looks at the free space */        \
+    X(REWRITE_UNWATCHED, "rewrite-unwatched") /* ... or only before it starts */                   \
+    X(TURNS_IGNORED, "turns-ignored")         /* every node rewrites as soon as it can */          \
     X(LEVEL_UNASKED, "level-unasked")     /* the level is raised without asking who knows it */    \
     X(LEVEL_DEAF, "level-deaf")           /* who does not know the level is told the log */        \
     X(DECREE_UNSIGNED, "decree-unsigned") /* one institution alone may raise the level */          \

@@ -171,7 +171,8 @@ static void set_trouble(struct world *w, enum trouble trouble, const struct mach
     for (uint32_t i = 0; i < w->nodes; i++) {
         struct machine *m = w->machines[i];
         if (trouble == LOW_DISKS && m->node != NULL) {
-            m->node->config.disk_low_mib = on ? UINT32_MAX : 0;
+            const uint32_t usual = m->world->options.small_disks ? DISK_LOW_MIB : 0;
+            m->node->config.disk_low_mib = on ? UINT32_MAX : usual;
         }
         m->sync_ns = trouble == SLOW_DISKS && on ? 3 * NS_PER_S : NS_PER_MS;
         m->log_hangs = trouble == HUNG_LOGS && on && m != leader;

@@ -496,6 +496,8 @@ static void start_config(const struct machine *m, struct config *ret)
         .heartbeat_ms = CONFIG_HEARTBEAT_MS,
         .block_ahead_max_s = 60,
         .workers = 2,
+        .disk_low_mib = m->world->options.small_disks ? DISK_LOW_MIB : 0,
+        .disk_stop_mib = m->world->options.small_disks ? DISK_STOP_MIB : 0,
         .auto_refuse_s = m->world->options.clocks ? 15 : 600, /* a liar returns in time to heal */
         .refuse_peers = mem_text(m->refuse_peers),
         .checkpoint_bytes = m->world->checkpoint_bytes,

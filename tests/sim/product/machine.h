@@ -7,6 +7,7 @@
 #include "net/peer.h"
 #include "storage/logstore.h"
 #include "tests/sim/product/disk.h"
+#include "tests/sim/product/space.h"
 #include "tests/sim/product/world.h"
 
 struct backup;
@@ -52,6 +53,7 @@ struct machine {
     struct disk disk;        /* of everything but the state's pairs */
     struct kv_disk *kv_disk; /* of the state */
     struct backup *backup;   /* owned: an older copy of both, or NULL */
+    struct space space;      /* how full it is */
     int64_t drift_ppm;       /* of its monotonic clock */
     int64_t wall_ns;         /* its wall clock is ahead of the true time by so much */
     uint64_t mono_base_ns;   /* its monotonic clock at time 0 */

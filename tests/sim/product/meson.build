@@ -14,6 +14,7 @@ sim_sources = files(
   'clock_faults.c',
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c', 'seam_rand.c',
+  'space.c',
   'liveness.c', 'pruning.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
   'dishonest.c',
 )
@@ -43,6 +44,7 @@ foreach name : [
   'recovery_annex_new', 'recovery_source_furthest', 'watch_request_decode',
   'consensus_arriving', 'mesh_healthy_voters', 'slow_link_first_unsent', 'step_down_second',
   'ignored_refused', 'ignored_second', 'peer_is_refused',
+  'disk_budget_ask', 'disk_turn_take', 'kv_purge',
   'lost_tail_record', 'resend_acknowledged', 'signatures_confirm',
   'deed_quorum', 'govern_apply', 'govern_vote', 'ledger_institutions', 'request_check', 'settings_load',
 ]
@@ -51,7 +53,7 @@ endforeach
 
 sim_bugs = executable(
   'sim_bugs',
-  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_dishonest.c', 'bugs_liveness.c', 'bugs_recover.c'),
+  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_dishonest.c', 'bugs_liveness.c', 'bugs_recover.c', 'bugs_space.c'),
   include_directories: root_inc,
   c_args: [
     '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root()),
@@ -106,6 +108,24 @@ test(
   suite: 'sim',
   timeout: 600,
 )
+
+test(
+  'product_small_disks',
+  sim_product,
+  args: ['--small-disks', '--seed', '3001', '--count', sim_sanitized ? '3' : '15'],
+  suite: 'sim',
+  timeout: 600,
+)
+
+foreach bug : sim_sanitized ? [] : ['space-unchecked', 'rewrite-unwatched', 'turns-ignored']
+  test(
+    'product_bug_' + bug,
+    sim_bugs,
+    args: ['--bug', bug, '--small-disks', '--profile', 'calm', '--count', '100'],
+    suite: 'sim',
+    timeout: 600,
+  )
+endforeach
 
 # A leader whose disk becomes slow hands over.
 test(

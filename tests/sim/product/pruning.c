@@ -91,6 +91,9 @@ static void on_end(void *ctx, const struct rpc_result *r)
     fate->open--;
     fate->maybe = true;
     (void)pruning_hides(p->world, p->request, r);
+    if (p->request >= PRUNING_NUMBERS) {
+        space_check_governance(p->world, r);
+    }
     p->call = NULL;
     think(p);
 }
@@ -140,6 +143,24 @@ static void propose(struct sim_pruning *p, const struct standing *s)
     rules_args_put_octets(&args, "args", buf_bytes(&decision));
     rules_args_put_int(&args, "closes", council_seconds(p->world->weeks, OPEN_S));
     buf_done(&decision);
+    govern(p, 0, "propose", &args);
+}
+
+/* Of any retained record. The ledger rejects it for one that is no business request. */
+static void propose_erasure(struct sim_pruning *p, const struct standing *s)
+{
+    const uint64_t oldest = model_cut(p->world->model).position;
+    const uint64_t position = oldest + draw_below(&p->random, s->head.position - oldest + 1);
+    struct buf decision;
+    struct buf args;
+    buf_init(&decision, ARGS_BYTES_MAX);
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_int(&decision, "position", (int64_t)position);
+    rules_args_put_text(&args, "action", bytes_text("erase"));
+    rules_args_put_octets(&args, "args", buf_bytes(&decision));
+    rules_args_put_int(&args, "closes", council_seconds(p->world->weeks, OPEN_S));
+    buf_done(&decision);
+    p->world->counts.erasures++;
     govern(p, 0, "propose", &args);
 }
 
@@ -231,6 +252,8 @@ static void act(struct happening *event)
         pass_weeks(w, NOTICE_WEEKS);
     } else if (s.proposal != 0) {
         vote(p, &s);
+    } else if (w->options.small_disks && draw_below(&p->random, 4) == 0) {
+        propose_erasure(p, &s);
     } else if (s.days == 0 || p->cut.height != 0) {
         propose(p, &s);
     } else if (p->prunings < PRUNINGS_MAX) {

@@ -138,11 +138,11 @@ err dir_make(const char *path, struct errtext *reterr)
 
 err dir_free_bytes(const char *path, uint64_t *ret_bytes, struct errtext *reterr)
 {
-    const struct machine *m = machine_running();
+    struct machine *m = machine_running();
     (void)path;
     (void)reterr;
     require(m != NULL);
-    *ret_bytes = m->full_until_ns > m->world->now_ns ? 0 : UINT64_C(64) << 30;
+    *ret_bytes = space_free_bytes(m);
     return err_ok();
 }
 
@@ -228,7 +228,9 @@ bool __wrap_sign_check(const uint8_t public[SIGN_PUBLIC_SIZE], struct bytes mess
                        const uint8_t signature[SIGN_SIGNATURE_SIZE])
 {
     uint8_t key[SIGN_PUBLIC_SIZE + SIGN_SIGNATURE_SIZE + CHECKED_BYTES_MAX];
-    require(message.size <= CHECKED_BYTES_MAX);
+    if (message.size > CHECKED_BYTES_MAX) {
+        return __real_sign_check(public, message, signature);
+    }
     if (!memory.begun) {
         map_init(&memory.verdicts, 1, 2);
         memory.begun = true;

@@ -501,13 +501,6 @@ void kv_flush_begin(struct kv *kv)
     }
 }
 
-/* This store keeps no old values. */
-err kv_purge(struct kv *kv, size_t family, uint64_t first, uint64_t last, struct errtext *reterr)
-{
-    kv_flush_begin(kv);
-    return err_ok();
-}
-
 err kv_commit(struct kv *kv, const struct kv_batch *b, bool sync, struct errtext *reterr)
 {
     struct machine *m = kv->machine;

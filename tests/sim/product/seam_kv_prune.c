@@ -10,7 +10,8 @@ void kv_batch_delete_below(struct kv_batch *b, const struct kv *kv, size_t famil
     buf_done(&last);
 }
 
-err kv_purge_family(struct kv *kv, size_t family, struct errtext *reterr)
+err kv_flush(struct kv *kv, struct errtext *reterr)
 {
-    return kv_purge(kv, family, 0, 0, reterr);
+    kv_flush_begin(kv);
+    return err_ok();
 }

@@ -402,7 +402,7 @@ static void on_job(struct happening *event)
     struct job_event *e = (struct job_event *)event;
     struct machine *m = e->machine;
     if (m->up && m->life == e->life && !m->dead) {
-        if (liveness_pool_hangs(m, e->pool)) {
+        if (liveness_pool_hangs(m, e->pool) || space_pool_is_rewriting(m, e->pool)) {
             world_after(m->world, event, HANG_POLL_NS);
             return;
         }

@@ -50,6 +50,7 @@ static const char HELP[] =
     "  --lagging      voters stop or lose their log tails while the others lag\n"
     "  --dishonest    a leader ignores requests; it must be named, and the others go on\n"
     "  --prune        history is pruned, at level 4; institutions vote on nothing else\n"
+    "  --small-disks  --prune with erasures, on disks that are nearly full\n"
     "  --trace        every step on standard output: the same bytes for the same seed\n"
     "  --minimise     finds fewer steps, nodes and faults with which the seed still fails, and\n"
     "                 prints the command\n"
@@ -91,7 +92,11 @@ static bool is_well(const struct world *w, struct errtext *ret)
         snprintf(ret->text, sizeof ret->text, "the pruning has not ended");
         return false;
     }
-    return check_is_well(w, ret);
+    if (!check_is_well(w, ret)) {
+        return false;
+    }
+    snprintf(ret->text, sizeof ret->text, "a node has not rewritten its files");
+    return space_is_idle(w);
 }
 
 static void heal(struct world *w)
@@ -101,6 +106,7 @@ static void heal(struct world *w)
     trace(w, "everything heals");
     const bool again = w->healing; /* the officers who would raise the level have gone by then */
     faults_heal(w);
+    space_heal(w);
     if (!again) {
         releases_heal(w);
     }
@@ -163,6 +169,7 @@ static void seed_streams(struct world *w)
     w->random_council = w->random_member ^ UINT64_C(0x6969696969696969);
     w->random_keys = w->random_member ^ UINT64_C(0x9696969696969696);
     w->random_join = ~w->random_keys;
+    w->random_space = ~w->random_copy;
     w->random_tail = ~w->random_level;
 }
 
@@ -221,6 +228,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     if (o->clocks) {
         clock_faults_start(&w);
     }
+    space_start(&w);
     w.officer = officer_new(&w, false);
     w.releases = releases_new(&w);
     w.council = council_new(&w);
@@ -324,6 +332,10 @@ static bool take_flag(struct run *run, const char *name)
     }
     if (strcmp(name, "--dishonest") == 0) {
         run->options.dishonest = true;
+        return true;
+    }
+    if (strcmp(name, "--small-disks") == 0) {
+        run->options.small_disks = run->options.prune = true;
         return true;
     }
     bool is_trace = strcmp(name, "--trace") == 0;

@@ -20,6 +20,7 @@
  *     keepers.c    keys, and who joins    polls.c      votes on nodes
  *     roster.c     which nodes take part   liveness.c  hung disks and slow links
  *     pruning.c    history is pruned     dishonest.c  a leader ignores requests
+ *     space.c      nearly full disks
  *
  * A *machine* is what a node runs on: its disks and clocks outlive the *process* (struct node). A
  * *step* is one event: a turn of a node's loop, a frame that arrives, a write that is done, ... */
@@ -95,6 +96,7 @@ struct options {
     bool dishonest;   /* dishonest.h */
     bool lagging;     /* the same */
     bool prune;       /* pruning.h */
+    bool small_disks; /* space.h */
     bool expected;    /* a violation is what is looked for */
     uint64_t first;   /* seed of the first history of this run */
 };
@@ -230,6 +232,11 @@ struct sim_recovery;
     X(pruned_installs, "checkpoints installed after one")                                          \
     X(pruned_answers, "pruned requests refused")                                                   \
     X(pruned_watches, "watches told of a pruning")                                                 \
+    X(erasures, "erasures proposed")                                                               \
+    X(rewrites, "rewrites of tables on small disks")                                               \
+    X(rewrites_released, "... for which a node gave up its snapshots")                             \
+    X(rewrites_stopped, "... that ran out of space")                                               \
+    X(rewrites_waiting, "background work seen waiting for space")                                  \
     X(unknown, "answers UNKNOWN")                                                                  \
     X(reads, "linearizable reads")                                                                 \
     X(local_reads, "local reads")                                                                  \
@@ -245,6 +252,7 @@ struct world {
         random_copy, random_level, random_recover, random_council, random_keys, random_join,
         random_tail; /* streams of their own */
     uint64_t random_dishonest;
+    uint64_t random_space;
     struct happening **heap;
     size_t heap_count, heap_capacity;
     uint32_t founders; /* institutions, each with a node in the genesis */
