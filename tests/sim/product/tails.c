@@ -138,8 +138,8 @@ void tails_fault(struct world *w)
 {
     struct machine *m = w->machines[draw_below(&w->random_tail, w->nodes)];
     const uint32_t candidates = check_members(w) & ~officer_hurt(w);
-    if ((candidates >> m->number & 1) == 0 || !m->up || m->old_release ||
-        space_lacks_snapshot(m) || check_signed_index(m) == 0 || !officer_may_lose(w, m)) {
+    if ((candidates >> m->number & 1) == 0 || !m->up || m->old_release || space_lacks_snapshot(m) ||
+        check_signed_index(m) == 0 || !officer_may_lose(w, m)) {
         return;
     }
     machine_crash(m, true);
