@@ -63,6 +63,7 @@ enum concordat_kind {
     /*   */ CONCORDAT_REUSED_ID = 11,
     /*   */ CONCORDAT_OTHERS_DATA = 12,
     /*   */ CONCORDAT_NOT_FOUND = 13,
+    /*   */ CONCORDAT_PAUSED = 18,  /* send the same request again once the contract is resumed */
     CONCORDAT_REJECTED = 14,        /* it is recorded, and an event of it was not accepted */
     CONCORDAT_OUTCOME_UNKNOWN = 15, /* it may have entered: send the same request again */
     /*   */ CONCORDAT_NO_QUORUM = 16,

@@ -34,6 +34,7 @@ static const struct {
      "the profile's \"ledger_id\" must be the one that `concordat status` shows"},
     {REASON_TOO_LARGE, CONCORDAT_REFUSED, "put fewer events into one request"},
     {REASON_TOO_COSTLY, CONCORDAT_REFUSED, "put fewer events into one request"},
+    {REASON_PAUSED, CONCORDAT_PAUSED, "`concordat contract list` shows whether it is still paused"},
     {REASON_DENIED, CONCORDAT_REFUSED, "use a profile that may make this call"},
     {REASON_OTHERS_DATA, CONCORDAT_OTHERS_DATA,
      "use a profile of the party concerned, or of its institution"},

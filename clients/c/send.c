@@ -207,6 +207,12 @@ struct concordat_done *concordat_submit(struct concordat_ledger *ledger, const c
     return done;
 }
 
+/* A copy that met a pause in its block is not recorded either, and may be sent again. */
+static bool is_not_recorded(const struct connection *c)
+{
+    return connection_refused(c, REASON_NOT_FOUND) || connection_refused(c, REASON_PAUSED);
+}
+
 /* Messages and the command show ids in hexadecimal: "none" for such a name would invite paying
  * again. */
 static void refuse_shown_id(struct connection *c, const char *party, const char *name,
@@ -220,7 +226,7 @@ static void refuse_shown_id(struct connection *c, const char *party, const char 
     if (!failed(ask_outcome(c, bytes_text(party), id, &reply))) {
         (void)ERROR_SET(error, CONCORDAT_BAD_ARGUMENT, "give the bytes as raw_id",
                         "no request is named '%s', but one with these 16 bytes is recorded", name);
-    } else if (!connection_refused(c, REASON_NOT_FOUND)) {
+    } else if (!is_not_recorded(c)) {
         connection_fail(c, CONNECTION_READS, error);
     }
 }
@@ -247,7 +253,7 @@ struct concordat_done *concordat_outcome_of(struct concordat_ledger *ledger,
     ledger_begin(ledger);
     if (!failed(ask_outcome(c, bytes_text(party), id, &reply))) {
         done = done_new(reply);
-    } else if (!connection_refused(c, REASON_NOT_FOUND)) {
+    } else if (!is_not_recorded(c)) {
         connection_fail(c, CONNECTION_READS, error);
     } else {
         refuse_shown_id(c, party, options->id, error);

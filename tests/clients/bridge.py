@@ -194,6 +194,16 @@ def ledger_outage(town):
     town.delivered("p7", "a backlog from a ledger outage is submitted in order")
 
 
+def pause(town):
+    town.bench.raise_level("5", "--draft")
+    town.bench.run("contract", "pause", CONTRACT)
+    town.broker.publish(town.messages("p8", [1]))
+    town.bridge.wait_log("is paused")
+    town.bench.run("contract", "resume", CONTRACT, "--grace", "0")
+    town.recorded("p8", 1)
+    harness.note("a reading that came in a pause is recorded after the resume")
+
+
 def mistakes(town):
     for old, changed, options, code, words in (
             ("", "", ["--check"], 0, "is valid"),
@@ -251,6 +261,7 @@ def main(bench, args):
         disorder(town)
         restarts(town, random.Random(args.seed))
         ledger_outage(town)
+        pause(town)
         mistakes(town)
         town.broker.publish([message for place in PLACES for message in town.messages(place)])
         town.delivered("p8", "everything is published again")

@@ -143,6 +143,7 @@ def main(bench, _args):
             page = pool.submit(in_chromium, bench, folder, site, profile)
             node("Node: the API", ["node", "api.mjs"])
             page.result()
+        node("Node: a pause", ["node", "paused.mjs"])
         node("Node: nodes fail", ["node", "faults.mjs"])
     finally:
         site.shutdown()

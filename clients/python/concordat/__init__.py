@@ -9,7 +9,7 @@ import pkgutil
 
 from .answers import Done, Entry, Explanation, Outcome, Posting, Simulation
 from .errors import (BadArgument, BadUnit, CertificateError, ConcordatError, Expired, NoQuorum,
-                     NotFound, NotProved, OthersData, OutcomeUnknown, ProfileError, Refused,
+                     NotFound, NotProved, OthersData, OutcomeUnknown, Paused, ProfileError, Refused,
                      Rejected, ReusedId, Unavailable, UnknownContract, UnknownParty)
 from .ledger import Ledger
 from .receipts import Record, verify_receipt
@@ -25,7 +25,8 @@ __path__ = pkgutil.extend_path(__path__, __name__)
 __all__ = [
     "Amount", "BadArgument", "BadUnit", "CertificateError", "ConcordatError", "Done", "Duration",
     "Entry", "Event", "Expired", "Explanation", "KeyFile", "Ledger", "NoQuorum", "NotFound",
-    "NotProved", "Options", "OthersData", "Outcome", "OutcomeUnknown", "Posting", "ProfileError",
-    "Record", "Refused", "Rejected", "Request", "ReusedId", "Rows", "Signer", "Simulation", "Time",
-    "Unavailable", "UnknownContract", "UnknownParty", "Watch", "verify_receipt",
+    "NotProved", "Options", "OthersData", "Outcome", "OutcomeUnknown", "Paused", "Posting",
+    "ProfileError", "Record", "Refused", "Rejected", "Request", "ReusedId", "Rows", "Signer",
+    "Simulation", "Time", "Unavailable", "UnknownContract", "UnknownParty", "Watch",
+    "verify_receipt",
 ]

@@ -12,7 +12,7 @@ from .bridge_dead_letters import DeadLetters
 from .bridge_mapping import Input, check_input, split, to_arguments
 from .bridge_queue import Queue, Queued
 from .bridge_retry import log, retry
-from .errors import BadArgument, ConcordatError, Refused, Rejected
+from .errors import BadArgument, ConcordatError, Paused, Refused, Rejected
 from .ledger import Ledger
 from .request import Options, Request
 from .schema import Schema
@@ -54,7 +54,7 @@ class Submitter:
         ledger._signer(self._party)
 
     def check(self) -> Schema:
-        schema = Schema(self._ledger.schema(self._config.contract))
+        schema = self._ledger._schemas.use(lambda lookup: lookup.on(self._config.contract))
         for input_ in self._config.inputs:
             check_input(input_, schema)
         return schema
@@ -95,6 +95,8 @@ class Submitter:
         try:
             return not (self._ledger.outcome(request.id, self._party)
                         or request.simulate().accepted)
+        except Paused:
+            raise
         except Refused:
             return attempt > UNSIMULATED_ATTEMPTS_MAX
 

@@ -81,6 +81,10 @@ class NotFound(Refused):
     """There is no such record, table or family of accounts."""
 
 
+class Paused(Refused):
+    """The institutions have paused the contract. The same request can succeed after the resume."""
+
+
 class Rejected(ConcordatError):
     """The request is recorded, and one of its events was not accepted."""
 
@@ -122,6 +126,7 @@ REFUSALS: dict[str, tuple[type[Refused], str]] = {
     "OTHERS_DATA": (OthersData, "use the profile of an institution or person whom it concerns, or "
                                 "have the institutions grant read access"),
     "NOT_FOUND": (NotFound, "check the name, id or position"),
+    "PAUSED": (Paused, "ledger.schema(contract) shows whether it is still paused"),
     "KEY_REVOKED": (Refused, "sign with a key that counts; `concordat key add` registers one"),
     "NOT_A_SIGNER": (Refused, "everybody whom the request names signs it, with a key of that "
                               "party: Options(signers=...), or request.sign(signer)"),

@@ -194,8 +194,12 @@ class Ledger:
         return None
 
     def schema(self, contract: str, legal_date: date | str | None = None) -> Message:
-        """The SchemaReply of the version in force on that day, or today; "ledger" has one too."""
+        """The SchemaReply of the version in force on that day, or today; "ledger" has one too.
+
+        It is read at each call, because it also tells whether the contract is paused.
+        """
         day = None if legal_date is None else to_days(legal_date, "legal_date")
+        self._schemas.forget(contract)
         reply = METHODS["Contracts/Schema"].reply()
         reply.CopyFrom(self._schemas.use(lambda lookup: lookup.on(contract, day)).reply)
         return reply

@@ -23,7 +23,8 @@ SILENCE_S = 2.0  # a call that has waited so long makes us ask how the node is
 HEALTH_S = 3.0  # and so long it has for the answer
 SERVING = 1
 # Final, though `concordat-retry` says "later": asking again at once changes nothing.
-FINAL = {"NOT_FOUND", "LEDGER_FORKED", "CHANGE_PENDING", "QUORUM_AT_RISK", "CHANGE_REFUSED"}
+FINAL = {"NOT_FOUND", "LEDGER_FORKED", "CHANGE_PENDING", "QUORUM_AT_RISK", "CHANGE_REFUSED",
+         "PAUSED"}
 CHANNEL = [
     ("grpc.use_local_subchannel_pool", 1),
     ("grpc.enable_retries", 0),

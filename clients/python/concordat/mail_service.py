@@ -24,7 +24,8 @@ class Service:
     def __init__(self, ledger: Ledger, config: Config, outbox: Outbox) -> None:
         self._ledger, self._config, self._outbox = ledger, config, outbox
         self._contracts: dict[str, Contract] = {}
-        self._read_at: dict[tuple[str, str], tuple[int, int]] = {}  # the ledger's day and size
+        # The ledger's day with the end of the contract's grace period, and the ledger's size.
+        self._read_at: dict[tuple[str, str], tuple[tuple[int, int], int]] = {}
         self._reported: set[str] = set()
         self.problems: dict[str, Exception] = {}  # of the last round
 
@@ -55,7 +56,8 @@ class Service:
     def _has_changed(self, contract: Contract, watched: str) -> bool:
         """Returned rows enter people's access logs, so they are not read without cause."""
         last = self._read_at.get((contract.name, watched))
-        now = self._read_at[contract.name, watched] = contract.schema.today, contract.schema.at.size
+        dates = contract.schema.today, contract.schema.contract.grace_end_s
+        now = self._read_at[contract.name, watched] = dates, contract.schema.at.size
         if last is None or last[0] != now[0] or last[1] > now[1]:
             return True
         if last == now:
@@ -153,19 +155,29 @@ class Service:
                 self._outbox.back_off(item)
                 self._report(f"{item.contract}: a message waits: {error}", error)
 
+    def _is_held(self, item: Item) -> bool:
+        """Nobody can act on a paused contract's task, and its documents may be wrong. A warning
+        about a changed account cannot wait."""
+        contract = self._contracts.get(item.contract)
+        return (item.kind in ("task", "document") and contract is not None
+                and contract.schema.contract.paused_since_s != 0)
+
+    def _waiting(self) -> list[Item]:
+        return [item for item in self._outbox.items("waiting") if not self._is_held(item)]
+
     def _round(self) -> None:
         for name in self._config.contracts:
             with self._step(name):
                 self._read(self._contract(name))
         try:
-            for item in self._outbox.items("waiting"):
+            for item in self._waiting():
                 if item.contract in self._contracts:
                     with self._step(item.contract):
                         self._deliver(item)
         except RelayDown as error:
             self._report(str(error), error)
             with self._outbox.db:
-                for item in filter(self._is_overdue, self._outbox.items("waiting")):
+                for item in filter(self._is_overdue, self._waiting()):
                     self._to_post(item, "the relay was unavailable")
 
     def run_once(self) -> None:

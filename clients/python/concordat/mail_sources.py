@@ -113,6 +113,8 @@ class Tasks:
                  find: Callable[[str], Contract]) -> None:
         self._ledger, self._config, self._contract, self._find = ledger, config, contract, find
         self._today: date = day_of(contract.schema.today)
+        grace_end_s = contract.schema.contract.grace_end_s
+        self._grace_end = datetime.fromtimestamp(grace_end_s, timezone.utc).date()
 
     def rows(self, task: Row) -> Iterator[tuple[list[Any], Row]]:
         """Each with its keys."""
@@ -162,7 +164,10 @@ class Tasks:
         yield id_
         due = row.get(task.get("due", ""))
         due = due.date() if isinstance(due, datetime) else due
-        if isinstance(due, date) and 0 <= (due - self._today).days <= self._config.remind_days:
+        if not isinstance(due, date):
+            return
+        due = max(due, self._grace_end)  # the reminder that a pause has held back comes before it
+        if 0 <= (due - self._today).days <= self._config.remind_days:
             yield digest(id_, due)
 
     def queue(self, outbox: Outbox, task: Row) -> None:

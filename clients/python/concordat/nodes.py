@@ -24,6 +24,7 @@ TIMEOUT_MAX_S = 366 * 86400
 WISH_REMOVED = 3
 # The node is well, so the next call begins there again.
 OF_THE_CALL = {"NOT_COSIGNED", "OTHERS_DATA", "SESSION_ENDED", "UNIMPLEMENTED"}
+MAY_STILL_ENTER = {"BLOCK_FULL", "PAUSED"}  # why a copy was void, though another can be recorded
 REVISION_1 = {"RowsRequest": range(6, 11), "StatementRequest": range(6, 10),
               "WatchRequest": range(5, 10)}  # the numbers of its fields
 LISTS = {"WatchRequest", "RowsRequest", "TrialBalanceRequest", "TimersRequest"}
@@ -234,7 +235,7 @@ class Tries:
                 check_revision(node, request, reply)
                 return reply
             except Failure as failure:
-                if failure.reason == "BLOCK_FULL" and method is METHODS["Ledger/GetOutcome"]:
+                if failure.reason in MAY_STILL_ENTER and method is METHODS["Ledger/GetOutcome"]:
                     raise refusal("NOT_FOUND", failure.text) from None  # its last copy was void
                 self.failed(node, failure)
 

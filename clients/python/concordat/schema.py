@@ -316,9 +316,11 @@ class Schemas:
         except NotFound:  # that node is behind
             return self.get(contract, None, version, time.monotonic())
 
-    def forget(self) -> None:
+    def forget(self, contract: str | None = None) -> None:
+        """Those of one contract, or all."""
         with self._lock:
-            self._kept = {}
+            self._kept = {key: schema for key, schema in self._kept.items()
+                          if contract not in (None, key[0])}
 
 
 class Lookup:

@@ -17,6 +17,7 @@ export {
   NotProved,
   OthersData,
   OutcomeUnknown,
+  Paused,
   ProfileError,
   Refused,
   Rejected,

@@ -25,6 +25,7 @@ const SETTLED = [
   "CHANGE_PENDING",
   "QUORUM_AT_RISK",
   "CHANGE_REFUSED",
+  "PAUSED",
 ];
 /** INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED: final also without a reason. */
 const FINAL_STATUS = [3, 7, 16];

@@ -63,6 +63,8 @@ export class UnknownParty extends Refused {}
 export class ReusedId extends Refused {}
 export class OthersData extends Refused {}
 export class NotFound extends Refused {}
+/** The institutions have paused the contract. The same request can succeed after the resume. */
+export class Paused extends Refused {}
 
 /** The request is recorded, but one of its events was not accepted. */
 export class Rejected extends ConcordatError {
@@ -106,6 +108,7 @@ const REFUSALS: Record<string, [typeof Refused, string]> = {
       "`concordat contract show FILE --rights` says who sees what",
   ],
   NOT_FOUND: [NotFound, "check the name or the position"],
+  PAUSED: [Paused, "ledger.schema(contract) shows whether it is still paused"],
   KEY_REVOKED: [Refused, "sign with a key of the party that is in force"],
   NOT_A_SIGNER: [
     Refused,

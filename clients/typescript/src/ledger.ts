@@ -23,6 +23,7 @@ import {
   messageOf,
   NoQuorum,
   NotFound,
+  Paused,
   nearest,
   Unavailable,
 } from "./errors.js";
@@ -162,7 +163,8 @@ export class BaseLedger {
     try {
       return doneOf(await caller.call(Ledger.method.getOutcome, fields));
     } catch (error) {
-      if (!(error instanceof NotFound)) throw error;
+      // Paused: a copy met a pause in its block, so it is not recorded and may be sent again.
+      if (!(error instanceof NotFound || error instanceof Paused)) throw error;
     }
     // Messages and the command show ids so; null would invite paying again.
     const bytes = typeof id === "string" ? fromHex(id.toLowerCase()) : undefined;

@@ -307,6 +307,15 @@ static void a_new_version_is_read(struct concordat_ledger *l)
     GOOD(sent(concordat_prepare(l, zones, 3, NULL, &error)) != SENT_FAILED);
 }
 
+static void a_pause_is_reported_at_once(struct concordat_ledger *l)
+{
+    struct concordat_request *r = payment(l, "creditor=patient", "amount=1 EUR", NULL);
+    have("pause-contract");
+    FAILS(concordat_request_send(r, 0, &error), CONCORDAT_PAUSED, "is paused");
+    have("resume-contract");
+    GOOD(sent(r) != SENT_FAILED && has(l, "patient", "1.00 EUR"));
+}
+
 /* ---- reading ---- */
 
 /* The numbers of the rows of one label, as digits. */
@@ -512,6 +521,7 @@ int main(int argc, char **argv)
     statements_are_read(l);
     a_watch_goes_on_at_its_checkpoint(l);
     a_new_version_is_read(l);
+    a_pause_is_reported_at_once(l);
     an_officer_misses_nothing();
     concordat_close(l);
     l = open_patient("one_node.json", "anna");

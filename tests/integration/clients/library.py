@@ -151,6 +151,13 @@ class Hands:
                      "{ emit seen { number: 0 } }\n")
         self.bench.run("contract", "deploy", write(self.bench.lab.path("kinds.rules"), text))
 
+    def pause_contract(self):
+        self.bench.raise_level("5", "--draft")
+        self.bench.run("contract", "pause", "kinds.test")
+
+    def resume_contract(self):
+        self.bench.run("contract", "resume", "kinds.test")
+
     def spoil(self):
         path = self.bench.lab.path("place")
         place = json.loads(read(path))

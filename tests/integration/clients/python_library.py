@@ -442,6 +442,23 @@ def no_quorum(bench):
         ledger.status()
 
 
+def paused(bench, ledger):
+    recorded = pay(ledger, "early")
+    recorded.send()
+    equal(ledger.schema(SHOP).contract.paused_since_s, 0, "a contract runs")
+    bench.raise_level("5", "--draft")
+    bench.run("contract", "pause", SHOP)
+    request = pay(ledger, "patient")
+    for attempt in request.simulate, request.send:
+        with raises(c.Paused, "is paused"):
+            attempt()
+    check(recorded.send().duplicate, "a recorded request keeps its answer in a pause")
+    check(ledger.schema(SHOP).contract.paused_since_s > 0, "the schema shows the pause at once")
+    bench.run("contract", "resume", SHOP, "--grace", "1h")
+    check(ledger.schema(SHOP).contract.grace_end_s > 0, "and the grace period")
+    check(request.send().accepted, "the same request is accepted after the resume")
+
+
 def main(bench, _args):
     """The Python library against three nodes."""
     global c
@@ -458,6 +475,7 @@ def main(bench, _args):
         as_people_write(ledger)
         officers(bench, ledger)
         next_version(bench, ledger)
+        paused(bench, ledger)
     trust(bench)
     c.link.SILENCE_S, c.link.HEALTH_S = 0.5, 1.5  # less waiting; a false alarm is one more attempt
     faults(bench)
