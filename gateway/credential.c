@@ -88,8 +88,13 @@ err credential_claims(struct bytes dry_run, int64_t now_s, json_t **ret, struct 
     const json_t *reason = json_object_get(event, "why");
     json_t *answer = find_answer(event);
     err e = err_ok();
-    if (json_is_true(json_object_get(root, "accepted")) &&
-        json_is_integer(json_object_get(answer, "expires"))) {
+    const json_t *expires = json_object_get(answer, "expires");
+    const bool answered =
+        json_is_true(json_object_get(root, "accepted")) && json_is_integer(expires);
+    if (answered && json_integer_value(expires) <= now_s) {
+        /* In a grace period the ledger may judge the check as of the pause, before a revocation. */
+        e = err_fail(reterr, ERR_IO, "the dry run answered for an earlier day, as after a pause");
+    } else if (answered) {
         *ret = claims_of(answer, now_s);
     } else if (is_text(reason, "not valid")) {
         *ret = NULL;

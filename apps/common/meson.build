@@ -3,6 +3,7 @@ office_dep = declare_dependency(
   link_with: static_library(
     'office',
     files(
+      'paused.c',
       'archive/archive.c', 'archive/audit.c', 'archive/record.c', 'archive/seals.c',
       'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
       'bank/bank_export_files.c', 'bank/bank_export_report.c', 'bank/bank_file.c',

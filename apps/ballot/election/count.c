@@ -176,7 +176,7 @@ static err count_ballots(struct tool *t)
     if (!election_is(e, "closed")) {
         return err_fail(e->why, ERR_DENIED,
                         "only a closed election is decrypted; the phase of %s is '%s'", e->id,
-                        election_phase(e->row));
+                        election_phase(e, e->row));
     }
     TRY(bulletin_setup(e, &c.setup));
     TRY(row_integer(tool_trustee(t), "step") < POSTED_SHARE ? decrypt(&c) : err_ok());

@@ -8,6 +8,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
+#include "cli/governance/pauses.h"
 #include "clients/core/cosigners.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
@@ -116,12 +117,21 @@ err election_rows(struct election *e, const char *table, json_t *keys, json_t **
     return err_ok();
 }
 
+err election_load_pause(struct election *e)
+{
+    struct contract_info info;
+    TRY(pause_ask(e->s, bytes_text(e->contract), &info));
+    e->paused_since_s = info.paused_since_s;
+    e->grace_end_s = info.grace_end_s;
+    return err_ok();
+}
+
 err election_load_row(struct election *e)
 {
     json_t *rows = NULL;
     TRY(election_rows(e, "election", NULL, &rows));
     e->row = json_array_get(rows, 0);
-    return e->row != NULL ? err_ok()
+    return e->row != NULL ? election_load_pause(e)
                           : err_fail(e->why, ERR_NOT_FOUND,
                                      "%s has no election '%s'; `ballot status %s` lists them",
                                      e->contract, e->id, e->contract);
@@ -175,11 +185,12 @@ int64_t election_time(const json_t *row, const char *name)
     return civil_time_parse(bytes_text(row_string(row, name)), &time) == NUM_OK ? time.seconds : 0;
 }
 
-const char *election_phase(const json_t *row)
+const char *election_phase(const struct election *e, const json_t *row)
 {
     const char *status = row_string(row, "status");
     const int64_t now = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
-    const bool over = now >= election_time(row, "closes");
+    const bool extended = e->paused_since_s != 0 || now < (int64_t)e->grace_end_s;
+    const bool over = !extended && now >= election_time(row, "closes");
     if (strcmp(status, "draft") == 0 || strcmp(status, "frozen") == 0) {
         return over ? "lapsed" : "setup";
     }
@@ -194,7 +205,7 @@ const char *election_phase(const json_t *row)
 
 bool election_is(const struct election *e, const char *phase)
 {
-    return strcmp(election_phase(e->row), phase) == 0;
+    return strcmp(election_phase(e, e->row), phase) == 0;
 }
 
 size_t election_majority(const struct election *e)

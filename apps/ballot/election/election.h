@@ -36,6 +36,8 @@ struct election {
     json_t *paper_counts;       /* after election_load; NULL if there are no paper totals */
     bool awaits_signature;      /* a request was saved instead of submitted */
     uint64_t ledger_size;       /* at the last read */
+    uint64_t paused_since_s;    /* of the contract, after election_load_pause; 0: it runs */
+    uint64_t grace_end_s;
     struct law law;
     struct signers signers;
     struct arena arena;
@@ -63,7 +65,10 @@ err election_check_decimal(struct election *e) ERR_MUST_USE;
  * keys after the id. */
 err election_rows(struct election *e, const char *table, json_t *keys, json_t **ret) ERR_MUST_USE;
 
-/* Reads `row`. NOT_FOUND. */
+/* Reads `paused_since_s` and `grace_end_s`. */
+err election_load_pause(struct election *e) ERR_MUST_USE;
+
+/* Reads `row` and the pause. NOT_FOUND. */
 err election_load_row(struct election *e) ERR_MUST_USE;
 
 /* Reads `row`, `options`, `trustees` and `paper_counts`. NOT_FOUND. */
@@ -79,8 +84,9 @@ err election_require_version_2(struct election *e, const char *feature) ERR_MUST
 const char *election_party(struct election *e, const char *role);
 
 /* The status, refined by this machine's clock: setup, lapsed, upcoming, open, closing, closed,
- * counted, certified or annulled. */
-const char *election_phase(const json_t *row);
+ * counted, certified or annulled. The closing time does not count during a pause and its grace
+ * period, since the ledger postpones the close. */
+const char *election_phase(const struct election *e, const json_t *row);
 bool election_is(const struct election *e, const char *phase);
 
 /* The field `opens` or `closes`, in Unix seconds. */

@@ -13,7 +13,7 @@ static err check_phase(struct election *e)
     return err_fail(e->why, ERR_DENIED,
                     "paper totals are entered from the close until the result is certified; the "
                     "phase of %s is '%s'",
-                    e->id, election_phase(e->row));
+                    e->id, election_phase(e, e->row));
 }
 
 static err check_totals(struct election *e, const json_t *votes, int64_t ballots)

@@ -45,8 +45,12 @@ static err serve_status(struct election *e, const json_t *request, json_t *answe
 static err serve_cast(struct election *e, const json_t *request, json_t *answer)
 {
     TRY(box_sign_in(e));
-    return box_cast(e, bytes_text(row_string(request, "ballot")), row_flag(request, "receipt"),
-                    answer);
+    const err cast = box_cast(e, bytes_text(row_string(request, "ballot")),
+                              row_flag(request, "receipt"), answer);
+    return err_is(cast, ERR_DENIED) && e->s->refusal.reason == REASON_PAUSED
+               ? refuse(answer, "paused",
+                        "voting is paused; send the ballot again after the resume")
+               : cast;
 }
 
 /* The cursor is the writer's state. A false one spoils only the caller's own copy. */

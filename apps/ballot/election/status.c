@@ -13,12 +13,13 @@ err election_list(struct election *e, json_t *all)
 {
     json_t *rows = NULL;
     TRY(election_rows(e, "election", NULL, &rows));
+    TRY(election_load_pause(e));
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
-        json_array_append_new(all, json_pack("{ss ss ss ss ss}", "contract", e->contract, "id",
-                                             row_string(row, "id"), "title",
-                                             row_string(row, "title"), "phase", election_phase(row),
-                                             "closes", row_string(row, "closes")));
+        json_array_append_new(
+            all, json_pack("{ss ss ss ss ss}", "contract", e->contract, "id", row_string(row, "id"),
+                           "title", row_string(row, "title"), "phase", election_phase(e, row),
+                           "closes", row_string(row, "closes")));
     }
     return err_ok();
 }
@@ -28,10 +29,16 @@ json_t *election_describe(struct election *e)
     json_t *all = election_own(e, json_copy(e->row));
     const char *key = row_string(e->row, "key");
     election_mark_ties(e);
-    json_object_update_new(all, json_pack("{sO* ss ss sO sO ss*}", "paper_counts", e->paper_counts,
-                                          "contract", e->contract, "phase", election_phase(e->row),
-                                          "options", e->options, "trustees", e->trustees, "text",
-                                          key[0] != '\0' ? election_text(e, key) : NULL));
+    json_object_update_new(all,
+                           json_pack("{sO* ss ss sO sO ss*}", "paper_counts", e->paper_counts,
+                                     "contract", e->contract, "phase", election_phase(e, e->row),
+                                     "options", e->options, "trustees", e->trustees, "text",
+                                     key[0] != '\0' ? election_text(e, key) : NULL));
+    if (e->paused_since_s != 0 || e->grace_end_s != 0) {
+        json_object_update_new(all,
+                               json_pack("{sI sI}", "paused_since_s", (json_int_t)e->paused_since_s,
+                                         "grace_end_s", (json_int_t)e->grace_end_s));
+    }
     return all;
 }
 
@@ -262,7 +269,7 @@ static void print_election(struct election *e, const json_t *tasks)
 {
     const json_t *row = e->row;
     const bool counted = json_object_get(row, "counted") != NULL;
-    printf("%s: %s\nphase:    %s\n", e->id, plain(e, row, "title"), election_phase(row));
+    printf("%s: %s\nphase:    %s\n", e->id, plain(e, row, "title"), election_phase(e, row));
     if (election_is(e, "annulled")) {
         printf("reason:   %s\n", plain(e, row, "reason"));
     }

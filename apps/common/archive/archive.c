@@ -6,6 +6,7 @@
 
 #include "apps/common/archive/record.h"
 #include "apps/common/archive/seals.h"
+#include "apps/common/paused.h"
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "crypto/cert.h"
@@ -240,6 +241,11 @@ err archive_issue(struct archive *a, const struct archive_id *id, const struct a
     require(!a->request.originals);
     if (!archive_lock(a)) {
         return err_ok();
+    }
+    if (!a->unpaused) {
+        TRY(paused_check(a->request.law->session, a->request.law->name));
+        TRY(archive_seals_check_pause(a));
+        a->unpaused = true;
     }
     if (entry->state == ARCHIVE_MISSING || entry->state == ARCHIVE_DAMAGED) {
         char key[ARCHIVE_KEY_SIZE];

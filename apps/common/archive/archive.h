@@ -29,6 +29,7 @@ struct archive {
     bool as_issuer; /* the profile acts for her. Others may only get their own documents */
     /* Private. */
     bool unreadable, unwritable;
+    bool unpaused;  /* as checked before the first document was issued */
     json_t *owners; /* the issuer, then her predecessors */
     json_t *unsealed;
 };
@@ -83,7 +84,7 @@ struct archive_file {
 };
 
 /* Stores the revision that follows *entry, which becomes that one. Does nothing if archive_lock
- * fails. IO, EXISTS. */
+ * fails. IO, EXISTS, TIMEOUT; DENIED while the contract, or that of the seals, is paused. */
 err archive_issue(struct archive *a, const struct archive_id *id, const struct archive_file *file,
                   struct archive_entry *entry) ERR_MUST_USE;
 

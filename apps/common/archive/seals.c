@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/common/archive/record.h"
+#include "apps/common/paused.h"
 #include "base/require.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/submission.h"
@@ -45,6 +46,11 @@ err archive_seals_read(struct archive *a, const char *key, json_t *seals)
         TRY(read_owner(a, json_string_value(json_array_get(a->owners, i)), key, seals));
     }
     return err_ok();
+}
+
+err archive_seals_check_pause(struct archive *a)
+{
+    return a->request.registered ? paused_check(a->request.law->session, SEALS_CONTRACT) : err_ok();
 }
 
 void archive_seals_queue(struct archive *a, const json_t *record)

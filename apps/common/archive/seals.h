@@ -8,6 +8,9 @@
  * documents if it is NULL. Adds nothing for an unregistered list. DENIED, TIMEOUT. */
 err archive_seals_read(struct archive *a, const char *key, json_t *seals) ERR_MUST_USE;
 
+/* DENIED if a pause would keep a new document from getting its seal. TIMEOUT. */
+err archive_seals_check_pause(struct archive *a) ERR_MUST_USE;
+
 /* Notes a record for archive_seal. */
 void archive_seals_queue(struct archive *a, const json_t *record);
 

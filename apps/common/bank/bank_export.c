@@ -7,6 +7,7 @@
 
 #include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export_run.h"
+#include "apps/common/paused.h"
 #include "apps/common/retention/retention.h"
 #include "base/limits.h"
 #include "base/mem.h"
@@ -478,6 +479,8 @@ static err export_all(struct bank_export *x)
         TRY(make_output_folder(b, x->options->folder));
         return bank_export_reprint(x);
     }
+    /* Orders that were recorded before a pause need no further request to become a file. */
+    TRY(x->options->writes ? paused_check(&b->session, b->law.name) : err_ok());
     TRY(open_related(x));
     if (b->sifted) {
         session_note_sifted("accounts are examined only if the list of people or a visible row "

@@ -128,7 +128,7 @@ err list_import_simulate(struct list_import *m)
             return err_ok();
         }
         const err e = simulate(m, &request);
-        if (err_is(e, ERR_DENIED)) {
+        if (err_is(e, ERR_DENIED) && m->session->refusal.reason != REASON_PAUSED) {
             find_notice(&m->findings, NULL, bytes_of(NULL, 0),
                         "only the values were checked, as the node refuses a dry run: %s",
                         m->session->why.text);

@@ -51,6 +51,7 @@ static void dry_runs(void **state)
     const char *after_timer = "{\"accepted\":true,\"events\":[{\"timer\":true},{" ANSWER "}]}";
     assert_true(expiry(after_timer, 100) == 400);
     assert_true(expiry(after_timer, 990) == 1000);
+    assert_true(expiry(after_timer, 1000) == -1); /* judged as of a pause */
     assert_true(expiry("{\"accepted\":false,\"events\":[{\"why\":\"not valid\"}]}", 0) == 0);
     assert_true(expiry("{\"accepted\":false,\"events\":[{" ANSWER "}]}", 0) == -1);
     assert_true(expiry("{\"accepted\":true,\"events\":[{\"effects\":[]}]}", 0) == -1);

@@ -29,6 +29,19 @@ def currency(bench):
           "the currency's bank books a refund that the board ordered")
 
 
+def pause(bench, desk, collector):
+    export = ["export", "--due", str(desk.day), "--out", desk.path("paused"),
+              "--except", "W-002", "--except", "W-003"]
+    bench.raise_level("5", "--draft")
+    bench.run("contract", "pause", TAX)
+    check("is paused" in desk.run(*export, profile=collector, code=1).stderr,
+          "orders that were recorded before a pause are not exported")
+    check(not os.path.exists(desk.path("paused")), "no file is written")
+    bench.run("contract", "resume", TAX, "--grace", "0")
+    desk.run(*export, profile=collector)
+    equal(len(os.listdir(desk.path("paused"))), 1, "the same command writes it after the resume")
+
+
 def main(bench, _args):
     clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=HOMES)
@@ -72,6 +85,7 @@ def main(bench, _args):
     exported = desk.export("--except", "W-002", "--except", "W-003", profile=collector)
     check(ordered(exported) == {"W-001": 30000} and exported["due"] > str(due),
           "the direct debit moves to the next business day")
+    pause(bench, desk, collector)
     desk.bank.receive(day(-2), 30000, desk.ibans["omar"], "W-002")
     desk.send(exported)
     desk.bank.receive(day(2), 30000, desk.ibans["piet"], "W-003")

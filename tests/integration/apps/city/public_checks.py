@@ -172,6 +172,17 @@ def no_answer(story, seal):
     print("ok: a gateway that is no longer appointed gives no answer, and logs why")
 
 
+def paused(story, seal):
+    story.submit(documents.AUTHORITIES, REGISTER, "appoint", task="check", who="ville.checker",
+                 until=f"{story.today().year + 1}-12-31")
+    story.run("upgrade", "raise", "5", "--draft")
+    story.run("contract", "pause", REGISTER)
+    assert check(story, seal)[0] == 503
+    story.run("contract", "resume", REGISTER, "--grace", "0")
+    assert check(story, seal)[1]["credential"].endswith("~")
+    print("ok: a paused register gives no answer, instead of calling a document invalid")
+
+
 def main():
     with tempfile.TemporaryDirectory(prefix="concordat-checks-") as folder:
         story = Story(ROOT / "apps/documents/demo", Path(folder, "lab"), BUILD,
@@ -181,7 +192,7 @@ def main():
             seal = seal_of(story, parts_of(story, "valid.txt")["salt"], "valid.txt")
             for step in (offline, unentitled, interrupted):
                 step(story)
-            for step in (limits, overload, no_answer):
+            for step in (limits, overload, no_answer, paused):
                 step(story, seal)
         finally:
             story.lab("down")

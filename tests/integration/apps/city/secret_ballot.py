@@ -331,8 +331,16 @@ def low_turnout(first):
         story.submit("social.box", CONTRACT, "cast", id=e.name, box="social.box", parts=["00"],
                      credential=voter.credential, tracker="00")
     fails("not possible", e.close)
+    story.run("upgrade", "raise", "5", "--draft")
+    story.run("contract", "pause", CONTRACT)
+    late = voters[0].vote([0] * 249 + [1])
+    assert ask(e, "cast", ballot=late)["refused"] == "paused"
     with open(story.folder.parent / "clock", "r+") as clock:
         clock.write(str(3 * 86400))
+    story.run("contract", "resume", CONTRACT, "--grace", "1h")
+    assert "tracker" in ask(e, "cast", ballot=late), "the close passed in the pause"
+    with open(story.folder.parent / "clock", "r+") as clock:
+        clock.write(str(4 * 86400))
     wait_for(e.status, "the election closes", lambda status: status["phase"] == "closed")
     fails("the turnout is 1, below the minimum of 5", e.trustee, "count", "ville")
     story.submit([CLERK, OBSERVER], CONTRACT, "annul", id=e.name, reason="too few voters")

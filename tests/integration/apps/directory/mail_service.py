@@ -215,8 +215,16 @@ def issue_invoices(story: Story) -> dict[str, bytes]:
     story.run("request", "import", fees, "--contract", SOLAR, "--event=charge",
               f"--arg=period={month}", party=MANAGER)
     story.run("community", "close", SOLAR, f"{month:%Y-%m}", party=MANAGER)
-    lines = story.run("invoice", "write", SOLAR, f"{month:%Y-%m}", "--out", out,
-                      "--json", party=MANAGER)
+    write = ["invoice", "write", SOLAR, f"{month:%Y-%m}", "--out", out, "--json"]
+    story.run("upgrade", "raise", "5", "--draft")
+    story.run("contract", "pause", SOLAR)
+    profile = story.folder / f"as-{MANAGER}/profile.json"
+    refused = subprocess.run([story.cli, *write, "--profile", profile], capture_output=True,
+                             text=True, timeout=300)
+    check(refused.returncode == 1 and "is paused" in refused.stderr, "a pause stops invoicing")
+    equal(list(out.glob("*.pdf")), [], "no invoice is written")
+    story.run("contract", "resume", SOLAR, "--grace", "0")
+    lines = story.run(*write, party=MANAGER)
     return {f"{bill['party'].rpartition('.')[2]}@members.example":
             (out / f"{invoice['file']}.pdf").read_bytes()
             for bill in map(json.loads, lines.splitlines()) for invoice in bill["bought"]}
@@ -277,6 +285,9 @@ def notices(mail: Mail) -> None:
           "two timesheets in a day cause one neutral notice, and a stranger's request none")
     ask(story, care.OFFICE, care.CITY)
     equal(recipients(mail.once()), ["city@ville.example"], "a signer's request goes to a mailbox")
+    story.run("contract", "pause", care.CARE)
+    check(not mail.once(remind_days=28), "a paused service reminds nobody")
+    story.run("contract", "resume", care.CARE, "--grace", "0")
     equal(recipients(mail.once(remind_days=28)), ["parent@home.example"],
           "a near deadline of an old row causes a notice, to the child's parent")
 
