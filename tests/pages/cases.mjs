@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { proposeValue } from "./cases_council.mjs";
 import { placeOrders, settle, useBank } from "./cases_market.mjs";
 import { ownContract } from "./cases_tutorial.mjs";
-import { castBallot, putMotion, readResult } from "./cases_vote.mjs";
+import { castBallot, outlastPause, putMotion, readResult } from "./cases_vote.mjs";
 import { expect } from "./expect.mjs";
 import { BUILD } from "./lab.mjs";
 import { play } from "./stage.mjs";
@@ -57,6 +57,7 @@ async function test(stage) {
   await runAhead(61);
   await castBallot(stage, member);
   await placeOrders(stage, member, operator);
+  await outlastPause(stage, member, () => runAhead(BEHIND_S - 600));
   await runAhead(BEHIND_S);
   await readResult(stage, member);
   await settle(stage, member, operator);

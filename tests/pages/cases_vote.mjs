@@ -79,6 +79,41 @@ export async function castBallot(stage, page) {
   stage.ok("a voter reads the motion, is told that the vote is not secret, and changes her ballot");
 }
 
+/** `passDeadline` moves the clocks past the close of the vote, but leaves ten minutes. */
+export async function outlastPause(stage, page, passDeadline) {
+  await stage.run("upgrade", "raise", 5, "--draft");
+  await page.go(`#/cases/${VOTES}`);
+  await page.press(link(page, BATTERY));
+  await page.press("vote:event.recast");
+  await page.press("vote:choice.no");
+  const { number } = (await stage.json("contract", "pause", VOTES, "--propose")).proposal;
+  await page.sees("pause.meanwhile");
+  await page.press("forms.check");
+  await page.sees("problem.paused");
+  await expect(page.control("confirm")).toHaveCount(0);
+  await step(stage, page, "vote-paused");
+  await page.press("forms.change");
+  await expect(page.getByRole("radio", { name: page.t("vote:choice.no") })).toBeChecked();
+  stage.ok("a pause is announced without a reload, and a refused form keeps its input");
+
+  const council = await stage.staff({ lang: "fr", at: `#/council/${number}` });
+  await council.sees("council.do.contract_pause", { contract: VOTES });
+  await council.sees("council.then.contract_pause");
+  await council.context().close();
+
+  await page.press("home.title");
+  await passDeadline();
+  await page.sees("pause.meanwhile");
+  await stage.run("contract", "resume", VOTES, "--grace", "5min");
+  await page.getByText(page.t("pause.grace", { time: "|" }).split("|")[0]).waitFor();
+  await page.go(`#/cases/${VOTES}`);
+  await page.press(link(page, BATTERY));
+  await page.press("vote:event.recast");
+  await page.press("vote:choice.yes");
+  await submit(page);
+  stage.ok("in the grace period she votes, although the close passed during the pause");
+}
+
 export async function readResult(stage, page) {
   await page.go(`#/cases/${VOTES}`);
   await page.press(link(page, BATTERY));

@@ -22,6 +22,7 @@ import { chooseLanguage, type Language, language, loadWords, t, UserError } from
 import { AREAS, type Area, admits, servicesAt } from "./areas";
 import { Header, Links } from "./header";
 import { Home } from "./home";
+import { PausedServices } from "./paused";
 
 const PREFETCH_MS = 10_000;
 const loadScreens = () => import("./screens");
@@ -155,6 +156,9 @@ export function App({ started }: { started: Promise<void> }) {
               {visitor && <Conditions />}
               {visitor && <Outbox />}
               {visitor?.signer && isAdmitted && <AccountAlert />}
+              {visitor?.signer && isAdmitted && (
+                <PausedServices services={services.value ?? NONE} />
+              )}
               <Screen services={services} />
             </>
           )}

@@ -27,6 +27,8 @@ export interface Area {
   /** Where its links are. */
   place: "menu" | "account" | "footer";
   title: Word;
+  /** The kinds of contract that its screens need, beside the `contracts` of its services. */
+  uses?: string[];
   /** Its links for this visitor. Default: one with its title. */
   services?(): Promise<Service[]>;
   /** One promise for each part that may fail by itself. */
@@ -75,13 +77,23 @@ export const AREAS: Area[] = [
     services: caseServices,
     tasks: async () => (await allCases()).filter(({ isBroken }) => !isBroken).map(tasksIn),
   },
-  { ...inMenu, name: "care", title: "care.title", services: careServices, tasks: careTasks },
+  {
+    ...inMenu,
+    name: "care",
+    title: "care.title",
+    uses: ["mandates", "care-office", "care-recovery"],
+    services: careServices,
+    tasks: careTasks,
+  },
   { ...inMenu, name: "my", title: "my.title", services: myServices, tasks: myTasks },
   offeredIf({ ...inMenu, name: "documents", title: "documents.title" }, async () =>
     (await loadEntitlements()).map(({ contract }) => contract),
   ),
-  offeredIf({ ...inMenu, name: "card", title: "card.title" }, holdsCards),
-  offeredIf({ ...inMenu, name: "identify", title: "identify.title" }, isIdentifier),
+  offeredIf({ ...inMenu, name: "card", title: "card.title", uses: ["mandates"] }, holdsCards),
+  offeredIf(
+    { ...inMenu, name: "identify", title: "identify.title", uses: ["mandates"] },
+    isIdentifier,
+  ),
   offeredIf({ ...inMenu, name: "circulation", title: "report.title" }, async () =>
     (await supervisedCurrencies()).map(nameOf),
   ),
@@ -99,7 +111,13 @@ export const AREAS: Area[] = [
     async () => site().desk.includes("invitation-letters") && (isStaff() || signsForContract()),
   ),
   offeredIf(
-    { ...inAccount, name: "sign", title: "cosign.title", tasks: async () => [signatureTasks()] },
+    {
+      ...inAccount,
+      name: "sign",
+      title: "cosign.title",
+      uses: ["requests"],
+      tasks: async () => [signatureTasks()],
+    },
     signsForContract,
   ),
   { ...inAccount, name: "forms", title: "forms.title" },

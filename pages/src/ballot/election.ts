@@ -50,6 +50,9 @@ export interface Election extends Summary {
   paper_counts?: { no: number; day: string; reason: string }[];
   archive?: string;
   reason?: string;
+  /** Of its contract, in Unix seconds. */
+  paused_since_s?: number;
+  grace_end_s?: number;
 }
 
 export interface Voter {

@@ -6,6 +6,8 @@ import { Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad, Waiting } from "../shell/load";
+import { PauseNotice } from "../shell/pause-notice";
+import { pauseOf } from "../shell/pauses";
 import { Problem } from "../shell/problem";
 import { AtPublicAddress } from "../shell/public";
 import { site } from "../shell/site";
@@ -76,8 +78,10 @@ function Overview({ election, scanned }: { election: Election; scanned: string }
   const [opens = "", closes = ""] = [election.opens, election.closes].map((time) =>
     format.time(new Date(time)),
   );
+  const pause = pauseOf(election.paused_since_s ?? 0, election.grace_end_s ?? 0);
   return (
     <>
+      {pause && !hasResult(election) && <PauseNotice service={election.title} pause={pause} />}
       <p class="lead">
         {t(`ballot.phase.${phase}`)}{" "}
         {["setup", "upcoming", "open"].includes(phase) && t("ballot.hours", { opens, closes })}

@@ -94,7 +94,8 @@ async function toSend(of: Ranked): Promise<Task[]> {
       ...(isNew ? [taskOf(terms, due, "hours")] : []),
     ];
   });
-  return (await Promise.all(tasks)).filter(({ due }) => `${due}` >= standing.today);
+  const isExtended = standing.extended.includes(scheme.care);
+  return (await Promise.all(tasks)).filter(({ due }) => isExtended || `${due}` >= standing.today);
 }
 
 /** A holder can have several claims for one month. */

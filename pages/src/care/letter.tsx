@@ -10,6 +10,7 @@ import { choiceOf, labelOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import { Corrections, Grounds, Reported, ReportLink } from "./corrected";
 import { type History, historyOf } from "./corrections";
+import { Deadline } from "./deadline";
 import { mandatesHeld, mayActFor } from "./dossier";
 import { hours, period } from "./durations";
 import { timesheetsOf } from "./engagement";
@@ -163,12 +164,10 @@ function fileUntil(standing: Standing, from: string, before: string, handedOver?
   return holder && holder < carer ? holder : carer;
 }
 
-function Again({ id, until, today }: { id: string; until: string; today: string }) {
+function Again({ id, until, standing }: { id: string; until: string; standing: Standing }) {
   return (
     <>
-      <p>
-        {t(until >= today ? "care.can.again" : "care.can.again_late", { day: format.day(until) })}
-      </p>
+      <Deadline to="again" until={until} contract={scheme().care} standing={standing} />
       <div class="buttons">
         <Go to={["again", id]} text={t("care.again")} primary />
       </div>
@@ -184,14 +183,15 @@ function Remedies(props: Case & { standing: Standing; handedOver?: string; later
   const mayAgain = status === "rejected" || status === "withdrawn";
   const mayReport = standing.corrects && isDecided(claim) && history.reports[0]?.state !== "open";
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
-  const objection = until >= standing.today ? "care.can.object" : "care.can.object_late";
   const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
   return (
     <>
       {(status === "approved" || isOpen(claim)) && <p>{t("care.can.nothing")}</p>}
       {(status === "upheld" || status === "revised") && <p>{t("care.can.court")}</p>}
-      {mayAgain && <Again id={id} until={again} today={standing.today} />}
-      {mayObject && <p>{t(objection, { day: format.day(until) })}</p>}
+      {mayAgain && <Again id={id} until={again} standing={standing} />}
+      {mayObject && (
+        <Deadline to="object" until={until} contract={scheme().care} standing={standing} />
+      )}
       {mayReport && <p>{t("care.can.report")}</p>}
       <div class="buttons">
         {mayReport && <ReportLink id={id} />}

@@ -1,6 +1,6 @@
 /** Who may act for whom: the lists, giving or passing on a mandate, and ending one. */
 
-import { trial } from "../forms/trial";
+import { prepareUnsigned, trialOf } from "../forms/trial";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
@@ -174,7 +174,8 @@ async function holds(mandate: Attestation, today: string) {
     return issuer !== holder || !placed.some(({ since }) => after < since && since <= today);
   }
   const args = { holder, scope: "view" };
-  const { told } = await trial({ contract: scheme().mandates, event: "may_act", args, signer });
+  const act = { contract: scheme().mandates, event: "may_act", args, signer };
+  const { told } = await trialOf(await prepareUnsigned(act), args);
   return told?.end !== "rejected";
 }
 

@@ -36,7 +36,7 @@ function ToApprove({ sheet, standing }: { sheet: Timesheet; standing: Standing }
 }
 
 function Attention({ dossier, standing }: { dossier: Dossier; standing: Standing }) {
-  const { held, sheets, recoveries, today } = dossier;
+  const { held, sheets, recoveries } = dossier;
   const isHers = (it: Timesheet) => mayActFor(it.holder, held) && it.caregiver !== visit().party;
   return (
     <>
@@ -49,7 +49,7 @@ function Attention({ dossier, standing }: { dossier: Dossier; standing: Standing
         <RecoveryCard
           key={it.ref}
           recovery={it}
-          today={today}
+          standing={standing}
           mayAct={mayActFor(it.debtor, held)}
         />
       ))}

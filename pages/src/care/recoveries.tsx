@@ -5,9 +5,10 @@ import { Card, Facts } from "../shell/layout";
 import { t } from "../shell/words";
 import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
+import { Deadline } from "./deadline";
 import { useNameOf } from "./names";
 import { Doing, Go, type Screen, StatusBadge } from "./parts";
-import { one, rows } from "./rows";
+import { one, rows, type Standing } from "./rows";
 
 export interface Recovery {
   ref: string;
@@ -25,7 +26,7 @@ export async function recoveriesOf(debtors: string[]): Promise<Recovery[]> {
   return all.filter(({ debtor, status }) => debtors.includes(debtor) && status === "decided");
 }
 
-export function RecoveryCard(props: { recovery: Recovery; today: string; mayAct: boolean }) {
+export function RecoveryCard(props: { recovery: Recovery; standing: Standing; mayAct: boolean }) {
   const { ref, debtor, amount, why, objection, object_until: until } = props.recovery;
   const nameOf = useNameOf();
   return (
@@ -39,11 +40,12 @@ export function RecoveryCard(props: { recovery: Recovery; today: string; mayAct:
       {objection && <StatusBadge status={objection === "open" ? "objected" : objection} />}
       {!objection && until && (
         <>
-          <p>
-            {t(until >= props.today ? "care.can.object" : "care.can.object_late", {
-              day: format.day(until),
-            })}
-          </p>
+          <Deadline
+            to="object"
+            until={until}
+            contract={scheme().recovery}
+            standing={props.standing}
+          />
           {props.mayAct && (
             <Go
               to={["contest", ref]}
@@ -59,7 +61,7 @@ export function RecoveryCard(props: { recovery: Recovery; today: string; mayAct:
 export function Contest({ standing, path: [ref = ""] }: Screen) {
   async function ask() {
     const recovery = await one<Recovery>(scheme().recovery, "recovery", [ref]);
-    const above = <RecoveryCard recovery={recovery} today={standing.today} mayAct={false} />;
+    const above = <RecoveryCard recovery={recovery} standing={standing} mayAct={false} />;
     return { above, fixed: { ref }, hidden: ["ref"], without: ["received"] };
   }
   return (

@@ -250,6 +250,8 @@ export function follows(other: string, id: string): boolean {
 
 export interface Standing {
   today: string;
+  /** The scheme's contracts that are paused, or in the grace period after a pause. */
+  extended: string[];
   schema: SchemaReply;
   /** The institution whose officer she is. */
   officerOf?: string;

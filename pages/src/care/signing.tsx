@@ -188,28 +188,33 @@ export function Signing(props: Props) {
   );
   const label = t(`care.sign.${event}`);
   return (
-    <Loaded load={tried} waiting={t("forms.trying")}>
-      {({ told, each }) =>
-        told && (told.end !== "accepted" || each.every((one) => toneOf(one) === "bad")) ? (
-          <>
-            <Result all={each} parts={parts} heading={t("care.forecast.refused")} />
-            {!isRepeat(told) && !isChanged(told) && <div class="buttons">{others(true)}</div>}
-            {told.end === "accepted" && (
-              <details>
-                <summary>{t("care.anyway")}</summary>
-                <Confirm of={confirmation} label={label} />
-              </details>
-            )}
-          </>
-        ) : (
-          <>
-            {event === "submit" && <Result all={each} parts={parts} heading={t("care.forecast")} />}
-            <Confirm of={confirmation} label={label}>
-              {others(false)}
-            </Confirm>
-          </>
-        )
-      }
-    </Loaded>
+    <>
+      <Loaded load={tried} waiting={t("forms.trying")}>
+        {({ told, each }) =>
+          told && (told.end !== "accepted" || each.every((one) => toneOf(one) === "bad")) ? (
+            <>
+              <Result all={each} parts={parts} heading={t("care.forecast.refused")} />
+              {!isRepeat(told) && !isChanged(told) && <div class="buttons">{others(true)}</div>}
+              {told.end === "accepted" && (
+                <details>
+                  <summary>{t("care.anyway")}</summary>
+                  <Confirm of={confirmation} label={label} />
+                </details>
+              )}
+            </>
+          ) : (
+            <>
+              {event === "submit" && (
+                <Result all={each} parts={parts} heading={t("care.forecast")} />
+              )}
+              <Confirm of={confirmation} label={label}>
+                {others(false)}
+              </Confirm>
+            </>
+          )
+        }
+      </Loaded>
+      {tried.state === "failed" && <div class="buttons">{others(false)}</div>}
+    </>
   );
 }

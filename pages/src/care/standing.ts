@@ -3,6 +3,7 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import { cache, current } from "../shell/cache";
 import { ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
+import { loadPauses } from "../shell/pauses";
 import { type Visit, visit } from "../shell/visit";
 import { SCHEMES, type Scheme, schemesOf } from "./contracts";
 import { isFiltered, rows, type Standing } from "./rows";
@@ -14,13 +15,15 @@ async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
   const signs = (contract: string, event: string) =>
     !!of(contract)?.events.some((it) => it.name === event && it.signers?.parties.includes(party));
   const schema = of(scheme.care) as SchemaReply;
-  const [today, [officer]] = await Promise.all([
+  const [today, pauses, [officer]] = await Promise.all([
     ledgerToday(),
+    loadPauses(),
     rows<{ of: string; until: string }>(scheme.office, "officer", [party], ledger),
   ]);
   const officerOf = officer && officer.until >= today ? officer.of : undefined;
   return {
     today,
+    extended: [scheme.care, scheme.recovery].filter((name) => pauses.has(name)),
     schema,
     officerOf,
     needsGrant: officerOf !== undefined && (await isFiltered("claim", "-", scheme.care)),

@@ -26,7 +26,7 @@ async function detailsOf(row: Scope, { details = [] }: Section) {
     .map(async (part) => {
       const scope = sectionScope(row, part);
       const names = [...(part.figures ?? []), ...(part.facts ?? [])];
-      return (await scope.holds(part.if)) ? cellsOf(scope, part.name, names) : [];
+      return (await scope.allows(part.if)) ? cellsOf(scope, part.name, names) : [];
     });
   return (await Promise.all(each)).flat();
 }
@@ -34,7 +34,7 @@ async function detailsOf(row: Scope, { details = [] }: Section) {
 /** The section's row whose keys are arguments of the same names. */
 async function rowIn(scope: Scope, section: Section, args: Fields): Promise<Found[]> {
   const rows =
-    section.columns && (await scope.holds(section.if)) && (await scope.value(section.rows));
+    section.columns && (await scope.allows(section.if)) && (await scope.value(section.rows));
   if (!(rows instanceof Rows)) return [];
   const keys = rows.table.keys.map(({ name }) => args[name]);
   const row = keys.includes(undefined)

@@ -12,7 +12,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { isWord, t, UserError } from "../shell/words";
-import { headingOf, type Motion, named } from "./motion";
+import { durationText, headingOf, type Motion, named } from "./motion";
 import { type Origin, Provenance } from "./provenance";
 import { type Review, VersionReview } from "./review";
 import { termSentences } from "./terms";
@@ -356,6 +356,7 @@ function Octets({ digits }: { digits: string }) {
 function Arguments({ motion: { args, node, proposal } }: { motion: Motion }) {
   function shown(name: string, value: string) {
     if (name === "node" && node) return `${node.name} (${node.institution})`;
+    if (name === "grace") return durationText(Number(value));
     if (name === "positions") return value.replaceAll(",", ", ");
     if (/(^|_)key$|^certificate$/.test(name)) return <Octets digits={value} />;
     return proposal.action === "setting_change" ? named("council.value", value) : value;

@@ -8,7 +8,7 @@ import { ArgsSchema } from "concordat/proto/rules";
 import * as format from "../shell/format";
 import { hex } from "../shell/hex";
 import { visit } from "../shell/visit";
-import { isWord, t } from "../shell/words";
+import { isWord, locale, t } from "../shell/words";
 import { readHeading } from "./heading";
 
 export interface Motion {
@@ -65,16 +65,44 @@ export function named(prefix: string, name: string): string {
   return isWord(key) ? t(key) : name;
 }
 
+const UNITS = [
+  ["day", 86_400],
+  ["hour", 3600],
+  ["minute", 60],
+] as const;
+
+/** In the largest unit that divides it. */
+export function durationText(seconds: number): string {
+  const [unit, size] = UNITS.find(([, size]) => seconds % size === 0) ?? ["second", 1];
+  const style = { style: "unit", unit, unitDisplay: "long" } as const;
+  return new Intl.NumberFormat(locale(), style).format(seconds / size);
+}
+
+/** An optional argument changes what these actions do. */
+function variantOf({ proposal: { action }, args }: Motion): string {
+  if (action === "timer_cancel" && args.event) return ".event";
+  if (action !== "contract_resume" || args.grace === undefined) return "";
+  return args.grace === "0" ? ".no_grace" : ".grace";
+}
+
+/** What a voter should know beyond the title, if the table has it. */
+export function consequenceOf(motion: Motion): string | undefined {
+  const key = `council.then.${motion.proposal.action}`;
+  const word = [key + variantOf(motion), key].find(isWord);
+  return word && t(word);
+}
+
 export function deedOf(motion: Motion): string {
   const { proposal, args, node } = motion;
   const heading = headingOf(motion);
   if (heading) return t(heading.replaces ? "council.do.version" : "council.do.contract", heading);
-  const key = `council.do.${proposal.action}`;
+  const key = `council.do.${proposal.action}${variantOf(motion)}`;
   if (!isWord(key)) return t("council.do.other", { action: proposal.action });
   return t(key, {
     ...args,
     node: node?.name ?? args.node ?? "",
     time: proposal.action === "prune" ? moment(BigInt(args.time ?? 0) * 1_000_000_000n) : "",
+    grace: durationText(Number(args.grace ?? 0)),
     setting: named("council.setting", args.name ?? ""),
     until: /^\d{4}-\d\d-\d\d$/.test(args.until ?? "") ? format.day(`${args.until}`) : "",
   });

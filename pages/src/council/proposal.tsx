@@ -10,6 +10,7 @@ import { t, UserError } from "../shell/words";
 import { Changes } from "./changes";
 import {
   askMotions,
+  consequenceOf,
   deedOf,
   headingOf,
   isOpen,
@@ -43,6 +44,7 @@ function outlookOf(proposal: Proposal): string {
 function Standing({ motion }: { motion: Motion }) {
   const { proposal } = motion;
   const { institution, openedNs, note } = proposal;
+  const consequence = consequenceOf(motion);
   return (
     <>
       <Card>
@@ -50,6 +52,7 @@ function Standing({ motion }: { motion: Motion }) {
           <State proposal={proposal} /> {t("council.by", { institution, time: moment(openedNs) })}
         </p>
         <h2 class="deed">{deedOf(motion)}</h2>
+        {consequence && <p>{consequence}</p>}
         {note && <blockquote class="note">{note}</blockquote>}
       </Card>
       <Changes motion={motion} />

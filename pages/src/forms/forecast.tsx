@@ -2,6 +2,7 @@
 import type { SchemaEvent } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
 import { Notice } from "../shell/layout";
+import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
 import { Money } from "./money";
 import { Account, type Told, Why } from "./told";
@@ -29,7 +30,8 @@ export function Words({
   );
 }
 
-export function Forecast({ told, each, ...wording }: Wording & Tried) {
+export function Forecast({ told, each, paused, ...wording }: Wording & Tried) {
+  if (paused) return <Problem error={paused} />;
   if (told === undefined) return <p>{t("forms.untried")}</p>;
   const passes = told.end === "accepted";
   return (

@@ -1,6 +1,6 @@
 /** An event is tried before anybody signs it. */
 import { fromBinary } from "@bufbuild/protobuf";
-import { Refused, type Request, type Signer, type Time } from "concordat";
+import { Paused, Refused, type Request, type Signer, type Time } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { visit } from "../shell/visit";
 import { language } from "../shell/words";
@@ -33,6 +33,8 @@ export interface Tried {
   told?: Told;
   /** Of each event of a batch, as far as it came. */
   each: Told[];
+  /** Why nobody can try it at present. */
+  paused?: Paused;
 }
 
 /** For dry runs. With a true signature, the node that is asked could record the request. */
@@ -41,16 +43,21 @@ export function prepareUnsigned(act: Act) {
   return prepare({ ...act, signer: { party, publicKey, sign: () => new Uint8Array(64) } });
 }
 
+/** Throws Paused, so that nothing is offered for signing. */
 export async function trial(act: Act): Promise<Tried> {
-  return trialOf(await prepareUnsigned(act), act.args);
+  const tried = await trialOf(await prepareUnsigned(act), act.args);
+  if (tried.paused) throw tried.paused;
+  return tried;
 }
 
 /** The request must still lack a signature. */
 export async function trialOf(request: Request, args: Values): Promise<Tried> {
   const { events } = fromBinary(BodySchema, fromBinary(EnvelopeSchema, request.bytes).body);
   const day = events[0]?.legalOpt.value;
+  let paused: Paused | undefined;
   const tried = await request.simulate({ language: language() }).catch((error) => {
     if (!(error instanceof Refused)) throw error;
+    if (error instanceof Paused) paused = error;
   });
   const own = tried?.events.filter(({ timer }) => !timer) ?? [];
   const each = own.map((event) => toldOf(event.outcome, args, true, event));
@@ -58,5 +65,6 @@ export async function trialOf(request: Request, args: Values): Promise<Tried> {
     legalDate: day === undefined ? undefined : dateOf(day),
     told: each.at(-1), // a batch ends at its rejection
     each,
+    paused,
   };
 }

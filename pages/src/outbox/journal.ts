@@ -4,7 +4,7 @@
  */
 
 import { fromBinary } from "@bufbuild/protobuf";
-import { type Done, Expired, Refused, Rejected, type Request } from "concordat";
+import { type Done, Expired, Paused, Refused, Rejected, type Request } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { noteChange } from "../shell/cache";
 import { type DraftVersion, discardVersion } from "../shell/drafts";
@@ -108,8 +108,9 @@ export async function transmit(item: Item, first?: Request): Promise<Result> {
     done = await request.send();
   } catch (error) {
     if (error instanceof Rejected) return recorded(item, request, error.done);
-    // A refused login says nothing about a copy that was sent earlier.
-    const isFinal = error instanceof Refused && (first || !isKeyRefused(error));
+    // A refused login or a pause says nothing about a copy that was sent earlier.
+    const isPassing = isKeyRefused(error) || error instanceof Paused;
+    const isFinal = error instanceof Refused && (first || !isPassing);
     if (!isFinal) return { is: "pending" };
     return failed(item, error instanceof Expired ? undefined : error);
   }

@@ -33,6 +33,11 @@ export async function ledgerSize(): Promise<bigint> {
   return (await status()).at?.size ?? 0n;
 }
 
+/** The feature level. */
+export async function ledgerLevel(): Promise<number> {
+  return (await status()).level;
+}
+
 /** The legal date of an event that names none. */
 export async function ledgerToday(): Promise<string> {
   const timeZone = (await status()).zone || "UTC";

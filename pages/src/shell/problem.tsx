@@ -5,11 +5,14 @@ import {
   OthersData,
   type Outcome,
   OutcomeUnknown,
+  Paused,
   Refused,
   Rejected,
   Unavailable,
 } from "concordat";
 import type { ComponentChildren } from "preact";
+import { useEffect } from "preact/hooks";
+import { noteChange } from "./cache";
 import { JobUnavailable, NotManager } from "./desk";
 import { Notice } from "./layout";
 import { phraseOf } from "./presentation";
@@ -44,6 +47,7 @@ export function problemText(error: unknown): string {
   if (error instanceof OutcomeUnknown) return t(error.request ? "outbox.unknown" : "problem.away");
   if (error instanceof JobUnavailable) return t("problem.job_away");
   if (error instanceof Unavailable) return t("problem.away");
+  if (error instanceof Paused) return `${t("problem.paused")} ${t("pause.meanwhile")}`;
   if (error instanceof OthersData) return t("problem.others");
   if (error instanceof NotFound) return t("problem.not_found");
   if (error instanceof NotProved) return t("problem.not_proved");
@@ -57,8 +61,13 @@ export function problemText(error: unknown): string {
 
 export function Problem({ error, children }: { error: unknown; children?: ComponentChildren }) {
   const details = error instanceof UserError ? error.cause : error;
+  const isPaused = error instanceof Paused;
+  // The notice above the screen says since when.
+  useEffect(() => {
+    if (isPaused) noteChange();
+  }, [isPaused]);
   return (
-    <Notice tone={error instanceof OutcomeUnknown ? "warn" : "bad"} live="alert">
+    <Notice tone={error instanceof OutcomeUnknown || isPaused ? "warn" : "bad"} live="alert">
       <p>{problemText(error)}</p>
       {details !== undefined && (
         <details>

@@ -34,7 +34,7 @@ export async function isOffered(scope: Scope, action: Action): Promise<boolean> 
   const { events } = scope.source.schema;
   const isSignable = (name: string) => events.some((one) => one.name === name && maySign(one));
   const needed = action.event ? [action.event] : action.signs;
-  return (!needed?.length || needed.some(isSignable)) && scope.holds(action.if);
+  return (!needed?.length || needed.some(isSignable)) && scope.allows(action.if);
 }
 
 export async function buttonsOf(
@@ -133,7 +133,7 @@ const isOnlyText = (section: Section) =>
 /** Undefined if it has nothing to show. `path` is the address of its page. */
 export async function contentOf(outer: Scope, section: Section, path: string[], state: ListState) {
   const scope = sectionScope(outer, section);
-  if (!(await scope.holds(section.if))) return undefined;
+  if (!(await scope.allows(section.if))) return undefined;
   const { name } = section;
   const present = async (names?: string[]) =>
     (await cellsOf(scope, name, names)).filter(({ text }) => text !== "");
@@ -176,7 +176,7 @@ export type Content = NonNullable<Awaited<ReturnType<typeof contentOf>>>;
 /** Whether it shows something whatever its rows are. */
 async function isAlwaysShown(outer: Scope, section: Section): Promise<boolean> {
   const scope = sectionScope(outer, section);
-  if (!(await scope.holds(section.if))) return false;
+  if (!(await scope.allows(section.if))) return false;
   const hasEmptyText = contractLabel(scope.source.contract, `view.${section.name}.empty`);
   return !!hasEmptyText || (await buttonsOf(scope, [], section.actions)).length > 0;
 }

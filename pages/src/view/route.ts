@@ -52,7 +52,7 @@ export async function resolve(scope: Scope, view: Section[], pairs: string[]): P
     const [name, key = ""] = pairs.slice(at);
     const section = target.sections.find((one) => one.name === name);
     const outer = section && sectionScope(target.scope, section);
-    if (!section || !outer || !(await outer.holds(section.if)))
+    if (!section || !outer || !(await outer.allows(section.if)))
       throw new UserError(t("cases.gone"));
     if (key === NO_ROW) {
       return { ...target, scope: outer, sections: [], actions: section.actions ?? [] };

@@ -16,15 +16,37 @@ class Deferred {
   constructor(readonly expression: Expression) {}
 }
 
+/** `now` or `today`, also with a margin. On the earlier side of a comparison it meets a deadline. */
+function isClock(node: Node): boolean {
+  if (node.type === "BinaryExpression") {
+    return node.operator === "+" && isClock(node.left);
+  }
+  return node.type === "Identifier" && ["now", "today"].includes(node.name);
+}
+
 export class Scope {
   constructor(
     readonly source: Source,
     private readonly values: Fields = {},
     private readonly outer?: Scope,
+    /** Here no deadline has passed. */
+    private readonly isInTime = false,
   ) {}
 
   with(values: Fields): Scope {
-    return new Scope(this.source, values, this);
+    return new Scope(this.source, values, this, this.isInTime);
+  }
+
+  /** The same names, whose values are computed again as if no deadline had passed. */
+  private inTime(): Scope {
+    const isDeferred = Object.values(this.values).some((value) => value instanceof Deferred);
+    const again = Object.entries(this.values).map(([name, value]) => [
+      name,
+      value instanceof Deferred ? new Deferred(value.expression) : value,
+    ]);
+    // A row must stay the same object, since that tells its table.
+    const values = isDeferred ? Object.fromEntries(again) : this.values;
+    return new Scope(this.source, values, this.outer?.inTime(), true);
   }
 
   /** Each sees those before it. */
@@ -79,6 +101,12 @@ export class Scope {
   /** True without a condition. */
   async holds(condition: Expression | undefined): Promise<boolean> {
     return condition === undefined || !!(await this.value(condition));
+  }
+
+  /** For conditions that offer an action: after a pause, a missed deadline does not hide it. */
+  async allows(condition: Expression | undefined): Promise<boolean> {
+    if (await this.holds(condition)) return true;
+    return (await this.source.extendsDeadlines()) && this.inTime().holds(condition);
   }
 
   /** The values with their lists read to the end. */
@@ -137,6 +165,8 @@ export class Scope {
     if (operator === "||") return (await this.#evaluate(left)) || this.#evaluate(right);
     if (operator === "??") return (await this.#evaluate(left)) ?? this.#evaluate(right);
     const [a, b] = await this.#all([left, right]);
+    const earlier = { "<": left, "<=": left, ">": right, ">=": right }[operator];
+    if (this.isInTime && earlier && isClock(earlier)) return a !== undefined && b !== undefined;
     if (operator !== "in") return OPERATORS[operator]?.(a, b);
     if (a === undefined) return false;
     if (!(b instanceof Rows)) return (await arrayOf(b)).some((item) => compare(a, item) === 0);

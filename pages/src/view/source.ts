@@ -8,6 +8,7 @@ import {
   type SchemaTable,
   type SchemaType,
 } from "concordat/proto/contracts";
+import { extendsDeadlines } from "../shell/pauses";
 import { visit } from "../shell/visit";
 import type { Filter } from "./format";
 import { arrayOf, compare, type Fields, textOf } from "./values";
@@ -108,6 +109,10 @@ export class Source {
     const name = JSON.stringify(key.map(textOf));
     if (!this.#cache.has(name)) this.#cache.set(name, make());
     return this.#cache.get(name) as T;
+  }
+
+  extendsDeadlines(): Promise<boolean> {
+    return this.cached(["extends deadlines"], () => extendsDeadlines(this.contract));
   }
 
   rows(name: string): Rows | undefined {

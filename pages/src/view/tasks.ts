@@ -125,7 +125,7 @@ async function mostUrgent(outer: Scope, section: Section, label: string, all: Ca
 async function declared(outer: Scope, section: Section, task: DeclaredTask): Promise<Task[]> {
   const own = outer.source.rows(task.table);
   const shown = await outer.value(section.rows);
-  if (!own || !(shown instanceof Rows) || !(await outer.holds(section.if))) return [];
+  if (!own || !(shown instanceof Rows) || !(await outer.allows(section.if))) return [];
   async function candidateOf(item: unknown): Promise<Candidate[]> {
     const row = item as Fields;
     const list = shown as Rows;
@@ -147,8 +147,9 @@ async function declared(outer: Scope, section: Section, task: DeclaredTask): Pro
 }
 
 async function marked(outer: Scope, section: Section): Promise<Task[]> {
-  if (section.attention === undefined || !(await outer.holds(section.if))) return [];
-  const test = ({ scope }: Match) => scope.holds(section.attention);
+  if (section.attention === undefined || !(await outer.allows(section.if))) return [];
+  const test = ({ scope }: Match) =>
+    section.due ? scope.allows(section.attention) : scope.holds(section.attention);
   const { matches } = await findRows(outer, section, {
     limit: CANDIDATES_MAX,
     test,

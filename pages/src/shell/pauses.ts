@@ -1,0 +1,40 @@
+/** Which contracts the institutions have paused, and which are in the grace period after a pause. */
+import type { Contract } from "concordat/proto/contracts";
+import { current } from "./cache";
+import { ledgerLevel, ledgerNow } from "./live";
+import { visit } from "./visit";
+
+const FIRST_LEVEL_WITH_PAUSES = 5;
+
+export type Pause = { since: Date } | { graceEnd: Date };
+
+/** From Unix seconds, where 0 means none. */
+export function pauseOf(sinceS: number, graceEndS: number): Pause | undefined {
+  if (sinceS > 0) return { since: new Date(sinceS * 1000) };
+  return graceEndS * 1000 > +ledgerNow() ? { graceEnd: new Date(graceEndS * 1000) } : undefined;
+}
+
+/** Not from the visit's schemas, which are kept for as long as their versions are in force. */
+function contracts(): Promise<Contract[]> {
+  return current(["pauses"], async () =>
+    (await ledgerLevel()) < FIRST_LEVEL_WITH_PAUSES ? [] : visit().contracts(),
+  );
+}
+
+/** By contract. */
+export async function loadPauses(): Promise<Map<string, Pause>> {
+  const pauses = new Map<string, Pause>();
+  for (const { name, pausedSinceS, graceEndS } of await contracts()) {
+    const pause = pauseOf(Number(pausedSinceS), Number(graceEndS));
+    if (pause) pauses.set(name, pause);
+  }
+  return pauses;
+}
+
+/**
+ * Whether a deadline that has passed may still be met. Only the ledger knows which ones passed
+ * during the pause, so a page then offers the action and lets the dry run decide.
+ */
+export async function extendsDeadlines(contract: string): Promise<boolean> {
+  return (await loadPauses()).has(contract);
+}
