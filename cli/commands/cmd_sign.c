@@ -11,6 +11,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/margin_change.h"
 #include "cli/governance/signature_count.h"
+#include "cli/governance/version_review.h"
 #include "clients/core/request.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -150,6 +151,8 @@ static void show_request(const struct given *g, const struct envelope *e, struct
     fflush(stdout);
     if (is_online && bytes_equal(first->contract, bytes_text("ledger"))) {
         margin_change_warn(&probe, first->action, first->args);
+        probe.given = g;
+        version_review_warn_request(&probe, &e->body);
     }
     if (!g->json) {
         complain(EXIT_DONE, "signatures: %s%s", signature_count_text(&count, a),

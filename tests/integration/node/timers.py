@@ -88,6 +88,8 @@ def faulty_upgrade_is_undone(bench, officer):
     equal([(step["effective"], step["adapted"]) for step in plan["restores"]],
           [("2021-01-01", "table late"), ("2999-01-01", "table late")],
           "one request replaces the current and the planned version")
+    check("version 5 has the rules and the read policy of version 1" in
+          bench.run("request", "sign", request).stderr, "a signer of the file is told the same")
     bench.run("submit", request)
     equal(charge(bench, officer, "eve"), "-12.00 EUR", "the first version's fee applies again")
     equal(bench.json("contract", "restore", "test.club", "1")["restores"], [],
