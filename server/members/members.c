@@ -477,6 +477,21 @@ static bool nothing_else_pends(struct node *n, const struct ledger_node_ask *ask
     return true;
 }
 
+/* The ledger lets one of three voters be removed only once a fourth is decided on, and a dishonest
+ * one will never answer to make that quorum. So the decision is admitted, and the plan promotes
+ * the fourth when the refused voter has gone. */
+static bool promotes_in_place_of_refused(struct node *n, const struct plan_view *v, uint64_t id)
+{
+    char why[PLAN_WHY_MAX];
+    struct plan_view without = *v;
+    for (size_t i = 0; i < without.count; i++) {
+        if (peer_is_refused(n, without.nodes[i].id)) {
+            without.nodes[i].member = CONSENSUS_STRANGER;
+        }
+    }
+    return plan_quorum_holds(&without, id, true, why);
+}
+
 /* Whether a quorum would answer after the change; of a replacement at each of its steps. */
 static bool quorum_stays(struct node *n, const struct plan_view *v,
                          const struct ledger_node_ask *ask, struct refusal *ret)
@@ -487,7 +502,8 @@ static bool quorum_stays(struct node *n, const struct plan_view *v,
     bool holds = true;
     switch (ask->deed) {
     case LEDGER_NODE_PROMOTE:
-        holds = votes || plan_quorum_holds(v, ask->id, true, why);
+        holds = votes || plan_quorum_holds(v, ask->id, true, why) ||
+                promotes_in_place_of_refused(n, v, ask->id);
         break;
     case LEDGER_NODE_DEMOTE:
     case LEDGER_NODE_REMOVE:
@@ -504,7 +520,6 @@ static bool quorum_stays(struct node *n, const struct plan_view *v,
     case LEDGER_NODE_SEVERAL:
         break;
     }
-    (void)n;
     if (!holds) {
         *ret = refusal_of(REASON_QUORUM_AT_RISK, "%s", why);
     }

@@ -85,7 +85,7 @@ def bad_settings_are_refused(bench, name):
         check(done.returncode != 0 and words in done.stderr, f"refuse_peers: {value}: {words}")
 
 
-def ignoring_leader_is_replaced(bench, liar):
+def ignoring_leader_is_removed(bench, liar):
     honest = [name for name in bench.nodes if name != liar]
     number = membership.node_of(bench, liar)["id"]
     make_leader(bench, liar)
@@ -116,15 +116,14 @@ def ignoring_leader_is_replaced(bench, liar):
     bench.run("node", "add", fourth.name, "--institution", honest[0], *fourth.said())
     fourth.start()
     membership.wait_settled(bench)
-    said = bench.run("node", "promote", fourth.name, code=(1, 2)).stderr
-    check("QUORUM_AT_RISK" in said, "nor can a fourth be promoted")
-    heir = membership.Machine(bench, liar, liar + ".new")
-    bench.run("node", "replace", liar, heir.name, *heir.said())
-    heir.start()
+    bench.run("node", "promote", fourth.name)
+    check(membership.node_of(bench, fourth.name)["member"] == "standby",
+          "a fourth is decided on, but gets no vote that would cost the quorum")
+    bench.run("node", "remove", liar)
     membership.wait_stopped(bench, liar, "was removed from the ledger", 120)
     membership.forget(bench, liar)
     membership.wait_settled(bench)
-    check(membership.node_of(bench, heir.name)["member"] == "voter", "its successor votes")
+    check(membership.node_of(bench, fourth.name)["member"] == "voter", "the fourth votes instead")
     wait_for(lambda: not refusal(bench, honest[0]), "and no refusal is left")
     bench.kill(honest[0])
     bench.start(honest[0])

@@ -65,7 +65,7 @@ def main(bench, _args):
     faulty.start(bench, leader)
     bench.wait_level()
     dishonest_leader.void_block_is_refused(bench, leader)
-    dishonest_leader.ignoring_leader_is_replaced(bench, leader)
+    dishonest_leader.ignoring_leader_is_removed(bench, leader)
 
 
 if __name__ == "__main__":
