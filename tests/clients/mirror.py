@@ -274,6 +274,17 @@ def recovery(bench, ledger, copies):
         copy.run("--rebuild")
 
 
+def pause(bench, ledger, copies):
+    bench.raise_level("5", "--draft")
+    bench.run("contract", "pause", CONTRACT)
+    bench.run("timer", "cancel", CONTRACT, "--all")
+    bench.run("contract", "resume", CONTRACT, "--grace", "1h")
+    sent = send(ledger, [lend(tool="after the pause")])
+    for copy in copies:
+        copy.run()
+    return len(sent)
+
+
 def main(bench, args):
     bench.build = os.path.abspath(bench.build)
     site = os.environ["PYTHONPATH"] = os.path.join(bench.folder, "site")
@@ -300,6 +311,8 @@ def main(bench, args):
         partial_view(bench, copies[0])
         recovery(bench, ledger, copies)
         compare(ledger, copies, size, "after a rebuild")
+        size += pause(bench, ledger, copies)
+        compare(ledger, copies, size, "after a pause")
 
 
 if __name__ == "__main__":
