@@ -49,6 +49,7 @@ struct heads_scan {
     const struct ledger *ledger;
     struct timer_backlog *backlog;
     uint64_t earliest_ns;
+    bool with_stopped;
 };
 
 /* The contract of a queue's head, or empty if it is stopped. */
@@ -56,7 +57,8 @@ static struct bytes running_contract(const struct heads_scan *scan, struct bytes
 {
     const struct bytes contract = bytes_of(key.data + 1, key.size - 1);
     require(contract.size <= NAME_BYTES_MAX);
-    return ledger_brake(scan->ledger, contract).stopped_ns == 0 ? contract : bytes_of(NULL, 0);
+    const bool runs = scan->with_stopped || ledger_brake(scan->ledger, contract).stopped_ns == 0;
+    return runs ? contract : bytes_of(NULL, 0);
 }
 
 static bool collect_due(void *to, struct bytes key, struct bytes first)
@@ -234,6 +236,32 @@ void ledger_timer_backlog(struct ledger *l, uint64_t now_ns, struct timer_backlo
     } else {
         *ret = (struct timer_backlog){.now_ns = now_ns, .unindexed = true};
     }
+}
+
+static bool holds_due_timers(struct ledger *l, uint64_t now_ns)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < l->brakes.count; i += count) {
+        const struct bytes contract = bytes_text(l->brakes.list[i].contract);
+        uint8_t first[TIMER_KEY_SIZE];
+        (void)brakes_of(&l->brakes, contract, &count);
+        if (ledger_brake(l, contract).stopped_ns != 0 && timer_queue_first(l, contract, first) &&
+            timer_key_due(bytes_of(first, sizeof first), now_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ledger_timer_backlog_if_resumed(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret)
+{
+    if (!holds_due_timers(l, now_ns)) {
+        return false;
+    }
+    struct heads_scan scan = {.ledger = l, .backlog = ret, .with_stopped = true};
+    *ret = (struct timer_backlog){.now_ns = now_ns};
+    rows_scan(&l->timers, bytes_text(TIMER_QUEUE_HEAD), &scan, collect_due);
+    return true;
 }
 
 /* At most how many timers fire before an event of that contract; above FEW_TIMERS: too many. */

@@ -30,6 +30,10 @@ uint64_t ledger_governance_timer_ns(const struct ledger *l);
 /* Loads the backlog. Without timer blocks, no block may be in progress. */
 void ledger_timer_backlog(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret);
 
+/* The same as if no contract were stopped, since a block under way may resume one. False: no
+ * stopped contract has due timers, and nothing is loaded. */
+bool ledger_timer_backlog_if_resumed(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret);
+
 /* Whether a request has to wait for due timers: they could have one of its events rejected or, with
  * timer blocks, are more than the few that it may fire itself. */
 bool timer_backlog_delays_request(struct ledger *l, const struct timer_backlog *b,

@@ -32,7 +32,8 @@ static struct inflight *next_ready(struct node *n, const struct timer_backlog *b
     return r;
 }
 
-/* Takes requests from the queue while they fit one block. They are chained by queue_next. */
+/* Takes requests from the queue while they fit one block. They are chained by queue_next.
+ * Delayed parties stay set aside. */
 static struct inflight *take_for_block(struct node *n, const struct timer_backlog *backlog,
                                        uint32_t *ret_count)
 {
@@ -55,7 +56,6 @@ static struct inflight *take_for_block(struct node *n, const struct timer_backlo
         *end = queue_pop(&n->queue);
         end = &r->queue_next;
     }
-    queue_resume(&n->queue);
     *ret_count = count;
     return first;
 }
@@ -180,26 +180,39 @@ static void note_proposed(struct node *n, struct inflight *first, uint64_t term)
     }
 }
 
+/* Takes the requests that no due timer delays. A block under way may resume a contract, whose
+ * timers would then have a request rejected. Such a request waits until all blocks are applied. */
+static struct inflight *take_ready(struct node *n, uint64_t stamp, bool behind, uint32_t *ret_count)
+{
+    struct timer_backlog backlog = {0};
+    const bool unsure = n->queue.count > 0 && n->chain.count > 0 &&
+                        ledger_timer_backlog_if_resumed(n->ledger, stamp, &backlog);
+    if (!unsure && behind && n->queue.count > 0) {
+        ledger_timer_backlog(n->ledger, stamp, &backlog);
+    }
+    struct inflight *first = take_for_block(n, &backlog, ret_count);
+    n->timer_blocks.draining = unsure && n->queue.skipped != NULL;
+    queue_resume(&n->queue);
+    timer_backlog_done(&backlog);
+    return first;
+}
+
 /* Chooses the requests of the next block, which may be none. False: there is to be no block now. */
 static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct inflight **ret_first,
                    uint32_t *ret_count)
 {
     const bool timer_blocks = ledger_timer_blocks(n->ledger);
     const bool behind = ledger_timers_behind(n->ledger, stamp);
-    if ((behind && !timer_blocks && n->chain.count > 0) || decree_holds(n, stamp)) {
+    const bool draining = n->timer_blocks.draining;
+    if (((draining || (behind && !timer_blocks)) && n->chain.count > 0) || decree_holds(n, stamp)) {
         return false; /* A backlog of timers goes block by block; a decree waits for all others. */
     }
     const bool for_timers = timers_due && !(behind && timer_blocks_yield(n));
-    if (n->purge.marker_wanted || (for_timers && timer_blocks)) {
+    if (!draining && (n->purge.marker_wanted || (for_timers && timer_blocks))) {
         n->purge.marker_wanted = false; /* who needs one asks until it has come */
         return true;
     }
-    struct timer_backlog backlog = {0};
-    if (behind && n->queue.count > 0) {
-        ledger_timer_backlog(n->ledger, stamp, &backlog);
-    }
-    *ret_first = take_for_block(n, &backlog, ret_count);
-    timer_backlog_done(&backlog);
+    *ret_first = take_ready(n, stamp, behind, ret_count);
     return *ret_count > 0 || for_timers;
 }
 
@@ -209,7 +222,8 @@ void builder_pump(struct loop_task *task)
     struct errtext why;
     while (host_leads(n) && n->failure[0] == '\0' && n->failing[0] == '\0' &&
            !leadership_holds(n) && !ledger_outdated(n->ledger)) {
-        const bool timers_due = timer_blocks_due(n);
+        const bool contracts_turn = timer_blocks_contracts_turn(n);
+        const bool timers_due = contracts_turn || timer_blocks_due(n);
         if (n->queue.count == 0 && !n->purge.marker_wanted && !timers_due) {
             return;
         }
@@ -226,9 +240,10 @@ void builder_pump(struct loop_task *task)
         }
         uint32_t count = 0;
         struct consensus_position at;
-        uint64_t stamp = block_stamp(n, n->tail.block.time_ns);
+        const uint64_t last_ns = n->tail.block.time_ns;
+        const uint64_t stamp = contracts_turn ? last_ns + 1 : block_stamp(n, last_ns);
         struct inflight *first = NULL;
-        if (!choose(n, stamp, timers_due, &first, &count)) {
+        if (!contracts_turn && !choose(n, stamp, timers_due, &first, &count)) {
             return;
         }
         if (propose(n, stamp, first, count, &at) != CONSENSUS_OK) {

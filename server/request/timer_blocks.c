@@ -70,6 +70,26 @@ bool timer_blocks_due(struct node *n)
     return false;
 }
 
+bool timer_blocks_contracts_turn(struct node *n)
+{
+    const struct timer_blocks *t = &n->timer_blocks;
+    struct refusal no;
+    return t->contracts_turn && t->term == n->term && !disk_refuses(n, false, &no);
+}
+
+/* Whether a timer block at that time is for governance, and leaves others' due timers waiting. */
+static bool passes_over_contracts(struct node *n, uint64_t stamp_ns)
+{
+    if (!ledger_timer_blocks(n->ledger) || ledger_governance_timer_ns(n->ledger) > stamp_ns) {
+        return false;
+    }
+    struct timer_backlog backlog;
+    ledger_timer_backlog(n->ledger, stamp_ns, &backlog);
+    const bool others_are_due = backlog.count > 1;
+    timer_backlog_done(&backlog);
+    return others_are_due;
+}
+
 bool timer_blocks_yield(struct node *n)
 {
     struct timer_blocks *t = &n->timer_blocks;
@@ -86,6 +106,8 @@ void timer_blocks_proposed(struct node *n, uint32_t requests)
 {
     struct timer_blocks *t = &n->timer_blocks;
     const uint64_t now_ns = loop_now_ns(n->loop);
+    t->contracts_turn = requests == 0 && !timer_blocks_contracts_turn(n) &&
+                        passes_over_contracts(n, n->tail.block.time_ns);
     if (requests > 0) {
         t->request_ns = now_ns;
     }

@@ -3,6 +3,7 @@
  *   space   a contract's timers wait while business requests are refused for lack of disk space,
  *           and those of governance as long as its requests are
  *   time    while requests keep coming, timers leave the nodes idle for most of the time
+ *   turns   after a block for the timers of governance comes one for those of the contracts
  *
  * Loop thread only. */
 #ifndef SERVER_REQUEST_TIMER_BLOCKS_H
@@ -21,6 +22,8 @@ struct timer_blocks {
     uint64_t proposed_ns; /* the last block that could fire a backlog was; 0: it is applied */
     uint64_t term, index; /* of that block */
     uint64_t resume_ns;   /* the next one waits until then, if requests keep coming */
+    bool contracts_turn;  /* the last block was for governance, while others' timers were due */
+    bool draining;        /* a request waits until no block is under way that might resume timers */
     struct loop_timer wake;
 };
 
@@ -28,6 +31,10 @@ void timer_blocks_init(struct node *n);
 
 /* Whether a timer is due that no block under way will fire, and there is space for its work. */
 bool timer_blocks_due(struct node *n);
+
+/* Whether the next block is for the contracts' timers. It is stamped directly after the last one:
+ * a sweep's next slice is due within milliseconds, and would have that block to itself again. */
+bool timer_blocks_contracts_turn(struct node *n);
 
 /* Whether such a block has to wait for now. The builder runs again when it may be proposed. */
 bool timer_blocks_yield(struct node *n);

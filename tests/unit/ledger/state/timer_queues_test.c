@@ -120,10 +120,44 @@ static void test_a_backlog_delays_only_linked_contracts(void **state)
     }
 }
 
+static void brake(const char *action, int contract)
+{
+    struct buf args;
+    buf_init(&args, 1024);
+    rules_args_put_text(&args, "contract", bytes_text(NAMES[contract]));
+    if (strcmp(action, "contract_resume") == 0) {
+        rules_args_put_int(&args, "grace", 0);
+    }
+    assert_string_equal(council_decide(&w, action, council_args(&w, &args)), "");
+}
+
+static void test_the_leader_foresees_a_resume(void **state)
+{
+    (void)state;
+    struct timer_backlog backlog = {0};
+    council_raise(&w, 5);
+    for (int i = 0; i < 40; i++) {
+        assert_string_equal(submit(wake(0, 100, false)), "");
+    }
+    brake("contract_pause", 0);
+    assert_false(ledger_timer_backlog_if_resumed(w.ledger, w.time_ns, &backlog));
+    w.time_ns += 300 * SECOND;
+    assert_true(ledger_timer_backlog_if_resumed(w.ledger, w.time_ns, &backlog));
+    for (int i = 1; i < CONTRACTS; i++) {
+        const struct bytes request = wake(i, 9000, false);
+        assert_false(leader_holds(request));
+        assert_int_equal(timer_backlog_delays_request(w.ledger, &backlog, request), linked(0, i));
+    }
+    timer_backlog_done(&backlog);
+    brake("contract_resume", 0);
+    assert_string_equal(submit(wake(1, 9000, false)), "0.6");
+}
+
 static struct bytes toil(int contract, size_t timers)
 {
     static uint32_t serial = 1U << 20;
-    struct plan plan = {.signers = {KEY_TELLER}, .on_behalf = "teller", .serial = ++serial};
+    serial++;
+    struct plan plan = {.signers = {KEY_TELLER}, .on_behalf = "teller", .serial = serial};
     for (size_t i = 0; i < timers; i++) {
         plan.actions[i] = (struct action){NAMES[contract], "toil", "{}"};
     }
@@ -301,6 +335,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_random_history, up, down),
         cmocka_unit_test_setup_teardown(test_costly_timers_fire_alone_and_take_turns, up, down),
         cmocka_unit_test_setup_teardown(test_a_request_fires_a_few_timers_itself, up, down),
+        cmocka_unit_test_setup_teardown(test_the_leader_foresees_a_resume, up, down),
         cmocka_unit_test_setup_teardown(test_an_erased_request_fires_the_same_timers, up, down),
         cmocka_unit_test_setup_teardown(test_a_random_history_within_the_budget, up, down),
     };
