@@ -59,12 +59,16 @@
     X(INCOMPLETE_VOTES, "incomplete-votes") /* a node that lost its log tail votes at once */      \
     X(TAIL_UNRESTORED, "tail-unrestored")   /* a leader resends nothing that was acknowledged */   \
     X(SIGNATURES_IGNORED, "signatures-ignored") /* only running voters confirm a snapshot */       \
-    X(BUSY_BELIEVED, "busy-believed")       /* a leader that says BUSY is never named */           \
-    X(DISKS_UNEXCUSED, "disks-unexcused")   /* one that refuses for low disks is */                \
-    X(REFUSED_ADMITTED, "refused-admitted") /* a refused peer keeps its links */                   \
-    X(SPACE_UNCHECKED, "space-unchecked")     /* a rewrite never looks at the free space */        \
-    X(REWRITE_UNWATCHED, "rewrite-unwatched") /* ... or only before it starts */                   \
-    X(TURNS_IGNORED, "turns-ignored")         /* every node rewrites as soon as it can */          \
+    X(BUSY_BELIEVED, "busy-believed")           /* a leader that says BUSY is never named */       \
+    X(DISKS_UNEXCUSED, "disks-unexcused")       /* one that refuses for low disks is */            \
+    X(REFUSED_ADMITTED, "refused-admitted")     /* a refused peer keeps its links */               \
+    X(SPACE_UNCHECKED, "space-unchecked")       /* a rewrite never looks at the free space */      \
+    X(REWRITE_UNWATCHED, "rewrite-unwatched")   /* ... or only before it starts */                 \
+    X(TURNS_IGNORED, "turns-ignored")           /* every node rewrites as soon as it can */        \
+    X(TIMERS_FILL_DISK, "timers-fill-disk")     /* timers go on while business is refused */       \
+    X(PAUSED_TIMERS_FIRE, "paused-timers-fire") /* a pause does not hold timers */                 \
+    X(SWEEP_STARVES, "sweep-starves")           /* a sweep gets every timer block */               \
+    X(RESUME_UNFORESEEN, "resume-unforeseen")   /* a leader overlooks a resume under way */        \
     X(LEVEL_UNASKED, "level-unasked")     /* the level is raised without asking who knows it */    \
     X(LEVEL_DEAF, "level-deaf")           /* who does not know the level is told the log */        \
     X(DECREE_UNSIGNED, "decree-unsigned") /* one institution alone may raise the level */          \
@@ -101,6 +105,10 @@ bool bugs_is(enum sim_bug bug);
 
 /* Whether a leader takes on a raise that it refuses. */
 bool bugs_admit_level(const struct ledger_admission *a);
+
+/* Whether a leader proposes a block for timers that should wait. */
+struct node;
+bool bugs_timers_due(struct node *n);
 
 /* What the driver is told differently. */
 void bugs_consensus(struct consensus_host *host, struct consensus_options *options);

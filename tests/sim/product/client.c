@@ -11,6 +11,7 @@
 #include "tests/sim/product/pruning.h"
 #include "tests/sim/product/rpc.h"
 #include "tests/sim/product/signing.h"
+#include "tests/sim/product/swarm.h"
 
 enum { ATTEMPTS_MAX = 12 };
 
@@ -183,7 +184,13 @@ static void submit_over(struct client *c, const struct rpc_result *r)
         }
         model_check_refusal(w->model, c->request, never);
     }
-    if (never || revoked || (c->attempts >= ATTEMPTS_MAX && !w->healing)) {
+    const bool paused = r->end == RPC_STATUS && is_reason(r, REASON_PAUSED);
+    if (paused) {
+        swarm_check_paused(w, c->request);
+        w->counts.paused_refusals++;
+    }
+    const bool may_give_up = !w->healing || (paused && swarm_is_stalled(w));
+    if (never || revoked || (c->attempts >= ATTEMPTS_MAX && may_give_up)) {
         done_with_request(c);
         return;
     }

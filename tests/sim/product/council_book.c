@@ -12,6 +12,7 @@
 #include "tests/sim/product/deeds.h"
 #include "tests/sim/product/keyring.h"
 #include "tests/sim/product/roster.h"
+#include "tests/sim/product/swarm_book.h"
 
 struct motion { /* a proposal */
     enum ledger_proposal_state state;
@@ -283,6 +284,9 @@ static const char *member_clause(const struct council_book *b, const struct page
 static const char *decision_clause(const struct council_book *b, const struct page *page,
                                    struct council_deed asked)
 {
+    if (asked.about == ABOUT_BRAKE) {
+        return swarm_book_clause(b->world->swarm_book, asked.brake);
+    }
     if (asked.about != ABOUT_SETTING) {
         return member_clause(b, page, asked);
     }
@@ -323,6 +327,10 @@ static const char *execute(struct council_book *b, struct page *page, struct cou
     case ABOUT_NODES:
         change_nodes(b, page, asked.node);
         b->world->counts.nodes_voted++;
+        return NULL;
+    case ABOUT_BRAKE:
+        swarm_book_decide(b->world->swarm_book, asked.brake);
+        b->world->counts.brakes_voted += asked.what == COUNCIL_PROPOSE;
         return NULL;
     case ABOUT_SETTING:
         break;

@@ -71,7 +71,13 @@ bool raise_is_right(struct raise_deed deed)
 /* ---- what is decided together ---- */
 
 /* What a number says of a proposal that is about no setting begins here. */
-enum { SUBJECT_KEYS = 64, SUBJECT_JOIN = 192, SUBJECT_LEAVE = 200, SUBJECTS = 256 };
+enum {
+    SUBJECT_KEYS = 64,
+    SUBJECT_JOIN = 192,
+    SUBJECT_LEAVE = 200,
+    SUBJECT_BRAKE = 208,
+    SUBJECTS = 256
+};
 static_assert((COUNCIL_SETTINGS + 1) * COUNCIL_VALUES <= (int)SUBJECT_KEYS, "settings come before");
 
 static bool is_decision(enum council_what what)
@@ -89,6 +95,7 @@ static uint32_t subject_of(struct council_deed deed)
         return deed.proposal;
     }
     return deed.about == ABOUT_KEYS    ? SUBJECT_KEYS + key
+           : deed.about == ABOUT_BRAKE ? SUBJECT_BRAKE + deed.brake
            : deed.about == ABOUT_JOIN  ? SUBJECT_JOIN + deed.key.institution
            : deed.about == ABOUT_LEAVE ? SUBJECT_LEAVE + deed.key.institution
                                        : deed.setting * COUNCIL_VALUES + deed.value;
@@ -98,7 +105,10 @@ static void subject_read(uint32_t subject, struct council_deed *ret)
 {
     const bool of_key = ret->what == COUNCIL_KEY_ADD || ret->what == COUNCIL_KEY_REVOKE;
     const uint32_t key = of_key ? subject & 127 : subject - SUBJECT_KEYS;
-    if (!of_key && is_decision(ret->what) && subject >= SUBJECT_JOIN) {
+    if (is_decision(ret->what) && subject >= SUBJECT_BRAKE) {
+        ret->about = ABOUT_BRAKE;
+        ret->brake = (enum brake_deed)(subject - SUBJECT_BRAKE);
+    } else if (!of_key && is_decision(ret->what) && subject >= SUBJECT_JOIN) {
         ret->about = subject >= SUBJECT_LEAVE ? ABOUT_LEAVE : ABOUT_JOIN;
         ret->key.institution = (subject - SUBJECT_JOIN) % SIM_INSTITUTIONS_MAX;
     } else if (of_key || (is_decision(ret->what) && subject >= SUBJECT_KEYS)) {
@@ -211,9 +221,26 @@ static void put_key(struct key_name key, struct buf *ret)
     rules_args_put_octets(ret, "key", bytes_of(public, sizeof public));
 }
 
+static const char *put_brake(enum brake_deed brake, struct buf *ret)
+{
+    rules_args_put_text(ret, "contract", bytes_text(SWARM_CONTRACT));
+    if (brake == DEED_RESUME_AT_ONCE || brake == DEED_RESUME_BRIEF_GRACE) {
+        rules_args_put_int(ret, "grace", brake == DEED_RESUME_AT_ONCE ? 0 : BRIEF_GRACE_S);
+    }
+    if (brake == DEED_CANCEL_BREED) {
+        rules_args_put_text(ret, "event", bytes_text("breed"));
+    }
+    return brake == DEED_PAUSE        ? "contract_pause"
+           : brake >= DEED_CANCEL_ALL ? "timer_cancel"
+                                      : "contract_resume";
+}
+
 /* What they vote on, or have signed together. */
 static const char *put_decision(struct council_deed deed, struct bytes authority, struct buf *ret)
 {
+    if (deed.about == ABOUT_BRAKE) {
+        return put_brake(deed.brake, ret);
+    }
     if (deed.about != ABOUT_SETTING) {
         rules_args_put_text(ret, "institution", institution_name(deed.key.institution));
     }

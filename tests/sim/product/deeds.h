@@ -67,6 +67,18 @@ enum council_about {
     ABOUT_JOIN, /* another institution joins, */
     ABOUT_LEAVE,
     ABOUT_NODES, /* a member_deed that is proposed */
+    ABOUT_BRAKE,
+};
+#define SWARM_CONTRACT "test.swarm"
+enum { BRIEF_GRACE_S = 2 };
+enum brake_deed { /* on that contract (swarm.h) */
+                  DEED_PAUSE,
+                  DEED_RESUME_AT_ONCE,
+                  DEED_RESUME_BRIEF_GRACE,
+                  DEED_RESUME_DEFAULT_GRACE,
+                  DEED_CANCEL_ALL,
+                  DEED_CANCEL_BREED,
+                  BRAKE_DEEDS,
 };
 struct council_deed {
     enum council_what what;
@@ -74,6 +86,7 @@ struct council_deed {
     enum council_about about; /* PROPOSE, CHANGE */
     uint32_t setting, value;  /* ABOUT_SETTING: see below */
     struct member_deed node;  /* ABOUT_NODES */
+    enum brake_deed brake;    /* ABOUT_BRAKE */
     struct key_name key;      /* KEY_ADD, KEY_REVOKE, ABOUT_KEYS; others: whom it is about */
     bool by_officer;          /* KEY_ADD, KEY_REVOKE: it signs, which is not enough */
     uint32_t proposal;        /* VOTE, WITHDRAW: its number in the ledger, below 256 */

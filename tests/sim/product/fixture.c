@@ -36,6 +36,7 @@ struct authority {
 
 struct fixture {
     uint32_t nodes, level;
+    bool swarm;
     struct authority authorities[SIM_INSTITUTIONS_MAX]; /* also of those that may join */
     char dir[128], genesis_path[160], signatures_path[160], bootstrap_path[160];
     struct arena arena; /* of everything below */
@@ -280,7 +281,7 @@ static void sign_genesis(struct fixture *f, struct bytes wire)
     buf_done(&out);
 }
 
-static void found(struct fixture *f, struct bytes contracts[2])
+static void found(struct fixture *f, struct bytes contracts[4])
 {
     struct errtext why = {""};
     struct bytes measures[] = {bytes_text("measure EUR to 0.01")};
@@ -315,7 +316,7 @@ static void found(struct fixture *f, struct bytes contracts[2])
         .parties = parties,
         .party_count = 2,
         .contracts = contracts,
-        .contract_count = 2,
+        .contract_count = f->swarm ? 4 : 2,
     };
     struct buf wire;
     buf_init(&wire, GENESIS_BYTES_MAX);
@@ -339,7 +340,7 @@ static struct rules_program *compile(struct fixture *f, struct bytes text)
     return program;
 }
 
-struct fixture *fixture_new(uint32_t nodes, uint32_t level)
+struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm)
 {
     struct fixture *f = mem_new(1, sizeof *f);
     const char *root = getenv("TMPDIR");
@@ -349,6 +350,7 @@ struct fixture *fixture_new(uint32_t nodes, uint32_t level)
     }
     f->nodes = nodes;
     f->level = level;
+    f->swarm = swarm;
     arena_init(&f->arena, ARENA_BYTES);
     snprintf(f->dir, sizeof f->dir, "%.90s/concordat-sim-XXXXXX", root);
     require(mkdtemp(f->dir) != NULL);
@@ -359,8 +361,10 @@ struct fixture *fixture_new(uint32_t nodes, uint32_t level)
     f->office = key_of(1);
     f->teller = key_of(2);
     f->registry = rules_registry_default();
-    struct bytes contracts[2] = {read_source(f, "contracts/transfer.rules"),
-                                 read_source(f, "tests/unit/ledger/clock.rules")};
+    struct bytes contracts[4] = {read_source(f, "contracts/transfer.rules"),
+                                 read_source(f, "tests/unit/ledger/clock.rules"),
+                                 read_source(f, "tests/sim/product/swarm.rules"),
+                                 read_source(f, "tests/sim/product/swarm_watcher.rules")};
     f->transfer = compile(f, contracts[0]);
     f->clock = compile(f, contracts[1]);
     found(f, contracts);
@@ -475,6 +479,20 @@ static void describe(struct request *r, uint64_t number)
                                                   : 0;
 }
 
+/* Turns some payments into events of the contracts of swarm.h. */
+static void describe_swarm(struct request *r, uint64_t number)
+{
+    static const char *const EVENTS[] = {"sow", "sow", "sow_late", "touch", "look", "look", "look"};
+    uint64_t random = ~number;
+    const uint64_t what = draw_below(&random, 20);
+    if (r->kind == REQUEST_PAY && what < sizeof EVENTS / sizeof *EVENTS) {
+        r->kind = REQUEST_WAKE;
+        r->party = "teller";
+        r->swarm_event = EVENTS[what];
+        r->of_swarm = strcmp(r->swarm_event, "look") != 0;
+    }
+}
+
 static const char EXTRA[] = "rules 1\n"
                             "contract extra.n%llu version 1 effective 2020-01-01\n"
                             "\"One of many\"\n"
@@ -551,6 +569,9 @@ static const char *encode_args(struct fixture *f, const struct request *r, struc
         encode_pay(f, r, ret);
         return "pay";
     case REQUEST_WAKE:
+        if (r->swarm_event != NULL) {
+            return r->swarm_event;
+        }
         encode_wake(f, number, ret);
         return "wake";
     case REQUEST_PARTY:
@@ -604,6 +625,9 @@ static void seal(struct fixture *f, struct request *r, const char *action, struc
                               bytes_text(r->kind <= REQUEST_WAKE ? CONTRACTS[r->kind] : "ledger"),
                           .action = bytes_text(action),
                           .args = args};
+    if (r->swarm_event != NULL) {
+        event.contract = bytes_text(r->of_swarm ? SWARM_CONTRACT : "test.watcher");
+    }
     struct body body = {.not_after_ns = r->not_after_ns,
                         .events = &event,
                         .event_count = 1,
@@ -622,6 +646,9 @@ static struct request *make(struct fixture *f, uint64_t number)
     struct request *r = mem_new(1, sizeof *r);
     struct buf args;
     describe(r, number);
+    if (f->swarm) {
+        describe_swarm(r, number);
+    }
     buf_init(&args, ARGS_BYTES_MAX);
     const char *action = encode_args(f, r, &args);
     seal(f, r, action, buf_bytes(&args));

@@ -34,14 +34,17 @@ struct request {
     uint8_t hash[32];
     uint8_t id[16]; /* the number stands in its first 8 bytes */
     enum request_kind kind;
+    const char *swarm_event;   /* WAKE: it is this event of swarm.h instead, or NULL */
+    bool of_swarm;             /* ... and of the contract that is paused */
     uint32_t debtor, creditor; /* PAY: wallets; equal ones are rejected */
     int64_t cents;
     uint64_t not_after_ns; /* 0: never */
     const char *party;
 };
 
-/* Of this many nodes, founded at this level. Files are in a temporary directory. */
-struct fixture *fixture_new(uint32_t nodes, uint32_t level);
+/* Of this many nodes, founded at this level, perhaps with the contracts of swarm.h. Files are in a
+ * temporary directory. */
+struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm);
 void fixture_free(struct fixture *f);
 
 const char *fixture_dir(const struct fixture *f);

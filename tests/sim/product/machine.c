@@ -16,6 +16,7 @@
 #include "tests/sim/product/fixture.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/releases.h"
+#include "tests/sim/product/swarm.h"
 #include "tests/sim/product/tails.h"
 
 enum { CONFIG_ELECTION_MS = 1000, CONFIG_HEARTBEAT_MS = 100 };
@@ -496,7 +497,9 @@ static void start_config(const struct machine *m, struct config *ret)
         .heartbeat_ms = CONFIG_HEARTBEAT_MS,
         .block_ahead_max_s = 60,
         .workers = 2,
-        .disk_low_mib = m->world->options.small_disks ? DISK_LOW_MIB : 0,
+        .disk_low_mib = m->world->options.small_disks ? DISK_LOW_MIB
+                        : m->world->options.timers    ? SWARM_DISK_LOW_MIB
+                                                      : 0,
         .disk_stop_mib = m->world->options.small_disks ? DISK_STOP_MIB : 0,
         .auto_refuse_s = m->world->options.clocks ? 15 : 600, /* a liar returns in time to heal */
         .refuse_peers = mem_text(m->refuse_peers),

@@ -6,12 +6,14 @@ foreach name : [
   'ledger_apply_void', 'heads_plan_signing', 'clocks_leader',
   'logstore_open', 'logstore_close', 'logstore_submit', 'logstore_completed', 'logstore_stats',
   'ledger_block_apply', 'levels_admit', 'sign_check', 'cert_from_der', 'cert_free',
+  'timer_blocks_due', 'timer_blocks_proposed',
 ]
   sim_wraps += '-Wl,--wrap=' + name
 endforeach
 
 sim_sources = files(
   'clock_faults.c',
+  'swarm.c', 'swarm_book.c',
   'backup.c', 'bootstrap.c', 'check.c', 'check_end.c', 'check_heads.c', 'client.c', 'council.c', 'council_book.c', 'deeds.c', 'directed.c', 'disk.c', 'faults.c', 'fixture.c', 'keepers.c', 'keyring.c', 'kv_store.c', 'machine.c', 'model.c', 'officer.c', 'polls.c', 'recover.c', 'releases.c', 'roster.c', 'seam_cert.c', 'seam_edge.c',
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c', 'seam_rand.c',
   'space.c',
@@ -31,6 +33,7 @@ sim_product = executable(
 # The same with bugs, one at a time; each must be found.
 bug_wraps = []
 foreach name : [
+  'ledger_timer_backlog_if_resumed', 'timer_backlog_load', 'timer_blocks_contracts_turn',
   'apply_tail', 'checkpoint_verdict', 'consensus_change', 'consensus_promote', 'consensus_read',
   'identity_judge', 'members_second', 'plan_make',
   'inflight_move', 'kv_batch_put', 'kv_commit', 'kv_get',
@@ -53,7 +56,7 @@ endforeach
 
 sim_bugs = executable(
   'sim_bugs',
-  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_dishonest.c', 'bugs_liveness.c', 'bugs_recover.c', 'bugs_space.c'),
+  sim_sources + files('bugs.c', 'bugs_clocks.c', 'bugs_council.c', 'bugs_dishonest.c', 'bugs_liveness.c', 'bugs_recover.c', 'bugs_space.c', 'bugs_timers.c'),
   include_directories: root_inc,
   c_args: [
     '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root()),
@@ -81,6 +84,15 @@ test(
   'product_council',
   sim_product,
   args: ['--level', '4', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
+  suite: 'sim',
+  timeout: 600,
+)
+
+# Timers multiply, and institutions pause their contract.
+test(
+  'product_brakes',
+  sim_product,
+  args: ['--level', '5', '--count', sim_sanitized ? '2' : '14'],
   suite: 'sim',
   timeout: 600,
 )
@@ -341,6 +353,23 @@ foreach bug : sim_sanitized ? [] : [
     'product_bug_' + bug[0],
     sim_bugs,
     args: ['--level', '3', '--count', '100', '--bug'] + bug,
+    suite: 'sim',
+    timeout: 600,
+  )
+endforeach
+
+# Those of timers, with the level.
+foreach bug : sim_sanitized ? [] : [
+  ['timers-fill-disk', '4', '--timers'],
+  ['timers-fill-disk', '5'],
+  ['paused-timers-fire', '5'],
+  ['sweep-starves', '5', '--prune'],
+  ['resume-unforeseen', '5', ['--profile', 'calm']],
+]
+  test(
+    'product_bug_@0@_@1@'.format(bug[0], bug[1]),
+    sim_bugs,
+    args: ['--bug', bug[0], '--level', bug[1], '--count', '100'] + bug.get(2, []),
     suite: 'sim',
     timeout: 600,
   )

@@ -12,6 +12,8 @@
 #include "tests/sim/product/keyring.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/signing.h"
+#include "tests/sim/product/swarm.h"
+#include "tests/sim/product/swarm_book.h"
 
 #define NO_REQUEST UINT64_MAX
 enum { MEMBERS_MAX = 2048 };
@@ -169,6 +171,17 @@ static bool is_fine(const struct model *model, const struct request *r, uint32_t
                                        : true;
 }
 
+/* The leader cannot foresee the timers of requests that it has not applied yet. They are due only
+ * if the time has jumped since. Up to level 4, it does not count those that due timers schedule. */
+static bool is_unforeseen_backlog(const struct model *model, const struct ledger_outcome *outcome)
+{
+    const size_t height = model->level_count;
+    const size_t applied = height > BLOCKS_PROPOSED_MAX ? height - BLOCKS_PROPOSED_MAX : 0;
+    const uint64_t passed_ns = model->levels[height].time_ns - model->levels[applied + 1].time_ns;
+    return model->world->options.timers && bytes_equal(outcome->clause, bytes_text("0.6")) &&
+           (passed_ns >= RULES_TIMER_DELAY_S * NS_PER_S || model_ledger_level(model) < LEVEL_5);
+}
+
 /* A request is recorded for the first time, which so many institutions have signed. */
 static void record(struct model *model, uint64_t number, const struct ledger_applied *a,
                    struct level *level, uint32_t signers)
@@ -195,6 +208,7 @@ static void record(struct model *model, uint64_t number, const struct ledger_app
     bool fine = is_fine(model, r, signers);
     bool either =
         r->kind >= REQUEST_MEMBER && r->kind != REQUEST_RAISE && outcome->end != LEDGER_FAULT;
+    either = either || (r->kind == REQUEST_WAKE && is_unforeseen_backlog(model, outcome));
     if (!either && outcome->end != (fine ? LEDGER_ACCEPTED : LEDGER_REJECTED)) {
         violation(w, "request %llu ended with outcome %d, clause %.*s", (unsigned long long)number,
                   (int)outcome->end, (int)outcome->clause.size, (const char *)outcome->clause.data);
@@ -208,6 +222,7 @@ static void record(struct model *model, uint64_t number, const struct ledger_app
     if (r->kind == REQUEST_MEMBER) {
         book_change(model->book, number, outcome, level->ledger_level, signers);
     }
+    w->counts.paused_recorded += fate->paused;
     fate->height = height;
     fate->position = outcome->position;
     fate->end = outcome->end;
@@ -226,6 +241,11 @@ static void check_void(struct model *model, uint64_t number, const struct ledger
     struct world *w = model->world;
     const struct request *request = fixture_request(w->fixture, number);
     const struct fate *fate = model_fate(model, number);
+    if (a->reason == REASON_PAUSED) {
+        swarm_check_paused(w, number);
+        w->counts.paused_voids++;
+        return;
+    }
     bool fine = a->reason == REASON_DUPLICATE ? fate->height != 0
                 : a->reason == REASON_EXPIRED
                     ? request->not_after_ns != 0 && request->not_after_ns < r->head.time_ns
@@ -256,31 +276,51 @@ static void record_document(struct machine *m, const struct ledger_applied *a)
     book_epoch(model->book, (uint32_t)nodes);
 }
 
-/* Dates of proposals among the timers of a block; without end: all that were due have fired. */
-static uint64_t dates_fired(struct machine *m, const struct ledger_result *r)
+static struct ledger_records read_records(struct machine *m, const struct ledger_result *r,
+                                          struct arena *a)
 {
     struct ledger_records found = {.count = 0};
     struct errtext why = {""};
-    struct arena a;
-    uint64_t dates = 0;
-    if (r->timers < RULES_TIMERS_MAX) {
-        return UINT64_MAX;
-    }
-    const struct ledger_records_query query = {.from = r->position_first,
-                                               .limit = RULES_TIMERS_MAX};
+    const struct ledger_records_query query = {.from = r->position_first};
     const uint64_t fault = m->kv_fault; /* it is for the node, not for this */
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     m->kv_fault = 0;
-    if (failed(ledger_query_records(m->ledger, &query, &a, &found, &why))) {
+    if (failed(ledger_query_records(m->ledger, &query, a, &found, &why))) {
         violation(m->world, "node %llu cannot tell its records: %s", (unsigned long long)m->id,
                   why.text);
     }
     m->kv_fault = fault;
-    for (size_t i = 0; i < found.count; i++) {
-        dates += bytes_equal(found.records[i].outcome.contract, bytes_text("ledger"));
+    require(found.count == r->head.position - r->position_first);
+    return found;
+}
+
+static bool is_date_of_proposal(const struct ledger_record *r)
+{
+    return r->record.kind == RECORD_TIMER &&
+           bytes_equal(r->outcome.contract, bytes_text("ledger")) &&
+           !bytes_has_prefix(r->effects_json, bytes_text("[[\"timer_step\""));
+}
+
+/* Tells the books which timers a block has fired. Up to level 4, those are all that are due, unless
+ * they are too many. */
+static void follow_timers(struct machine *m, const struct ledger_result *r)
+{
+    struct swarm_book *swarm = m->world->swarm_book;
+    const bool all_due = r->timers < RULES_TIMERS_MAX && model_ledger_level(m->model) < LEVEL_5;
+    struct ledger_records found = {.count = 0};
+    struct arena a;
+    uint64_t dates = 0;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    if (!all_due || swarm != NULL) {
+        found = read_records(m, r, &a);
     }
+    for (size_t i = 0; i < found.count; i++) {
+        dates += is_date_of_proposal(&found.records[i]);
+    }
+    if (swarm != NULL) {
+        swarm_book_block(swarm, m, r, &found);
+    }
+    book_block(m->model->book, &r->head, all_due ? UINT64_MAX : dates);
     arena_done(&a);
-    return dates;
 }
 
 static void new_level(struct machine *m, const struct ledger_result *r, uint64_t raft_index)
@@ -312,7 +352,7 @@ static void new_level(struct machine *m, const struct ledger_result *r, uint64_t
     }
     model->slot_count = (size_t)r->head.position;
     uint32_t *signers = signing_check_block(m, r);
-    book_block(model->book, &r->head, dates_fired(m, r));
+    follow_timers(m, r);
     for (size_t i = 0; i < r->applied_count; i++) {
         const struct ledger_applied *a = &r->applied[i];
         uint64_t number = request_number(a->request_id);
@@ -443,6 +483,9 @@ static void cut(struct model *model, uint64_t height)
     model->level_count = (size_t)height + 1;
     model->slot_count = (size_t)last->positions;
     book_cut(model->book, height);
+    if (model->world->swarm_book != NULL) {
+        swarm_book_cut(model->world->swarm_book, height);
+    }
     model->floor = model->floor < height ? model->floor : height;
     model->named_from = model->named_from > last->positions ? UINT64_MAX : model->named_from;
 }

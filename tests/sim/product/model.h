@@ -20,6 +20,7 @@ struct fate {
     bool maybe;     /* an attempt ended with UNKNOWN, or without an answer: it may come any time */
     bool forbidden; /* a client was told that it never will be recorded */
     bool answered;  /* a client was told COMMITTED */
+    bool paused;    /* it was refused or void because its contract was paused */
     bool lost;      /* it was recorded, and a recovery went on without it */
 };
 

@@ -285,7 +285,7 @@ void pruning_free(struct sim_pruning *p)
 }
 
 /* Clocks do not heal, and one that is behind the last block can keep ledger time there. */
-static bool are_timers_stalled(const struct world *w, uint64_t time_ns)
+bool are_timers_stalled(const struct world *w, uint64_t time_ns)
 {
     bool behind = false;
     for (uint32_t i = 0; i < w->nodes; i++) {

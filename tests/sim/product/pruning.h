@@ -14,6 +14,9 @@ void pruning_free(struct sim_pruning *p);
 /* No request is open, and no node is still deleting. */
 bool pruning_is_idle(const struct world *w);
 
+/* Whether the clocks keep the ledger at that time, so that no sweep gets to its next slice. */
+bool are_timers_stalled(const struct world *w, uint64_t time_ns);
+
 /* Whether the call failed because that request's outcome is pruned. It must be so. */
 bool pruning_hides(struct world *w, uint64_t request, const struct rpc_result *r);
 

@@ -17,6 +17,7 @@
 #include "storage/dir.h"
 #include "storage/fileops.h"
 #include "tests/sim/product/edge.h"
+#include "tests/sim/product/swarm.h"
 
 /* ---- base/clock.h ---- */
 
@@ -142,7 +143,7 @@ err dir_free_bytes(const char *path, uint64_t *ret_bytes, struct errtext *reterr
     (void)path;
     (void)reterr;
     require(m != NULL);
-    *ret_bytes = space_free_bytes(m);
+    *ret_bytes = swarm_free_bytes(m->world, space_free_bytes(m));
     return err_ok();
 }
 

@@ -20,6 +20,7 @@
 #include "tests/sim/product/recover.h"
 #include "tests/sim/product/releases.h"
 #include "tests/sim/product/seeds.h"
+#include "tests/sim/product/swarm.h"
 #ifdef SIM_PLANTED
 #include "tests/sim/product/bugs.h"
 #endif
@@ -49,8 +50,10 @@ static const char HELP[] =
     "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
     "  --lagging      voters stop or lose their log tails while the others lag\n"
     "  --dishonest    a leader ignores requests; it must be named, and the others go on\n"
-    "  --prune        history is pruned, at level 4; institutions vote on nothing else\n"
+    "  --prune        history is pruned, from level 4; institutions vote on nothing else\n"
     "  --small-disks  --prune with erasures, on disks that are nearly full\n"
+    "  --timers       timers multiply and disks run low, from level 3; level 5 implies it, and\n"
+    "                 institutions then pause the contract and cancel its timers\n"
     "  --trace        every step on standard output: the same bytes for the same seed\n"
     "  --minimise     finds fewer steps, nodes and faults with which the seed still fails, and\n"
     "                 prints the command\n"
@@ -86,6 +89,10 @@ static bool is_well(const struct world *w, struct errtext *ret)
     }
     if (!council_is_idle(w)) {
         snprintf(ret->text, sizeof ret->text, "an institution waits");
+        return false;
+    }
+    if (!swarm_is_idle(w)) {
+        snprintf(ret->text, sizeof ret->text, "a contract is stopped, or its timers are due");
         return false;
     }
     if (!pruning_is_idle(w)) {
@@ -135,6 +142,7 @@ static void take_down(struct world *w)
     releases_free(w->releases);
     council_free(w->council);
     pruning_free(w->pruning);
+    swarm_free(w);
     recovery_free(w);
     seam_net_free(w);
     checker_free(w->checker);
@@ -214,7 +222,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     w.nodes = w.begun = w.founders;
     w.epoch = 1;
     if (fixtures[w.founders] == NULL) {
-        fixtures[w.founders] = fixture_new(w.founders, o->level);
+        fixtures[w.founders] = fixture_new(w.founders, o->level, o->timers);
     }
     w.fixture = fixtures[w.founders];
     w.net = seam_net_new();
@@ -233,6 +241,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     w.releases = releases_new(&w);
     w.council = council_new(&w);
     w.pruning = pruning_new(&w);
+    swarm_start(&w);
     w.recovery = recovery_new(&w);
     static const uint64_t PACES_MS[] = {20, 100, 500, 2000};
     w.pace_ms = PACES_MS[draw_below(&w.random, 4)];
@@ -248,6 +257,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     }
     run_phases(&w);
     check_end(&w);
+    swarm_check_end(&w);
     trace(&w, "well: height %llu, %llu steps", (unsigned long long)model_height(w.model),
           (unsigned long long)w.steps);
     take_down(&w);
@@ -338,6 +348,10 @@ static bool take_flag(struct run *run, const char *name)
         run->options.small_disks = run->options.prune = true;
         return true;
     }
+    if (strcmp(name, "--timers") == 0) {
+        run->options.timers = true;
+        return true;
+    }
     bool is_trace = strcmp(name, "--trace") == 0;
     bool is_minimise = strcmp(name, "--minimise") == 0;
     bool is_slow = strcmp(name, "--slow-leader") == 0;
@@ -397,11 +411,16 @@ static void parse(int argc, char **argv, struct run *run)
         exit(2);
     }
     if (o->prune) {
-        run->options.level = LEVEL_4;
+        run->options.level = o->level > LEVEL_4 ? o->level : LEVEL_4;
         run->options.off |= faults_parse("council,keys,join");
     }
     if (o->level < 1 || o->level > LEVEL_KNOWN) {
         fprintf(stderr, "sim: --level is 1 to %d\n", LEVEL_KNOWN);
+        exit(2);
+    }
+    run->options.timers = o->timers || o->level >= LEVEL_5;
+    if (o->timers && o->level < LEVEL_3) {
+        fprintf(stderr, "sim: --timers needs --level 3 or higher\n");
         exit(2);
     }
     if (o->level > 1) { /* no older release can run it */

@@ -21,6 +21,7 @@
  *     roster.c     which nodes take part   liveness.c  hung disks and slow links
  *     pruning.c    history is pruned     dishonest.c  a leader ignores requests
  *     space.c      nearly full disks
+ *     swarm.c      timers and pauses     swarm_book.c what must come of them
  *
  * A *machine* is what a node runs on: its disks and clocks outlive the *process* (struct node). A
  * *step* is one event: a turn of a node's loop, a frame that arrives, a write that is done, ... */
@@ -97,6 +98,7 @@ struct options {
     bool lagging;     /* the same */
     bool prune;       /* pruning.h */
     bool small_disks; /* space.h */
+    bool timers;      /* swarm.h */
     bool expected;    /* a violation is what is looked for */
     uint64_t first;   /* seed of the first history of this run */
 };
@@ -120,6 +122,8 @@ struct sim_officer;
 struct sim_pruning;
 struct sim_releases;
 struct sim_recovery;
+struct sim_swarm;
+struct swarm_book;
 
 /* What is counted over all histories: a thing that never happens was never tested. */
 #define SIM_COUNTS(X)                                                                              \
@@ -157,6 +161,15 @@ struct sim_recovery;
     X(elections, "elections")                                                                      \
     X(blocks, "blocks")                                                                            \
     X(timers, "timers run")                                                                        \
+    X(low_disks, "all disks low")                                                                  \
+    X(contracts_paused, "contracts paused")                                                        \
+    X(graces, "... and resumed with a grace period")                                               \
+    X(postponed_timers, "timers run after they were postponed")                                    \
+    X(cancellations, "cancellations of timers")                                                    \
+    X(brakes_voted, "pauses, resumes and cancellations by vote")                                   \
+    X(paused_refusals, "requests refused: paused")                                                 \
+    X(paused_voids, "... or void for that")                                                        \
+    X(paused_recorded, "... and recorded after the resume")                                        \
     X(cuts, "log cut behind a checkpoint")                                                         \
     X(heads, "heads of the tree signed")                                                           \
     X(heads_complete, "heads complete")                                                            \
@@ -272,6 +285,8 @@ struct world {
     struct sim_recovery *recovery;
     struct sim_council *council;
     struct sim_pruning *pruning;
+    struct sim_swarm *swarm; /* both NULL without --timers */
+    struct swarm_book *swarm_book;
     struct past { /* an epoch that has ended, by number - 1 */
         struct machine *machines[SIM_NODES_MAX];
         uint32_t nodes;
