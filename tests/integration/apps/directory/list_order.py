@@ -2,6 +2,8 @@
 node, when it is killed, and when the leader is. Then the edges of SubmitSequence, and of sums."""
 import json
 import pathlib
+import select
+import socket
 import subprocess
 
 import district
@@ -64,15 +66,12 @@ class Office:
         for fifth in 1, 2, 3:
             command = subprocess.Popen(
                 [self.bench.cli, *words, *node, "--profile", self.bench.lab.profile],
-                stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
             while self.size() - first < fifth * ROWS // 5 and command.poll() is None:
                 pass
             in_time |= self.size() - first < ROWS // 2
             trouble(command)
-            said = command.communicate(timeout=120)[0]
-            if fifth == 1 and command.returncode == 0:
-                equal(said.strip(), f"{ROWS} accepted, 0 rejected, 0 already recorded",
-                      f"{name}: rows whose replies were lost count as this run's")
+            command.wait(120)
         self.bench.run(*words)
         equal((self.size() - first, self.last(name)), (ROWS, ROWS),
               f"{name}: each row is recorded once, in order")
@@ -111,6 +110,40 @@ def imports(office):
     office.interrupt("failover", [], kill_leader)
     follower = min(set(bench.nodes) - {bench.leader()})
     office.interrupt("forwarded", ["--node", follower], kill_leader)
+
+
+def relay(listener, address, is_due):
+    """Passes one connection on. Once it is due, the node's replies are lost, and then the link."""
+    host, _, port = address.rpartition(":")
+    with listener.accept()[0] as client, socket.create_connection((host, int(port))) as node:
+        is_losing = False
+        while ready := select.select([client, node], [], [], 1 if is_losing else 60)[0]:
+            data = ready[0].recv(1 << 16)
+            if not data:
+                return
+            is_losing = is_losing or (ready[0] is node and is_due())
+            if ready[0] is client:
+                node.sendall(data)
+            elif not is_losing:
+                client.sendall(data)
+
+
+def lost_reply(office):
+    bench, first = office.bench, office.size()
+    profile = json.loads(pathlib.Path(bench.lab.profile).read_text())
+    path = pathlib.Path(bench.lab.profile).with_name("relayed.json")
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        listener.settimeout(60)
+        address = profile["nodes"][0]["address"]
+        profile["nodes"][0]["address"] = f"127.0.0.1:{listener.getsockname()[1]}"
+        path.write_text(json.dumps(profile))
+        command = subprocess.Popen(
+            [bench.cli, *office.words("lost", range(1, 101)), "--profile", path],
+            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+        relay(listener, address, lambda: office.size() - first > 10)
+    equal(command.communicate(timeout=120)[0].strip(),
+          "100 accepted, 0 rejected, 0 already recorded",
+          "rows whose replies were lost count as this run's")
 
 
 def sequences(office, node):
@@ -153,6 +186,7 @@ def sums(office):
 
 def main(bench, _args):
     office = Office(bench)
+    lost_reply(office)
     imports(office)
     wait_for(bench.leader, "a leader")
     bench.wait_level()
