@@ -2,53 +2,20 @@
 
 #include "base/require.h"
 
-static bool is_digit(uint8_t c)
+static bool posts_the_same(const struct rules_out *one, const struct rules_out *other)
 {
-    return c >= '0' && c <= '9';
-}
-
-/* The length of the pattern if the text has it at that offset, else 0. '0' stands for any digit. */
-static size_t match(struct bytes text, size_t at, const char *pattern)
-{
-    size_t i = 0;
-    for (; pattern[i] != '\0'; i++) {
-        if (at + i >= text.size ||
-            (pattern[i] == '0' ? !is_digit(text.data[at + i]) : text.data[at + i] != pattern[i])) {
-            return 0;
-        }
+    if (one->posting_count != other->posting_count) {
+        return false;
     }
-    return i;
-}
-
-/* The length of the date or timestamp at that offset, or 0. */
-static size_t date_length(struct bytes text, size_t at)
-{
-    size_t length = match(text, at, "0000-00-00T00:00:00");
-    if (length == 0) {
-        return match(text, at, "0000-00-00");
-    }
-    length += match(text, at + length, ".");
-    while (match(text, at + length, "0") > 0) {
-        length++;
-    }
-    return length;
-}
-
-bool grace_same_but_for_dates(struct bytes one, struct bytes other)
-{
-    size_t i = 0;
-    size_t k = 0;
-    while (i < one.size && k < other.size) {
-        const size_t date_in_one = date_length(one, i);
-        const size_t date_in_other = date_length(other, k);
-        if (date_in_one > 0 && date_in_other > 0) {
-            i += date_in_one;
-            k += date_in_other;
-        } else if (one.data[i++] != other.data[k++]) {
+    for (size_t i = 0; i < one->posting_count; i++) {
+        const struct rules_posting *a = &one->postings[i];
+        const struct rules_posting *b = &other->postings[i];
+        if (a->quanta != b->quanta || a->debit_family != b->debit_family ||
+            a->credit_family != b->credit_family) {
             return false;
         }
     }
-    return i == one.size && k == other.size;
+    return true;
 }
 
 /* Clauses 0.x reject the arguments, the signers or the legal date, whatever the time; only the
@@ -71,8 +38,7 @@ static bool could_gain(const struct rules_program *program, const struct rules_e
 static bool gains(const struct rules_out *present, const struct rules_out *earlier)
 {
     return earlier->end == RULES_ACCEPTED &&
-           (present->end != RULES_ACCEPTED ||
-            !grace_same_but_for_dates(present->effects, earlier->effects));
+           (present->end != RULES_ACCEPTED || !posts_the_same(present, earlier));
 }
 
 void grace_choose_time(const struct brake_status *status, const struct rules_program *program,

@@ -6,9 +6,9 @@
  * wholly inside the outage. An earlier time counts if the event is accepted then, and
  *
  *   - the contract does not accept it at the present time, or
- *   - a person signs it (`anyone`), and its effects differ in more than their dates. A contract may
- *     accept a late claim in order to deny it. An office's events are excluded, because the
- *     deadlines that they set for others must run from the present.
+ *   - anyone may sign it, and it then posts other amounts. A contract may accept a late claim in
+ *     order to deny it, or charge for the delay. Any other difference leaves the present time,
+ *     since dates, answers and deadlines for others must not be put back.
  *
  * The state, the version and the legal date are always those of the present. Timers that would
  * punish the delay wait until the period ends (ledger/governance/govern_brakes.c). */
@@ -20,8 +20,5 @@
 /* Moves the event's time into the outage, if that is due. Changes no state. */
 void grace_choose_time(const struct brake_status *status, const struct rules_program *program,
                        const struct rules_store *store, struct rules_event *event);
-
-/* Whether two lists of effects are equal apart from the dates and timestamps in them. */
-bool grace_same_but_for_dates(struct bytes one, struct bytes other);
 
 #endif

@@ -10,7 +10,7 @@
 #include "council.h"
 #include "ledger/apply/simulate.h"
 #include "ledger/query/backtest.h"
-#include "ledger/state/grace.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/timer_growth.h"
 
 #define SECOND UINT64_C(1000000000)
@@ -24,6 +24,7 @@ static const char OFFICE[] =
     "party teller = \"teller\"\n"
     "table paid [no: int] { on_day: date }\n"
     "table notice [no: int] { pay_by: date }\n"
+    "table reply [who: party] { good: bool }\n"
     "account outside: EUR overdraft unlimited\n"
     "account fines: EUR\n"
     "account refunds: EUR\n"
@@ -46,6 +47,10 @@ static const char OFFICE[] =
     "  set paid[no] = { on_day: today() }\n"
     "  if now <= until { transfer 9 EUR from outside to refunds }\n"
     "  if now <= until { transfer 7 EUR from outside to share[1] }\n}\n"
+    "on ask(until: timestamp) signed by anyone as me dated today() {\n"
+    "  clause 4 \"A question\"\n"
+    "  require me == teller else \"who?\"\n"
+    "  set reply[me] = { good: now <= until }\n}\n"
     "on begin() signed by teller dated today() { schedule charge() at now + duration(\"24h\") }\n"
     "on charge() signed by clock {\n"
     "  transfer 1 EUR from outside to fees\n"
@@ -259,6 +264,8 @@ static void test_nobody_loses_a_right_to_a_pause(void **state)
     assert_string_equal(world_balance(&w, "office", "refunds"), "9.00 EUR");
     assert_string_equal(submit("claim", "{\"no\":2,\"until\":\"2026-12-31T00:00:00Z\"}"), "");
     assert_non_null(strstr(row("paid[2]"), "2026-07-21")); /* time made no difference */
+    assert_string_equal(submit("ask", "{\"until\":\"2026-07-16T00:00:00Z\"}"), "");
+    assert_non_null(strstr(row("reply"), "false")); /* a question is answered for the present */
 
     (void)pass(2 * DAY + HOUR);
     assert_string_equal(object("01T00", "16T00"), "2");
@@ -275,18 +282,6 @@ static void test_a_second_pause_keeps_the_first_ones_grace(void **state)
     resume(-1);
     (void)pass(3 * DAY);
     assert_string_equal(object("01T00", "16T00"), "");
-}
-
-static void test_only_dates_are_ignored(void **state)
-{
-    (void)state;
-    assert_true(
-        grace_same_but_for_dates(bytes_text("[\"2026-07-01\",\"2026-07-01T10:00:00Z\",1]"),
-                                 bytes_text("[\"2027-01-31\",\"2026-08-01T11:30:00.5Z\",1]")));
-    assert_false(grace_same_but_for_dates(bytes_text("[\"2026-07-01\",1]"),
-                                          bytes_text("[\"2026-07-01\",2]")));
-    assert_false(
-        grace_same_but_for_dates(bytes_text("[\"2026-07-01\"]"), bytes_text("[\"2026-07")));
 }
 
 static void test_multiplying_timers_are_noticed_and_cancelled(void **state)
@@ -386,7 +381,6 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_nobody_is_fined_for_a_pause, up, down),
         cmocka_unit_test_setup_teardown(test_nobody_loses_a_right_to_a_pause, up, down),
         cmocka_unit_test_setup_teardown(test_a_second_pause_keeps_the_first_ones_grace, up, down),
-        cmocka_unit_test(test_only_dates_are_ignored),
         cmocka_unit_test_setup_teardown(test_multiplying_timers_are_noticed_and_cancelled, up,
                                         down),
         cmocka_unit_test_setup_teardown(test_a_resume_waits_for_a_cancellation, up, down),
