@@ -229,6 +229,27 @@ uint64_t ledger_governance_timer_ns(const struct ledger *l)
     return l->governance_timer_ns;
 }
 
+uint64_t ledger_decision_timer_ns(struct ledger *l)
+{
+    if (l->history.is.phase == HISTORY_IDLE) {
+        return l->governance_timer_ns;
+    }
+    static const uint8_t START[TIMER_KEY_SIZE] = {0};
+    uint8_t keys[2][TIMER_KEY_SIZE]; /* a pruning has one timer at a time */
+    const size_t found = timer_queue_keys(l, bytes_text(GOVERNANCE_CONTRACT), START, keys, 2);
+    uint64_t due_ns = UINT64_MAX;
+    struct arena a;
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    for (size_t i = 0; i < found && due_ns == UINT64_MAX; i++) {
+        const struct bytes key = bytes_of(keys[i], TIMER_KEY_SIZE);
+        struct timer timer;
+        timers_get(&l->timers, key, &a, &timer);
+        due_ns = bytes_equal(timer.event, bytes_text("prune")) ? UINT64_MAX : timer_key_ns(key);
+    }
+    arena_done(&a);
+    return due_ns;
+}
+
 void ledger_timer_backlog(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret)
 {
     if (timer_queues_exist(l) && (ledger_timer_blocks(l) || l->apply.phase == APPLY_IDLE)) {

@@ -27,6 +27,9 @@ bool ledger_timer_blocks(const struct ledger *l);
 /* When the earliest timer of the contract `ledger` is due, or UINT64_MAX. */
 uint64_t ledger_governance_timer_ns(const struct ledger *l);
 
+/* The same without the next slice of a pruning, which decides nothing and can wait. */
+uint64_t ledger_decision_timer_ns(struct ledger *l);
+
 /* Loads the backlog. Without timer blocks, no block may be in progress. */
 void ledger_timer_backlog(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret);
 

@@ -46,7 +46,7 @@ static uint64_t next_due_ns(struct node *n)
     if (!disk_refuses(n, false, &no)) {
         return ledger_timer_next_ns(n->ledger);
     }
-    return disk_refuses(n, true, &no) ? UINT64_MAX : ledger_governance_timer_ns(n->ledger);
+    return disk_refuses(n, true, &no) ? UINT64_MAX : ledger_decision_timer_ns(n->ledger);
 }
 
 bool timer_blocks_due(struct node *n)

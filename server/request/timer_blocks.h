@@ -1,7 +1,7 @@
 /* When the leader proposes a block for the sake of timers. They are background work:
  *
- *   space   a contract's timers wait while business requests are refused for lack of disk space,
- *           and those of governance as long as its requests are
+ *   space   contracts' timers and a pruning wait while business requests are refused for lack of
+ *           disk space, and the other timers of governance as long as its requests are
  *   time    while requests keep coming, timers leave the nodes idle for most of the time
  *   turns   after a block for the timers of governance comes one for those of the contracts
  *
