@@ -50,8 +50,8 @@ static err parse_grace(const char *text, int64_t *ret_s, struct errtext *reterr)
         }
     }
     return err_fail(reterr, ERR_INVALID,
-                    "--grace '%s': expected 0, or up to %dd as a whole number with the unit s, "
-                    "min, h or d, such as 48h",
+                    "--grace '%s': expected 0, same, or up to %dd as a whole number with the unit "
+                    "s, min, h or d, such as 48h",
                     text, GRACE_DAYS_MAX);
 }
 
@@ -66,8 +66,14 @@ static err build_resume(struct session *s, const char **ret_action, struct buf *
     const char *grace = given_value(s->given, "grace");
     int64_t seconds = 0;
     *ret_action = "contract_resume";
+    if (grace == NULL) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "choose a grace period. If people have deadlines in this contract, give "
+                        "--grace same (as long as the pause) or a duration such as 48h. If its "
+                        "times must hold, as in a market or for a daily fee, give --grace 0");
+    }
     TRY(put_contract(s, args));
-    if (grace != NULL) {
+    if (strcmp(grace, "same") != 0) {
         TRY(parse_grace(grace, &seconds, &s->why));
         rules_args_put_int(args, "grace", seconds);
     }
@@ -215,8 +221,8 @@ static int run_resume(const struct given *g)
 
 static const struct option RESUME_OPTIONS[] = {
     {"grace", "DURATION",
-     "length of the grace period, such as 90min, 48h or 7d, or 0\n"
-     "for none; default: as long as the pause lasted",
+     "length of the grace period, such as 90min, 48h or 7d; same:\n"
+     "as long as the pause lasted; 0: none; required",
      false},
     BRAKE_OPTIONS,
     {NULL, NULL, NULL, false}};

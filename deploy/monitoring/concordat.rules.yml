@@ -387,7 +387,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}contract-paused: the institutions have paused a contract: it accepts no request and fires no timer"
-          remedy: "once it is corrected, a majority runs `concordat contract resume CONTRACT`"
+          remedy: "once it is corrected, a majority runs `concordat contract resume CONTRACT --grace ...`"
       - alert: ConcordatPersonQuota
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='person-quota'}) == 1"
         for: 0s

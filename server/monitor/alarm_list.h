@@ -221,7 +221,7 @@
       "(docs/how-to/govern/stop-a-faulty-contract.md)")                                            \
     X(CONTRACT_PAUSED, "contract-paused", FIGURES,                                                 \
       "the institutions have paused a contract: it accepts no request and fires no timer",         \
-      "once it is corrected, a majority runs `concordat contract resume CONTRACT`")                \
+      "once it is corrected, a majority runs `concordat contract resume CONTRACT --grace ...`")    \
     X(PERSON_QUOTA, "person-quota", QUIET,                                                         \
       "the named node, as leader, refuses a party that has reached its daily quota",               \
       "ask the party's institution what it submits, and revoke its keys if that is abuse "         \

@@ -156,7 +156,7 @@ class Hands:
         self.bench.run("contract", "pause", "kinds.test")
 
     def resume_contract(self):
-        self.bench.run("contract", "resume", "kinds.test")
+        self.bench.run("contract", "resume", "kinds.test", "--grace", "same")
 
     def spoil(self):
         path = self.bench.lab.path("place")
