@@ -332,10 +332,12 @@ static bool may_join(const struct inflight *r, const struct ledger_admission *a,
 }
 
 /* The request of this admission that is on its way, or NULL. One that has expired since it was
- * proposed may still be recorded: then EXPIRED would be a false answer. */
+ * proposed may still be recorded: then EXPIRED would be a false answer. So would PAUSED, if the
+ * contract is resumed first. */
 static struct inflight *under_way(const struct node *n, const struct ledger_admission *a)
 {
-    bool expired = a->end == LEDGER_ADMIT_REFUSED && a->refusal.reason == REASON_EXPIRED;
+    bool expired = a->end == LEDGER_ADMIT_REFUSED &&
+                   (a->refusal.reason == REASON_EXPIRED || a->refusal.reason == REASON_PAUSED);
     if ((a->end != LEDGER_ADMIT_OK && !expired) || a->on_behalf.size == 0) {
         return NULL;
     }
@@ -547,10 +549,8 @@ void submit_settle(struct node *n, const struct ledger_result *result)
             continue;
         }
         if (a->reason == REASON_PAUSED) {
-            const struct refusal no =
-                refusal_of(a->reason, "the contract is paused since this request arrived; nothing "
-                                      "was recorded, so send it again once it is resumed");
-            submit_refuse(n, r, &no);
+            /* This may be an old copy, and the contract resumed since. A retry finds out. */
+            end_unknown(n, r, "a copy was void because its contract was paused");
             continue;
         }
         if (a->reason != REASON_NONE && a->answer.outcome_count == 0) {
