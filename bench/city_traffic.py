@@ -79,7 +79,7 @@ class Traffic:
                 reply = reader.open(model.resident(i)).start("Query/Rows", contract=TAX,
                                                              place="bill")
                 break
-            except district.books.grpc.RpcError:
+            except district.read_calls.grpc.RpcError:
                 if not retries:
                     raise
                 time.sleep(0.5)

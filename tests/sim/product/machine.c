@@ -528,8 +528,10 @@ static void not_opened(struct machine *m, const struct opening *o)
     struct world *w = m->world;
     bool damaged = o->e.code == ERR_CORRUPT && m->rotten;
     /* Without its disk a node of a recovery is nobody: the genesis names another one. */
-    bool nobody = m->wiped && m->epoch > 1 && !m->joins &&
-                  (err_is(o->e, ERR_INVALID) || err_is(o->e, ERR_NOT_FOUND));
+    const bool lost = m->wiped && m->epoch > 1 && !m->joins;
+    /* Nor is one that was removed before it got its bootstrap table. */
+    const bool unlisted = m->joins && m->bootstrap == NULL;
+    bool nobody = (lost || unlisted) && (err_is(o->e, ERR_INVALID) || err_is(o->e, ERR_NOT_FOUND));
     trace(w, "%llu cannot start: %s", (unsigned long long)m->id, o->why.text);
     if (nobody || damaged) {
         m->ruined = true;
