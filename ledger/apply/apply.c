@@ -209,7 +209,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
         memcpy(ret_what->text_hash, rules_program_facts(program)->text_hash, 32);
         run_noted(l, program, &ev, timer->salt, ret);
     }
-    struct effects_of of = {timer->contract, ap->head.position, timer->salt};
+    struct effects_of of = {timer->contract, ap->head.position, timer->salt, true};
     effects_apply(l, &of, ret);
     if (ret->end != RULES_ACCEPTED && level_at_least(l, ap->head.height, LEVEL_2)) {
         timers_refused_add(&l->timers, timer, ap->head.position, ev.timers_max);
@@ -336,7 +336,7 @@ void apply_effects(struct ledger *l, uint32_t index, const struct rules_out *out
     if (out->schedule_count > 0) {
         timer_salt_of(l, l->apply.head.height, body->salt, salt);
     }
-    struct effects_of of = {body->events[index].contract, l->apply.head.position, salt};
+    struct effects_of of = {body->events[index].contract, l->apply.head.position, salt, false};
     effects_apply(l, &of, out);
 }
 

@@ -31,7 +31,7 @@ void apply_stub_event(struct ledger *l)
     struct apply *ap = &l->apply;
     const struct stub *stub = ap->request.stub;
     const struct ledger_record *was = &stub->records[ap->event].is;
-    const struct effects_of of = {was->record.contract, ap->head.position, stub->timer_salt};
+    const struct effects_of of = {was->record.contract, ap->head.position, stub->timer_salt, false};
     struct recording what = {
         .kind = RECORD_EVENT,
         .index = ap->event,

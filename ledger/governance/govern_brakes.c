@@ -176,6 +176,18 @@ void govern_contract_pause(struct deed *d)
     buf_put_text(&d->effects, "]]");
 }
 
+/* People rely on an announced grace period, and its timers are already postponed to its end. */
+static uint64_t announced_end_ns(const struct deed *d)
+{
+    size_t count = 0;
+    const struct brake *list = brakes_of(&d->l->brakes, d->args[ARG_CONTRACT], &count);
+    uint64_t end_ns = 0;
+    for (size_t i = 0; i < count; i++) {
+        end_ns = list[i].kind == BRAKE_RESUME ? list[i].grace_end_ns : end_ns;
+    }
+    return end_ns > d->l->apply.head.time_ns ? end_ns : 0;
+}
+
 /* By default the grace period is as long as the outage. */
 static uint64_t grace_end_ns(const struct deed *d, const struct brake_status *status)
 {
@@ -185,7 +197,10 @@ static uint64_t grace_end_ns(const struct deed *d, const struct brake_status *st
     if (d->args[ARG_GRACE].data != NULL) {
         grace_s = (uint64_t)d->numbers[ARG_GRACE];
     }
-    return grace_s == 0 ? 0 : (((now_ns + SECOND_NS - 1) / SECOND_NS) + grace_s) * SECOND_NS;
+    const uint64_t asked_ns =
+        grace_s == 0 ? 0 : (((now_ns + SECOND_NS - 1) / SECOND_NS) + grace_s) * SECOND_NS;
+    const uint64_t announced_ns = announced_end_ns(d);
+    return asked_ns > announced_ns ? asked_ns : announced_ns;
 }
 
 /* ["contract_resume","35",0,"club.town",1798761600]: the end of the grace period, or 0 */

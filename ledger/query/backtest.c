@@ -342,6 +342,9 @@ static err judge_event(struct ledger_backtest *p, const struct ledger *l, struct
     } else if (atomic && p->next_event == body->event_count) {
         timers_begin(p);
     }
+    if (p->block->time_ns < p->brake.grace_end_ns) {
+        memory_postpone(&p->state, ev.now.seconds, rules_time_of_ns(p->brake.grace_end_ns).seconds);
+    }
     if (p->next_event == body->event_count) {
         p->request = NULL;
     }
@@ -483,7 +486,8 @@ static void follow_brakes(struct ledger_backtest *p, const struct ledger *l)
         if (list[i].height == p->height && list[i].kind == BRAKE_CANCEL) {
             memory_cancel(&p->state, bytes_text(list[i].event));
         } else if (list[i].height == p->height && list[i].grace_end_ns > 0) {
-            memory_postpone(&p->state, rules_time_of_ns(list[i].grace_end_ns).seconds);
+            const int64_t end = rules_time_of_ns(list[i].grace_end_ns).seconds;
+            memory_postpone(&p->state, end, end);
         }
     }
     p->brake = brakes_status(&l->brakes, bytes_text(p->contract), p->height + 1);

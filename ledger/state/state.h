@@ -143,6 +143,7 @@ struct effects_of {
     struct bytes contract;
     uint64_t position;   /* of its record */
     const uint8_t *salt; /* for the timers it schedules */
+    bool timer;          /* it is one itself */
 };
 void effects_apply(struct ledger *l, const struct effects_of *of, const struct rules_out *out);
 

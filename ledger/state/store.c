@@ -12,6 +12,7 @@ enum {
     STATE_VERSION_LEVELS = 6, /* above level 1: what knows no levels must not go on from it */
     STATE_VERSION_INDEXED = 7, /* from the first block of level 3 on */
     VOID_VERSION = 1,
+    TIMER_LAST_NANOSECOND = 999999999, /* behind the timers that the resume has postponed */
     HEAD_BYTES_MAX = 256,
 };
 
@@ -100,6 +101,15 @@ static void schedule_apply(struct ledger *l, const struct effects_of *of,
     };
     memcpy(timer.hash, schedule->hash, sizeof(timer.hash));
     memcpy(timer.salt, of->salt, sizeof(timer.salt));
+    /* An event that is judged as of a pause may set a deadline that has passed in it. */
+    const uint64_t now_ns = l->apply.head.time_ns;
+    const uint64_t grace_end_ns = ledger_brake(l, of->contract).grace_end_ns;
+    if (!of->timer && now_ns < grace_end_ns &&
+        timer.at.seconds < rules_time_of_ns(now_ns).seconds) {
+        timer.at = rules_time_of_ns(grace_end_ns);
+        timer.at.nanos = TIMER_LAST_NANOSECOND;
+        timer.postponed = true;
+    }
     timer_enqueue(l, &timer);
 }
 

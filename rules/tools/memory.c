@@ -240,12 +240,12 @@ void memory_cancel(struct memory *m, struct bytes event)
     }
 }
 
-void memory_postpone(struct memory *m, int64_t seconds)
+void memory_postpone(struct memory *m, int64_t before, int64_t to)
 {
-    uint32_t count = 0;
+    require(before <= to);
     for (const struct tree_node *n = tree_first(&m->timers); n != NULL; n = n->next) {
         struct memory_timer *t = n->value;
-        if (t->at.seconds >= seconds) {
+        if (t->at.seconds >= before) {
             return;
         }
         if (t->fired) {
@@ -253,7 +253,7 @@ void memory_postpone(struct memory *m, int64_t seconds)
         }
         struct memory_timer moved = *t;
         struct buf key;
-        moved.at = (struct rules_time){seconds, count++};
+        moved.at = (struct rules_time){to, m->postponed++};
         moved.postponed = true;
         buf_init(&key, 64);
         /* No event has the log index 0, so this key is free. */

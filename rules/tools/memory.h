@@ -20,6 +20,7 @@ struct memory {
     struct arena arena;
     struct tree rows, accounts, timers;
     uint64_t waiting; /* timers that have not fired */
+    uint32_t postponed; /* timers, ever */
     struct rules_store store;
 };
 
@@ -46,8 +47,8 @@ const struct memory_timer *memory_retry(struct memory *m, uint64_t refused, stru
 /* Cancels the waiting timers of an event, or all if it is empty. */
 void memory_cancel(struct memory *m, struct bytes event);
 
-/* Moves the timers that are due before a whole second to that second, in their order. */
-void memory_postpone(struct memory *m, int64_t seconds);
+/* Moves the timers that are due before one second to a later one, in their order. */
+void memory_postpone(struct memory *m, int64_t before, int64_t to);
 
 /* The state of a run (run.c), for what evaluates on it without applying. */
 struct memory *run_state(struct rules_run *run);

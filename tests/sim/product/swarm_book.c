@@ -126,6 +126,12 @@ void swarm_book_decide(struct swarm_book *b, enum brake_deed deed)
             deed == DEED_RESUME_BRIEF_GRACE ? BRIEF_GRACE_S : default_grace_s(b);
         d.grace_end_ns = (((d.time_ns + NS_PER_S - 1) / NS_PER_S) + grace_s) * NS_PER_S;
     }
+    for (size_t i = 0; deed != DEED_PAUSE && !is_cancel(deed) && i < b->decision_count; i++) {
+        const uint64_t announced_ns = b->decisions[i].grace_end_ns;
+        if (announced_ns > d.time_ns && announced_ns > d.grace_end_ns) {
+            d.grace_end_ns = announced_ns; /* a resume shortens no grace period */
+        }
+    }
     b->decisions = mem_resize(b->decisions, b->decision_count + 1, sizeof *b->decisions);
     b->decisions[b->decision_count++] = d;
     counts->contracts_paused += deed == DEED_PAUSE;

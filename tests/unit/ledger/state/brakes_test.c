@@ -230,13 +230,16 @@ static void test_nobody_is_fined_for_a_pause(void **state)
     assert_int_equal(ledger_brake(w.ledger, bytes_text("office")).swept, 2);
     assert_string_equal(world_text(&w, waiting.list[0].args_json), "{\"no\":2}");
 
+    /* A bill that is sent again has a deadline in the pause too. */
+    assert_string_equal(submit("bill", "{\"no\":4,\"due\":\"2026-07-20T00:00:00Z\"}"), "");
     assert_int_equal(pass(19 * DAY), 0);
+    assert_string_equal(submit("pay", "{\"no\":4}"), "");
     assert_string_equal(submit("pay", "{\"no\":1}"), "");
     assert_non_null(strstr(row("paid[1]"), "2026-08-23"));
-    assert_int_equal(pass(DAY + HOUR), 2);
+    assert_int_equal(pass(DAY + HOUR), 3);
     assert_string_equal(world_balance(&w, "office", "fines"), "5.00 EUR");
     assert_non_null(strstr(row("notice[2]"), "2026-09-07")); /* her 14 days are whole */
-    assert_true(is_explained(w.head.position - 2));
+    assert_true(is_explained(w.head.position - 3));
 }
 
 static const char *object(const char *since, const char *until)
@@ -279,7 +282,7 @@ static void test_a_second_pause_keeps_the_first_ones_grace(void **state)
     resume(-1);
     assert_string_equal(pause_office(), "");
     (void)pass(HOUR);
-    resume(-1);
+    resume(60);
     (void)pass(3 * DAY);
     assert_string_equal(object("01T00", "16T00"), "");
 }
