@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "cli/audit/heads.h"
 #include "cli/audit/source.h"
 #include "crypto/keyfile.h"
 #include "ledger/state/stored.h"
@@ -94,9 +95,35 @@ static err backup_block(struct source *s, uint64_t height, struct archived *ret,
     return claims_read(b, height, ret, reterr);
 }
 
+/* A malformed head or record is left to the replay, which reports it. */
+static bool is_ahead_of_state(struct backup *b, struct bytes note)
+{
+    struct ledger_record last;
+    struct errtext why;
+    uint64_t size = 0;
+    buf_clear(&b->value);
+    return head_size(note, &size) && size > 0 &&
+           err_is(stored_record(b->kv, size - 1, &b->value, &last, &why), ERR_NOT_FOUND);
+}
+
+/* A node keeps its heads when it switches to a migrated state and applies its log again, so a sound
+ * state or snapshot can hold heads of blocks that only the log has. Those say nothing about the
+ * state. A log that has lost such blocks is found by the heads that are kept beside it. */
 static err backup_head(struct source *s, uint64_t size, struct buf *note, struct errtext *reterr)
 {
-    return stored_head(backup_of(s)->kv, size, note, reterr);
+    struct backup *b = backup_of(s);
+    struct buf found;
+    buf_init(&found, NOTE_BYTES_MAX);
+    err e = stored_head(b->kv, size, &found, reterr);
+    if (!failed(e) && is_ahead_of_state(b, buf_bytes(&found))) {
+        e = err_fail(reterr, ERR_NOT_FOUND, "the state has no head of size %llu or more",
+                     (unsigned long long)size);
+    }
+    if (!failed(e)) {
+        buf_put_bytes(note, buf_bytes(&found));
+    }
+    buf_done(&found);
+    return e;
 }
 
 static err backup_begin(struct source *s, uint64_t position)

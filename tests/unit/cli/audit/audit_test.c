@@ -18,15 +18,18 @@
 #include "ledger/state/stored.h"
 #include "ledger/state/stub.h"
 #include "ledger/state/tree.h"
+#include "ledger/tables/families.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
+#include "storage/kv.h"
 
 /* ---- auditing ---- */
 
-static void audit(const struct kept *kept, struct finding *finding, struct replay_result *result)
+/* Closes the source. */
+static void audit_source(struct source *source, struct finding *finding,
+                         struct replay_result *result)
 {
     char work[] = "/tmp/concordat-audit-XXXXXX";
-    struct source *source = fixture_source(kept);
     struct replay *r = NULL;
     struct errtext why = {{0}};
     assert_non_null(mkdtemp(work));
@@ -42,6 +45,11 @@ static void audit(const struct kept *kept, struct finding *finding, struct repla
     replay_close(r);
     source->close(source);
     fixture_remove(work);
+}
+
+static void audit(const struct kept *kept, struct finding *finding, struct replay_result *result)
+{
+    audit_source(fixture_source(kept), finding, result);
 }
 
 static void a_sound_ledger_has_nothing_wrong(void **state)
@@ -368,6 +376,50 @@ static void an_audit_goes_on_where_it_stopped(void **state)
     fixture_remove(work);
 }
 
+/* Stores a head as a node does (server/heads/heads_store.h). */
+static void head_store(struct kv *kv, uint64_t size, struct bytes note)
+{
+    struct kv_batch *batch = kv_batch_new();
+    struct buf key;
+    struct buf value;
+    buf_init(&key, sizeof size);
+    buf_init(&value, 16 + NOTE_BYTES_MAX);
+    buf_put_u64(&key, size);
+    buf_put_u8(&value, 1);
+    buf_put_u8(&value, 0);
+    buf_put_u64(&value, 0);
+    buf_put_bytes(&value, note);
+    kv_batch_put(batch, kv, FAMILY_HEADS, buf_bytes(&key), buf_bytes(&value));
+    assert_false(failed(kv_commit(kv, batch, true, NULL)));
+    kv_batch_free(batch);
+    buf_done(&key);
+    buf_done(&value);
+}
+
+/* A snapshot taken while a node applies its log again, as after a migration. */
+static void a_state_may_hold_heads_of_later_blocks(void **state)
+{
+    struct fixture *f = *state;
+    struct world behind;
+    struct source *source = NULL;
+    struct finding finding;
+    struct replay_result result = {0};
+    struct errtext why;
+    world_twin(&behind, &f->w);
+    for (size_t height = 1; height < BLOCKS; height++) {
+        (void)world_apply_block(&behind, f->kept.blocks[height]);
+    }
+    for (size_t i = 0; i < f->kept.head_count; i++) {
+        head_store(behind.kv, f->kept.head_sizes[i], f->kept.heads[i]);
+    }
+    assert_false(failed(source_backup(behind.dir, &source, &why)));
+    audit_source(source, &finding, &result);
+    assert_string_equal(finding.text, "");
+    assert_int_equal(result.heads, 2);
+    assert_int_equal(result.cosigned_size, ledger_head(behind.ledger).position);
+    world_close(&behind);
+}
+
 static void what_was_found_is_found_again(void **state)
 {
     struct fixture *f = *state;
@@ -462,6 +514,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(each_planted_fault_is_found_where_it_is, fixture_up,
                                         fixture_down),
         cmocka_unit_test_setup_teardown(an_audit_goes_on_where_it_stopped, fixture_up,
+                                        fixture_down),
+        cmocka_unit_test_setup_teardown(a_state_may_hold_heads_of_later_blocks, fixture_up,
                                         fixture_down),
         cmocka_unit_test_setup_teardown(what_was_found_is_found_again, fixture_up, fixture_down),
         cmocka_unit_test_setup_teardown(a_policy_from_elsewhere_counts, fixture_up, fixture_down),
