@@ -3,19 +3,20 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "cli/commands/propose.h"
 #include "cli/common/show.h"
+#include "cli/governance/brake_review.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/pauses.h"
+#include "cli/governance/signature_count.h"
 #include "ledger/state/level.h"
 #include "proto/timers.h"
 #include "rules/rules.h"
 
-enum { POLL_US = 50000, POLLS_PER_PROGRESS_LINE = 100, GRACE_DAYS_MAX = 366 };
+enum { POLL_US = 50000, POLLS_PER_PROGRESS_LINE = 100 };
 
 /* ---- the arguments ---- */
 
@@ -32,27 +33,6 @@ static err put_contract(struct session *s, struct buf *args)
     }
     rules_args_put_text(args, "contract", bytes_text(s->given->arguments[0]));
     return err_ok();
-}
-
-static err parse_grace(const char *text, int64_t *ret_s, struct errtext *reterr)
-{
-    static const struct {
-        const char *name;
-        int64_t seconds;
-    } UNITS[] = {{"s", 1}, {"min", 60}, {"h", 3600}, {"d", 86400}};
-    const size_t digits = strspn(text, "0123456789");
-    const int64_t number = digits > 0 && digits < 10 ? strtoll(text, NULL, 10) : -1;
-    for (size_t i = 0; number >= 0 && i < sizeof UNITS / sizeof *UNITS; i++) {
-        *ret_s = number * UNITS[i].seconds;
-        if ((strcmp(text + digits, UNITS[i].name) == 0 || strcmp(text, "0") == 0) &&
-            *ret_s <= (int64_t)GRACE_DAYS_MAX * 86400) {
-            return err_ok();
-        }
-    }
-    return err_fail(reterr, ERR_INVALID,
-                    "--grace '%s': expected 0, same, or up to %dd as a whole number with the unit "
-                    "s, min, h or d, such as 48h",
-                    text, GRACE_DAYS_MAX);
 }
 
 static err build_pause(struct session *s, const char **ret_action, struct buf *args)
@@ -74,9 +54,10 @@ static err build_resume(struct session *s, const char **ret_action, struct buf *
     }
     TRY(put_contract(s, args));
     if (strcmp(grace, "same") != 0) {
-        TRY(parse_grace(grace, &seconds, &s->why));
+        TRY(pause_grace_parse(grace, &seconds, &s->why));
         rules_args_put_int(args, "grace", seconds);
     }
+    brake_review_warn(s, bytes_text(*ret_action), buf_bytes(args));
     return err_ok();
 }
 
@@ -94,32 +75,24 @@ static err build_cancel(struct session *s, const char **ret_action, struct buf *
     if (event != NULL) {
         rules_args_put_text(args, "event", bytes_text(event));
     }
+    brake_review_warn(s, bytes_text(*ret_action), buf_bytes(args));
     return err_ok();
 }
 
 /* ---- what has come of it ---- */
 
-static err ask_timers(struct session *s, struct timers_reply **ret)
-{
-    const struct timers_request q = {.contract = bytes_text(s->given->arguments[0]),
-                                     .page_size = 1};
-    struct bytes answer;
-    timers_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_TIMERS, &answer));
-    return timers_reply_decode(answer, &s->arena, ret, &s->why);
-}
-
 /* The contract refuses requests until its timers are swept, so the next command has to wait. */
 static err await_sweep(struct session *s, struct timers_reply **ret)
 {
-    TRY(ask_timers(s, ret));
+    const struct bytes contract = bytes_text(s->given->arguments[0]);
+    TRY(pause_ask_timers(s, contract, ret));
     for (unsigned polls = 1; (*ret)->sweeping; polls++) {
         if (polls % POLLS_PER_PROGRESS_LINE == 0) {
             (void)complain(EXIT_DONE, "%" PRIu64 " timers so far; this goes on if you interrupt it",
                            (*ret)->swept);
         }
         (void)usleep(POLL_US);
-        TRY(ask_timers(s, ret));
+        TRY(pause_ask_timers(s, contract, ret));
     }
     return err_ok();
 }
@@ -150,22 +123,57 @@ static err report(struct session *s, const char *action)
 
 /* ---- the commands ---- */
 
+/* DENIED if the ledger would only record a rejection for lack of signatures. */
+static err check_majority(struct session *s, const struct body *body, const struct signers *signers)
+{
+    struct signature_count count;
+    struct envelope *e = NULL;
+    struct buf wire;
+    bool lacks = false;
+    buf_init_in(&wire, &s->arena, ENVELOPE_BYTES_MAX);
+    request_sign(body, signers, &wire);
+    TRY(envelope_decode(buf_bytes(&wire), &s->arena, &e, &s->why));
+    TRY(signature_count_check(s, e, &count, &lacks));
+    s->refusal.reason = REASON_NONE;
+    return !lacks ? err_ok()
+                  : err_fail(&s->why, ERR_DENIED,
+                             "not sent, for lack of signatures: %s. Add --propose to open a vote, "
+                             "or --out FILE to collect signatures in a file",
+                             signature_count_text(&count, &s->arena));
+}
+
+static err sign_and_send(struct session *s, const struct event *event, int *ret_code,
+                         uint64_t *ret_height)
+{
+    struct signers signers = {.count = 0};
+    struct body body;
+    err e = govern_signers(s->given, &s->profile, &s->profile.arena, &signers, &s->why);
+    if (!failed(e)) {
+        govern_body(&s->profile, event, signers.list[0].party, &body);
+        e = check_majority(s, &body, &signers);
+    }
+    e = failed(e) ? e : govern_enter(s, &body, &signers, ret_code, ret_height);
+    signers_done(&signers);
+    return e;
+}
+
 static err decide(struct session *s, proposal_builder build, int *ret_code)
 {
-    const char *action = NULL;
+    const char *action = "";
     uint64_t height = 0;
     struct buf args;
     buf_init(&args, BODY_BYTES_MAX);
     err e = build(s, &action, &args);
+    const struct event event = {
+        .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
     if (!failed(e) && given_has(s->given, "dry-run")) {
-        const struct event event = {.contract = bytes_text("ledger"),
-                                    .action = bytes_text(action),
-                                    .args = buf_bytes(&args)};
         struct body body;
         govern_body(&s->profile, &event, "ledger", &body);
         e = govern_dry_run(s, &body, ret_code);
-    } else if (!failed(e)) {
+    } else if (!failed(e) && given_has(s->given, "out")) {
         e = govern_decide(s, action, &args, ret_code, &height);
+    } else if (!failed(e)) {
+        e = sign_and_send(s, &event, ret_code, &height);
     }
     buf_done(&args);
     return failed(e) || height == 0 || *ret_code != EXIT_DONE ? e : report(s, action);
@@ -236,7 +244,8 @@ const struct command CONTRACT_RESUME = {
     "In the grace period, people make up for deadlines that passed during the pause.\n"
     "Timers that are due before its end are postponed to it, and then count from that\n"
     "time. With --grace 0 they fire at once with their original times, so a daily\n"
-    "timer catches up on every missed day. Requires a majority of institutions.",
+    "timer catches up on every missed day. A grace period cannot be shortened later.\n"
+    "Requires a majority of institutions; --dry-run counts the timers.",
     RESUME_OPTIONS,
     "  concordat contract resume tax.town --propose --grace 7d\n"
     "  concordat contract resume club.town --grace 0\n",

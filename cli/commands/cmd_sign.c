@@ -10,6 +10,8 @@
 #include "cli/common/request_list.h"
 #include "cli/common/show.h"
 #include "cli/governance/margin_change.h"
+#include "cli/governance/pauses.h"
+#include "cli/governance/proposal_diff.h"
 #include "cli/governance/signature_count.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/request.h"
@@ -22,6 +24,8 @@ static const struct option OPTIONS[] = {
     {"key", "FILE", "sign with this key file", true},
     {"as", "PARTY", "sign with this party's key from the profile: enedis, ledger.ville", true},
     {"out", "FILE", "output file; default: overwrite FILE", false},
+    {"text", NULL, "print only the contract source that it deploys or proposes", false},
+    {"diff", NULL, "print only how that source differs from the deployed one; needs a node", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -67,6 +71,32 @@ static json_t *all_arguments(struct bytes args)
     return all == NULL ? json_null() : all;
 }
 
+/* The contract source that an event deploys or proposes, or empty. */
+static struct bytes source_of(const struct event *e)
+{
+    const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
+    return bytes_equal(e->contract, bytes_text("ledger")) &&
+                   bytes_equal(asked.action, bytes_text("contract_deploy"))
+               ? proposal_argument(&asked, "text")
+               : bytes_text("");
+}
+
+/* What the arguments of a governance event leave unsaid. */
+static void describe_meaning(json_t *j, const struct event *e)
+{
+    const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
+    if (source_of(e).size > 0) {
+        json_object_set_new(j, "deploys", show_text(proposal_heading(source_of(e))));
+    } else if (bytes_equal(asked.action, bytes_text("contract_resume"))) {
+        char grace[PAUSE_GRACE_TEXT_SIZE] = "as long as the pause";
+        int64_t seconds = 0;
+        if (pause_grace_given(asked.args, &seconds)) {
+            pause_grace_print(seconds, grace);
+        }
+        json_object_set_new(j, "grace_period", json_string(grace));
+    }
+}
+
 /* What one puts one's name to. */
 static json_t *describe(const struct body *b, uint32_t signatures)
 {
@@ -81,6 +111,8 @@ static json_t *describe(const struct body *b, uint32_t signatures)
         describe_args(j, e->args, false);
         if (!bytes_equal(e->contract, bytes_text("ledger"))) {
             json_object_set_new(j, "arguments", all_arguments(e->args));
+        } else {
+            describe_meaning(j, e);
         }
         json_array_append_new(events, j);
     }
@@ -133,6 +165,17 @@ static err read_request(const char *path, struct bytes wire, struct arena *a, st
     return failed(r) ? err_wrapf(reterr, r, "%s: no request", path) : r;
 }
 
+/* Others wrote the file, so its control characters must not reach the terminal. */
+static const char *printable(struct bytes text, struct arena *a)
+{
+    char *copy =
+        arena_printf(a, "%.*s", (int)text.size, text.size == 0 ? "" : (const char *)text.data);
+    for (char *c = copy; *c != '\0'; c++) {
+        *c = (unsigned char)*c < ' ' ? (char)' ' : *c;
+    }
+    return copy;
+}
+
 /* Works offline, and says more with a profile of the request's ledger and a node that answers. */
 static void show_request(const struct given *g, const struct envelope *e, struct arena *a)
 {
@@ -149,6 +192,13 @@ static void show_request(const struct given *g, const struct envelope *e, struct
     signature_count_to_json(&count, shown);
     show_json(shown);
     fflush(stdout);
+    for (uint32_t i = 0; i < e->body.event_count && !g->json; i++) {
+        const struct bytes source = source_of(&e->body.events[i]);
+        if (source.size > 0) {
+            complain(EXIT_DONE, "it deploys %s; read it with --text, or its changes with --diff",
+                     printable(proposal_heading(source), a));
+        }
+    }
     if (is_online && bytes_equal(first->contract, bytes_text("ledger"))) {
         margin_change_warn(&probe, first->action, first->args);
         probe.given = g;
@@ -163,6 +213,57 @@ static void show_request(const struct given *g, const struct envelope *e, struct
         probe_close(&probe);
     }
     profile_done(&p);
+}
+
+static err print_difference(struct session *s, const struct event *e)
+{
+    const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
+    struct reader reader = {.arena = &s->arena};
+    struct proposal_diff difference;
+    TRY(proposal_diff_make(s, &asked, &difference));
+    if (s->given->json) {
+        show_json_line(difference.json);
+        return err_ok();
+    }
+    (void)reader_language(NULL, &reader.language);
+    proposal_diff_print(&difference, &reader);
+    json_decref(difference.json);
+    return err_ok();
+}
+
+static int show_differences(const struct given *g, const struct body *body)
+{
+    struct session s;
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = memcmp(s.profile.ledger_id, body->ledger_id, sizeof body->ledger_id) == 0
+                ? err_ok()
+                : err_fail(&s.why, ERR_INVALID, "%s is for another ledger than the profile's",
+                           g->arguments[0]);
+    for (uint32_t i = 0; i < body->event_count && !failed(e); i++) {
+        e = source_of(&body->events[i]).size > 0 ? print_difference(&s, &body->events[i]) : e;
+    }
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+}
+
+/* --text and --diff. */
+static int show_sources(const struct given *g, const struct body *body)
+{
+    size_t count = 0;
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        const struct bytes source = source_of(&body->events[i]);
+        count += source.size > 0;
+        if (source.size > 0 && given_has(g, "text")) {
+            (void)fwrite(source.data, 1, source.size, stdout);
+        }
+    }
+    if (count == 0) {
+        return complain(EXIT_USAGE, "%s deploys no contract; omit --text and --diff",
+                        g->arguments[0]);
+    }
+    return given_has(g, "diff") ? show_differences(g, body) : EXIT_DONE;
 }
 
 /* The lines of a list are signed together, so its first stands for all. */
@@ -219,7 +320,12 @@ static int run(const struct given *g)
     struct signers signers = {.count = 0};
     const char *path = g->arguments[0];
     const char *to = given_value(g, "out") == NULL ? path : given_value(g, "out");
-    if (request_list_is(path)) {
+    const bool only_reads = given_has(g, "text") || given_has(g, "diff");
+    int code = EXIT_DONE;
+    if (only_reads && (given_has(g, "key") || given_has(g, "as"))) {
+        return complain(EXIT_USAGE, "--text and --diff do not sign; read first, then give the key");
+    }
+    if (!only_reads && request_list_is(path)) {
         return run_list(g, path, to);
     }
     arena_init(&a, (size_t)2 * ENVELOPE_ARENA_MAX);
@@ -242,14 +348,16 @@ static int run(const struct given *g)
         arena_reset(&a);
         r = read_request(path, buf_bytes(&out), &a, &e, &why);
     }
-    if (!failed(r)) {
+    if (!failed(r) && only_reads) {
+        code = show_sources(g, &e.body);
+    } else if (!failed(r)) {
         show_request(g, &e, &a);
     }
     signers_done(&signers);
     buf_done(&out);
     buf_done(&wire);
     arena_done(&a);
-    return failed(r) ? complain_err(r, &why) : EXIT_DONE;
+    return failed(r) ? complain_err(r, &why) : code;
 }
 
 const struct command SIGN = {"request sign",
@@ -263,6 +371,6 @@ const struct command SIGN = {"request sign",
                              "request, it asks a node of the profile, if one answers.",
                              OPTIONS,
                              "  concordat request sign deploy.request --key governance.key\n"
-                             "  concordat request sign deploy.request\n"
+                             "  concordat request sign deploy.request --diff\n"
                              "  concordat request sign reliefs.jsonl --as annecy.controle\n",
                              run};

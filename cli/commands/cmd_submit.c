@@ -149,6 +149,16 @@ static void report(struct session *s, const struct body *body, const struct subm
                (const char *)body->on_behalf.data);
         show_reply(r, false);
     }
+    if (r->duplicate && r->outcome_count > 0 &&
+        bytes_equal(r->outcomes[0].contract, bytes_text("ledger"))) {
+        char time[SHOW_TIME_SIZE];
+        show_time(r->time_ns, time);
+        (void)fflush(stdout);
+        (void)complain(EXIT_DONE,
+                       "warning: nothing was done now: this request was already decided at %s, and "
+                       "that is the outcome shown. To do the same again, write and sign a new one",
+                       time);
+    }
     int outcome = request_code(r);
     *code = outcome > *code ? outcome : *code;
 }

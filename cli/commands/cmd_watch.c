@@ -10,6 +10,7 @@
 #include "cli/commands/posting_list.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
+#include "clients/core/contract_fetch.h"
 #include "proto/chunks.h"
 #include "proto/reason.h"
 #include "proto/record.h"
@@ -48,6 +49,7 @@ struct watching {
     struct chunks chunks;
     json_t *collected; /* not NULL: entries go here instead of being printed */
     bool sifted;       /* a reply was, and the notice is printed */
+    bool pruned;       /* records were skipped */
     bool done, heard;  /* heard: the node has answered, if only that there is nothing new */
     enum client_end end;
     size_t turned_away; /* so often in a row; an officer's own node may yet take it */
@@ -136,6 +138,7 @@ static void on_message(void *ctx, struct bytes message)
         session_note_sifted("records and effects that concern others are left out");
     }
     if (r->skipped_to > w->next) {
+        w->pruned = true;
         fprintf(stderr, "concordat: the records below %llu were pruned, and are left out\n",
                 (unsigned long long)r->skipped_to);
     }
@@ -300,6 +303,48 @@ static bool filter_given(const struct given *g, struct filter *f, struct watchin
     return true;
 }
 
+/* Fails if the version does not exist. For postings, it asks only for the events that can post, so
+ * that a partial view means that postings may be hidden. */
+static err narrow_to_version(struct watching *w, struct filter *f)
+{
+    struct session *s = w->s;
+    struct law law;
+    size_t count = 0;
+    TRY(law_load_version(s, given_value(s->given, "contract"), w->version, &law));
+    const struct rules_program *p = law.programs[0];
+    const bool narrows = given_has(s->given, "postings") && w->asked.action_count == 0;
+    for (size_t i = 0; narrows && i < rules_program_facts(p)->event_count; i++) {
+        if (posting_list_event_posts(p, i) && count++ < WATCH_ITEMS_MAX) {
+            f->actions[count - 1] = arena_copy(&s->profile.arena, rules_program_event(p, i)->name);
+        }
+    }
+    if (count > 0 && count <= WATCH_ITEMS_MAX) {
+        w->asked.action_count = count;
+        w->revision = READ_REVISION_FILTERS;
+    }
+    law_done(&law);
+    return err_ok();
+}
+
+/* Corrections are made from this list, so one with gaps must not pass for complete. Whoever may
+ * watch an account reads all of its postings. */
+static int check_postings(const struct watching *w)
+{
+    const struct given *g = w->s->given;
+    if (w->sifted && (w->asked.account_count == 0 || w->asked.party_count > 0)) {
+        return complain(EXIT_REFUSED,
+                        "the list may be incomplete: this profile may not read every event that "
+                        "posts, such as timers. Use an auditor's profile with a grant on the whole "
+                        "contract (`sight_grant`, place '*') or, without strict reads, an "
+                        "officer's at its own node");
+    }
+    if (w->pruned && !given_has(g, "skip-pruned")) {
+        return complain(EXIT_REFUSED, "the list may be incomplete, because records were pruned; "
+                                      "give --skip-pruned to accept that");
+    }
+    return EXIT_DONE;
+}
+
 static int run(const struct given *g)
 {
     struct session s;
@@ -325,11 +370,15 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    if (given_has(g, "postings") && !g->json) {
+    err e = w.version == 0 ? err_ok() : narrow_to_version(&w, &filter);
+    if (!failed(e) && given_has(g, "postings") && !g->json) {
         posting_list_print_header();
     }
-    const err e = follow(&w, deadline_s * NS_PER_S);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    e = failed(e) ? e : follow(&w, deadline_s * NS_PER_S);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    return session_close(&s, given_has(g, "postings") ? check_postings(&w) : EXIT_DONE);
 }
 
 const struct command WATCH = {
@@ -346,7 +395,8 @@ const struct command WATCH = {
     "Exits with 1 if that record was lost in a disaster recovery, if a contract or\n"
     "action is unknown or, without --follow, if the position is beyond the end. If\n"
     "the profile may not read everything requested, a notice is printed on standard\n"
-    "error.",
+    "error. With --postings, it then also exits with 1, since the list may be\n"
+    "incomplete. A --version that does not exist is an error.",
     OPTIONS,
     "  concordat ledger watch --from 100 --follow\n"
     "  concordat ledger watch --from 100 --digest 9f86d081884c7d65... --follow\n"

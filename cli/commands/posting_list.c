@@ -6,6 +6,7 @@
 #include "apps/formats/text/csv.h"
 #include "base/limits.h"
 #include "cli/common/show.h"
+#include "rules/model/program.h"
 
 /* `posting` counts within a record. With `position`, it tells equal postings apart. */
 static const char *const COLUMNS[] = {
@@ -15,6 +16,24 @@ enum { COLUMN_COUNT = sizeof COLUMNS / sizeof *COLUMNS };
 
 /* ["transfer",clause,line,family,[keys],family,[keys],amount]; the others have one account. */
 enum { EFFECT_KIND, EFFECT_CLAUSE, EFFECT_LINE, EFFECT_ACCOUNT, EFFECT_SECOND_ACCOUNT = 5 };
+
+/* The parser limits the depth of blocks. */
+static bool block_posts(const struct block *block)
+{
+    for (size_t i = 0; block != NULL && i < block->count; i++) {
+        const struct stmt *s = block->at[i];
+        if (s->from.kind == PLACE_ACCOUNT || s->to.kind == PLACE_ACCOUNT || block_posts(s->body) ||
+            block_posts(s->other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool posting_list_event_posts(const struct rules_program *program, size_t index)
+{
+    return block_posts(program->events[index]->body);
+}
 
 void posting_list_print_header(void)
 {

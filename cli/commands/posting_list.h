@@ -4,6 +4,11 @@
 
 #include "proto/service.h"
 
+struct rules_program;
+
+/* Whether an event has a statement that posts to or from an account. */
+bool posting_list_event_posts(const struct rules_program *program, size_t index);
+
 void posting_list_print_header(void);
 
 /* One CSV row, or JSON line, for each transfer, issue and retirement that the entry shows. */

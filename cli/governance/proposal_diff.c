@@ -10,6 +10,7 @@
 #include "cli/common/measures.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
+#include "cli/governance/brake_review.h"
 #include "cli/governance/margin_change.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/version_list.h"
@@ -20,6 +21,7 @@
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
 enum { PART_LINES_COMPARED_MAX = 1000 }; /* of longer parts all lines are shown: old, then new */
+enum { BRACES_FOLLOWED_MAX = 64 };
 
 /* ---- texts in parts ---- */
 
@@ -30,10 +32,18 @@ struct part {
     size_t from, count; /* lines */
 };
 
+struct line {
+    struct bytes text;         /* without blanks at the ends; not empty */
+    const struct line *inside; /* the line that opens the loop or branch around it, or NULL */
+};
+
 struct text {
-    struct bytes *lines; /* owned; without blanks at the ends, none empty */
-    struct part *parts;  /* owned */
+    struct line *lines; /* owned */
+    struct part *parts; /* owned */
     size_t line_count, part_count;
+    const struct line *open[BRACES_FOLLOWED_MAX]; /* `inside` at each depth of braces */
+    size_t depth;
+    const struct line *opening; /* a loop or branch whose brace is yet to come */
 };
 
 static struct bytes trimmed(struct bytes b)
@@ -68,6 +78,61 @@ static bool begins_part(struct bytes line, bool indented)
     return bytes_has_prefix(line, bytes_text("clause ")) || (!indented && isalpha(line.data[0]));
 }
 
+/* "else" of "} else {". */
+static struct bytes without_braces(struct bytes line)
+{
+    const size_t closes = line.data[0] == '}';
+    line = bytes_of(line.data + closes, line.size - closes);
+    line.size -= line.size > 0 && line.data[line.size - 1] == '{';
+    return trimmed(line);
+}
+
+static bool opens_block(struct bytes line)
+{
+    static const char *const WORDS[] = {"for", "if", "else", "apportion", "clear"};
+    const struct bytes rest = without_braces(line);
+    for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
+        const size_t size = strlen(WORDS[i]);
+        if (bytes_has_prefix(rest, bytes_text(WORDS[i])) &&
+            (rest.size == size || strchr(" (!", rest.data[size]) != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const struct line *inside_at(const struct text *t, size_t depth)
+{
+    return t->open[depth < BRACES_FOLLOWED_MAX ? depth : BRACES_FOLLOWED_MAX - 1];
+}
+
+/* Braces decide what a statement belongs to, whatever its indentation suggests. */
+static void follow_braces(struct text *t, struct line *line)
+{
+    const struct bytes b = line->text;
+    uint8_t quote = 0;
+    bool opened = false;
+    line->inside = inside_at(t, t->depth - (b.data[0] == '}' && t->depth > 0));
+    t->opening = opens_block(b) ? line : t->opening;
+    for (size_t i = 0; i < b.size; i++) {
+        const uint8_t c = b.data[i];
+        if (quote != 0) {
+            i += c == '\\';
+            quote = c == quote ? 0 : quote;
+        } else if (c == '"' || c == '\'') {
+            quote = c;
+        } else if (c == '/' && i + 1 < b.size && b.data[i + 1] == '/') {
+            break;
+        } else if (c == '{' && ++t->depth < BRACES_FOLLOWED_MAX) {
+            t->open[t->depth] = t->opening != NULL ? t->opening : t->open[t->depth - 1];
+            opened = true;
+        } else if (c == '}' && t->depth > 0) {
+            t->depth--;
+        }
+    }
+    t->opening = opened ? NULL : t->opening;
+}
+
 static void take_line(struct text *t, struct bytes whole)
 {
     const struct bytes line = trimmed(whole);
@@ -80,7 +145,8 @@ static void take_line(struct text *t, struct bytes whole)
         t->parts[t->part_count++] =
             (struct part){.title = trimmed(title), .key = key_of(line), .from = t->line_count};
     }
-    t->lines[t->line_count++] = line;
+    t->lines[t->line_count].text = line;
+    follow_braces(t, &t->lines[t->line_count++]);
     t->parts[t->part_count - 1].count++;
 }
 
@@ -109,16 +175,22 @@ static void text_done(struct text *t)
 
 /* ---- lines of one part ---- */
 
-static void say_line(json_t *lines, char sign, struct bytes line)
+/* Unchanged lines are not shown, so `nested` adds the loops and branches that the line is in. */
+static void say_line(json_t *lines, char sign, struct line line, bool nested)
 {
-    char *text = mem_new(1, line.size + 3);
-    snprintf(text, line.size + 3, "%c %.*s", sign, (int)line.size, (const char *)line.data);
-    json_array_append_new(lines, show_text(bytes_text(text)));
-    free(text);
+    struct buf text;
+    buf_init(&text, SIZE_MAX / 2);
+    buf_printf(&text, "%c %.*s", sign, TEXT(line.text));
+    for (const struct line *in = line.inside; nested && in != NULL; in = in->inside) {
+        buf_put_text(&text, in == line.inside ? "  // inside: " : ", inside: ");
+        buf_put_bytes(&text, without_braces(in->text));
+    }
+    json_array_append_new(lines, show_text(buf_bytes(&text)));
+    buf_done(&text);
 }
 
 struct lines {
-    const struct bytes *list;
+    const struct line *list;
     size_t count;
 };
 
@@ -129,7 +201,7 @@ static struct lines lines_in(const struct text *t, const struct part *p)
 }
 
 /* Columns move when a neighbour grows: runs of blanks before the first quote count as one. */
-static bool same_line(struct bytes a, struct bytes b)
+static bool same_text(struct bytes a, struct bytes b)
 {
     size_t i = 0;
     size_t k = 0;
@@ -143,11 +215,24 @@ static bool same_line(struct bytes a, struct bytes b)
     return bytes_equal(bytes_of(a.data + i, a.size - i), bytes_of(b.data + k, b.size - k));
 }
 
+/* A statement that moves into or out of a loop or branch has changed. One whose condition is
+ * reworded has not, so only the kinds of the blocks are compared, by their first letter. */
+static bool same_line(struct line a, struct line b)
+{
+    const struct line *x = a.inside;
+    const struct line *y = b.inside;
+    while (x != NULL && y != NULL && x->text.data[0] == y->text.data[0]) {
+        x = x->inside;
+        y = y->inside;
+    }
+    return x == NULL && y == NULL && same_text(a.text, b.text);
+}
+
 /* longest[i * (b.count + 1) + k]: lines that the rests from i and k on have in common. */
 static void compare_lines(struct lines old, struct lines new, json_t *lines)
 {
-    const struct bytes *a = old.list;
-    const struct bytes *b = new.list;
+    const struct line *a = old.list;
+    const struct line *b = new.list;
     const size_t a_count = old.count;
     const size_t b_count = new.count;
     const size_t width = b_count + 1;
@@ -168,9 +253,9 @@ static void compare_lines(struct lines old, struct lines new, json_t *lines)
             k++;
         } else if (k == b_count ||
                    (i < a_count && longest[(i + 1) * width + k] >= longest[i * width + k + 1])) {
-            say_line(lines, '-', a[i++]);
+            say_line(lines, '-', a[i++], b_count > 0);
         } else {
-            say_line(lines, '+', b[k++]);
+            say_line(lines, '+', b[k++], a_count > 0);
         }
     }
     free(longest);
@@ -184,10 +269,10 @@ static json_t *lines_of(struct lines a, struct lines b)
         return lines;
     }
     for (size_t i = 0; i < a.count; i++) {
-        say_line(lines, '-', a.list[i]);
+        say_line(lines, '-', a.list[i], false);
     }
     for (size_t i = 0; i < b.count; i++) {
-        say_line(lines, '+', b.list[i]);
+        say_line(lines, '+', b.list[i], false);
     }
     return lines;
 }
@@ -346,7 +431,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     }
     json_object_set_new(ret->json, "provenance",
                         provenance_json(text, proposal_argument(p, "policy")));
-    if (replaced != NULL && p->ended_height == 0) {
+    if (p->ended_height == 0) {
         json_object_update_new(ret->json, version_review_json(s, &p->args, 1));
     }
     return err_ok();
@@ -444,6 +529,8 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p, struct
         e = policy_difference(s, p, ret);
     } else if (margin_change_applies(p->action) && p->ended_height == 0) {
         e = membership_difference(s, p, ret);
+    } else if (p->ended_height == 0) {
+        ret->json = brake_review_json(s, p->action, p->args);
     }
     ret->json = ret->json == NULL && !failed(e) ? json_null() : ret->json;
     return e;
@@ -532,4 +619,5 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
         policy_show_print(json_object_get(d->json, "policy"), r);
     }
     version_review_print(d->json, r);
+    brake_review_print(d->json, r);
 }

@@ -8,7 +8,7 @@
  *
  * A proposal about an institution has the latter without "node".
  * A contract has "provenance" (provenance_show.h) and, while it is open, the keys of
- * version_review.h.
+ * version_review.h. An open resume or cancellation of timers has those of brake_review.h.
  * A proposal with a read policy has "policy" (cli/common/policy_show.h); null if it drops one. */
 #ifndef CLI_GOVERNANCE_PROPOSAL_DIFF_H
 #define CLI_GOVERNANCE_PROPOSAL_DIFF_H

@@ -5,6 +5,7 @@
 
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/pauses.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };
@@ -45,6 +46,15 @@ int64_t proposal_number(const struct proposal_shown *p, const char *name)
     return find_argument(p, name).number;
 }
 
+struct proposal_shown proposal_asked_by(struct bytes action, struct bytes args)
+{
+    const struct proposal_shown own = {.action = action, .args = args};
+    return bytes_equal(action, bytes_text("propose"))
+               ? (struct proposal_shown){.action = proposal_argument(&own, "action"),
+                                         .args = proposal_argument(&own, "args")}
+               : own;
+}
+
 struct bytes proposal_heading(struct bytes text)
 {
     static const char WORD[] = "contract ";
@@ -74,7 +84,11 @@ static void what_of(const struct proposal_shown *p, char ret[WHAT_SIZE])
     while (!failed(rules_args_next(p->args, &at, &arg, &more)) && more && used < WHAT_SIZE) {
         char *to = ret + used;
         const size_t room = (size_t)(WHAT_SIZE - used);
-        if (arg.kind == RULES_ARG_INT) {
+        if (arg.kind == RULES_ARG_INT && bytes_equal(arg.name, bytes_text("grace"))) {
+            char grace[PAUSE_GRACE_TEXT_SIZE];
+            pause_grace_print(arg.number, grace);
+            used += snprintf(to, room, " grace %s", grace);
+        } else if (arg.kind == RULES_ARG_INT) {
             used += snprintf(to, room, " %.*s %lld", TEXT(arg.name), (long long)arg.number);
         } else if (arg.kind == RULES_ARG_TEXT && arg.bytes.size <= VALUE_SHOWN) {
             used += snprintf(to, room, " %.*s %.*s", TEXT(arg.name), TEXT(arg.bytes));

@@ -16,6 +16,9 @@ err proposals_ask(struct session *s, const struct list_proposals_request *q,
 struct bytes proposal_argument(const struct proposal_shown *p, const char *name);
 int64_t proposal_number(const struct proposal_shown *p, const char *name);
 
+/* Action and arguments of what a governance event proposes, or else its own. */
+struct proposal_shown proposal_asked_by(struct bytes action, struct bytes args);
+
 /* The line `contract NAME version N ...` of a contract's text; empty: it has none. */
 struct bytes proposal_heading(struct bytes text);
 

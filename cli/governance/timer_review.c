@@ -117,12 +117,13 @@ static struct group classify(struct counter *c, const struct timer_shown *t)
                : (struct group){.reason = "later", .version = v->number, .date = v->effective};
 }
 
-static void count(struct counter *c, const struct timer_shown *t)
+static bool count(void *ctx, const struct timer_shown *t)
 {
+    struct counter *c = ctx;
     const struct group kind = classify(c, t);
     struct group **at = &c->groups;
     if (kind.reason == NULL) {
-        return;
+        return true;
     }
     while (*at != NULL &&
            ((*at)->version != kind.version || strcmp((*at)->reason, kind.reason) != 0)) {
@@ -140,14 +141,15 @@ static void count(struct counter *c, const struct timer_shown *t)
     if (t->event.size > 0) {
         json_object_setn_new(g->events, (const char *)t->event.data, t->event.size, json_true());
     }
+    return true;
 }
 
-/* LIMIT: there are more. */
-static err count_all(struct session *s, struct counter *c, struct arena *page)
+static err visit_pages(struct session *s, struct bytes contract, struct arena *page, void *ctx,
+                       timer_visitor *on_timer)
 {
     const struct clock clock = clock_system();
     const uint64_t end_ns = clock_monotonic_ns(&clock) + REVIEW_SECONDS_MAX * NS_PER_S;
-    struct timers_request q = {.contract = c->review->contract, .page_size = PAGE_SIZE_MAX};
+    struct timers_request q = {.contract = contract, .page_size = PAGE_SIZE_MAX};
     for (size_t seen = 0; seen < REVIEW_TIMERS_MAX && clock_monotonic_ns(&clock) < end_ns;) {
         struct timers_reply *r = NULL;
         struct bytes answer;
@@ -156,8 +158,8 @@ static err count_all(struct session *s, struct counter *c, struct arena *page)
         TRY(session_ask_into(s, METHOD_TIMERS, page, &answer));
         TRY(timers_reply_decode(answer, page, &r, &s->why));
         for (size_t i = 0; i < r->timer_count; i++) {
-            if (!r->timers[i].refused) {
-                count(c, &r->timers[i]);
+            if (!r->timers[i].refused && !on_timer(ctx, &r->timers[i])) {
+                return err_ok();
             }
         }
         if (r->next_page_token.size == 0) {
@@ -167,6 +169,15 @@ static err count_all(struct session *s, struct counter *c, struct arena *page)
         q.page_token = r->next_page_token;
     }
     return (err){ERR_LIMIT};
+}
+
+err timer_review_each(struct session *s, struct bytes contract, void *ctx, timer_visitor *on_timer)
+{
+    struct arena page;
+    arena_init(&page, SESSION_ARENA);
+    const err e = visit_pages(s, contract, &page, ctx, on_timer);
+    arena_done(&page);
+    return e;
 }
 
 static json_t *group_json(const struct group *g)
@@ -190,19 +201,16 @@ static json_t *group_json(const struct group *g)
 json_t *timer_review(struct session *s, const struct timer_review *review)
 {
     struct counter c = {.session = s, .review = review};
-    struct arena page;
     json_t *groups = json_array();
     arena_init(&c.arena, SESSION_ARENA);
-    arena_init(&page, SESSION_ARENA);
     c.risks = arena_new(&c.arena, review->after->count * review->added_count, sizeof *c.risks);
     buf_init(&c.args, ARGS_BYTES_MAX);
-    const err e = count_all(s, &c, &page);
+    const err e = timer_review_each(s, review->contract, &c, count);
     for (const struct group *g = c.groups; g != NULL; g = g->next) {
         json_array_append_new(groups, group_json(g));
         json_decref(g->events);
     }
     buf_done(&c.args);
-    arena_done(&page);
     arena_done(&c.arena);
     if (err_is(e, ERR_DENIED) && json_array_size(groups) == 0) {
         json_decref(groups);

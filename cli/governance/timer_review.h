@@ -25,4 +25,11 @@ struct timer_review {
  * NULL: the caller may not list timers. */
 json_t *timer_review(struct session *s, const struct timer_review *review);
 
+/* Visits a contract's waiting timers in the order in which they fire, until the visitor returns
+ * false. LIMIT: there are more than a signer should wait for. */
+struct timer_shown;
+typedef bool timer_visitor(void *ctx, const struct timer_shown *timer);
+err timer_review_each(struct session *s, struct bytes contract, void *ctx,
+                      timer_visitor *on_timer) ERR_MUST_USE;
+
 #endif

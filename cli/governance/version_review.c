@@ -5,10 +5,12 @@
 
 #include "cli/common/measures.h"
 #include "cli/common/show.h"
+#include "cli/governance/brake_review.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/restoration.h"
 #include "cli/governance/timer_review.h"
 #include "clients/core/contract_fetch.h"
+#include "rules/tools/lint.h"
 
 /* ---- reviewing ---- */
 
@@ -27,6 +29,37 @@ static struct bytes argument(struct bytes args, const char *name)
     return proposal_argument(&(struct proposal_shown){.args = args}, name);
 }
 
+struct loop_search {
+    json_t *result;
+    const struct rules_facts *version;
+};
+
+static void add_loop(void *ctx, const struct rules_lint_finding *found)
+{
+    const struct loop_search *search = ctx;
+    if (found->kind != RULES_LINT_MULTIPLY) {
+        return;
+    }
+    if (json_object_get(search->result, "multiplying") == NULL) {
+        json_object_set_new(search->result, "multiplying", json_array());
+        json_object_set_new(search->result, "contract", show_text(search->version->contract));
+    }
+    json_array_append_new(json_object_get(search->result, "multiplying"),
+                          json_pack("{s:I,s:I,s:o}", "version",
+                                    (json_int_t)search->version->version, "line",
+                                    (json_int_t)found->line, "event", show_text(found->what)));
+}
+
+static void review_loops(struct reviewer *r, const struct rules_program *p)
+{
+    struct loop_search search = {r->result, rules_program_facts(p)};
+    for (size_t i = 0; i < search.version->event_count; i++) {
+        if (rules_program_event(p, i)->clock) {
+            rules_lint(p, i, &search, add_loop);
+        }
+    }
+}
+
 /* Stops at a text that is not a later version of the same contract; the ledger reports it. */
 static void compile_all(struct reviewer *r, const struct bytes *args, size_t count)
 {
@@ -34,6 +67,9 @@ static void compile_all(struct reviewer *r, const struct bytes *args, size_t cou
         struct rules_diag diag;
         struct rules_program *p =
             law_compile_deployed(argument(args[i], "text"), r->registry, &diag);
+        if (p != NULL) {
+            review_loops(r, p);
+        }
         if (p == NULL || rules_program_facts(p)->replaces == 0 ||
             (i > 0 && failed(rules_successor_check(r->added[i - 1], p, NULL)))) {
             rules_program_free(p);
@@ -127,7 +163,7 @@ json_t *version_review_json(struct session *s, const struct bytes *args, size_t 
         s->why.text[0] = '\0'; /* a lasting failure recurs when the request is sent */
     }
     s->refusal.reason = REASON_NONE;
-    if (json_object_size(r.result) > 0) {
+    if (r.count > 0 && json_object_size(r.result) > 0) {
         json_object_set_new(r.result, "contract",
                             show_text(rules_program_facts(r.added[0])->contract));
     }
@@ -243,6 +279,7 @@ static void print_review(const json_t *review, struct printer *p)
 {
     const json_t *restores = json_object_get(review, "restores");
     const json_t *shadowed = json_object_get(review, "shadowed");
+    const json_t *loops = json_object_get(review, "multiplying");
     p->contract = text_of(p, review, "contract");
     for (size_t i = 0; i < json_array_size(restores); i++) {
         print_restoration(p, json_array_get(restores, i));
@@ -250,6 +287,11 @@ static void print_review(const json_t *review, struct printer *p)
     if (shadowed != NULL) {
         warn(p, TOLD(p->reader, WORD_SHADOWED, text_of(p, shadowed, "version"),
                      text_of(p, shadowed, "by"), text_of(p, shadowed, "effective")));
+    }
+    for (size_t i = 0; i < json_array_size(loops); i++) {
+        const json_t *loop = json_array_get(loops, i);
+        warn(p, TOLD(p->reader, WORD_TIMERS_MULTIPLY, text_of(p, loop, "version"),
+                     text_of(p, loop, "line"), text_of(p, loop, "event")));
     }
     print_timers(p, json_object_get(review, "timers"));
 }
@@ -285,10 +327,14 @@ static bool is_deployment(struct bytes action)
 void version_review_warn_vote(struct session *s, uint64_t number)
 {
     struct list_proposals_reply *r = NULL;
-    if (!failed(proposals_ask(s, &(struct list_proposals_request){.number = number}, &r)) &&
-        r->proposal_count == 1 && r->proposals[0].ended_height == 0 &&
-        is_deployment(r->proposals[0].action)) {
+    if (failed(proposals_ask(s, &(struct list_proposals_request){.number = number}, &r)) ||
+        r->proposal_count != 1 || r->proposals[0].ended_height != 0) {
+        return;
+    }
+    if (is_deployment(r->proposals[0].action)) {
         version_review_warn(s, &r->proposals[0].args, 1);
+    } else {
+        brake_review_warn(s, r->proposals[0].action, r->proposals[0].args);
     }
 }
 
@@ -302,10 +348,10 @@ void version_review_warn_request(struct session *s, const struct body *body)
         if (!bytes_equal(e->contract, bytes_text("ledger"))) {
             continue;
         }
-        if (is_deployment(e->action)) {
-            args[count++] = e->args;
-        } else if (is_deployment(argument(e->args, "action"))) {
-            args[count++] = argument(e->args, "args");
+        const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
+        brake_review_warn(s, asked.action, asked.args);
+        if (is_deployment(asked.action)) {
+            args[count++] = asked.args;
         } else if (bytes_equal(argument(e->args, "vote"), bytes_text("yes"))) {
             vote = proposal_number(&(struct proposal_shown){.args = e->args}, "proposal");
         }

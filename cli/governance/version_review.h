@@ -3,6 +3,7 @@
  *
  *   {"shadowed":{"version":3,"by":2,"effective":"2026-12-01"},   the new version ends before today
  *    "timers":{...},                                             timer_review.h
+ *    "multiplying":[{"version":3,"line":21,"event":"tick"}],     schedules itself in a loop
  *    "restores":[{...}]}                                         restoration.h
  *
  * A key is missing if there is nothing to say. `args` are those of contract_deploy actions for one
@@ -26,7 +27,7 @@ void version_review_complain(const json_t *review);
 /* Reviews and complains. */
 void version_review_warn(struct session *s, const struct bytes *args, size_t count);
 
-/* The same if an open proposal deploys a contract. */
+/* The same if an open proposal deploys a contract; otherwise its brake_review.h. */
 void version_review_warn_vote(struct session *s, uint64_t number);
 
 /* The same for what a request deploys, proposes or votes for. */

@@ -1,5 +1,7 @@
 """Follows the runbook for a faulty contract. Each institution uses only its own governance key, and
 payments of another contract go on throughout."""
+import datetime
+import json
 import os
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -22,6 +24,24 @@ on charge(who: party) signed by office dated day(now, "Europe/Paris") {{
 }}
 on remind(who: party) signed by clock {{ emit reminded {{ who: who }} }}
 """
+GARDEN = f"""rules 1
+contract garden.town HEADING
+measure EUR to 0.01
+party office = "{OFFICE}"
+table member [who: party] max 20 {{ since: date }}
+account dues [who: party]: EUR overdraft unlimited
+account club: EUR
+on admit(who: party) signed by office dated day(now, "Europe/Paris") {{
+  set member[who] = {{ since: day(now, "Europe/Paris") }}
+  schedule tick() at now + duration("24h")
+}}
+on tick() signed by clock {{
+  for m in member {{
+    transfer 2 EUR from dues[m.who] to club
+  ENDING
+}}
+"""
+AGAIN = 'schedule tick() at now + duration("24h")'
 
 
 def write(bench, name, text):
@@ -54,6 +74,63 @@ def balances(bench, family):
             for line in bench.lines("account", "list", family, profile=bench.officer())}
 
 
+def garden(bench, heading, ending):
+    text = GARDEN.replace("HEADING", heading).replace("ENDING", ending)
+    return write(bench, "garden.rules", text)
+
+
+def signers_see_a_moved_schedule(bench):
+    first = garden(bench, "version 1 effective 2020-01-01", "}\n  " + AGAIN)
+    bench.run("contract", "deploy", first)
+    heading = "version 2 effective 2021-01-01 replaces 1"
+    source = garden(bench, heading, f"  {AGAIN}\n  }}")
+    request = os.path.join(bench.folder, "garden.request")
+    bench.run("contract", "deploy", source, "--out", request)
+    shown = bench.run("request", "sign", request)
+    equal(json.loads(shown.stdout)["events"][0]["deploys"], f"contract garden.town {heading}",
+          "a signer sees which version a file deploys")
+    check("'tick' schedules itself inside a loop" in shown.stderr, "and is warned of the loop")
+    with open(source, encoding="utf-8") as f:
+        equal(bench.run("request", "sign", request, "--text").stdout, f.read(), "she can read it")
+    check(f"+ {AGAIN}  // inside: for m in member" in
+          bench.run("request", "sign", request, "--diff").stdout, "the difference shows the move")
+
+
+def hidden_postings_are_reported(bench):
+    bench.run("submit", "garden.town", "admit", "--as", OFFICE, "--arg", "who=club.m1")
+    postings = "ledger", "watch", "--contract", "garden.town", "--postings", "--version"
+    check("may be incomplete" in bench.run(*postings, "1", code=1).stderr,
+          "an office that cannot read what timers post gets no list that passes for complete")
+    check(bench.run(*postings, "9", code=1).stdout == "", "an unknown version is an error")
+    until = datetime.date.today() + datetime.timedelta(days=30)
+    bench.run("proposal", "new", "action", "sight_grant", f"--arg=party={OFFICE}",
+              "--arg=contract=garden.town", "--arg=place=*", f"--arg=until={until}")
+    equal(bench.run(*postings, "1").stderr, "", "with a grant, its list is complete")
+
+
+def decisions_are_previewed(bench, one_key):
+    check("--propose" in bench.run("contract", "pause", "garden.town", *one_key, code=1).stderr,
+          "a single institution is told how to ask the others")
+    pause = os.path.join(bench.folder, "pause.request")
+    bench.run("contract", "pause", "garden.town", "--out", pause)
+    bench.run("submit", pause)
+    said = bench.run("contract", "resume", "garden.town", "--grace", "0", "--dry-run").stderr
+    check("0 overdue timers fire at once" in said, "a resume without grace counts overdue timers")
+    check("rules that were paused apply again" in said, "it warns that nothing was corrected")
+
+    resume = os.path.join(bench.folder, "resume.request")
+    bench.run("contract", "resume", "garden.town", "--grace", "36h", "--out", resume)
+    check("grace period of 1d 12h: if it begins now, 1 timers are postponed" in
+          bench.run("request", "sign", resume).stderr, "a signer sees what a resume postpones")
+    opened = bench.json("timer", "cancel", "garden.town", "--event", "tick", "--propose", *one_key)
+    check("cancels 1 of 1 waiting timers" in
+          bench.run("proposal", "show", str(opened["proposal"]["number"]), "--lang", "en").stdout,
+          "a voter sees what a cancellation removes")
+    bench.run("submit", resume)
+    check("nothing was done now" in bench.run("submit", pause).stderr,
+          "an old file does not seem to pause the contract again")
+
+
 def main(bench, _args):
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
@@ -79,6 +156,9 @@ def main(bench, _args):
 
     said = bench.run("timer", "cancel", "club.town", "--event", "remind").stdout
     check("timers cancelled: 100; still waiting: 0" in said, "one request cancels their timers")
+    signers_see_a_moved_schedule(bench)
+    hidden_postings_are_reported(bench)
+    decisions_are_previewed(bench, key["ville"].split(" ", 1))
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"], "an audit replays it all")
 
 
