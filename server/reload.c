@@ -104,7 +104,7 @@ void reload_run(struct node *n)
     char waits[ERR_TEXT_MAX / 2] = "";
     struct errtext text;
     if (failed(read_again(n, waits, sizeof waits, &text))) {
-        log_error("the certificate was not reloaded, the old one stays in use: %s", text.text);
+        log_error("reload failed; the old settings and certificate stay in use: %s", text.text);
         answer(n, REFUSED, text.text);
         return;
     }

@@ -15,6 +15,7 @@
 #include "cli/backup/backup_copy.h"
 #include "cli/backup/backup_rotate.h"
 #include "cli/backup/backup_take.h"
+#include "cli/common/probe.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/recovery/archive.h"
@@ -501,12 +502,52 @@ static void listed_tell(const struct backup *b, const char *name, const struct b
            before_recovery ? " (before the recovery)" : "");
 }
 
+static err epoch_ask(struct session *s, uint32_t *ret)
+{
+    struct status_reply *status = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    TRY(session_ask(s, METHOD_STATUS, &answer));
+    TRY(status_reply_decode(answer, &s->arena, &status, &s->why));
+    *ret = (uint32_t)status->epoch;
+    return err_ok();
+}
+
+/* The backups show a recovery only once one has been taken after it, so a node is asked. 0: there
+ * is no profile of their ledger, or no answer. */
+static uint32_t ledger_epoch_find(const struct given *g)
+{
+    char dir[BACKUP_PATH_MAX];
+    struct profile profile = {0};
+    struct session probe;
+    struct backup newest;
+    struct errtext why;
+    uint32_t epoch = 0;
+    if (!profile_available(g) || failed(backups_newest(g->arguments[0], dir, &why))) {
+        return 0;
+    }
+    if (!failed(backup_read(dir, &newest, &why)) && !failed(profile_load(g, &profile, &why)) &&
+        memcmp(profile.ledger_id, newest.ledger_id, sizeof newest.ledger_id) == 0 &&
+        probe_open(&profile, NULL, &probe)) {
+        if (failed(epoch_ask(&probe, &epoch))) {
+            (void)complain(EXIT_DONE, "warning: cannot check for a later recovery: %s",
+                           probe.why.text);
+        }
+        probe_close(&probe);
+    }
+    profile_done(&profile);
+    backup_done(&newest);
+    return epoch;
+}
+
 /* When the newest verified backup of the latest epoch was up to date; 0: none is verified. */
 static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errtext *reterr)
 {
     uint64_t proved_ns = 0;
     struct backup_names names;
     TRY(backups_list(g->arguments[0], &names, reterr));
+    const uint32_t told = given_has(g, "proved-within") ? ledger_epoch_find(g) : 0;
+    const uint32_t epoch = told > names.epoch ? told : names.epoch;
     json_t *list = json_array();
     for (size_t i = 0; i < names.count; i++) {
         char dir[BACKUP_PATH_MAX];
@@ -520,7 +561,7 @@ static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errt
             continue;
         }
         backup_check_read(dir, &check);
-        const bool counts = check.proved && !backup_precedes(&b, names.epoch);
+        const bool counts = check.proved && !backup_precedes(&b, epoch);
         if (counts && check.at_ns > proved_ns) {
             proved_ns = check.at_ns;
         }
@@ -530,7 +571,7 @@ static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errt
         if (g->json) {
             json_array_append_new(list, listed_json(&b, &check));
         } else {
-            listed_tell(&b, names.list[i], &check, backup_precedes(&b, names.epoch));
+            listed_tell(&b, names.list[i], &check, backup_precedes(&b, epoch));
         }
         backup_done(&b);
     }
@@ -558,7 +599,9 @@ static int run_list(const struct given *g)
     uint64_t now = wall_ns();
     uint64_t age_h = proved_ns == 0 || proved_ns > now ? 0 : (now - proved_ns) / NS_PER_S / 3600;
     if (!g->json && proved_ns == 0) {
-        puts("none is proved: concordat backup verify proves the newest");
+        puts(
+            "none is proved: concordat backup verify proves the newest, unless a recovery followed "
+            "it");
     } else if (!g->json) {
         printf("the newest verified data is %" PRIu64 " days and %" PRIu64 " hours old\n",
                age_h / 24, age_h % 24);

@@ -123,6 +123,9 @@ static err explain_timeout(struct session *s, const struct body *body, err e)
     if (!err_is(e, ERR_TIMEOUT)) {
         return e;
     }
+    if (s->refusal.reason != REASON_NONE) {
+        return err_wrapf(&s->why, e, "no node accepted the request, so it can be sent again");
+    }
     const struct errtext last = s->why;
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
     return err_fail(&s->why, ERR_TIMEOUT,

@@ -79,7 +79,20 @@ err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
     return err_ok();
 }
 
-static void warn(const struct margin_change *c)
+/* The institutions that sign now; UINT32_MAX if the node does not say. */
+static uint32_t cosigners_ask(struct session *s)
+{
+    struct status_reply *status = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    const bool known = !failed(session_ask(s, METHOD_STATUS, &answer)) &&
+                       !failed(status_reply_decode(answer, &s->arena, &status, &s->why)) &&
+                       status->cosigners_needed > 0;
+    return known ? status->cosigners : UINT32_MAX;
+}
+
+/* The margins assume that all nodes work, so `signing` tells a majority that outgrows them. */
+static void warn(const struct margin_change *c, uint32_t signing)
 {
     const struct receipt_margin *after = &c->after.receipts;
     if (c->after.commits < c->before.commits) {
@@ -93,6 +106,11 @@ static void warn(const struct margin_change *c)
                  "warning: no receipts could be issued: %u institutions must sign, and only %u "
                  "would have a node",
                  after->needed, after->cosigners);
+    } else if (signing < after->needed) {
+        complain(EXIT_DONE,
+                 "warning: receipts stop until a node of another institution runs: %u of %u "
+                 "institutions must sign, and only %u do now",
+                 after->needed, c->after.institutions, signing);
     } else if (after->failures < c->before.receipts.failures) {
         complain(EXIT_DONE,
                  "warning: the node failures that receipts survive fall from %u to %u: %u of %u "
@@ -111,7 +129,8 @@ void margin_change_warn(const struct session *s, struct bytes action, struct byt
         return;
     }
     if (!failed(margin_change_ask(&probe, action, args, &change))) {
-        warn(&change);
+        const bool majority_grows = change.after.receipts.needed > change.before.receipts.needed;
+        warn(&change, majority_grows ? cosigners_ask(&probe) : UINT32_MAX);
     }
     probe_close(&probe);
 }

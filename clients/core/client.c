@@ -52,6 +52,7 @@ struct op {
     struct grpc_client_call *sent;
     bool given_up; /* SENT: the deadline has passed, its end is on the way */
     bool learned;  /* the client had refreshed its trust before the present attempt */
+    bool in_doubt; /* an attempt may have taken effect */
     unsigned attempts, busy;
     uint64_t started_ns, due_ns; /* started: 0 until the loop sees it; WAITING: when to send */
     char last[CLIENT_TEXT_MAX];  /* why the last attempt failed */
@@ -196,6 +197,12 @@ static bool may_go_on(struct op *op)
     return o->on_setback == NULL || o->on_setback(o->ctx, &op->setback);
 }
 
+/* The last refusal stands for the whole call only if no attempt is in doubt. */
+static struct client_refusal last_refusal(const struct op *op)
+{
+    return (struct client_refusal){.reason = op->in_doubt ? REASON_NONE : op->setback.reason};
+}
+
 /* The attempt failed: the next node, after a pause. */
 static void op_again(struct op *op, const char *why, bool busy)
 {
@@ -207,6 +214,9 @@ static void op_again(struct op *op, const char *why, bool busy)
         c->at = (c->at + 1) % c->link_count;
     }
     op->attempts++;
+    const enum reason reason = op->setback.reason;
+    op->in_doubt |=
+        op->setback.reached && (reason == REASON_NONE || reason == REASON_UNKNOWN_OUTCOME);
     if (!may_go_on(op) || op->call.on_message != NULL || is_last(op)) {
         struct client_result r = {CLIENT_UNKNOWN,
                                   {NULL, 0},
@@ -214,7 +224,7 @@ static void op_again(struct op *op, const char *why, bool busy)
                                   op->last,
                                   op->link->node->name,
                                   op->attempts,
-                                  {.reason = op->setback.reason}};
+                                  last_refusal(op)};
         op_end(op, &r);
         return;
     }
@@ -489,6 +499,7 @@ static void expire(struct op *op)
 {
     if (is_overdue(op)) {
         struct client_result r = {CLIENT_UNKNOWN, {NULL, 0}, "", op->last, "", op->attempts, {0}};
+        r.refusal = last_refusal(op);
         op_end(op, &r);
     }
 }

@@ -28,6 +28,12 @@ static void on_asked(void *ctx, const struct client_result *r)
                         r->reason[0] == '\0' ? "" : ": ", r->text);
         break;
     case CLIENT_UNKNOWN:
+        if (reason_retry(r->refusal.reason) == RETRY_LATER) {
+            a->refusal = r->refusal;
+            a->e = err_fail(a->reterr, ERR_TIMEOUT, "refused until the deadline, last by %.380s",
+                            r->text);
+            break;
+        }
         a->e =
             err_fail(a->reterr, ERR_TIMEOUT, "no node answers; the last one said: %.380s", r->text);
         break;

@@ -38,8 +38,9 @@ static void name_silent(const struct plan_view *v, uint64_t but, char why[PLAN_W
     size_t at = strlen(why);
     if (first != 0) {
         (void)snprintf(why + at, PLAN_WHY_MAX - at,
-                       "bring it back first, or `concordat node replace %llu`",
-                       (unsigned long long)first);
+                       "bring it back first, or `concordat node replace %llu`; if it is refused, "
+                       "`concordat node remove %llu`",
+                       (unsigned long long)first, (unsigned long long)first);
     }
 }
 

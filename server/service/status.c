@@ -59,11 +59,12 @@ static void add_alarm(struct report *p, uint64_t node, enum alarm_code code, con
         return;
     }
     const struct ledger_node *row = node_row(p->n, node);
+    const bool refused = code == ALARM_UNREACHABLE && peer_is_refused(p->n, node); /* it may run */
     p->about[r->alarm_count] = node;
     r->alarms[r->alarm_count++] = (struct alarm_status){
         .code = bytes_text(alarm_name(code)),
         .text = bytes_text(text),
-        .remedy = bytes_text(alarm_remedy(code, row, p->a)),
+        .remedy = bytes_text(alarm_remedy(refused ? ALARM_PEER_REFUSED : code, row, p->a)),
         .institution = row == NULL ? bytes_text("") : row->institution,
         .node = row == NULL ? bytes_text("") : row->name,
         .since_ns = clock_wall_ns(&p->n->clock),
@@ -251,9 +252,12 @@ static void alarm_node(struct report *p, const struct node_status *s)
     }
     const struct told *t = gossip_of(p->n, s->id);
     if (t != NULL && t->id == s->id && t->disk_level != DISK_ROOM && s->connected) {
+        /* Peers do not report their thresholds. */
+        const char *limit = arena_printf(p->a, " of %u", p->n->config.disk_low_mib);
         add_alarm(p, s->id, ALARM_DISK_LOW,
-                  arena_printf(p->a, "%s has %llu MiB of disk left%s", name,
-                               (unsigned long long)(s->disk_free_bytes >> 20),
+                  arena_printf(p->a, "%s has %llu MiB left, too little for its `disk_low_mib`%s%s",
+                               name, (unsigned long long)(s->disk_free_bytes >> 20),
+                               s->self ? limit : "",
                                t->disk_level == DISK_STOP ? ": as leader it takes nothing" : ""));
     }
     if (t != NULL && t->id == s->id && t->disk_slow && !t->stalled && s->connected) {

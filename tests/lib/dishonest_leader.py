@@ -4,6 +4,7 @@ import subprocess
 import time
 
 import faulty
+import harness
 import membership
 from harness import check
 from spoiled_blocks import spoil
@@ -109,6 +110,17 @@ def ignoring_leader_is_removed(bench, liar):
     membership.save_profile(bench, lambda p: p.update(
         nodes=[n for n in p["nodes"] if n["name"] != liar]))
     add_party(bench, "heard", honest[0], honest[0])
+    alarm = wait_for(lambda: alarms(bench, honest[0], "node-unreachable"), "it is unreachable")[0]
+    check("dishonest-node.md" in alarm["remedy"], "nobody is told to start a refused node")
+
+    keys = bench.lab.path("newcomer")
+    bench.run("institution", "keygen", "newcomer", "--origin", harness.lab_module.ORIGIN, "--dir",
+              keys)
+    said = bench.run("institution", "add", "newcomer", "--authority", f"{keys}/ca.crt",
+                     "--governance-key", f"{keys}/governance.key.pub", "--key",
+                     f"{honest[0]}={bench.lab.path(honest[0], 'keys', 'governance.key')}",
+                     code=1).stderr
+    check("receipts stop" in said, "adding a fourth institution warns that receipts stop")
 
     said = bench.run("node", "remove", liar, code=(1, 2)).stderr
     check("3 are needed" in said, "of three voters none can be removed")

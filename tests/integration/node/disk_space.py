@@ -76,6 +76,8 @@ def handed_over(bench, small):
     facts = bench.wait_alarm(now, "disk-low")
     alarm = [a for a in facts["alarms"] if a["code"] == "disk-low"]
     check([a["node"] for a in alarm] == [leader], f"the others say so: {alarm[0]['text']}")
+    own = [a["text"] for a in bench.wait_alarm(leader, "disk-low")["alarms"]]
+    check(any(f"`disk_low_mib` of {LOW_MIB}" in text for text in own), "it names its threshold")
     check(True, "and business goes on")
     return leader
 
@@ -89,6 +91,8 @@ def short(bench, small):
     done = wait_refused(bench)
     check("DISK_LOW" in done.stderr and "later" in done.stderr,
           f"business is refused with a hint: {done.stderr.strip()[-140:]}")
+    harness.wait_for(lambda: "no node accepted the request" in business(bench, code=3).stderr,
+                     "its outcome is not called unknown, once the leader has stopped changing")
     governance(bench, "while.low")
     check(True, "governance goes on")
     bench.run("balance", CONTRACT + "/wallet[a1]")

@@ -82,7 +82,7 @@ def renew(bench):
     bench.run("keygen", "node", name, "--institution-dir", keys_dir, "--dir", other)
     shutil.copy(os.path.join(other, "node.crt"), certificate)
     os.kill(bench.lab.pid(name), signal.SIGHUP)
-    bench.wait_log(name, "was not reloaded, the old one stays in use")
+    bench.wait_log(name, "the old settings and certificate stay in use")
     check(bench.status(name)[1] is not None, "a certificate for another key is refused, the node serves")
     with open(certificate, "w", encoding="utf-8") as f:
         f.write(before)

@@ -161,6 +161,8 @@ def recovered(case, height, erased):
     epoch.start()
     bench.wait_alarm("ville", "backup-old")
     equal(bench.status("ville")[1]["backup"], None, "no abandoned backup is shown as verified")
+    listed = bench.run("backup", "list", str(case.backups), "--proved-within=3", code=1).stdout
+    check("(before the recovery)" in listed, "nor does it count in the list")
     equal(case.states(), ["refused", "refused"], "no proposal survives the lost veto")
     bench.run("erasure", "status", str(erased), "--wait", "110")
     equal(file_search.holders(os.path.join(epoch.data("energie"), "state"), MARKED), [],

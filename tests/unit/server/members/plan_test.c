@@ -113,6 +113,7 @@ static void no_vote_while_too_few_would_answer(void **state)
     silence(&v, 1, true);
     waits(&v, 4, "3 of the 4 voters would have to answer and 2 do: n2 (node 2) is silent for 12 s");
     waits(&v, 4, "concordat node replace 2");
+    waits(&v, 4, "if it is refused, `concordat node remove 2`");
     put(&v, 5, V, VOTER); /* four voters, three answer: five need three */
     expect(&v, PLAN_PROMOTE, 4);
 }
