@@ -9,6 +9,8 @@
 
 /* A follower learns of a step, or of the others' heights, well within this time. */
 #define PERSISTENT_NS (2 * NS_PER_S)
+/* A report that arrives sooner after a block may have been sent before the block was stamped. */
+#define REPORT_DELAY_NS (PERSISTENT_NS / 2)
 
 enum { BLOCK_TIME_OFFSET = 2 + 8 + 32 }; /* proto/block.h */
 
@@ -70,14 +72,18 @@ static uint32_t count_excused(struct node *n, const struct consensus_offer *offe
     return offer->count;
 }
 
-/* If not, this node may be the one that is wrong. */
+/* If not, this node may be the one that is wrong. Only reports that are newer than the first
+ * refusal count: a node that has been silent since may have taken a step with the leader. */
 static bool majority_refuses(const struct node *n, uint64_t leader, uint64_t stamp_ns)
 {
     const struct ledger_time *t = &n->clocks.time;
+    const uint64_t since_ns = n->clocks.refused.first_ns + REPORT_DELAY_NS;
     uint64_t refuses[NODES_MAX];
     for (size_t i = 0; i < t->source_count; i++) {
+        const struct time_source *s = &t->sources[i];
         uint64_t time_ns = 0;
-        refuses[i] = t->sources[i].member.id != leader && ledger_time_reported_by(t, i, &time_ns) &&
+        refuses[i] = s->member.id != leader && s->reported_ns >= since_ns &&
+                     ledger_time_reported_by(t, i, &time_ns) &&
                      stamp_ns > time_ns + allowance_ns(n);
     }
     return ledger_time_reached(t, refuses) != 0;

@@ -99,6 +99,12 @@ void ignored_done(struct node *n)
 
 /* ---- excuses ---- */
 
+/* Such a node may not know the voters, so it cannot compare its height with theirs. */
+static bool is_catching_up(const struct node *n, const struct consensus_status *s)
+{
+    return s->member == CONSENSUS_STRANGER || n->checkpoints.fetch.phase != FETCH_IDLE;
+}
+
 static bool is_lagging(struct node *n, const struct ignored *g)
 {
     struct peer_status link;
@@ -150,7 +156,7 @@ static void sample(struct node *n, const struct consensus_status *s)
         bool holds;
         uint64_t *seen_ns;
     } excuses[] = {
-        {is_lagging(n, g), &g->lagging_ns},
+        {is_catching_up(n, s) || is_lagging(n, g), &g->lagging_ns},
         {is_busy(n, g), &g->busy_ns},
         {is_mesh_split(n, g->leader), &g->mesh_split_ns},
         {mesh_reports(n, g->leader, ALARM_PERSON_QUOTA, g->leader), &g->quota_ns},

@@ -184,6 +184,22 @@ test(
   timeout: 300,
 )
 
+# A follower misses a step of ledger time, and a node that took it has been silent since.
+test(
+  'product_stale_time_report',
+  sim_product,
+  args: ['--level', '5', '--clocks', '--dishonest', '--seed', '7900343'],
+  suite: 'sim',
+)
+
+# A joining node forwards a request, and then waits over 30 s for its first checkpoint.
+test(
+  'product_joiner_forwards',
+  sim_product,
+  args: ['--level', '5', '--small-disks', '--seed', '7910543'],
+  suite: 'sim',
+)
+
 # Voters stop, or lose their log tails, while the others lag.
 test(
   'product_lagging',
