@@ -23,8 +23,8 @@ import {
   messageOf,
   NoQuorum,
   NotFound,
-  Paused,
   nearest,
+  Paused,
   Unavailable,
 } from "./errors.js";
 import { Archive } from "./gen/concordat/v1/archive_pb.js";

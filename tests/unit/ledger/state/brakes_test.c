@@ -90,10 +90,11 @@ static int down(void **state)
 static struct plan plan_of(const char *contract, const char *event, const char *json)
 {
     static uint32_t serial;
+    serial++;
     return (struct plan){.actions = {{contract, event, json}},
                          .signers = {KEY_TELLER},
                          .on_behalf = "teller",
-                         .serial = ++serial};
+                         .serial = serial};
 }
 
 static struct ledger_outcome outcome_of(const char *event, const char *json)
