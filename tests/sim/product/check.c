@@ -541,6 +541,14 @@ static void count_in_node(struct machine *m)
     m->believed = now;
 }
 
+static void follow_commit(struct machine *m, const struct consensus_status *s)
+{
+    /* The core calls the end of a snapshot committed before it is there. */
+    if (s->commit != watched_of(m)->commit && s->commit > 0 && !s->installing) {
+        check_commit(m, s->commit, s->term, s->role == CONSENSUS_LEADER);
+    }
+}
+
 void check_turn(struct machine *m)
 {
     struct watched *t = watched_of(m);
@@ -561,10 +569,7 @@ void check_turn(struct machine *m)
                   (unsigned long long)m->id, (unsigned long long)t->must_commit);
     }
     t->must_commit = 0;
-    /* The core calls the end of a snapshot committed before it is there. */
-    if (s.commit != t->commit && s.commit > 0 && !s.installing) {
-        check_commit(m, s.commit, s.term, s.role == CONSENSUS_LEADER);
-    }
+    follow_commit(m, &s);
 }
 
 void check_gone(struct machine *m)
@@ -630,6 +635,12 @@ void check_applied(struct machine *m, const struct ledger_result *result)
     trace(m->world, "%llu applied height %llu (entry %llu): %zu requests",
           (unsigned long long)m->id, (unsigned long long)height, (unsigned long long)index,
           result->applied_count);
+    if (m->tail_lost_until != 0 && m->consensus != NULL && index > check_common(m)) {
+        /* A leader may have died in the turn in which it committed this, unseen by the checker. */
+        struct consensus_status s;
+        consensus_status(m->consensus, &s);
+        follow_commit(m, &s);
+    }
     if (m->tail_lost_until != 0 && index > check_common(m)) {
         m->applied_superseded = true; /* server/resume.c notices it by the root, and rolls back */
         return;
