@@ -117,7 +117,7 @@ static bool is_lagging(struct node *n, const struct ignored *g)
            ledger_head(n->ledger).height < g->voters_height || n->progress.cause != NULL;
 }
 
-/* A backlog of timers counts only while it is worked on: a leader could leave it for ever. */
+/* A backlog of timers counts only while it is worked on: a leader could leave it forever. */
 static bool is_busy(const struct node *n, const struct ignored *g)
 {
     const struct ledger_head head = ledger_head(n->ledger);
