@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_rejections.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
 
@@ -36,7 +37,7 @@ static err read_stored(struct bank_tables *b, struct match_order *o)
 err bank_returns_read(struct bank_tables *b)
 {
     struct map by_ref;
-    err e = err_ok();
+    err e = bank_rejections_read(b);
     map_init(&by_ref, 0, 0);
     for (size_t i = 0; i < b->booking_count; i++) {
         map_put(&by_ref, bytes_text(b->bookings[i].ref), &b->bookings[i]);
@@ -46,9 +47,10 @@ err bank_returns_read(struct bank_tables *b)
         const struct match_booking *k = map_get(&by_ref, bytes_text(o->ref));
         if (k != NULL && k->return_code != NULL) {
             o->return_code = k->return_code;
-        } else if (o->state == MATCH_BOOKED && (k == NULL || k->undone)) {
+        } else if (o->state != MATCH_BOOKED || k == NULL || k->undone) {
             e = read_stored(b, o);
         }
+        o->return_code = return_code_prefer(o->return_code, o->rejection);
     }
     map_done(&by_ref);
     return e;
@@ -57,7 +59,7 @@ err bank_returns_read(struct bank_tables *b)
 /* An earlier version of the contract may have booked the return without its code. */
 static bool is_on_ledger(const struct bank_tables *b, const struct match_order *o)
 {
-    if (!bank_schema_records_returns(law_today(&b->law))) {
+    if (o->state != MATCH_BOOKED || !bank_schema_records_returns(law_today(&b->law))) {
         return false;
     }
     for (size_t i = 0; i < b->booking_count; i++) {

@@ -22,9 +22,10 @@ struct bank_schema {
 
 struct bank_schema bank_schema_of(const struct rules_program *p);
 
-/* Whether this version has the event bank_own, and whether its bank_returned takes a code. */
+/* Whether this version has bank_own, and whether bank_returned and bank_withdraw take a code. */
 bool bank_schema_books_own(const struct rules_program *p);
 bool bank_schema_records_returns(const struct rules_program *p);
+bool bank_schema_records_rejections(const struct rules_program *p);
 
 bool bank_schema_has_recoveries(const struct rules_program *p);
 

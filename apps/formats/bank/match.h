@@ -32,6 +32,7 @@ struct match_order {
     const char *ref;         /* BOOKED: of the booking */
     const char *part;        /* the contract's name for its part of the batch; NULL: as `batch` */
     const char *return_code; /* why it was returned, such as "MD07"; NULL: it was not, or unknown */
+    const char *rejection;   /* the code with which the bank has rejected it; NULL: it has not */
 };
 
 /* The bank account of a booking, compared with that of the statements. */

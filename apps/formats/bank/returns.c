@@ -40,3 +40,11 @@ const char *return_code_of(const struct camt_payment *payment)
     const size_t length = strspn(payment->reason, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
     return length == RETURN_CODE_LENGTH && payment->reason[length] == '\0' ? payment->reason : NULL;
 }
+
+const char *return_code_prefer(const char *first, const char *second)
+{
+    if (first == NULL || second == NULL) {
+        return first == NULL ? second : first;
+    }
+    return sepa_final_return(first) == NULL && sepa_final_return(second) != NULL ? second : first;
+}

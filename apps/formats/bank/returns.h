@@ -19,6 +19,10 @@ enum { RETURN_CODE_LENGTH = 4 };
 /* The ISO 20022 reason, such as "MD07"; NULL if the payment has none. */
 const char *return_code_of(const struct camt_payment *payment);
 
+/* Of two codes for one order, either of which may be NULL: the first, unless only the second would
+ * stop further orders. */
+const char *return_code_prefer(const char *first, const char *second);
+
 /* The order and the payment must have opposite signs. */
 bool return_is_proven(const struct camt_payment *payment, int64_t order_cents);
 

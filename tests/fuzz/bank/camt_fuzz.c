@@ -8,9 +8,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void reconcile(const struct camt *c)
 {
-    struct match_order orders[] = {
-        {"DD1", "DD1-1", "c01", "c01", 1, 100, 20682, MATCH_OPEN, NULL, NULL, NULL},
-        {"DD1", "DD1-2", "c02", "c02", 2, 200, 20682, MATCH_OPEN, NULL, NULL, NULL}};
+    struct match_order orders[] = {OPEN_ORDER("DD1", 1, "c01", 100),
+                                   OPEN_ORDER("DD1", 2, "c02", 200)};
     const struct sepa_holder holder = {.party = "c01", .iban = ANN, .mandate = "M-1"};
     const char *const known[] = {"c01", "539007547034"}; /* RF18 5390 0754 7034 */
     const struct match_document invoice = {.number = "RE-2027-0005", .who = "c02", .cents = 100};

@@ -10,7 +10,7 @@
 #include "apps/formats/bank/match.h"
 #include "tests/unit/apps/formats/bank/statement.h"
 
-enum { AUGUST_17 = 20682, BOOKINGS_MAX = 32, ORDERS = 3 };
+enum { BOOKINGS_MAX = 32, ORDERS = 3 };
 
 #define FILE_OF(closing, entries) DOCUMENT(STATEMENT(closing, entries))
 #define ALONE(amount, day, ref, more) FILE_OF(amount, ENTRY(amount, day, ref, more))
@@ -41,10 +41,9 @@ static struct {
 
 static int begin(void **state)
 {
-    const struct match_order orders[ORDERS] = {
-        {"CT1", "CT1-1", "p02", "p02", 1, -700, AUGUST_17, MATCH_OPEN, NULL, NULL, NULL},
-        {"DD1", "DD1-1", "c01", "c01", 1, 1000, AUGUST_17, MATCH_OPEN, NULL, NULL, NULL},
-        {"DD1", "DD1-2", "c02", "c02", 2, 2000, AUGUST_17, MATCH_OPEN, NULL, NULL, NULL}};
+    const struct match_order orders[ORDERS] = {OPEN_ORDER("CT1", 1, "p02", -700),
+                                               OPEN_ORDER("DD1", 1, "c01", 1000),
+                                               OPEN_ORDER("DD1", 2, "c02", 2000)};
     arena_done(&books.arena);
     memset(&books, 0, sizeof books);
     memcpy(books.orders, orders, sizeof orders);

@@ -47,6 +47,18 @@
     "\r\n-"
 #define CSV(rows) "Buchungstag;Betrag;IBAN;Verwendungszweck\n" rows
 
+enum { AUGUST_17 = 20682 };
+
+/* A struct match_order. */
+#define OPEN_ORDER(name, number, party, amount)                                                    \
+    {.batch = (name),                                                                              \
+     .id = name "-" #number,                                                                       \
+     .who = (party),                                                                               \
+     .holder = (party),                                                                            \
+     .no = (number),                                                                               \
+     .cents = (amount),                                                                            \
+     .due = AUGUST_17}
+
 static inline void read_bytes(struct camt *c, const void *data, size_t size)
 {
     char path[64];

@@ -1,0 +1,30 @@
+/* Which orders the bank has rejected, whatever their state on the ledger.
+ *
+ * A contract may record the code of a withdrawn order in bank_rejection. That leaves out orders
+ * that are booked already, orders that another party must withdraw, and older contracts. So every
+ * rejection is also kept in the directory, in bank-rejections.json:
+ *
+ *   {"version": 1, "orders": {"DD260817-1-3FA9C1-2": "AC04"}} */
+#ifndef APPS_COMMON_BANK_BANK_REJECTIONS_H
+#define APPS_COMMON_BANK_BANK_REJECTIONS_H
+
+#include "apps/common/bank/bank_tables.h"
+
+/* Sets `rejection` of the orders that were read. CORRUPT. */
+err bank_rejections_read(struct bank_tables *b) ERR_MUST_USE;
+
+/* Adds the `rejection` of these orders to the directory, and leaves it locked if that is a change.
+ * Call it before they are withdrawn. DENIED: there is no directory; CORRUPT, IO. */
+err bank_rejections_store(struct bank_tables *b, const struct match_order *orders,
+                          size_t count) ERR_MUST_USE;
+
+/* The event that withdraws an open order, with its `rejection` if the contract takes one. `who` is
+ * the contract's own name for the party. */
+struct bank_tables_event bank_rejections_withdrawal(struct bank_tables *b,
+                                                    const struct match_order *o, const char *who);
+
+/* The command that does the same, in the arena. */
+const char *bank_rejections_command(struct bank_tables *b, const struct match_order *o,
+                                    const char *who);
+
+#endif
