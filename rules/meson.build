@@ -22,7 +22,7 @@ rules_lib = static_library(
     'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',
     'tools/retention.c',
     'tools/lint.c', 'tools/memory.c', 'tools/mutate.c', 'tools/normalize.c', 'tools/run.c',
-    'tools/policy_tests.c', 'tools/test_run.c',
+    'tools/policy_tests.c', 'tools/test_file.c', 'tools/test_run.c',
     'typecheck/authority.c', 'typecheck/check.c', 'typecheck/check_call.c',
     'typecheck/check_define.c', 'typecheck/check_expr.c', 'typecheck/check_ops.c',
     'typecheck/check_stmt.c', 'typecheck/presence.c',

@@ -18,36 +18,49 @@ static const struct option OPTIONS[] = {
 
 /* ---- test ---- */
 
-static int run_test(const struct given *g)
+static void print_passed(const void *given, const struct rules_test_result *r)
 {
-    struct law_file t;
-    if (policy_file_named(g->arguments[0])) {
-        return policy_file_run(g, POLICY_FILE_TEST);
+    const struct given *g = given;
+    if (g->json || !isatty(STDOUT_FILENO)) { /* scripts have always got JSON */
+        show_json_line(
+            json_pack("{s:o,s:i}", "test", show_text(r->name), "checks", (int)r->checks));
+    } else {
+        show_plain_output();
+        printf("ok  %.*s (%d check%s)\n", (int)r->name.size, (const char *)r->name.data,
+               (int)r->checks, r->checks == 1 ? "" : "s");
     }
-    int code = law_file_open(g, &t);
+}
+
+static int test_contract(const struct given *g, struct arena *a)
+{
+    const char *path = g->arguments[0];
+    const char *contract = path;
+    const bool one_file = test_file_named(path);
+    struct test_files files;
+    struct errtext why;
+    struct law_file t;
+    err e = one_file ? test_file_read(path, a, &files, &why)
+                     : test_folder_read(path, a, &files, &why);
+    e = failed(e) || !one_file ? e : test_file_contract(path, a, &contract, &why);
+    const int code = failed(e) ? complain_err(e, &why) : law_file_open_path(g, contract, &t);
     if (code != EXIT_DONE) {
         return code;
     }
-    const struct rules_facts *facts = rules_program_facts(t.program);
-    int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; i < facts->test_count; i++) {
-        struct rules_test_result r;
-        rules_test_run(t.program, i, &steps, &r);
-        if (!r.passed) {
-            complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", g->arguments[0], r.line,
-                     (int)r.name.size, (const char *)r.name.data, r.message);
-            return law_file_close(&t, EXIT_REFUSED);
-        }
-        if (g->json || !isatty(STDOUT_FILENO)) { /* scripts have always got JSON */
-            show_json_line(
-                json_pack("{s:o,s:i}", "test", show_text(r.name), "checks", (int)r.checks));
-        } else {
-            show_plain_output();
-            printf("ok  %.*s (%d check%s)\n", (int)r.name.size, (const char *)r.name.data,
-                   (int)r.checks, r.checks == 1 ? "" : "s");
-        }
+    const bool passed = (one_file || law_own_tests_run(&t, g, print_passed)) &&
+                        test_files_run(&files, t.program, g, print_passed);
+    return law_file_close(&t, passed ? EXIT_DONE : EXIT_REFUSED);
+}
+
+static int run_test(const struct given *g)
+{
+    struct arena a;
+    if (policy_file_named(g->arguments[0])) {
+        return policy_file_run(g, POLICY_FILE_TEST);
     }
-    return law_file_close(&t, EXIT_DONE);
+    arena_init(&a, TEST_FOLDER_ARENA_MAX);
+    const int code = test_contract(g, &a);
+    arena_done(&a);
+    return code;
 }
 
 /* ---- run ---- */
@@ -125,11 +138,15 @@ const struct command RULES_RUN = {
     "  concordat contract run contracts/community.rules events.jsonl\n",
     run_run};
 
-const struct command CONTRACT_TEST = {"contract test",
-                                      "FILE",
-                                      1,
-                                      1,
-                                      "Run the tests of a contract or read policy",
-                                      OPTIONS,
-                                      "  concordat contract test contracts/community.rules\n",
-                                      run_test};
+const struct command CONTRACT_TEST = {
+    "contract test",
+    "FILE",
+    1,
+    1,
+    "Run the tests of a contract or read policy\n\n"
+    "For NAME.rules, runs the tests in that file and then the files NAME.tests/*.test\n"
+    "in name order. For one test file, runs only that. Stops at the first failure.",
+    OPTIONS,
+    "  concordat contract test contracts/community.rules\n"
+    "  concordat contract test contracts/community.tests/bank.test\n",
+    run_test};

@@ -196,12 +196,29 @@ static void print_mutant(void *to, const struct rules_mutant *m)
     }
 }
 
+static int mutate(const struct given *g, const struct law_file *t, struct arena *a,
+                  struct rules_mutation *ret)
+{
+    struct errtext why;
+    struct test_files files;
+    struct given to = *g;
+    err e = test_folder_read(t->path, a, &files, &why);
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    if (!test_files_run(&files, t->program, NULL, NULL)) {
+        return EXIT_REFUSED;
+    }
+    const struct rules_mutation_input input = {t->program, files.texts, files.count};
+    e = rules_mutate(&input, &to, print_mutant, ret, &why);
+    return failed(e) ? complain(EXIT_REFUSED, "%s: %s", t->path, why.text) : EXIT_DONE;
+}
+
 static int run_mutate(const struct given *g)
 {
     struct law_file t;
-    struct errtext why;
-    struct rules_mutation m;
-    struct given to = *g;
+    struct arena a;
+    struct rules_mutation m = {0};
     uint64_t least = 0;
     if (!given_number(g, "least", 0, 100, &least)) {
         return EXIT_USAGE;
@@ -210,9 +227,11 @@ static int run_mutate(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = rules_mutate(&t.env, t.program, &to, print_mutant, &m, &why);
-    if (failed(e)) {
-        return law_file_close(&t, complain(EXIT_REFUSED, "%s: %s", g->arguments[0], why.text));
+    arena_init(&a, TEST_FOLDER_ARENA_MAX);
+    code = mutate(g, &t, &a, &m);
+    arena_done(&a);
+    if (code != EXIT_DONE) {
+        return law_file_close(&t, code);
     }
     uint32_t percent = rules_mutation_percent(&m);
     if (g->json) {

@@ -55,6 +55,24 @@ void law_print_diag(struct rules_diag *diag, const char *path)
     buf_done(&out);
 }
 
+void law_print_line(struct bytes text, uint32_t line)
+{
+    char shown[sizeof((struct rules_diag){0}).source];
+    size_t at = 0;
+    size_t size = 0;
+    for (uint32_t n = 1; n < line && at < text.size; at++) {
+        n += text.data[at] == '\n';
+    }
+    while (at < text.size && size < sizeof shown && strchr("\r\n", text.data[at]) == NULL) {
+        shown[size++] = (char)text.data[at++];
+    }
+    while (!utf8_valid(bytes_of(shown, size))) {
+        size--;
+    }
+    (void)fflush(stdout);
+    fprintf(stderr, "%5u | %.*s\n", line, (int)utf8_make_plain(shown, size), shown);
+}
+
 bool law_find_released(const char *path, const char *release, char ret[PATH_MAX])
 {
     const char *slash = strrchr(path, '/');
@@ -121,6 +139,7 @@ static int open_text(const char *path, enum reading how, struct law_file *ret)
 {
     struct errtext why;
     struct buf file;
+    ret->path = path;
     buf_init(&file, CONTRACT_BYTES_MAX);
     err e = keyfile_read_public(path, &file, &why);
     int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
@@ -179,10 +198,15 @@ int law_file_begin(const struct given *g, struct law_file *ret)
 
 int law_file_open(const struct given *g, struct law_file *ret)
 {
+    return law_file_open_path(g, g->arguments[0], ret);
+}
+
+int law_file_open_path(const struct given *g, const char *path, struct law_file *ret)
+{
     const int code = law_file_begin(g, ret);
     const bool asked = given_has(g, "level") || !given_has(g, "ledger");
     return code == EXIT_DONE
-               ? open_text(g->arguments[0], asked ? READ_AS_ASKED : READ_FOR_LEDGER, ret)
+               ? open_text(path, asked ? READ_AS_ASKED : READ_FOR_LEDGER, ret)
                : code;
 }
 
@@ -201,21 +225,29 @@ int law_file_close(struct law_file *file, int code)
     return code;
 }
 
-bool law_text_tested(struct law_file *file, struct bytes text, const char *path)
+bool law_own_tests_run(const struct law_file *file, const void *ctx, test_passed *on_passed)
 {
-    const struct rules_program *p = file->program = compile_for_ledger(&file->env, text, path);
-    bool good = p != NULL;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; good && i < rules_program_facts(p)->test_count; i++) {
+    for (size_t i = 0; i < rules_program_facts(file->program)->test_count; i++) {
         struct rules_test_result r;
-        rules_test_run(p, i, &steps, &r);
-        good = r.passed;
-        if (!good) {
-            complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", path, r.line, (int)r.name.size,
+        rules_test_run(file->program, i, &steps, &r);
+        if (!r.passed) {
+            complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", file->path, r.line, (int)r.name.size,
                      (const char *)r.name.data, r.message);
+            return false;
+        }
+        if (on_passed != NULL) {
+            on_passed(ctx, &r);
         }
     }
-    return good;
+    return true;
+}
+
+bool law_text_tested(struct law_file *file, struct bytes text, const char *path)
+{
+    file->path = path;
+    file->program = compile_for_ledger(&file->env, text, path);
+    return file->program != NULL && law_own_tests_run(file, NULL, NULL);
 }
 
 void law_warn_thousands(const struct law_event *e, const char *file, uint64_t line)

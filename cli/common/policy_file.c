@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/utf8.h"
+#include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
@@ -17,29 +18,14 @@
 /* Above the policy's own limit, so that the compiler reports that one. */
 enum { FILE_BYTES_MAX = 4 * RULES_POLICY_BYTES_MAX, ARENA_MAX = 16 * FILE_BYTES_MAX };
 
-static bool has_extension(const char *path, const char *extension)
-{
-    const char *dot = strrchr(path, '.');
-    return dot != NULL && strcmp(dot, extension) == 0;
-}
-
-static const char *with_extension(const char *path, const char *extension, struct arena *a)
-{
-    return arena_printf(a, "%.*s%s", (int)(strrchr(path, '.') - path), path, extension);
-}
-
 bool policy_file_named(const char *path)
 {
-    return has_extension(path, ".access");
+    return path_has_extension(path, ".access");
 }
 
 const char *policy_file_beside(const char *contract_path, struct arena *a)
 {
-    if (!has_extension(contract_path, ".rules")) {
-        return NULL;
-    }
-    const char *path = with_extension(contract_path, ".access", a);
-    return access(path, F_OK) == 0 ? path : NULL;
+    return contract_companion(contract_path, ".access", a);
 }
 
 static void ignore_change(void *to, const struct rules_normalized *change)
@@ -135,7 +121,7 @@ static int run_on(const struct law_file *env, const char *path, enum policy_file
     if (failed(e)) {
         return complain_err(e, &why);
     }
-    const char *contract_path = with_extension(path, ".rules", a);
+    const char *contract_path = companion_contract(path, a);
     if (access(contract_path, F_OK) != 0) {
         return complain(EXIT_USAGE,
                         "%s needs its contract in %s; `contract get` prints a deployed one", path,

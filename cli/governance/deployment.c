@@ -254,7 +254,9 @@ static err put_contract(struct session *s, bool without_vote, struct law_file *f
     struct fit_target target = {
         .registry = file->registry, .without_vote = without_vote, .file = path};
     TRY(choose_version(s, &target, a, &text, &policy));
-    if (!law_text_tested(file, text, path)) {
+    const bool replaced = !bytes_equal(text, buf_bytes(&read)); /* by a version with other tests */
+    if (!law_text_tested(file, text, path) ||
+        (!replaced && !test_folder_passes(path, file->program))) {
         return already_printed(s);
     }
     hint_skipped_version(s, path, rules_program_facts(file->program));

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "base/utf8.h"
+#include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
@@ -53,25 +54,20 @@ static const char *name_of(const char *path, struct arena *a)
     return name;
 }
 
-/* Reads NAME.EXTENSION, if it is beside NAME.rules. */
+/* Reads the template's file with this extension, if there is one. */
 static err read_beside(const char *template_path, const char *extension, struct arena *a,
                        struct bytes *ret, struct errtext *reterr)
 {
-    const char *dot = strrchr(template_path, '.');
-    if (dot == NULL || strcmp(dot, ".rules") != 0) {
-        return err_ok();
-    }
-    const char *path =
-        arena_printf(a, "%.*s.%s", (int)(dot - template_path), template_path, extension);
+    const char *path = contract_companion(template_path, extension, a);
     struct stat file;
-    if (stat(path, &file) != 0 || file.st_size == 0) {
+    if (path == NULL || stat(path, &file) != 0 || file.st_size == 0) {
         return err_ok();
     }
     return policy_file_read(path, a, ret, reterr); /* it normalizes what editors add */
 }
 
 static err find_source(const char *name, struct arena *a, struct template_source *ret,
-                       struct errtext *reterr)
+                       struct test_files *ret_tests, struct errtext *reterr)
 {
     const struct template_source *delivered = template_by_name(name);
     if (delivered != NULL) {
@@ -91,8 +87,12 @@ static err find_source(const char *name, struct arena *a, struct template_source
     delivered = template_by_hash(template_hash(text, a));
     *ret = delivered != NULL ? *delivered
                              : (struct template_source){.name = name_of(name, a), .text = text};
-    TRY(read_beside(name, "conditions", a, &ret->conditions, reterr));
-    TRY(read_beside(name, "exact", a, &ret->exact, reterr));
+    TRY(test_folder_read(name, a, ret_tests, reterr));
+    if (ret_tests->count > 0) {
+        ret->example = test_folder_example(ret_tests);
+    }
+    TRY(read_beside(name, ".conditions", a, &ret->conditions, reterr));
+    TRY(read_beside(name, ".exact", a, &ret->exact, reterr));
     const char *policy = policy_file_beside(name, a);
     return policy == NULL ? err_ok() : policy_file_read(policy, a, &ret->policy, reterr);
 }
@@ -115,10 +115,11 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
                               struct errtext *reterr)
 {
     struct template_source source = {0};
+    struct test_files tests = {.count = 0};
     uint32_t level = LEVEL_KNOWN;
     *ret = (struct template_input){.default_registry = rules_registry_default()};
     arena_init(&ret->arena, TEMPLATE_ARENA_MAX);
-    TRY(find_source(name, &ret->arena, &source, reterr));
+    TRY(find_source(name, &ret->arena, &source, &tests, reterr));
     TRY(read_settings(settings, ret, reterr));
     if (s != NULL) {
         TRY(session_level(s, &level));
@@ -131,6 +132,9 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
                                   RULES_LEVEL_LAST};
     err e = template_open(&source, &own, &ret->arena, &ret->from, reterr);
     e = failed(e) ? e : template_test(&ret->from, reterr);
+    if (!failed(e) && !test_files_run(&tests, ret->from.program, NULL, NULL)) {
+        e = err_fail(reterr, ERR_INVALID, "its tests fail");
+    }
     return failed(e) ? err_wrapf(reterr, e, "template %s", name) : e;
 }
 

@@ -15,6 +15,13 @@ def initializer(path: Path) -> str:
     return f'{{(const uint8_t *)"{literal}", {len(data)}}}'
 
 
+def example(contract: Path) -> Path:
+    """The same choice as test_folder_example; a path that does not exist if there is none."""
+    preferred = contract.with_suffix(".tests") / "example.test"
+    return preferred if preferred.exists() else min(preferred.parent.glob("*.test"),
+                                                    default=preferred)
+
+
 def release_order(path: Path) -> tuple[list[int], str]:
     """By number, so that 0.10 follows 0.9."""
     return [int(part) for part in path.parent.name.split(".")], path.name
@@ -29,7 +36,8 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
         f'{{"{path.stem}", {initializer(path)},\n'
         f' {initializer(path.with_suffix(".access"))},\n'
         f' {initializer(folder / (path.stem + ".conditions"))},\n'
-        f' {initializer(path.with_suffix(".exact"))}, true, {releases[path]}}},\n'
+        f' {initializer(path.with_suffix(".exact"))},\n'
+        f' {initializer(example(path))}, true, {releases[path]}}},\n'
         for path in sources)
     output.write_text(
         '#include "cli/template/fragment.h"\n#include "cli/template/template.h"\n'
@@ -38,7 +46,8 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
         f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
         encoding="ascii")
     inputs = [folder, folder / "released", folder / "bank.fragment", *sources,
-              *sorted(folder.rglob("*.access")),
+              *sorted(folder.rglob("*.access")), *sorted(folder.rglob("*.tests")),
+              *filter(Path.exists, map(example, sources)),
               *sorted(folder.glob("*.conditions")), *sorted(folder.rglob("*.exact"))]
     names = " ".join(str(path).replace(" ", "\\ ") for path in inputs)
     depfile.write_text(f"{output}: {names}\n", encoding="utf-8")

@@ -38,7 +38,7 @@ err template_header_add(const struct contract_template *t, const struct template
     h->delivered = t->source.delivered;
     h->settings = *settings;
     snprintf(h->name, sizeof h->name, "%s", t->source.name);
-    snprintf(h->hash, sizeof h->hash, "%s", template_hash(t->source.text, t->arena));
+    snprintf(h->hash, sizeof h->hash, "%s", template_identity(&t->source, t->arena));
     return template_header_write(h, body, t->arena, ret, reterr);
 }
 

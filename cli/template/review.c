@@ -2,6 +2,7 @@
 
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/tools/test_file.h"
 #include "rules/tools/test_run.h"
 
 enum { EXAMPLE_EVENTS_MAX = 8, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
@@ -115,6 +116,26 @@ static const char *run_example(const struct contract_template *contract, struct 
     return x.fault;
 }
 
+/* The example is the first test: in the template itself, or else in its example file. */
+static err render_example(const struct contract_template *t,
+                          const struct template_settings *settings, struct bytes *ret,
+                          struct errtext *reterr)
+{
+    if (t->program->test_count > 0) {
+        return template_render_with_tests(t, settings, ret, reterr);
+    }
+    struct template_source source = t->source;
+    struct contract_template joined;
+    struct buf text;
+    buf_init_in(&text, t->arena, source.text.size + 1 + source.example.size);
+    (void)rules_test_file_join(source.text, source.example, &text);
+    source.text = buf_bytes(&text);
+    err e = template_open(&source, &t->program->env, t->arena, &joined, reterr);
+    e = failed(e) ? e : template_render_with_tests(&joined, settings, ret, reterr);
+    template_close(&joined);
+    return e;
+}
+
 const char *template_example(const struct contract_template *t, const struct template_build *built,
                              struct buf *out)
 {
@@ -124,7 +145,7 @@ const char *template_example(const struct contract_template *t, const struct tem
     struct contract_template contract = {0};
     struct errtext why;
     const char *fault = NULL;
-    if (t->program->test_count == 0) {
+    if (t->program->test_count == 0 && t->source.example.size == 0) {
         return NULL;
     }
     /* A test has fixed times, so it keeps the template's zone and dates. Each term gets the value
@@ -140,10 +161,10 @@ const char *template_example(const struct contract_template *t, const struct tem
                 setting_of(s.kind, s.name, s.values[0].text, t->arena);
         }
     }
-    if (failed(template_render_with_tests(t, &settings, &source.text, &why)) ||
+    if (failed(render_example(t, &settings, &source.text, &why)) ||
         failed(template_open(&source, &rendered->env, t->arena, &contract, &why))) {
         buf_printf(out, "The template's example does not fit these settings: %s\n", why.text);
-    } else {
+    } else if (contract.program->test_count > 0) {
         fault = run_example(&contract, out);
     }
     template_close(&contract);

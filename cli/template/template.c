@@ -28,6 +28,36 @@ const char *template_hash(struct bytes text, struct arena *a)
     return hex;
 }
 
+/* The text as it was released with its tests at the end; otherwise the text itself. */
+static struct bytes identifying_text(const struct template_source *source)
+{
+    const struct bytes text = source->text;
+    const struct bytes test = bytes_text("\ntest \"");
+    if (!source->delivered || memmem(text.data, text.size, test.data, test.size) != NULL) {
+        return text;
+    }
+    for (size_t i = TEMPLATES_CURRENT; i < TEMPLATES_COUNT; i++) {
+        const struct bytes old = TEMPLATES[i].text;
+        if (bytes_has_prefix(old, text) &&
+            bytes_has_prefix(bytes_of(old.data + text.size, old.size - text.size), test)) {
+            return old;
+        }
+    }
+    return text;
+}
+
+const char *template_identity(const struct template_source *source, struct arena *a)
+{
+    return template_hash(identifying_text(source), a);
+}
+
+static bool has_hash(struct bytes text, const char *sha256_hex)
+{
+    char hex[HASH_TEXT_SIZE];
+    hash_text(text, hex);
+    return strcmp(hex, sha256_hex) == 0;
+}
+
 const struct template_source *template_by_name(const char *name)
 {
     for (size_t i = 0; i < TEMPLATES_CURRENT; i++) {
@@ -41,9 +71,9 @@ const struct template_source *template_by_name(const char *name)
 const struct template_source *template_by_hash(const char *sha256_hex)
 {
     for (size_t i = 0; i < TEMPLATES_COUNT; i++) {
-        char hex[HASH_TEXT_SIZE];
-        hash_text(TEMPLATES[i].text, hex);
-        if (strcmp(hex, sha256_hex) == 0) {
+        const struct bytes released = identifying_text(&TEMPLATES[i]);
+        if (has_hash(TEMPLATES[i].text, sha256_hex) ||
+            (released.size > TEMPLATES[i].text.size && has_hash(released, sha256_hex))) {
             return &TEMPLATES[i];
         }
     }
@@ -69,7 +99,8 @@ const struct template_source *template_unedited(const struct template_source *so
 const struct template_source *template_earlier(const struct template_source *delivered)
 {
     for (const struct template_source *t = delivered + 1; t < TEMPLATES + TEMPLATES_COUNT; t++) {
-        if (strcmp(t->name, delivered->name) == 0 && !bytes_equal(t->text, delivered->text)) {
+        if (strcmp(t->name, delivered->name) == 0 &&
+            !bytes_equal(identifying_text(t), identifying_text(delivered))) {
             return t;
         }
     }

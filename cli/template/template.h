@@ -14,6 +14,7 @@ struct template_source {
     struct bytes text, policy; /* the policy may be empty */
     struct bytes conditions;   /* on its terms; may be empty */
     struct bytes exact;        /* see exact.h; may be empty */
+    struct bytes example;      /* the test file with its worked example; may be empty */
     bool delivered;
     const char *release; /* "0.3" for a delivered source of contracts/released; otherwise NULL */
 };
@@ -33,6 +34,10 @@ const struct template_source *template_unedited(const struct template_source *so
 const struct template_source *template_earlier(const struct template_source *delivered);
 
 const char *template_hash(struct bytes text, struct arena *a);
+
+/* The hash that rendered contracts record. A delivered template that has only lost its tests since
+ * a release renders the same contracts as before, so it keeps the hash of that release's file. */
+const char *template_identity(const struct template_source *source, struct arena *a);
 
 struct contract_template {
     struct template_source source;

@@ -161,7 +161,7 @@ static err read_origin(const struct planner *p, const struct deployed_version *v
     e = failed(e) ? e
                   : template_inherit_settings(t, &old, &header.settings, &ret->settings, p->why);
     ret->values = old.defaults;
-    ret->same_template = strcmp(header.hash, template_hash(t->source.text, t->arena)) == 0;
+    ret->same_template = strcmp(header.hash, template_identity(&t->source, t->arena)) == 0;
     template_close(&old);
     return e;
 }

@@ -1,22 +1,32 @@
 /* What no test in a text depends on: one change at a time. */
 #include "rules/tools/mutate.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/mem.h"
 #include "base/require.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/model/span.h"
+#include "rules/tools/test_file.h"
+
+/* Tests that are compiled together: the contract's own, or those of a file. */
+struct suite {
+    struct bytes file;
+    struct rules_test_file unchanged;
+};
 
 /* One walk over the tokens. */
 struct mutation {
-    const struct rules_env *env;
+    struct suite *suites; /* the one that killed last is first: it often kills the next too */
+    size_t suite_count;
     const struct rules_program *p;
     void *to;
     void (*on_mutant)(void *to, const struct rules_mutant *m);
     struct rules_mutation *totals;
-    struct buf text; /* the changed contract */
+    struct buf text, joined; /* the changed contract, alone and with a suite */
     struct bytes clause;
 };
 
@@ -35,26 +45,45 @@ uint32_t rules_mutation_percent(const struct rules_mutation *m)
 
 /* ---- one change ---- */
 
-/* Runs the tests of a changed text. */
-static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
+static enum rules_fate run_suite(struct mutation *x, const struct suite *suite,
+                                 struct bytes *ret_test)
 {
+    const struct rules_program *unchanged = suite->unchanged.program;
     struct rules_program *changed = NULL;
     struct rules_diag diag;
-    if (failed(rules_compile(x->env, buf_bytes(&x->text), &changed, &diag))) {
+    buf_clear(&x->joined);
+    (void)rules_test_file_join(buf_bytes(&x->text), suite->file, &x->joined);
+    if (failed(rules_compile(&unchanged->env, buf_bytes(&x->joined), &changed, &diag))) {
         return RULES_GUARDED;
     }
     enum rules_fate fate = RULES_SURVIVED;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; i < changed->test_count && fate == RULES_SURVIVED; i++) {
+    for (size_t i = suite->unchanged.first_test; i < changed->test_count && fate == RULES_SURVIVED;
+         i++) {
         struct rules_test_result r;
         rules_test_run(changed, i, &steps, &r);
         if (!r.passed) {
             fate = RULES_KILLED;
-            *ret_test = x->p->tests[i]->name; /* the same text, in the program that stays */
+            *ret_test = unchanged->tests[i]->name; /* the same text, in the program that stays */
         }
     }
     rules_program_free(changed);
     return fate;
+}
+
+/* Runs the tests of a changed text. */
+static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
+{
+    for (size_t i = 0; i < x->suite_count; i++) {
+        const struct suite suite = x->suites[i];
+        const enum rules_fate fate = run_suite(x, &suite, ret_test);
+        if (fate != RULES_SURVIVED) {
+            memmove(x->suites + 1, x->suites, i * sizeof suite);
+            x->suites[0] = suite;
+            return fate;
+        }
+    }
+    return RULES_SURVIVED;
 }
 
 /* Tokens first to last become `now`; line feeds are kept so that lines keep their numbers. */
@@ -145,16 +174,40 @@ static void change_require(struct mutation *x, size_t i)
 
 /* ---- the walk ---- */
 
-static err check_tests(const struct rules_program *p, struct errtext *reterr)
+static err add_suite(struct mutation *x, struct bytes file, bool own, struct errtext *reterr)
 {
+    struct suite *suite = &x->suites[x->suite_count];
+    struct rules_diag diag;
+    if (failed(rules_test_file_compile(x->p, file, &suite->unchanged, &diag))) {
+        return err_fail(reterr, ERR_INVALID, "line %u of a test file: %s", diag.line, diag.message);
+    }
+    x->suite_count++;
+    suite->file = file;
+    if (own) {
+        suite->unchanged.first_test = suite->unchanged.lines_before = 0;
+    }
+    const struct rules_program *p = suite->unchanged.program;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; i < p->test_count; i++) {
+    for (size_t i = suite->unchanged.first_test; i < p->test_count; i++) {
         struct rules_test_result r;
         rules_test_run(p, i, &steps, &r);
         if (!r.passed) {
             return err_fail(reterr, ERR_INVALID, "test \"%.*s\" fails at line %u: %s",
-                            BYTES_ARG(r.name), r.line, r.message);
+                            BYTES_ARG(r.name), r.line - suite->unchanged.lines_before, r.message);
         }
+    }
+    return err_ok();
+}
+
+/* Without any test, an empty suite still finds the changes that do not compile. */
+static err add_suites(struct mutation *x, const struct rules_mutation_input *input,
+                      struct errtext *reterr)
+{
+    if (x->p->test_count > 0 || input->test_file_count == 0) {
+        TRY(add_suite(x, bytes_text(""), true, reterr));
+    }
+    for (size_t i = 0; i < input->test_file_count; i++) {
+        TRY(add_suite(x, input->test_files[i], false, reterr));
     }
     return err_ok();
 }
@@ -180,18 +233,20 @@ static void note_clause(struct mutation *x, size_t i)
                          (size_t)last->offset + last->size - t[1].offset);
 }
 
-err rules_mutate(const struct rules_env *env, const struct rules_program *program, void *to,
+err rules_mutate(const struct rules_mutation_input *input, void *to,
                  void (*on_mutant)(void *to, const struct rules_mutant *m),
                  struct rules_mutation *ret, struct errtext *reterr)
 {
-    require(env != NULL);
+    const struct rules_program *program = input->program;
     require(program != NULL);
     require(on_mutant != NULL);
-    struct mutation x = {.env = env, .p = program, .to = to, .on_mutant = on_mutant, .totals = ret};
+    struct mutation x = {.p = program, .to = to, .on_mutant = on_mutant, .totals = ret};
     *ret = (struct rules_mutation){0};
-    TRY(check_tests(program, reterr));
+    x.suites = mem_new(input->test_file_count + 1, sizeof *x.suites);
     buf_init(&x.text, 2 * CONTRACT_BYTES_MAX);
-    for (size_t i = 0; i < program->token_count; i++) {
+    buf_init(&x.joined, 3 * CONTRACT_BYTES_MAX);
+    const err e = add_suites(&x, input, reterr);
+    for (size_t i = 0; !failed(e) && i < program->token_count; i++) {
         const struct token *t = &program->tokens[i];
         note_clause(&x, i);
         if (t->kind == TOKEN_END || (t->silent && t->kind != TOKEN_STRING)) {
@@ -203,6 +258,11 @@ err rules_mutate(const struct rules_env *env, const struct rules_program *progra
         }
         change_token(&x, i);
     }
+    for (size_t i = 0; i < x.suite_count; i++) {
+        rules_program_free(x.suites[i].unchanged.program);
+    }
+    free(x.suites);
     buf_done(&x.text);
-    return err_ok();
+    buf_done(&x.joined);
+    return e;
 }

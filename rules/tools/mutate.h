@@ -1,5 +1,5 @@
 /* Do the examples of a contract depend on each of its conditions? One rounding mode, comparison,
- * sign or part of a require is changed at a time, and the tests in the text run on what comes out.
+ * sign or part of a require is changed at a time, and the tests run on what comes out.
  * A change that no test notices points at a line that could be wrong without anybody seeing it. */
 #ifndef RULES_MUTATE_H
 #define RULES_MUTATE_H
@@ -28,7 +28,7 @@ struct rules_mutant {
     uint32_t line, column; /* from 1; the column counts code points */
     struct bytes clause;   /* under which it stands; "" in the header */
     struct bytes was, now; /* "<=", "<"; for a require the condition and "true" */
-    struct bytes test;     /* KILLED: the first test that fails */
+    struct bytes test;     /* KILLED: a test that fails */
 };
 
 struct rules_mutation {
@@ -38,10 +38,15 @@ struct rules_mutation {
 /* Percent of killed and survived that were killed, rounded down; 100 if there are none. */
 uint32_t rules_mutation_percent(const struct rules_mutation *m);
 
-/* Tells `on_mutant` of every change in order of the text; the views live during the call. The
- * program must have been compiled with `env`. INVALID: a test fails without any change. Any
- * thread. */
-err rules_mutate(const struct rules_env *env, const struct rules_program *program, void *to,
+struct rules_mutation_input {
+    const struct rules_program *program;
+    const struct bytes *test_files; /* see test_file.h */
+    size_t test_file_count;
+};
+
+/* Tells `on_mutant` of every change in order of the text; the views live during the call.
+ * INVALID: a test fails without any change. Any thread. */
+err rules_mutate(const struct rules_mutation_input *input, void *to,
                  void (*on_mutant)(void *to, const struct rules_mutant *m),
                  struct rules_mutation *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -16,6 +16,7 @@
 #include "tests/reference/both.h"
 #include "tests/reference/vary.h"
 #include "tests/vectors/rules_random.h"
+#include "tests/vectors/test_files.h"
 
 enum { LIFE_EVENTS = 300, OTHERS_ROWS = 3, VARIATIONS = 3, EVENTS_A_QUARTER_HOUR = 5000 };
 
@@ -112,6 +113,17 @@ static void run_tests(const struct rules_program *p, uint64_t until)
     }
 }
 
+/* The contract's own tests, or those of its folder, with a share of the events for each file. */
+static void run_all_tests(const char *path, const struct rules_program *p, uint64_t share)
+{
+    struct compiled_tests tests = test_files_compile(path, p);
+    run_tests(p, both.events + share);
+    for (size_t i = 0; i < tests.count; i++) {
+        run_tests(tests.files[i].program, both.events + share / tests.count);
+    }
+    test_files_free(&tests);
+}
+
 /* ---- lives ---- */
 
 static void put_rows_of_others(struct random_law *r, struct memory *state)
@@ -204,7 +216,7 @@ static void do_text(const char *path, uint64_t share, uint64_t quarter_hours)
         const uint64_t left = end > both.events ? end - both.events : 0;
         const uint64_t part = left / (RULES_LEVEL_LAST + 1 - level);
         const uint64_t until = both.events + part;
-        run_tests(p, both.events + part / 2);
+        run_all_tests(path, p, part / 2);
         while (both.events < until && p->event_count > 0) {
             live(p, until);
         }

@@ -11,6 +11,7 @@ from language_pages import language_pages  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+CONTRACT_BYTES_MAX = 262144
 FOLDERS = ["contracts", "tests/vectors/rules"]
 EXAMPLE = re.compile(r"^```rules(?: (file|frame)=\S+)?\n(.*?)^```", re.M | re.S)
 
@@ -59,9 +60,23 @@ def form_texts() -> dict[str, str]:
     return texts
 
 
+def with_tests(contract: Path) -> dict[str, str]:
+    """The contract followed by its test files, in as few texts as the size limit allows."""
+    rules = contract.read_text()
+    name = str(contract.relative_to(ROOT))
+    texts = {name: rules}
+    for path in sorted(contract.with_suffix(".tests").glob("*.test")):
+        tests = "\n" + path.read_text()
+        if len((texts[name] + tests).encode()) > CONTRACT_BYTES_MAX or "\ndefine " in tests:
+            name = str(path.relative_to(ROOT))  # two files may define the same name
+        texts[name] = texts.get(name, rules) + tests
+    return texts
+
+
 def all_texts() -> dict[str, str]:
     paths = [path for folder in FOLDERS for path in sorted((ROOT / folder).glob("*.rules"))]
-    return page_texts() | form_texts() | {str(p.relative_to(ROOT)): p.read_text() for p in paths}
+    contracts = {name: text for path in paths for name, text in with_tests(path).items()}
+    return page_texts() | form_texts() | contracts
 
 
 def recorded_events(name: str) -> list[str]:

@@ -77,7 +77,8 @@ def is_accepted(path, lines):
 def optional_tests():
     """The other tests propose recoveries that name no claim, which these lines refuse."""
     source = (CONTRACTS / "care-recovery.rules").read_text(encoding="utf-8")
-    source = re.sub(r"(?m)^( *)//\+ ", r"\1", re.sub(r"(?ms)^test .*?^}\n", "", source))
+    source += (CONTRACTS / "care-recovery.tests/overpaid.test").read_text(encoding="utf-8")
+    source = re.sub(r"(?m)^( *)//\+ ", r"\1", source)
     with tempfile.NamedTemporaryFile("w", suffix=".rules", encoding="utf-8") as file:
         print(source, end="", file=file, flush=True)
         assert "overpaid" in subprocess.check_output([sys.argv[1], "contract", "test", file.name],

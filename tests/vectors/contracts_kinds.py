@@ -28,7 +28,7 @@ COUNTERS = ("no", "revision", "attempt")  # arguments that number the versions o
 COUNTED_KEY = re.compile("date|timestamp|int$|string|bytes")  # a roll has parties and words only
 STRANGER = "stranger"
 
-# The ledger is measured with this text, so it stays byte for byte and cannot say it itself: it
+# The ledger is measured with this text, so it stays as it is and cannot say it itself: it
 # meets no bank, and equal transfers each count.
 EXCUSED = {"transfer": {"A", "D"}}
 
@@ -283,7 +283,7 @@ def kind_f(text: Text) -> Iterator[str]:
 
 
 def unfounded_finals(source: str) -> Iterator[str]:
-    """A comment that switches off F names a test of the same file, or a law."""
+    """A comment that switches off F names a test of the contract, or a law."""
     tests = re.findall(r'(?m)^test "(.*?)"', source)
     for found in re.finditer(r"// (Final\b.*(?:\n *// (?!Final\b).*)*)", source):
         comment = re.sub(r"\n *//", "", found[1])
@@ -429,7 +429,8 @@ def check_delivered(options: argparse.Namespace) -> int:
         kinds = "".join(k for k in options.kinds if k not in EXCUSED.get(path.stem, ()))
         found = findings(text, kinds)
         if "F" in kinds:
-            found += unfounded_finals(path.read_text())
+            files = [path, *sorted(path.with_suffix(".tests").glob("*.test"))]
+            found += unfounded_finals("".join(file.read_text() for file in files))
         failures += len(found)
         print(f"{path.name}: {sum(map(len, text.histories))} steps", *found, sep="\n    ")
     return failures

@@ -20,6 +20,7 @@
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
 #include "rules/tools/memory.h"
+#include "tests/vectors/test_files.h"
 
 enum { DEPTH_MAX = 8, OUT_BYTES_MAX = 256 << 20 };
 
@@ -162,17 +163,33 @@ static void put_test(struct buf *out, const struct rules_program *p, const struc
     memory_done(&empty);
 }
 
-static void put_text(struct buf *out, const struct rules_program *p)
+/* Adds the tests from `first` on, and lowers *earliest to the first day of each. */
+static void put_tests(struct buf *out, const struct rules_program *p, size_t first,
+                      int32_t *earliest)
 {
+    for (size_t i = first; i < p->test_count; i++) {
+        buf_put_text(out, out->data[out->size - 1] == ']' ? ",[" : "[");
+        put_test(out, p, p->tests[i]);
+        buf_put_text(out, "]");
+        *earliest = p->tests[i]->first < *earliest ? p->tests[i]->first : *earliest;
+    }
+}
+
+/* Returns the first day of the contract or of any test. */
+static int32_t put_text(struct buf *out, const struct rules_program *p, const char *path)
+{
+    struct compiled_tests tests = test_files_compile(path, p);
+    int32_t earliest = p->facts.effective;
     buf_put_text(out, "{");
     put_declarations(out, p);
     buf_put_text(out, ",\"tests\":[");
-    for (size_t i = 0; i < p->test_count; i++) {
-        buf_put_text(out, i > 0 ? ",[" : "[");
-        put_test(out, p, p->tests[i]);
-        buf_put_text(out, "]");
+    put_tests(out, p, 0, &earliest);
+    for (size_t i = 0; i < tests.count; i++) {
+        put_tests(out, tests.files[i].program, tests.files[i].first_test, &earliest);
     }
     buf_put_text(out, "]}\n");
+    test_files_free(&tests);
+    return earliest;
 }
 
 /* ---- states ---- */
@@ -267,13 +284,8 @@ int main(int argc, char **argv)
     }
     struct buf out;
     buf_init(&out, OUT_BYTES_MAX);
-    put_text(&out, p);
+    p->facts.effective = put_text(&out, p, argv[1]);
     say(&out);
-    for (size_t i = 0; i < p->test_count; i++) {
-        if (p->tests[i]->first < p->facts.effective) {
-            p->facts.effective = p->tests[i]->first;
-        }
-    }
     serve(p, &out);
     buf_done(&out);
     rules_program_free(p);

@@ -61,13 +61,16 @@ def in_order(names: list[str]) -> list[str]:
 def successors(name: str, release: str) -> list[Path]:
     """The later versions in order: a version replaces only its direct predecessor."""
     paths = [released_text(name, r) for r in CASES if r >= release] + [DELIVERED[name]]
-    return [new for old, new in zip(paths, paths[1:]) if old.read_bytes() != new.read_bytes()]
+    return [new for old, new in zip(paths, paths[1:]) if without_tests(old) != without_tests(new)]
+
+
+def without_tests(path: Path) -> str:
+    return path.read_text().split('\ntest "')[0]
 
 
 def rules_of(path: Path) -> list[str]:
     """Without version numbers, comments and tests, which need no case of their own."""
-    source = path.read_text().split('\ntest "')[0]
-    return re.sub(r"//.*|\bversion \d+ effective.*", "", source).split()
+    return re.sub(r"//.*|\bversion \d+ effective.*", "", without_tests(path)).split()
 
 
 def upgrade(ledger: Ledger, contracts: dict[str, Contract], release: str) -> list[str]:

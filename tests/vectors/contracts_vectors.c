@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "crypto/sha256.h"
 #include "rules/rules.h"
+#include "tests/vectors/test_files.h"
 
 enum { FILES_MAX = 32, TEXT_MAX = 256 << 10 };
 
@@ -54,6 +55,20 @@ static void check_bounds(const char *path, const struct rules_program *p)
     }
 }
 
+static void check_tests(const char *path, const struct rules_test_file *file)
+{
+    int64_t steps = RULES_TESTS_STEPS_MAX;
+    for (size_t i = 0; i < rules_program_facts(file->program)->test_count; i++) {
+        struct rules_test_result r;
+        rules_test_run(file->program, i, &steps, &r);
+        if (!r.passed) {
+            fail_msg("%s: test \"%.*s\": %s", path, (int)r.name.size, (const char *)r.name.data,
+                     r.message);
+        }
+        assert_true(r.checks > 0);
+    }
+}
+
 static void contract_passes_its_own_tests(void **state)
 {
     const char *path = *state;
@@ -63,17 +78,13 @@ static void contract_passes_its_own_tests(void **state)
     programs[program_count++] = p;
     check_bounds(path, p);
     assert_true(facts->event_count > 0);
-    assert_true(facts->test_count > 0);
-    int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; i < facts->test_count; i++) {
-        struct rules_test_result r;
-        rules_test_run(p, i, &steps, &r);
-        if (!r.passed) {
-            fail_msg("%s:%u: test \"%.*s\": %s", path, r.line, (int)r.name.size,
-                     (const char *)r.name.data, r.message);
-        }
-        assert_true(r.checks > 0);
+    assert_int_equal(facts->test_count, 0); /* they belong in the folder */
+    struct compiled_tests tests = test_files_compile(path, p);
+    assert_true(tests.count > 0);
+    for (size_t i = 0; i < tests.count; i++) {
+        check_tests(path, &tests.files[i]);
     }
+    test_files_free(&tests);
 }
 
 /* Deployed on one ledger: a table that one contract reads is as its owner declares it. */

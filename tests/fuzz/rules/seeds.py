@@ -121,8 +121,8 @@ def texts():
         yield without_tests(read(path))
     yield from examples()
     transfer = read(ROOT + "/contracts/transfer.rules")
-    for test in re.findall(r"^test \".*?^\}", transfer, re.S | re.M):
-        yield without_tests(transfer) + test
+    for test in glob.glob(ROOT + "/contracts/transfer.tests/*.test"):
+        yield transfer + read(test)
 
 
 def everything():

@@ -361,7 +361,7 @@ struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm)
     f->office = key_of(1);
     f->teller = key_of(2);
     f->registry = rules_registry_default();
-    struct bytes contracts[4] = {read_source(f, "contracts/transfer.rules"),
+    struct bytes contracts[4] = {read_source(f, "contracts/released/0.4/transfer.rules"),
                                  read_source(f, "tests/unit/ledger/clock.rules"),
                                  read_source(f, "tests/sim/product/swarm.rules"),
                                  read_source(f, "tests/sim/product/swarm_watcher.rules")};

@@ -46,7 +46,8 @@ static void test_a_community_is_small(void **state)
     (void)state;
     struct buf text;
     buf_init(&text, 1 << 20);
-    assert_false(failed(keyfile_read_public(SOURCE_ROOT "/contracts/solar.rules", &text, NULL)));
+    assert_false(failed(
+        keyfile_read_public(SOURCE_ROOT "/contracts/released/0.4/solar.rules", &text, NULL)));
     assert_in_range(assert_compact(buf_bytes(&text)), 1, 2 << 20);
     buf_done(&text);
 }

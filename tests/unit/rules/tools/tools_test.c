@@ -141,9 +141,9 @@ static void note(void *to, const struct rules_mutant *m)
 static err mutate(const char *text, struct found *ret, struct errtext *reterr)
 {
     struct law law = law_compile(text);
-    struct rules_env env = {law.registry, sha256, RULES_LEVEL_LAST};
+    const struct rules_mutation_input input = {.program = law.program};
     *ret = (struct found){0};
-    err e = rules_mutate(&env, law.program, ret, note, &ret->totals, reterr);
+    err e = rules_mutate(&input, ret, note, &ret->totals, reterr);
     law_done(&law);
     return e;
 }
