@@ -153,6 +153,7 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_TRY,
     &RULES_RUN,
     &RULES_FMT,
+    &CONTRACT_EXPAND,
     &RULES_MUTATE,
     &RULES_EXPLAIN,
     &COMPLETION,

@@ -47,7 +47,7 @@ extern const struct command CLOCK_SHOW, CLOCK_CONFIRM;
 extern const struct command TIMER_LIST, TIMER_RETRY, TIMER_ABANDON;
 extern const struct command RULES_RUN;
 extern const struct command CONTRACT_PAUSE, CONTRACT_RESUME, TIMER_CANCEL;
-extern const struct command RULES_FMT, RULES_MUTATE, RULES_EXPLAIN, CONTRACT_TRY;
+extern const struct command RULES_FMT, RULES_MUTATE, RULES_EXPLAIN, CONTRACT_TRY, CONTRACT_EXPAND;
 extern const struct command COMPLETION;
 
 extern const struct command DIRECTORY_VERIFY;

@@ -4,8 +4,7 @@
 
 #include "base/buf.h"
 #include "base/require.h"
-
-#define MARK "//+ "
+#include "rules/syntax/tokenize.h"
 
 static struct bytes rewrite(struct bytes text, bool enable, struct arena *a)
 {
@@ -15,10 +14,10 @@ static struct bytes rewrite(struct bytes text, bool enable, struct arena *a)
         const size_t length = strcspn(line, "\n");
         const char *next = line + length + (line[length] == '\n');
         const size_t indent = strspn(line, " ");
-        if (strncmp(line + indent, MARK, strlen(MARK)) != 0) {
+        if (strncmp(line + indent, OPTIONAL_LINE_MARK, strlen(OPTIONAL_LINE_MARK)) != 0) {
             buf_put(&out, line, (size_t)(next - line));
         } else if (enable) {
-            const char *code = line + indent + strlen(MARK);
+            const char *code = line + indent + strlen(OPTIONAL_LINE_MARK);
             buf_put(&out, line, indent);
             buf_put(&out, code, (size_t)(next - code));
         }

@@ -1,22 +1,19 @@
 #include "cli/template/tokens.h"
 
 #include "base/limits.h"
-#include "rules/model/compile.h"
+#include "rules/syntax/tokenize.h"
 
 err tokens_read(struct bytes text, struct arena *a, struct source_tokens *ret,
                 struct errtext *reterr)
 {
-    static const struct rules_env ENV = {.level = RULES_LEVEL_LAST};
-    struct compile *c = arena_new(a, 1, sizeof *c);
-    c->env = &ENV;
-    c->arena = a;
-    c->text = arena_copy(a, text);
-    c->diag = arena_new(a, 1, sizeof *c->diag);
-    if (setjmp(c->fail) != 0) {
-        return err_fail(reterr, c->code, "line %u: %s", c->diag->line, c->diag->message);
+    const struct bytes copy = arena_copy(a, text);
+    struct tokenized tokens;
+    struct rules_diag diag;
+    const err e = tokenize(copy, a, &tokens, &diag);
+    if (failed(e)) {
+        return err_fail(reterr, e.code, "line %u: %s", diag.line, diag.message);
     }
-    lex_run(c);
-    *ret = (struct source_tokens){c->text, c->tokens, c->token_count - 1};
+    *ret = (struct source_tokens){copy, tokens.at, tokens.count};
     return err_ok();
 }
 

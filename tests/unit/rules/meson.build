@@ -31,6 +31,7 @@ foreach path : [
   'access/filter', 'access/policy', 'access/rights', 'access/trace_filter',
   'eval/apply',
   'model/args', 'model/direct', 'model/program',
+  'modules/expand',
 ]
   name = path.split('/')[-1]
   test(

@@ -1,0 +1,303 @@
+#include "rules/modules/include.h"
+
+#include "base/require.h"
+#include "rules/model/compile.h"
+#include "rules/modules/condition.h"
+#include "rules/modules/needs.h"
+#include "rules/modules/read.h"
+
+enum { PARAMETERS_MAX = 60, CLAUSE_NUMBER_MAX = 99999 };
+
+/* include NAME(PARAMETER: VALUE, ...) [from clause N] */
+struct inclusion {
+    const struct piece *site, *name;
+    const struct piece *first_clause; /* NULL: the module keeps its numbers */
+    const struct piece *end;
+    const struct inclusion *outer; /* of the module that has this `include`, or NULL */
+    struct replacement parameters[PARAMETERS_MAX];
+    bool is_given[PARAMETERS_MAX];
+    size_t parameter_count;
+};
+
+static err insert_all(struct expander *x, struct span text, const struct inclusion *outer,
+                      struct span *ret);
+
+static err read_include(struct expander *x, const struct piece *site, struct inclusion *in)
+{
+    in->site = site;
+    in->name = piece_next(site);
+    in->end = piece_after(piece_next(in->name));
+    const struct piece *from = piece_code(in->end);
+    if (piece_is(from, "from")) {
+        in->first_clause = piece_next(piece_next(from));
+        if (!piece_is(piece_next(from), "clause") || in->first_clause->kind != PIECE_NUMBER) {
+            return expander_fail(x, from, "expected `from clause N`, such as `from clause 60`");
+        }
+        in->end = in->first_clause + 1;
+    }
+    size_t depth = 1;
+    for (const struct inclusion *o = in->outer; o != NULL; o = o->outer, depth++) {
+        if (bytes_equal(o->name->text, in->name->text)) {
+            return expander_fail(x, in->name, "the module '%.*s' includes itself",
+                                 BYTES_ARG(in->name->text));
+        }
+    }
+    if (depth > EXPAND_DEPTH_MAX || x->module_count == EXPAND_MODULES_MAX) {
+        return expander_fail(x, site, "a source includes at most %d modules, %d levels deep",
+                             EXPAND_MODULES_MAX, EXPAND_DEPTH_MAX);
+    }
+    return err_ok();
+}
+
+static err load_module(struct expander *x, const struct inclusion *in, struct span *ret)
+{
+    const struct expand_request *request = x->request;
+    const char *name = arena_text(x->arena, in->name->text);
+    struct source_file *file = arena_new(x->arena, 1, sizeof *file);
+    const struct source_place *via = NULL;
+    const err e =
+        request->find_module(request->ctx, name, in->site->place.file, file, &x->error->why);
+    if (failed(e)) {
+        x->error->place = in->name->place;
+        return e;
+    }
+    x->modules[x->module_count++] = (struct included_module){name, file};
+    TRY(piece_keep_place(x, in->site, &via));
+    return read_pieces(x, file, via, ret);
+}
+
+/* ---- parameters ---- */
+
+static size_t find_parameter(const struct inclusion *in, struct bytes name)
+{
+    size_t i = 0;
+    while (i < in->parameter_count && !bytes_equal(in->parameters[i].name, name)) {
+        i++;
+    }
+    return i;
+}
+
+/* NAME: VALUE. A formula is refused: `rate * 2` must not become `a + b * 2`. */
+static err read_value(struct expander *x, struct span item, struct span *ret)
+{
+    const struct piece *colon = piece_next(item.first);
+    if (item.first->kind != PIECE_NAME || !piece_is(colon, ":") || piece_next(colon) >= item.end) {
+        return expander_fail(x, item.first, "expected PARAMETER: VALUE, such as `signer: office`");
+    }
+    *ret = (struct span){piece_next(colon), item.end};
+    for (const struct piece *p = ret->first; p < ret->end; p = piece_after(p)) {
+        const bool is_plain = piece_opens(p) || piece_is(p, "|") || piece_is(p, ".") ||
+                              (piece_is(p, "/") && p->blanks == 0) ||
+                              (piece_is(p, "-") && p == ret->first);
+        if ((p->kind == PIECE_OPERATOR && !is_plain) || piece_is(p, "in")) {
+            return expander_fail(x, p,
+                                 "a module takes names, values and types; put a formula in "
+                                 "parentheses, and a comma between arguments");
+        }
+    }
+    return err_ok();
+}
+
+/* module NAME(PARAMETER [: DEFAULT], ...). Leaves the rest in *module. */
+static err read_heading(struct expander *x, struct inclusion *in, struct span *module)
+{
+    const struct piece *keyword = piece_code(module->first);
+    const struct piece *name = piece_next(keyword);
+    if (!piece_is(keyword, "module") || !bytes_equal(name->text, in->name->text) ||
+        !piece_is(piece_next(name), "(")) {
+        return expander_fail(x, keyword, "this file must begin with `module %.*s(…)`",
+                             BYTES_ARG(in->name->text));
+    }
+    struct span list = piece_inside(piece_next(name));
+    module->first = list.end + 1;
+    module->first += module->first->kind == PIECE_COMMENT && module->first->breaks == 0;
+    for (struct span item; span_take_item(&list, &item);) {
+        struct replacement parameter = {.name = item.first->text};
+        if (item.first->kind != PIECE_NAME || lex_reserved(false, parameter.name) ||
+            find_parameter(in, parameter.name) < in->parameter_count) {
+            return expander_fail(x, item.first, "expected a new name for a parameter");
+        }
+        if (in->parameter_count == PARAMETERS_MAX) {
+            return expander_fail(x, item.first, "a module has at most %d parameters",
+                                 PARAMETERS_MAX);
+        }
+        TRY(item.first + 1 == item.end ? err_ok() : read_value(x, item, &parameter.value));
+        in->parameters[in->parameter_count++] = parameter;
+    }
+    return err_ok();
+}
+
+static const char *parameter_names(struct expander *x, const struct inclusion *in)
+{
+    const char *names = "none";
+    for (size_t i = 0; i < in->parameter_count; i++) {
+        names = arena_printf(x->arena, "%s%s%.*s", i > 0 ? names : "", i > 0 ? ", " : "",
+                             BYTES_ARG(in->parameters[i].name));
+    }
+    return names;
+}
+
+static err read_arguments(struct expander *x, struct inclusion *in)
+{
+    struct span list = piece_inside(piece_next(in->name));
+    for (struct span item; span_take_item(&list, &item);) {
+        struct span value;
+        TRY(read_value(x, item, &value));
+        const size_t i = find_parameter(in, item.first->text);
+        if (i == in->parameter_count) {
+            return expander_fail(x, item.first, "the module has no parameter '%.*s'; it has %s",
+                                 BYTES_ARG(item.first->text), parameter_names(x, in));
+        }
+        if (in->is_given[i]) {
+            return expander_fail(x, item.first, "'%.*s' is given twice",
+                                 BYTES_ARG(item.first->text));
+        }
+        in->is_given[i] = true;
+        in->parameters[i].value = value;
+    }
+    for (size_t i = 0; i < in->parameter_count; i++) {
+        if (in->parameters[i].value.first == NULL) {
+            return expander_fail(x, in->name, "the module '%.*s' needs the argument '%.*s'",
+                                 BYTES_ARG(in->name->text), BYTES_ARG(in->parameters[i].name));
+        }
+    }
+    return err_ok();
+}
+
+/* The value keeps its own place, so that a mistyped argument is reported where it was typed. */
+static err add_value(struct expander *x, struct pieces *out, struct span value,
+                     const struct piece *use)
+{
+    for (const struct piece *p = value.first; p < value.end; p = piece_next(p)) {
+        struct piece copy = *use;
+        copy.kind = p->kind;
+        copy.text = p->text;
+        copy.place = p->place;
+        copy.use = USE_FIXED;
+        copy.is_argument = true;
+        if (p > value.first) {
+            copy.breaks = 0;
+            copy.blanks = p->breaks + p->blanks > 0 ? 1 : 0;
+        }
+        TRY(pieces_add(x, out, copy));
+    }
+    return err_ok();
+}
+
+static err replace_parameters(struct expander *x, const struct inclusion *in, struct span *module)
+{
+    struct pieces out = {0};
+    for (const struct piece *p = module->first; p < module->end; p++) {
+        const bool may_be = p->kind == PIECE_NAME && p->use != USE_FIXED && p->use != USE_LABEL;
+        const size_t i = may_be ? find_parameter(in, p->text) : in->parameter_count;
+        if (i == in->parameter_count) {
+            TRY(pieces_add(x, &out, *p));
+        } else if (p->use == USE_VALUE || p->use == USE_CALL) {
+            TRY(add_value(x, &out, in->parameters[i].value, p));
+        } else {
+            return expander_fail(x, p, "'%.*s' is a parameter of the module; choose another name",
+                                 BYTES_ARG(p->text));
+        }
+    }
+    return pieces_finish(x, &out, module->end, module);
+}
+
+/* ---- clause numbers ---- */
+
+static bool is_clause_number(struct span text, const struct piece *p)
+{
+    return p->kind == PIECE_NUMBER && p > text.first && piece_is(p - 1, "clause");
+}
+
+/* The part before the point; -1 if it is too large or not decimal. */
+static long whole_number(const struct piece *p, struct bytes *ret_rest)
+{
+    long number = 0;
+    size_t at = 0;
+    for (; at < p->text.size && p->text.data[at] != '.'; at++) {
+        if (p->text.data[at] < '0' || p->text.data[at] > '9' || number > CLAUSE_NUMBER_MAX / 10) {
+            return -1;
+        }
+        number = (number * 10) + (p->text.data[at] - '0');
+    }
+    *ret_rest = bytes_of(p->text.data + at, p->text.size - at);
+    return number;
+}
+
+/* Moves all the module's clauses by the same distance, so that its lowest gets the given number. */
+static err renumber(struct expander *x, const struct inclusion *in, struct span *module)
+{
+    struct bytes rest = {0};
+    const long first = whole_number(in->first_clause, &rest);
+    if (first < 1 || rest.size > 0) {
+        return expander_fail(x, in->first_clause, "expected a whole number from 1 to %d",
+                             CLAUSE_NUMBER_MAX);
+    }
+    long lowest = CLAUSE_NUMBER_MAX;
+    for (const struct piece *p = module->first; p < module->end; p++) {
+        const long number = is_clause_number(*module, p) ? whole_number(p, &rest) : -1;
+        lowest = number >= 0 && number < lowest ? number : lowest;
+    }
+    struct pieces out = {0};
+    for (const struct piece *p = module->first; p < module->end; p++) {
+        const long number = is_clause_number(*module, p) ? whole_number(p, &rest) : -1;
+        struct piece copy = *p;
+        if (number >= 0) {
+            TRY(expander_spend(x, p, p->text.size));
+            copy.text = bytes_text(
+                arena_printf(x->arena, "%ld%.*s", number - lowest + first, BYTES_ARG(rest)));
+        }
+        TRY(pieces_add(x, &out, copy));
+    }
+    return pieces_finish(x, &out, module->end, module);
+}
+
+/* ---- inserting ---- */
+
+static err expand_module(struct expander *x, struct inclusion *in, struct span *ret)
+{
+    TRY(load_module(x, in, ret));
+    TRY(read_heading(x, in, ret));
+    TRY(read_arguments(x, in));
+    TRY(replace_parameters(x, in, ret));
+    TRY(conditions_resolve(x, *ret, ret));
+    TRY(insert_all(x, *ret, in, ret));
+    return in->first_clause == NULL ? err_ok() : renumber(x, in, ret);
+}
+
+static err insert_all(struct expander *x, struct span text, const struct inclusion *outer,
+                      struct span *ret)
+{
+    struct pieces out = {0};
+    size_t depth = 0;
+    for (const struct piece *p = text.first; p < text.end;) {
+        if (depth > 0 &&
+            (p->use == USE_INCLUDE || p->use == USE_NEEDS || p->use == USE_PROCEDURE)) {
+            return expander_fail(
+                x, p,
+                "`%.*s` is a declaration; it stands outside events and procedures, "
+                "and in an `if` only on a Boolean parameter",
+                BYTES_ARG(p->text));
+        }
+        if (p->use != USE_INCLUDE) {
+            depth += piece_opens(p);
+            depth -= piece_closes(p);
+            TRY(pieces_add(x, &out, *p++));
+            continue;
+        }
+        struct inclusion in = {.outer = outer};
+        struct span module;
+        TRY(read_include(x, p, &in));
+        TRY(expand_module(x, &in, &module));
+        TRY(module.first == module.end ? err_ok() : pieces_add_at_site(x, &out, module, p));
+        p = in.end;
+    }
+    return pieces_finish(x, &out, text.end, ret);
+}
+
+err includes_insert(struct expander *x, struct span source, struct span *ret)
+{
+    require(source.end->kind == PIECE_END);
+    TRY(insert_all(x, source, NULL, ret));
+    return needs_check(x, *ret);
+}

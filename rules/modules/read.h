@@ -1,0 +1,15 @@
+/* Splits a source or a module into pieces. */
+#ifndef RULES_MODULES_READ_H
+#define RULES_MODULES_READ_H
+
+#include "rules/modules/pieces.h"
+
+/* Whether the text includes a module, or declares or calls a procedure. */
+bool read_needs_expansion(struct bytes text);
+
+/* `via` is the place of the `include`, or NULL for the source. INVALID: a bad token, or brackets
+ * that do not match. */
+err read_pieces(struct expander *x, const struct source_file *file, const struct source_place *via,
+                struct span *ret) ERR_MUST_USE;
+
+#endif

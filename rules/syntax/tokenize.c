@@ -1,0 +1,21 @@
+#include "rules/syntax/tokenize.h"
+
+#include "rules/model/compile.h"
+
+err tokenize(struct bytes text, struct arena *a, struct tokenized *ret, struct rules_diag *reterr)
+{
+    static const struct rules_env ENV = {.level = RULES_LEVEL_LAST};
+    /* Not on the stack, where the jump would leave its members undefined. */
+    struct compile *c = arena_new(a, 1, sizeof *c);
+    c->env = &ENV;
+    c->arena = a;
+    c->text = text;
+    c->diag = reterr;
+    *reterr = (struct rules_diag){.line = 0};
+    if (setjmp(c->fail) != 0) {
+        return (err){c->code};
+    }
+    lex_run(c);
+    *ret = (struct tokenized){c->tokens, c->token_count - 1};
+    return err_ok();
+}

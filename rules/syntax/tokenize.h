@@ -1,0 +1,20 @@
+/* The lexer by itself, for tools that read or rewrite a text without compiling it. */
+#ifndef RULES_SYNTAX_TOKENIZE_H
+#define RULES_SYNTAX_TOKENIZE_H
+
+#include "rules/model/lex.h"
+#include "rules/rules.h"
+
+/* Begins a comment that is code once a template's settings name its optional contract. */
+#define OPTIONAL_LINE_MARK "//+ "
+
+struct tokenized {
+    const struct token *at; /* at[count] is TOKEN_END */
+    size_t count;
+};
+
+/* The tokens refer to the text and the arena. INVALID or LIMIT. */
+err tokenize(struct bytes text, struct arena *a, struct tokenized *ret,
+             struct rules_diag *reterr) ERR_MUST_USE;
+
+#endif
