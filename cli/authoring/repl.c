@@ -3,17 +3,22 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "cli/authoring/repl_parse.h"
+#include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
 #include "cli/common/prompt.h"
+#include "cli/common/source.h"
 #include "crypto/keyfile.h"
+#include "crypto/sha256.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/modules/notice.h"
 #include "rules/tools/interactive.h"
 #include "rules/tools/memory.h"
 
@@ -37,7 +42,7 @@ static const char HELP[] =
     "undo                      takes the last step back\n"
     "reload                    reads the contract again and plays all steps under it\n"
     "test TITLE                shows the session as a test\n"
-    "save test TITLE           adds that test to the end of the contract's file\n"
+    "save test TITLE           adds that test to the contract's test folder, or else its file\n"
     "save FILE                 writes the session as events for 'contract run'\n"
     "load FILE                 plays such events, or lines like these\n"
     "quit                      ends; so does Ctrl-D. Ctrl-C drops the line that is being typed\n";
@@ -328,23 +333,46 @@ static err write_file(struct trying *t, const char *path, const char *mode, stru
                                      : err_fail(&t->why, ERR_IO, "%s: %s", path, strerror(errno));
 }
 
+/* A source with modules, and a generated file, get a test folder: a test in either would make the
+ * expansion look outdated or edited. */
+static err choose_test_file(struct trying *t, const char **ret)
+{
+    struct notice notice;
+    const char *folder = test_folder_find(t->path, &t->arena);
+    if (folder == NULL && path_has_extension(t->path, ".rules") &&
+        notice_read(t->box.program->facts.text, sha256, &notice)) {
+        const char *expansion = contract_expansion_path(t->path, &t->arena);
+        const char *contract = expansion != NULL ? expansion : t->path;
+        folder = arena_printf(&t->arena, "%.*s.tests", (int)(strrchr(contract, '.') - contract),
+                              contract);
+        if (mkdir(folder, 0777) != 0) {
+            return err_fail(&t->why, ERR_IO, "%s: %s", folder, strerror(errno));
+        }
+    }
+    *ret = folder == NULL ? t->path : arena_printf(&t->arena, "%s/tried.test", folder);
+    return err_ok();
+}
+
 /* The test was tried with the text that was read, so the file must still begin with that. */
 static err save_test(struct trying *t, const char *title)
 {
-    const struct bytes text = t->box.program->facts.text;
-    struct buf now;
+    const char *path = NULL;
+    struct bytes now = {0};
     struct buf test;
+    struct buf old;
     TRY(make_test(t, title, &test));
-    buf_init_in(&now, &t->arena, CONTRACT_BYTES_MAX);
-    TRY(keyfile_read_public(t->path, &now, &t->why));
-    if (!bytes_has_prefix(buf_bytes(&now), text)) {
+    TRY(source_load(t->path, SOURCE_CONTRACT, &t->arena, &now, &t->why));
+    if (!bytes_has_prefix(now, t->box.program->facts.text)) {
         return err_fail(&t->why, ERR_INVALID, "%s has changed; 'reload' first", t->path);
     }
-    const char *gap = now.data[now.size - 1] == '\n' ? "\n" : "\n\n";
+    TRY(choose_test_file(t, &path));
+    buf_init_in(&old, &t->arena, CONTRACT_BYTES_MAX);
+    TRY(access(path, F_OK) == 0 ? keyfile_read_public(path, &old, &t->why) : err_ok());
+    const char *gap = old.size == 0 ? "" : old.data[old.size - 1] == '\n' ? "\n" : "\n\n";
     TRY(write_file(
-        t, t->path, "a",
+        t, path, "a",
         bytes_text(arena_printf(&t->arena, "%s%.*s", gap, BYTES_ARG(buf_bytes(&test))))));
-    say(t, arena_printf(&t->arena, "The test stands at the end of %s.", t->path));
+    say(t, arena_printf(&t->arena, "The test stands at the end of %s.", path));
     return err_ok();
 }
 

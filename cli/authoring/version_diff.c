@@ -119,12 +119,14 @@ static json_t *warnings_of(const struct rules_program *last, const struct rules_
 
 /* ---- both ---- */
 
-json_t *version_diff_check(const struct rules_program *last, const struct rules_program *next)
+json_t *version_diff_check(struct compared_version old, struct compared_version new)
 {
+    const struct rules_program *last = old.program;
+    const struct rules_program *next = new.program;
     struct errtext why;
     const bool refused = failed(ledger_takes(last, next, &why));
     return json_pack("{s:I,s:o,s:o,s:o}", "against", (json_int_t)last->facts.version, "parts",
-                     proposal_diff_of_texts(last->facts.text, next->facts.text), "warnings",
+                     proposal_diff_of_texts(old.text, new.text), "warnings",
                      warnings_of(last, next), "refused",
                      refused ? show_text(bytes_text(why.text)) : json_null());
 }

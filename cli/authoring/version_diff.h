@@ -7,10 +7,15 @@
 
 #include "rules/rules.h"
 
+struct compared_version {
+    const struct rules_program *program;
+    struct bytes text; /* with the tests that are kept outside it */
+};
+
 /* A new object; `parts` as in proposal_diff.h, `refused` is null or the sentence of a ledger:
  *   {"against":1,"parts":[...],"warnings":["..."],"refused":null}
  * Runs the tests of `next`, as a deployment does. */
-json_t *version_diff_check(const struct rules_program *last, const struct rules_program *next);
+json_t *version_diff_check(struct compared_version old, struct compared_version new);
 
 /* Its changes and warnings for people. Tests are only counted. */
 void version_diff_print(const json_t *judged);

@@ -2,11 +2,15 @@
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "cli/authoring/version_diff.h"
+#include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
+#include "cli/common/source_map.h"
+#include "cli/common/source_print.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
 #include "rules/tools/retention.h"
@@ -23,6 +27,28 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
+struct event_risks {
+    struct source_map *map;
+    json_t *line;
+};
+
+/* "line 12: RISK"; for a source with modules, the author's file and line, and what it says. */
+static json_t *located(struct source_map *map, uint32_t line, const char *risk)
+{
+    if (!map->is_expanded) {
+        return json_sprintf("line %u: %s", line, risk);
+    }
+    struct arena *a = &map->arena;
+    const struct source_place place = source_map_locate(map, line, 0);
+    const char *code = source_line(place, a);
+    const char *text = arena_printf(a, "%s:%u: %s, in `%s`", place.file->path, place.line, risk,
+                                    code + strspn(code, " "));
+    for (const struct source_place *via = place.via; via != NULL; via = via->via) {
+        text = arena_printf(a, "%s, %s", text, source_via(via, a));
+    }
+    return show_text(bytes_text(text));
+}
+
 /* Only a timer fails unseen: who sends an event reads the refusal. */
 static void add_risk(void *to, const struct rules_lint_finding *r)
 {
@@ -30,36 +56,39 @@ static void add_risk(void *to, const struct rules_lint_finding *r)
                                            [RULES_LINT_MONEY] = {"", " may run short"},
                                            [RULES_LINT_FULL] = {"", " may be full"},
                                            [RULES_LINT_REQUIRE] = {"require ", ""}};
-    json_t *list = json_object_get(to, r->kind == RULES_LINT_ROW ? "unguarded" : "may_fail");
+    const struct event_risks *risks = to;
+    json_t *list =
+        json_object_get(risks->line, r->kind == RULES_LINT_ROW ? "unguarded" : "may_fail");
     if (list != NULL && r->kind != RULES_LINT_MULTIPLY) {
-        json_array_append_new(list,
-                              json_sprintf("line %u: %s%.*s%s%s%.*s%s", r->line, WORDS[r->kind][0],
-                                           BYTES_ARG(r->what), WORDS[r->kind][1],
-                                           r->inside.size > 0 ? " (in " : "", BYTES_ARG(r->inside),
-                                           r->inside.size > 0 ? ")" : ""));
+        const char *risk =
+            arena_printf(&risks->map->arena, "%s%.*s%s%s%.*s%s", WORDS[r->kind][0],
+                         BYTES_ARG(r->what), WORDS[r->kind][1], r->inside.size > 0 ? " (in " : "",
+                         BYTES_ARG(r->inside), r->inside.size > 0 ? ")" : "");
+        json_array_append_new(list, located(risks->map, r->line, risk));
     }
 }
 
-static void warn_if_multiplying(void *path, const struct rules_lint_finding *r)
+static void warn_if_multiplying(void *map, const struct rules_lint_finding *r)
 {
     if (r->kind == RULES_LINT_MULTIPLY) {
+        const struct source_place place = source_map_locate(map, r->line, 0);
         complain(EXIT_DONE,
                  "%s:%u: warning: the timer '%.*s' schedules itself inside a loop, so its timers "
                  "can multiply each time they fire; move `schedule` out of the loop",
-                 *(const char **)path, r->line, BYTES_ARG(r->what));
+                 place.file->path, place.line, BYTES_ARG(r->what));
     }
 }
 
-static void warn_of_timers(const struct rules_program *p, const char *path)
+static void warn_of_timers(const struct rules_program *p, struct source_map *map)
 {
     for (size_t i = 0; i < rules_program_facts(p)->event_count; i++) {
         if (rules_program_event(p, i)->clock) {
-            rules_lint(p, i, (void *)&path, warn_if_multiplying);
+            rules_lint(p, i, map, warn_if_multiplying);
         }
     }
 }
 
-static json_t *event_json(const struct rules_program *p, size_t index)
+static json_t *event_json(const struct rules_program *p, size_t index, struct source_map *map)
 {
     static const char *const LISTS[] = {"unguarded", "may_fail"};
     const struct rules_event_facts *e = rules_program_event(p, index);
@@ -68,7 +97,7 @@ static json_t *event_json(const struct rules_program *p, size_t index)
                   (json_int_t)e->bound.steps, "effects", (json_int_t)e->bound.effects, "bytes",
                   (json_int_t)e->bound.bytes, "arena", (json_int_t)e->bound.arena, LISTS[0],
                   LISTS[1], e->clock ? json_array() : NULL);
-    rules_lint(p, index, line, add_risk);
+    rules_lint(p, index, &(struct event_risks){map, line}, add_risk);
     for (size_t i = 0; i < sizeof LISTS / sizeof *LISTS; i++) {
         if (json_array_size(json_object_get(line, LISTS[i])) == 0) {
             (void)json_object_del(line, LISTS[i]);
@@ -77,7 +106,7 @@ static json_t *event_json(const struct rules_program *p, size_t index)
     return line;
 }
 
-static void print_facts(const struct law_file *t)
+static void print_facts(const struct law_file *t, struct source_map *map)
 {
     const struct rules_facts *f = rules_program_facts(t->program);
     const uint32_t level = law_level_needed(&t->env, f->text);
@@ -89,7 +118,7 @@ static void print_facts(const struct law_file *t)
                              show_hex(bytes_of(f->code_hash, RULES_HASH_SIZE)), "level",
                              level > RULES_LEVEL_FIRST ? json_integer(level) : NULL));
     for (size_t i = 0; i < f->event_count; i++) {
-        show_json_line(event_json(t->program, i));
+        show_json_line(event_json(t->program, i, map));
     }
 }
 
@@ -103,7 +132,38 @@ static void print_permanent(const struct rules_program *p)
     }
 }
 
-static int check_against(const struct given *g, const struct law_file *new)
+/* The contract followed by its test folder, so that a test that has only moved is no change. */
+static err with_tests(const struct law_file *file, struct arena *a, struct compared_version *ret,
+                      struct errtext *reterr)
+{
+    struct test_files files;
+    struct buf text;
+    TRY(test_folder_read(file->path, a, &files, reterr));
+    buf_init_in(&text, a, TEST_FOLDER_ARENA_MAX);
+    buf_put_bytes(&text, law_file_loaded(file).text);
+    for (size_t i = 0; i < files.count; i++) {
+        buf_printf(&text, "\n%.*s", BYTES_ARG(files.texts[i]));
+    }
+    *ret = (struct compared_version){file->program, buf_bytes(&text)};
+    return err_ok();
+}
+
+static err compare(const struct law_file *old, const struct law_file *new, struct arena *a,
+                   json_t **ret, struct errtext *reterr)
+{
+    struct compared_version last;
+    struct compared_version next;
+    TRY(with_tests(old, a, &last, reterr));
+    TRY(with_tests(new, a, &next, reterr));
+    *ret = version_diff_check(last, next);
+    if (json_is_null(json_object_get(*ret, "refused")) &&
+        !test_folder_passes(new->path, new->program)) {
+        json_object_set_new(*ret, "refused", json_string("its test folder fails"));
+    }
+    return err_ok();
+}
+
+static int check_against(const struct given *g, const struct law_file *new, struct source_map *map)
 {
     const char *path = given_value(g, "against");
     struct law_file old;
@@ -111,10 +171,15 @@ static int check_against(const struct given *g, const struct law_file *new)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *judged = version_diff_check(old.program, new->program);
+    json_t *judged = NULL;
+    struct errtext why;
+    const err e = compare(&old, new, &map->arena, &judged, &why);
+    if (failed(e)) {
+        return law_file_close(&old, complain_err(e, &why));
+    }
     const json_t *refused = json_object_get(judged, "refused");
     if (g->json) {
-        print_facts(new);
+        print_facts(new, map);
         show_json_line(json_incref(judged));
     } else {
         version_diff_print(judged);
@@ -139,23 +204,27 @@ static int run_check(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    warn_of_timers(t.program, g->arguments[0]);
+    struct source_map map;
+    source_map_open(&map, law_file_loaded(&t), SOURCE_CONTRACT);
+    generated_warn_of_all(map.loaded, SOURCE_CONTRACT);
+    warn_of_timers(t.program, &map);
     if (given_has(g, "against")) {
-        return law_file_close(&t, check_against(g, &t));
-    }
-    if (given_has(g, "retention")) {
+        code = check_against(g, &t, &map);
+    } else if (given_has(g, "retention")) {
         print_permanent(t.program);
     } else {
-        print_facts(&t);
+        print_facts(&t, &map);
     }
-    return law_file_close(&t, EXIT_DONE);
+    source_map_close(&map);
+    return law_file_close(&t, code);
 }
 
 #define SUMMARY                                                                                    \
     "Compile a contract or read policy and print bounds\n\n"                                       \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
-    "required feature level, if above 1. Warns if a timer schedules itself in a loop."
+    "required feature level, if above 1. Warns if a timer schedules itself in a loop,\n"           \
+    "and if a generated file was edited or is older than its source or a module."
 
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",

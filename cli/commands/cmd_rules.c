@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
@@ -46,6 +47,7 @@ static int test_contract(const struct given *g, struct arena *a)
     if (code != EXIT_DONE) {
         return code;
     }
+    generated_warn_of_source(law_file_loaded(&t), SOURCE_CONTRACT);
     const bool passed = (one_file || law_own_tests_run(&t, g, print_passed)) &&
                         test_files_run(&files, t.program, g, print_passed);
     return law_file_close(&t, passed ? EXIT_DONE : EXIT_REFUSED);

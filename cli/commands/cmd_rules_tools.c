@@ -14,11 +14,14 @@
 #include "cli/authoring/normalize.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "cli/common/source_map.h"
+#include "cli/common/source_print.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/explain/explain.h"
 #include "rules/tools/format.h"
 #include "rules/tools/mutate.h"
+#include "rules/tools/test_file.h"
 
 /* ---- fmt ---- */
 
@@ -79,13 +82,6 @@ static void tell_mended(const struct given *g, json_t *mended, bool written)
     }
 }
 
-/* Any file may have a tab; only what looks like a contract is changed before it compiles. */
-static bool looks_like_contract(struct bytes text)
-{
-    return bytes_has_prefix(text, bytes_text("rules ")) ||
-           (text.size > 0 && memmem(text.data, text.size, "\nrules ", 7) != NULL);
-}
-
 /* The mended text is written even if a mistake stays, or `check` would go on naming the first. */
 static int fmt_text(const struct given *g, struct law_file *t, struct bytes file, struct bytes text,
                     json_t *mended)
@@ -95,6 +91,7 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
     struct errtext why;
     struct buf out;
     if (t->program == NULL && failed(rules_compile(&t->env, text, &t->program, &diag))) {
+        /* Any file may have a tab; only a contract is changed before it compiles. */
         const bool keep = write && json_array_size(mended) > 0 && looks_like_contract(text);
         errno = 0;
         const int code = keep ? replace_text(g->arguments[0], text) : EXIT_DONE;
@@ -112,8 +109,64 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
     return code;
 }
 
+static bool test_file_compiles(const struct rules_program *contract, struct bytes text,
+                               struct rules_diag *diag)
+{
+    struct rules_test_file compiled = {.program = NULL};
+    const err e = rules_test_file_compile(contract, text, &compiled, diag);
+    rules_program_free(compiled.program);
+    return !failed(e);
+}
+
+static int fmt_tests(const struct given *g, const struct rules_program *contract, struct bytes file,
+                     struct arena *a)
+{
+    struct rules_diag diag;
+    struct errtext why;
+    struct buf normalized;
+    struct buf out;
+    buf_init_in(&normalized, a, 16 * CONTRACT_BYTES_MAX);
+    buf_init_in(&out, a, 2 * CONTRACT_BYTES_MAX);
+    const bool whole = test_file_compiles(contract, file, &diag);
+    json_t *mended = whole ? json_array() : mending_run(file, &normalized);
+    const struct bytes text = whole ? file : buf_bytes(&normalized);
+    int code = EXIT_REFUSED;
+    if (whole || test_file_compiles(contract, text, &diag)) {
+        const err e = rules_test_file_format(contract, text, &out, &why);
+        code = failed(e) ? complain_err(e, &why) : fmt_finish(g, file, buf_bytes(&out));
+    } else {
+        law_print_diag(&diag, g->arguments[0]);
+    }
+    if (json_array_size(mended) > 0) {
+        tell_mended(g, mended, !given_has(g, "check") && code == EXIT_DONE);
+    }
+    json_decref(mended);
+    return code;
+}
+
+static int fmt_test_file(const struct given *g)
+{
+    const char *contract = NULL;
+    struct test_files files;
+    struct errtext why;
+    struct law_file t = {0};
+    struct arena a;
+    arena_init(&a, TEST_FOLDER_ARENA_MAX);
+    err e = test_file_read(g->arguments[0], &a, &files, &why);
+    e = failed(e) ? e : test_file_contract(g->arguments[0], &a, &contract, &why);
+    int code = failed(e) ? complain_err(e, &why) : law_file_open_path(g, contract, &t);
+    if (code == EXIT_DONE) {
+        code = law_file_close(&t, fmt_tests(g, t.program, files.texts[0], &a));
+    }
+    arena_done(&a);
+    return code;
+}
+
 static int run_fmt(const struct given *g)
 {
+    if (test_file_named(g->arguments[0])) {
+        return fmt_test_file(g);
+    }
     struct law_file t;
     struct errtext why;
     struct rules_diag diag;
@@ -152,6 +205,7 @@ const struct command RULES_FMT = {
     FMT_OPTIONS,
     "  concordat contract fmt contracts/community.rules\n"
     "  concordat contract fmt --write contracts/community.rules\n"
+    "  concordat contract fmt --write contracts/community.tests/bank.test\n"
     "  concordat contract fmt --check contracts/community.rules || echo 'not formatted'\n",
     run_fmt};
 
@@ -177,22 +231,45 @@ static const char *fate_name(enum rules_fate fate)
     return "";
 }
 
+struct mutant_printer {
+    bool json;
+    struct source_map map;
+};
+
+static void print_mutant_json(struct source_map *map, struct source_place place,
+                              const struct rules_mutant *m)
+{
+    json_t *line = json_pack("{s:i,s:i,s:o,s:s,s:o,s:o,s:s}", "line", (int)place.line, "column",
+                             (int)place.column, "clause", show_text(m->clause), "change",
+                             rules_change_name(m->change), "was", show_text(m->was), "now",
+                             show_text(m->now), "fate", fate_name(m->fate));
+    if (m->fate == RULES_KILLED) {
+        json_object_set_new(line, "test", show_text(m->test));
+    }
+    if (map->is_expanded) {
+        json_t *via = json_array();
+        for (const struct source_place *p = place.via; p != NULL; p = p->via) {
+            json_array_append_new(via, json_string(source_via(p, &map->arena)));
+        }
+        json_object_set_new(line, "file", show_text(bytes_text(place.file->path)));
+        json_object_set_new(line, "via", via);
+    }
+    show_json_line(line);
+}
+
 static void print_mutant(void *to, const struct rules_mutant *m)
 {
-    const struct given *g = to;
-    if (g->json) {
-        json_t *line = json_pack("{s:i,s:i,s:o,s:s,s:o,s:o,s:s}", "line", (int)m->line, "column",
-                                 (int)m->column, "clause", show_text(m->clause), "change",
-                                 rules_change_name(m->change), "was", show_text(m->was), "now",
-                                 show_text(m->now), "fate", fate_name(m->fate));
-        if (m->fate == RULES_KILLED) {
-            json_object_set_new(line, "test", show_text(m->test));
-        }
-        show_json_line(line);
+    struct mutant_printer *printer = to;
+    const struct source_place place = source_map_locate(&printer->map, m->line, m->column);
+    if (printer->json) {
+        print_mutant_json(&printer->map, place, m);
     } else if (m->fate == RULES_SURVIVED) {
-        printf("%s:%u:%u: no test depends on this %s: '%.*s' could be '%.*s'\n", g->arguments[0],
-               m->line, m->column, rules_change_name(m->change), (int)m->was.size,
+        printf("%s:%u:%u: no test depends on this %s: '%.*s' could be '%.*s'\n", place.file->path,
+               place.line, place.column, rules_change_name(m->change), (int)m->was.size,
                (const char *)m->was.data, (int)m->now.size, (const char *)m->now.data);
+        if (printer->map.is_expanded) {
+            source_print_line(place, stdout);
+        }
     }
 }
 
@@ -201,16 +278,21 @@ static int mutate(const struct given *g, const struct law_file *t, struct arena 
 {
     struct errtext why;
     struct test_files files;
-    struct given to = *g;
+    struct mutant_printer printer = {.json = g->json};
     err e = test_folder_read(t->path, a, &files, &why);
     if (failed(e)) {
         return complain_err(e, &why);
     }
-    if (!test_files_run(&files, t->program, NULL, NULL)) {
+    /* rules_mutate also runs the tests first, but cannot cite the author's files. */
+    const struct source_file loaded = law_file_loaded(t);
+    if ((source_is_expanded(loaded, SOURCE_CONTRACT) && !law_own_tests_run(t, NULL, NULL)) ||
+        !test_files_run(&files, t->program, NULL, NULL)) {
         return EXIT_REFUSED;
     }
     const struct rules_mutation_input input = {t->program, files.texts, files.count};
-    e = rules_mutate(&input, &to, print_mutant, ret, &why);
+    source_map_open(&printer.map, loaded, SOURCE_CONTRACT);
+    e = rules_mutate(&input, &printer, print_mutant, ret, &why);
+    source_map_close(&printer.map);
     return failed(e) ? complain(EXIT_REFUSED, "%s: %s", t->path, why.text) : EXIT_DONE;
 }
 

@@ -10,6 +10,10 @@
 /* An extension includes its dot. */
 bool path_has_extension(const char *path, const char *extension);
 
+/* The path of `name` in the folder of `path`, and in the folder above that. */
+const char *path_beside(const char *path, const char *name, struct arena *a);
+const char *path_above(const char *path, const char *name, struct arena *a);
+
 /* The contract's file with this extension, or NULL if there is none. */
 const char *contract_companion(const char *contract_path, const char *extension, struct arena *a);
 

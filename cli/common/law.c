@@ -11,7 +11,7 @@
 #include "base/utf8.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/measures.h"
-#include "crypto/keyfile.h"
+#include "cli/common/source_map.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
 #include "rules/tools/advice.h"
@@ -55,24 +55,6 @@ void law_print_diag(struct rules_diag *diag, const char *path)
     buf_done(&out);
 }
 
-void law_print_line(struct bytes text, uint32_t line)
-{
-    char shown[sizeof((struct rules_diag){0}).source];
-    size_t at = 0;
-    size_t size = 0;
-    for (uint32_t n = 1; n < line && at < text.size; at++) {
-        n += text.data[at] == '\n';
-    }
-    while (at < text.size && size < sizeof shown && strchr("\r\n", text.data[at]) == NULL) {
-        shown[size++] = (char)text.data[at++];
-    }
-    while (!utf8_valid(bytes_of(shown, size))) {
-        size--;
-    }
-    (void)fflush(stdout);
-    fprintf(stderr, "%5u | %.*s\n", line, (int)utf8_make_plain(shown, size), shown);
-}
-
 bool law_find_released(const char *path, const char *release, char ret[PATH_MAX])
 {
     const char *slash = strrchr(path, '/');
@@ -94,7 +76,7 @@ struct rules_program *law_text_compile(const struct rules_env *env, struct bytes
     if (!failed(rules_compile(env, text, &program, &diag))) {
         return program;
     }
-    law_print_diag(&diag, path);
+    source_report_diag((struct source_file){path, text}, SOURCE_CONTRACT, &diag);
     const uint32_t needed = env->level < RULES_LEVEL_LAST ? law_level_needed(env, text) : 0;
     if (needed > env->level) {
         complain(EXIT_REFUSED,
@@ -116,7 +98,7 @@ static struct rules_program *compile_deployed(struct bytes text, const char *lab
     struct rules_diag diag;
     struct rules_program *program = law_compile_deployed(text, registry, &diag);
     if (program == NULL) {
-        law_print_diag(&diag, label);
+        source_report_diag((struct source_file){label, text}, SOURCE_CONTRACT, &diag);
     }
     return program;
 }
@@ -138,19 +120,19 @@ enum reading { READ_AS_ASKED, READ_DEPLOYED, READ_FOR_LEDGER };
 static int open_text(const char *path, enum reading how, struct law_file *ret)
 {
     struct errtext why;
-    struct buf file;
+    struct arena a;
+    struct bytes text = {0};
     ret->path = path;
-    buf_init(&file, CONTRACT_BYTES_MAX);
-    err e = keyfile_read_public(path, &file, &why);
-    int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
+    arena_init(&a, EXPAND_ARENA_MAX);
+    const err e = source_load(path, SOURCE_CONTRACT, &a, &text, &why);
+    int code = failed(e) ? source_complain(e, &why) : EXIT_DONE;
     if (code == EXIT_DONE) {
-        const struct bytes text = buf_bytes(&file);
         ret->program = how == READ_DEPLOYED     ? compile_deployed(text, path, ret->env.registry)
                        : how == READ_FOR_LEDGER ? compile_for_ledger(&ret->env, text, path)
                                                 : law_text_compile(&ret->env, text, path);
         code = ret->program == NULL ? EXIT_REFUSED : EXIT_DONE;
     }
-    buf_done(&file);
+    arena_done(&a);
     return code == EXIT_DONE ? code : law_file_close(ret, code);
 }
 
@@ -225,6 +207,11 @@ int law_file_close(struct law_file *file, int code)
     return code;
 }
 
+struct source_file law_file_loaded(const struct law_file *file)
+{
+    return (struct source_file){file->path, rules_program_facts(file->program)->text};
+}
+
 bool law_own_tests_run(const struct law_file *file, const void *ctx, test_passed *on_passed)
 {
     int64_t steps = RULES_TESTS_STEPS_MAX;
@@ -232,8 +219,7 @@ bool law_own_tests_run(const struct law_file *file, const void *ctx, test_passed
         struct rules_test_result r;
         rules_test_run(file->program, i, &steps, &r);
         if (!r.passed) {
-            complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", file->path, r.line, (int)r.name.size,
-                     (const char *)r.name.data, r.message);
+            source_report_test(law_file_loaded(file), SOURCE_CONTRACT, &r);
             return false;
         }
         if (on_passed != NULL) {

@@ -8,6 +8,7 @@
 #include "cli/common/session.h"
 #include "cli/common/test_folder.h"
 #include "clients/core/contract_fetch.h"
+#include "rules/modules/expand.h"
 #include "rules/rules.h"
 
 /* For option tables: which measures there are, for a command that asks the ledger, */
@@ -33,9 +34,9 @@ struct law_file {
     const char *path; /* borrowed */
 };
 
-/* Compiles the file of the first argument by the registry that --registry names, or by the ledger's
- * (--ledger). Returns the exit code; unless it is EXIT_DONE it was said why ("FILE:LINE:COLUMN:
- * ...") and nothing is owned. */
+/* Loads (source.h) and compiles the file of the first argument by the registry that --registry
+ * names, or by the ledger's (--ledger). Returns the exit code; unless it is EXIT_DONE it was said
+ * why ("FILE:LINE:COLUMN: ...") and nothing is owned. */
 int law_file_open(const struct given *g, struct law_file *ret);
 
 /* The same for another path. */
@@ -62,6 +63,9 @@ int law_file_close(struct law_file *file, int code);
 /* Fills in the measures and the level with which the ledger would compile a text now. */
 err law_file_ask(struct session *s, struct law_file *ret) ERR_MUST_USE;
 
+/* The path and the compiled text, for source_map.h. */
+struct source_file law_file_loaded(const struct law_file *file);
+
 /* Runs the tests in the contract itself, like test_files_run. */
 bool law_own_tests_run(const struct law_file *file, const void *ctx, test_passed *on_passed);
 
@@ -73,9 +77,6 @@ bool law_find_released(const char *path, const char *release, char ret[PATH_MAX]
 
 /* Prints a compile error with its source line on standard error. */
 void law_print_diag(struct rules_diag *diag, const char *path);
-
-/* Prints a line of a text on standard error, as a compile error shows it. */
-void law_print_line(struct bytes text, uint32_t line);
 
 /* Warns on standard error about each amount such as "1.250 EUR" in e->json, which is read as 1.25
  * but may be meant as 1250. Needs e->program and e->action. file is NULL for the command line. */

@@ -4,19 +4,15 @@
 #include <unistd.h>
 
 #include "base/limits.h"
-#include "base/utf8.h"
 #include "cli/common/contract_paths.h"
+#include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
-#include "crypto/keyfile.h"
+#include "cli/common/source_map.h"
 #include "rules/access/policy_model.h"
 #include "rules/model/compile.h"
-#include "rules/tools/normalize.h"
 #include "rules/tools/policy_tests.h"
-
-/* Above the policy's own limit, so that the compiler reports that one. */
-enum { FILE_BYTES_MAX = 4 * RULES_POLICY_BYTES_MAX, ARENA_MAX = 16 * FILE_BYTES_MAX };
 
 bool policy_file_named(const char *path)
 {
@@ -28,29 +24,9 @@ const char *policy_file_beside(const char *contract_path, struct arena *a)
     return contract_companion(contract_path, ".access", a);
 }
 
-static void ignore_change(void *to, const struct rules_normalized *change)
-{
-}
-
 err policy_file_read(const char *path, struct arena *a, struct bytes *ret, struct errtext *reterr)
 {
-    struct buf file;
-    struct buf text;
-    buf_init(&file, FILE_BYTES_MAX);
-    buf_init(&text, ARENA_MAX / 2);
-    err e = keyfile_read_public(path, &file, reterr);
-    if (!failed(e) && (file.size == 0 || !utf8_valid(buf_bytes(&file)))) {
-        e = err_fail(reterr, ERR_INVALID, "%s: %s", path,
-                     file.size == 0 ? "is empty; a read policy begins with: access 1 for version N"
-                                    : "is not UTF-8; save it as plain text in UTF-8");
-    }
-    if (!failed(e)) {
-        rules_normalize(buf_bytes(&file), &text, NULL, ignore_change);
-        *ret = arena_copy(a, buf_bytes(&text));
-    }
-    buf_done(&file);
-    buf_done(&text);
-    return e;
+    return source_load(path, SOURCE_POLICY, a, ret, reterr);
 }
 
 static struct rules_policy *compile(const struct rules_program *program, struct bytes text,
@@ -59,20 +35,19 @@ static struct rules_policy *compile(const struct rules_program *program, struct 
     struct rules_policy *policy = NULL;
     struct rules_diag diag;
     if (failed(rules_policy_compile(program, text, &policy, &diag))) {
-        law_print_diag(&diag, path);
+        source_report_diag((struct source_file){path, text}, SOURCE_POLICY, &diag);
     }
     return policy;
 }
 
-static bool run_tests(const struct rules_policy *policy, const char *path, bool verbose)
+static bool run_tests(const struct rules_policy *policy, struct source_file file, bool verbose)
 {
     int64_t steps = RULES_TESTS_STEPS_MAX;
     for (size_t i = 0; i < rules_policy_facts(policy)->test_count; i++) {
         struct rules_test_result r;
         rules_policy_test_run(policy, i, &steps, &r);
         if (!r.passed) {
-            complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", path, r.line, BYTES_ARG(r.name),
-                     r.message);
+            source_report_test(file, SOURCE_POLICY, &r);
             return false;
         }
         if (verbose) {
@@ -87,7 +62,7 @@ struct rules_policy *policy_file_tested(const struct rules_program *program, str
                                         const char *path)
 {
     struct rules_policy *policy = compile(program, text, path);
-    if (policy != NULL && !run_tests(policy, path, false)) {
+    if (policy != NULL && !run_tests(policy, (struct source_file){path, text}, false)) {
         rules_policy_free(policy);
         return NULL;
     }
@@ -111,29 +86,47 @@ void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_c
     }
 }
 
-static int run_on(const struct law_file *env, const char *path, enum policy_file_action action,
-                  struct arena *a)
+static int open_contract(const struct law_file *env, const char *path, struct arena *a,
+                         struct law_file *ret)
 {
-    struct errtext why;
-    struct bytes text = {0};
-    struct law_file contract;
-    const err e = policy_file_read(path, a, &text, &why);
-    if (failed(e)) {
-        return complain_err(e, &why);
-    }
     const char *contract_path = companion_contract(path, a);
     if (access(contract_path, F_OK) != 0) {
         return complain(EXIT_USAGE,
                         "%s needs its contract in %s; `contract get` prints a deployed one", path,
                         contract_path);
     }
-    const int code = law_file_beside(env, contract_path, true, &contract);
+    return law_file_beside(env, contract_path, true, ret);
+}
+
+int policy_file_compiles(const struct law_file *env, struct source_file file, struct arena *a)
+{
+    struct law_file contract = {0};
+    const int code = open_contract(env, file.path, a, &contract);
     if (code != EXIT_DONE) {
         return code;
     }
-    struct rules_policy *policy = compile(contract.program, text, path);
+    struct rules_policy *policy = compile(contract.program, file.text, file.path);
+    const bool good = policy != NULL;
+    rules_policy_free(policy);
+    return law_file_close(&contract, good ? EXIT_DONE : EXIT_REFUSED);
+}
+
+static int run_on(const struct law_file *env, const char *path, enum policy_file_action action,
+                  struct arena *a)
+{
+    struct errtext why;
+    struct source_file file = {.path = path};
+    struct law_file contract = {0};
+    const err e = policy_file_read(path, a, &file.text, &why);
+    const int code = failed(e) ? source_complain(e, &why) : open_contract(env, path, a, &contract);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    (action == POLICY_FILE_CHECK ? generated_warn_of_all : generated_warn_of_source)(file,
+                                                                                     SOURCE_POLICY);
+    struct rules_policy *policy = compile(contract.program, file.text, path);
     const bool good =
-        policy != NULL && (action == POLICY_FILE_CHECK || run_tests(policy, path, true));
+        policy != NULL && (action == POLICY_FILE_CHECK || run_tests(policy, file, true));
     if (good && action == POLICY_FILE_CHECK) {
         policy_show_bounds(policy);
     }
@@ -152,7 +145,7 @@ int policy_file_run(const struct given *g, enum policy_file_action action)
     if (code != EXIT_DONE) {
         return code;
     }
-    arena_init(&a, ARENA_MAX);
+    arena_init(&a, EXPAND_ARENA_MAX);
     code = run_on(&env, g->arguments[0], action, &a);
     arena_done(&a);
     return law_file_close(&env, code);

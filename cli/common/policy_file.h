@@ -4,13 +4,14 @@
 
 #include "cli/common/command.h"
 #include "rules/access/policy.h"
+#include "rules/modules/expand.h"
 
 bool policy_file_named(const char *path);
 
 /* The path of a contract's policy, or NULL if there is no such file. */
 const char *policy_file_beside(const char *contract_path, struct arena *a);
 
-/* Reads a policy, and normalizes what editors change: line endings, byte order marks, quotes. */
+/* source_load for a policy. */
 err policy_file_read(const char *path, struct arena *a, struct bytes *ret,
                      struct errtext *reterr) ERR_MUST_USE;
 
@@ -18,6 +19,10 @@ err policy_file_read(const char *path, struct arena *a, struct bytes *ret,
  * NULL. */
 struct rules_policy *policy_file_tested(const struct rules_program *program, struct bytes text,
                                         const char *path);
+
+/* Compiles a loaded policy against the contract beside it; returns the exit code. */
+struct law_file;
+int policy_file_compiles(const struct law_file *env, struct source_file file, struct arena *a);
 
 /* For a ledger without strict reads: says who can read the data marked as sensitive. */
 void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control,

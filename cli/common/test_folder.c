@@ -10,6 +10,7 @@
 #include "base/limits.h"
 #include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
+#include "cli/common/source_print.h"
 #include "crypto/keyfile.h"
 #include "rules/model/compile.h"
 #include "rules/tools/test_file.h"
@@ -19,9 +20,23 @@ const char *test_folder_find(const char *contract_path, struct arena *a)
     return contract_companion(contract_path, ".tests", a);
 }
 
+bool looks_like_contract(struct bytes text)
+{
+    return bytes_has_prefix(text, bytes_text("rules ")) ||
+           (text.size > 0 && memmem(text.data, text.size, "\nrules ", 7) != NULL);
+}
+
+/* Any file may be a contract, also one with this extension. */
 bool test_file_named(const char *path)
 {
-    return path_has_extension(path, ".test");
+    struct buf text;
+    struct errtext why;
+    buf_init(&text, 4 * CONTRACT_BYTES_MAX);
+    const bool named =
+        path_has_extension(path, ".test") &&
+        (failed(keyfile_read_public(path, &text, &why)) || !looks_like_contract(buf_bytes(&text)));
+    buf_done(&text);
+    return named;
 }
 
 static err read_file(const char *path, struct arena *a, struct test_files *files,
@@ -73,8 +88,8 @@ err test_folder_read(const char *contract_path, struct arena *a, struct test_fil
     *ret = room_for((size_t)count, a);
     for (int i = 0; i < count; i++) {
         const char *path = arena_printf(a, "%s/%s", folder, entries[i]->d_name);
-        if (test_file_named(path) && !failed(e)) {
-            e = read_file(path, a, ret, reterr);
+        if (path_has_extension(path, ".test")) {
+            e = failed(e) ? e : read_file(path, a, ret, reterr);
         } else if (path_has_extension(path, ".rules") || path_has_extension(path, ".tests")) {
             complain(EXIT_DONE, "warning: %s is not run; a test file's name ends in .test", path);
         }
@@ -131,7 +146,8 @@ static bool run_file(const char *path, struct bytes text, const struct rules_pro
             const uint32_t line = r.line - file.lines_before;
             complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", path, line, BYTES_ARG(r.name),
                      r.message);
-            law_print_line(text, line);
+            const struct source_file source = {path, text};
+            source_print_line((struct source_place){.file = &source, .line = line}, stderr);
         } else if (on_passed != NULL) {
             on_passed(ctx, &r);
         }

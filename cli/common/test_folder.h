@@ -23,6 +23,9 @@ err test_folder_read(const char *contract_path, struct arena *a, struct test_fil
 /* The file whose first test is a template's worked example; empty if there is none. */
 struct bytes test_folder_example(const struct test_files *files);
 
+/* Whether a line begins like a contract. */
+bool looks_like_contract(struct bytes text);
+
 bool test_file_named(const char *path);
 
 /* The contract that a test file belongs to. INVALID: it is not in a contract's folder. */

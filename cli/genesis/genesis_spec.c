@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
+#include "cli/common/source_map.h"
 #include "cli/genesis/genesis_level.h"
 #include "cli/governance/version_choice.h"
 #include "cli/template/tokens.h"
@@ -250,10 +251,29 @@ static err parse_measures(const struct genesis *g, struct rules_registry **ret,
     return e;
 }
 
+/* genesis_file_examples runs the tests of the stored text, but knows neither the author's lines nor
+ * the test folder. */
+static bool passes_tests(struct rules_program *program, const char *path)
+{
+    const struct law_file file = {.program = program, .path = path};
+    return (!source_is_expanded(law_file_loaded(&file), SOURCE_CONTRACT) ||
+            law_own_tests_run(&file, NULL, NULL)) &&
+           test_folder_passes(path, program);
+}
+
+static err compile_error(struct spec *s, struct source_file loaded, err e, struct rules_diag *diag)
+{
+    if (source_is_expanded(loaded, SOURCE_CONTRACT)) {
+        source_report_diag(loaded, SOURCE_CONTRACT, diag);
+        return err_fail(s->reterr, e.code, "%s does not compile", loaded.path);
+    }
+    return err_fail(s->reterr, e.code, "%s:%u:%u: %s", loaded.path, diag->line, diag->column,
+                    diag->message);
+}
+
 /* A text that does not compile would keep the nodes from starting, so it is told here, with its
  * place. */
-static err check_contract(struct spec *s, const struct genesis *g, const char *path,
-                          struct bytes text)
+static err check_contract(struct spec *s, const struct genesis *g, struct source_file loaded)
 {
     struct rules_registry *registry = NULL;
     struct rules_program *program = NULL;
@@ -263,15 +283,18 @@ static err check_contract(struct spec *s, const struct genesis *g, const char *p
         return err_wrapf(s->reterr, e, "%s: measures", s->path);
     }
     const struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
-    e = rules_compile(&env, text, &program, &diag);
-    if (failed(e) && law_level_needed(&env, text) > 0) {
-        e = err_ok(); /* an earlier level takes it; the document's own is judged when it is made */
+    e = rules_compile(&env, loaded.text, &program, &diag);
+    if (failed(e)) {
+        /* an earlier level may take it; the document's own is judged when it is made */
+        program = law_compile_deployed(loaded.text, registry, &(struct rules_diag){0});
+        e = program != NULL ? err_ok() : compile_error(s, loaded, e, &diag);
+    }
+    if (!failed(e) && !passes_tests(program, loaded.path)) {
+        e = err_fail(s->reterr, ERR_INVALID, "%s: its tests fail", loaded.path);
     }
     rules_program_free(program);
     rules_registry_free(registry);
-    return failed(e) ? err_fail(s->reterr, e.code, "%s:%u:%u: %s", resolve(s, path), diag.line,
-                                diag.column, diag.message)
-                     : e;
+    return e;
 }
 
 /* The read policy beside a contract, if there is one: NAME.access for NAME.rules. */
@@ -375,9 +398,12 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         if (path == NULL) {
             return fail(s, "contracts", "paths of contract texts are expected");
         }
-        TRY(read_text_file(s, path, CONTRACT_BYTES_MAX, &g->contracts[i]));
-        TRY(check_contract(s, g, path, g->contracts[i]));
-        TRY(take_policy(s, resolve(s, path), &g->policies[i]));
+        struct source_file loaded = {.path = resolve(s, path)};
+        TRY(source_load(loaded.path, SOURCE_CONTRACT, s->a, &loaded.text, s->reterr));
+        TRY(check_contract(s, g, loaded));
+        TRY(take_policy(s, loaded.path, &g->policies[i]));
+        source_report_expansion(loaded, SOURCE_CONTRACT);
+        g->contracts[i] = loaded.text;
     }
     return err_ok();
 }

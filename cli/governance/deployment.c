@@ -1,14 +1,15 @@
 #include "cli/governance/deployment.h"
 
 #include "base/limits.h"
+#include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
+#include "cli/common/source_map.h"
 #include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "cli/template/tokens.h"
-#include "crypto/keyfile.h"
 #include "ledger/query/successors.h"
 #include "ledger/state/level.h"
 #include "proto/service.h"
@@ -131,6 +132,7 @@ static err put_policy(struct session *s, const struct rules_program *program,
                                    "run `concordat proposal new action setting_change --arg "
                                    "name=strict_reads --arg value=true`");
     }
+    source_report_expansion((struct source_file){path, text}, SOURCE_POLICY);
     rules_args_put_text(args, "policy", text);
     rules_policy_free(policy);
     return e;
@@ -218,7 +220,8 @@ static err choose_version(struct session *s, struct fit_target *target, struct a
 {
     struct template_source file = {.text = *text};
     if (policy->path != NULL && failed(policy_file_read(policy->path, a, &file.policy, &s->why))) {
-        return err_ok(); /* reported when the policy is needed */
+        /* An unreadable file is reported when the policy is needed. */
+        return source_was_refused(&s->why) ? already_printed(s) : err_ok();
     }
     if (policy->named || !version_file_is_delivered(&file, a)) {
         return err_ok();
@@ -238,27 +241,28 @@ static err put_contract(struct session *s, bool without_vote, struct law_file *f
 {
     const char *path = s->given->arguments[0];
     struct policy_source policy = {.path = given_value(s->given, "policy")};
-    struct buf read;
+    struct source_file loaded = {.path = path};
     policy.named = policy.path != NULL;
     if (!policy.named && !given_has(s->given, "no-policy")) {
         policy.path = policy_file_beside(path, a);
     }
-    buf_init_in(&read, a, CONTRACT_BYTES_MAX);
     err e = law_file_ask(s, file);
-    e = failed(e) ? e : keyfile_read_public(path, &read, &s->why);
+    e = failed(e) ? e : source_load(path, SOURCE_CONTRACT, a, &loaded.text, &s->why);
     if (failed(e)) {
-        complain_err(e, &s->why);
+        source_complain(e, &s->why);
         return already_printed(s);
     }
-    struct bytes text = buf_bytes(&read);
+    struct bytes text = loaded.text;
     struct fit_target target = {
         .registry = file->registry, .without_vote = without_vote, .file = path};
     TRY(choose_version(s, &target, a, &text, &policy));
-    const bool replaced = !bytes_equal(text, buf_bytes(&read)); /* by a version with other tests */
+    const bool replaced = !bytes_equal(text, loaded.text); /* by a version with other tests */
     if (!law_text_tested(file, text, path) ||
         (!replaced && !test_folder_passes(path, file->program))) {
         return already_printed(s);
     }
+    generated_warn_of_source(loaded, SOURCE_CONTRACT);
+    source_report_expansion(law_file_loaded(file), SOURCE_CONTRACT);
     hint_skipped_version(s, path, rules_program_facts(file->program));
     rules_args_put_text(args, "text", text);
     return put_policy_if_any(s, file->program, &policy, args);

@@ -11,6 +11,7 @@
 #include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
+#include "cli/common/source_map.h"
 #include "cli/template/review.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -83,7 +84,10 @@ static err find_source(const char *name, struct arena *a, struct template_source
                         name, names);
     }
     struct bytes text = {0};
-    TRY(template_file_read(name, a, &text, reterr));
+    TRY(source_load(name, SOURCE_CONTRACT, a, &text, reterr));
+    if (text.size == 0) {
+        return err_fail(reterr, ERR_INVALID, "%s: is empty", name);
+    }
     delivered = template_by_hash(template_hash(text, a));
     *ret = delivered != NULL ? *delivered
                              : (struct template_source){.name = name_of(name, a), .text = text};
@@ -110,6 +114,26 @@ static err read_settings(const char *path, struct template_input *in, struct err
     return err_ok();
 }
 
+/* A template's own messages cite the expansion, so those about a source are printed here. */
+static err open_tested(const struct template_source *source, const char *path,
+                       const struct rules_env *env, struct template_input *in,
+                       struct errtext *reterr)
+{
+    const struct source_file loaded = {path, source->text};
+    const bool expanded = source_is_expanded(loaded, SOURCE_CONTRACT);
+    const err e = template_open(source, env, &in->arena, &in->from, reterr);
+    if (failed(e) && expanded && in->from.diag.line > 0) {
+        source_report_diag(loaded, SOURCE_CONTRACT, &in->from.diag);
+        return err_fail(reterr, e.code, "it does not compile");
+    }
+    TRY(e);
+    const struct law_file file = {.program = in->from.program, .path = path};
+    if (expanded && !law_own_tests_run(&file, NULL, NULL)) {
+        return err_fail(reterr, ERR_INVALID, "its tests fail");
+    }
+    return template_test(&in->from, reterr);
+}
+
 err template_input_open_named(const struct given *g, struct session *s, const char *name,
                               const char *settings, struct template_input *ret,
                               struct errtext *reterr)
@@ -130,8 +154,7 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
                                   level < RULES_LEVEL_LAST ? level : RULES_LEVEL_LAST};
     const struct rules_env own = {source.delivered ? ret->default_registry : ret->registry, sha256,
                                   RULES_LEVEL_LAST};
-    err e = template_open(&source, &own, &ret->arena, &ret->from, reterr);
-    e = failed(e) ? e : template_test(&ret->from, reterr);
+    err e = open_tested(&source, name, &own, ret, reterr);
     if (!failed(e) && !test_files_run(&tests, ret->from.program, NULL, NULL)) {
         e = err_fail(reterr, ERR_INVALID, "its tests fail");
     }

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""embed.py CONTRACTS OUTPUT DEPFILE: writes the delivered templates as C source.
+"""embed.py CONTRACTS OUTPUT DEPFILE: writes the delivered templates and modules as C source.
 
 They are compiled in so that no file on a voter's machine can pass as a delivered template.
 """
@@ -39,15 +39,19 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
         f' {initializer(path.with_suffix(".exact"))},\n'
         f' {initializer(example(path))}, true, {releases[path]}}},\n'
         for path in sources)
+    modules = sorted(folder.glob("modules/*.rules"))
+    module_rows = "".join(f'{{"{path.stem}", {initializer(path)}}},\n' for path in modules)
     output.write_text(
         '#include "cli/template/fragment.h"\n#include "cli/template/template.h"\n'
         f"const struct bytes BANK_FRAGMENT = {initializer(folder / 'bank.fragment')};\n"
+        '#include "cli/template/modules.h"\n'
+        f"const struct delivered_module MODULES[] = {{\n{module_rows}{{NULL, {{NULL, 0}}}}}};\n"
         f"const struct template_source TEMPLATES[] = {{\n{rows}}};\n"
         f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
         encoding="ascii")
     inputs = [folder, folder / "released", folder / "bank.fragment", *sources,
               *sorted(folder.rglob("*.access")), *sorted(folder.rglob("*.tests")),
-              *filter(Path.exists, map(example, sources)),
+              *filter(Path.exists, map(example, sources)), *folder.glob("modules"), *modules,
               *sorted(folder.glob("*.conditions")), *sorted(folder.rglob("*.exact"))]
     names = " ".join(str(path).replace(" ", "\\ ") for path in inputs)
     depfile.write_text(f"{output}: {names}\n", encoding="utf-8")

@@ -23,8 +23,8 @@ struct restorer {
     bool terms_predated;
 };
 
-static err source_read(struct bytes text, struct arena *a, struct source *ret,
-                       struct errtext *reterr)
+static err source_file_read(struct bytes text, struct arena *a, struct source *ret,
+                            struct errtext *reterr)
 {
     TRY(tokens_read(text, a, &ret->tokens, reterr));
     ret->edits = arena_new(a, ret->tokens.count + 2, sizeof *ret->edits);
@@ -80,7 +80,7 @@ static void pin_tests(const struct restorer *r, struct source *s)
 static err edit_policy(struct restorer *r, struct errtext *reterr)
 {
     struct source *s = &r->policy;
-    TRY(source_read(r->request->policy, r->arena, s, reterr));
+    TRY(source_file_read(r->request->policy, r->arena, s, reterr));
     const size_t at = tokens_find(&s->tokens, 0, "version") + 1;
     carry_over_renames(&r->carried, &s->tokens, s->edits);
     s->edits[at] =
@@ -92,7 +92,7 @@ static err edit_policy(struct restorer *r, struct errtext *reterr)
 static err edit(struct restorer *r, struct errtext *reterr)
 {
     const struct restore_request *q = r->request;
-    TRY(source_read(q->old->facts.text, r->arena, &r->contract, reterr));
+    TRY(source_file_read(q->old->facts.text, r->arena, &r->contract, reterr));
     r->carried = (struct carry_over){.old = q->old,
                                      .latest = q->latest,
                                      .level = q->env->level,

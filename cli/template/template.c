@@ -327,12 +327,11 @@ err template_open(const struct template_source *source, const struct rules_env *
 {
     struct rules_env extended = *env;
     struct source_tokens tokens = {0};
-    struct rules_diag diag;
     *ret = (struct contract_template){.source = *source, .arena = a, .missing_measures = ""};
     TRY(tokens_read(source->text, a, &tokens, reterr));
     TRY(add_missing_measures(ret, &tokens, &extended, reterr));
-    if (failed(rules_compile(&extended, source->text, &ret->program, &diag))) {
-        return compile_error(&diag, reterr);
+    if (failed(rules_compile(&extended, source->text, &ret->program, &ret->diag))) {
+        return compile_error(&ret->diag, reterr);
     }
     return find_defaults(ret, &tokens, reterr);
 }

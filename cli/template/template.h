@@ -47,6 +47,7 @@ struct contract_template {
     const char *missing_measures;    /* lines `measure CHF to 0.01` that the environment lacks */
     const char *optional_contract;   /* the one that its optional lines read, or NULL */
     struct template_settings defaults;
+    struct rules_diag diag; /* why it does not compile; otherwise its line is 0 */
 };
 
 /* Compiles a source. The environment's registry must outlive the result, which must be closed even

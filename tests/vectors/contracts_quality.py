@@ -3,6 +3,7 @@
 its tests notice at least 90 of 100 small changes to it.
 
 usage: contracts_quality.py CONCORDAT CONTRACT..."""
+import glob
 import subprocess
 import sys
 
@@ -14,8 +15,11 @@ def main():
         raise SystemExit(__doc__)
     failures = 0
     for path in sys.argv[2:]:
-        for words in (("check",), ("test",), ("fmt", "--check"), ("mutate", "--least", LEAST)):
-            done = subprocess.run([sys.argv[1], "rules", *words, path], capture_output=True,
+        test_files = sorted(glob.glob(path.removesuffix(".rules") + ".tests/*.test"))
+        for words in (("check", path), ("test", path),
+                      *(("fmt", "--check", file) for file in [path, *test_files]),
+                      ("mutate", "--least", LEAST, path)):
+            done = subprocess.run([sys.argv[1], "rules", *words], capture_output=True,
                                   text=True, timeout=1200, check=False)
             if done.returncode != 0:
                 failures += 1

@@ -10,7 +10,7 @@ Fenced blocks of a page, by the words behind the three backquotes:
                      a block that begins with `rules 1` is a whole text of its own
   rules              must compile, and its tests must pass
   rules error        must fail, with exactly the block `message` that follows it
-  json file=NAME     is written to the file NAME
+  json file=NAME     is written to the file NAME; so is `test file=NAME`
   console            `$ COMMAND` lines run in one directory; the other lines are their output
   try                a session of `concordat contract try` on the text: `> LINE` is typed
   sh                 is not run, but each `concordat` command in it must exist
@@ -59,6 +59,7 @@ class Page:
         self.failures.append(f"{self.page}:{line}: {text}")
 
     def write(self, name, text):
+        os.makedirs(os.path.dirname(os.path.join(self.folder, name)), exist_ok=True)
         with open(os.path.join(self.folder, name), "w", encoding="utf-8") as f:
             f.write(text)
 
@@ -148,7 +149,7 @@ class Page:
             elif kind == "message":
                 self.message(line, failed, text)
                 failed = None
-            elif kind == "json":
+            elif kind in ("json", "test"):
                 self.write(words[1].split("=", 1)[1], text)
             elif kind == "console":
                 self.console(line, text)

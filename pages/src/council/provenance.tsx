@@ -15,7 +15,7 @@ export interface Violation extends Setting {
 }
 
 export type Origin =
-  | { status: "modified" | "unknown" | "none"; has_tests: boolean }
+  | { status: "modified" | "unknown" | "none"; has_tests: boolean; delivered?: object }
   | {
       status: "verified";
       template: string;
@@ -70,7 +70,9 @@ export function Settings({ template, settings }: { template: string; settings: S
 }
 
 export function Provenance({ origin, folded }: { origin: Origin | undefined; folded?: boolean }) {
-  if (origin === undefined || (origin.status === "none" && origin.has_tests)) return null;
+  if (origin === undefined) return null;
+  // A delivered contract's tests are in a folder beside it.
+  if (origin.status === "none" && (origin.has_tests || origin.delivered !== undefined)) return null;
   if (origin.status !== "verified") {
     return <Notice tone="warn">{t(`council.origin.${origin.status}`)}</Notice>;
   }

@@ -29,6 +29,14 @@ on fee(who: party, d: date) signed by office dated d {{
 }}
 """
 SECOND = TEXT.replace("version 1 effective 2020-01-01", "version 2 effective 2020-01-01 replaces 1")
+SOURCE = """rules 1
+contract club.till version 1 effective 2026-01-01
+measure EUR to 0.01
+party office = "x"
+account till: EUR
+procedure take(amount) { issue amount into till }
+on pay() signed by office dated day(now, "UTC") { clause 1 "Pay" do take(1 EUR) }
+"""
 
 
 def write(bench: harness.Bench, name: str, text: str) -> str:
@@ -140,6 +148,20 @@ def names_latest_release(bench: harness.Bench) -> None:
         check("version 2 effective" in f.read(), "contract deploy names the version in between")
 
 
+def deploys_source(bench: harness.Bench) -> None:
+    source = write(bench, "till.rules", SOURCE)
+    os.mkdir(os.path.join(bench.folder, "till.tests"))
+    test_file = 'test "t" { when pay() by "x" then balance(till) == %d EUR }\n'
+    write(bench, "till.tests/pay.test", test_file % 2)
+    refused = bench.run("contract", "deploy", source, code=(1, 2))
+    check("till.tests/pay.test:1: " in refused.stderr, "a failing test file stops a deployment")
+    write(bench, "till.tests/pay.test", test_file % 1)
+    check("the ledger gets the expansion" in bench.run("contract", "deploy", source).stderr,
+          "deploying a source says that it is expanded")
+    check(bench.json("contract", "get", "club.till")["text"]
+          == bench.run("contract", "expand", source).stdout, "the ledger stores the expansion")
+
+
 def test(bench: harness.Bench, args: object) -> None:
     """The tools of an author and a ledger say the same."""
     bench.up()
@@ -148,6 +170,7 @@ def test(bench: harness.Bench, args: object) -> None:
     bench.run("contract", "deploy", old)
     right_form(bench)
     missing_row(bench)
+    deploys_source(bench)
     upgrade(bench, old)
     if bench.level == 1:
         needs_level(bench, grown)

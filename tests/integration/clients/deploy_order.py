@@ -47,8 +47,16 @@ def deployed(bench, name):
     return json.loads(done.stdout) if done.returncode == 0 else None
 
 
-def is_from(bench, name, template):
-    return hashlib.sha256(template.read_bytes()).hexdigest() in deployed(bench, name)["text"]
+def rules(path):
+    """Without the tests, which releases up to 0.4 have at the end."""
+    return text(path).partition('\ntest "')[0]
+
+
+def is_from(text_of_contract, template):
+    """A template that has only lost its tests keeps the hash of its last release."""
+    same = [path for path in (folder / template.name for folder in [*RELEASES, CONTRACTS])
+            if path.exists() and rules(path) == rules(template)]
+    return any(hashlib.sha256(path.read_bytes()).hexdigest() in text_of_contract for path in same)
 
 
 def founding(bench):
@@ -108,8 +116,7 @@ def rendered_files(bench):
     bench.run("contract", "new", "care-recovery", "--settings", settings, "--out", path,
               "--offline")
     rendered = text(path)
-    check(hashlib.sha256(Path(RECOVERY).read_bytes()).hexdigest() in rendered,
-          "offline, a template's name means its newest version")
+    check(is_from(rendered, Path(RECOVERY)), "offline, a template's name means its newest version")
     write(bench, "solo.rules", rendered + "// ours\n")
     check(NOTICE not in bench.run("contract", "deploy", path, "--dry-run", code=1).stderr,
           "a rendered file is not replaced after an edit")
@@ -146,11 +153,13 @@ def walk_files(bench):
             elif before["version"] < version:
                 said = bench.run("contract", "deploy", str(current)).stderr
                 after, label = deployed(bench, name), f"{path.stem} of {folder.name}"
-                check(after["text"] == text(path), f"the current file deploys {label}")
-                equal(NOTICE in said, text(path) != text(current), f"{label}: a notice if replaced")
+                replaced = rules(path) != rules(current)
+                check(after["text"] == text(path if replaced else current),
+                      f"the current file deploys {label}")
+                equal(NOTICE in said, replaced, f"{label}: a notice if replaced")
                 shipped = [other / f"{path.stem}.access" for other in [*RELEASES, CONTRACTS]
                            if (other / path.name).exists()
-                           and text(other / path.name) == text(path)]
+                           and rules(other / path.name) == rules(path)]
                 check(after.get("policy") == (text(shipped[-1]) if shipped[-1].exists() else None),
                       f"{label} has its own read policy")
     check(NOTICE not in bench.run("contract", "deploy", RECOVERY, code=1).stderr,
@@ -204,7 +213,7 @@ def walk_templates(bench, release):
         for command in behind[path]:
             bench.run(*shlex.split(command.replace("DATE", FUTURE)))
     for path in paths:
-        check(is_from(bench, f"{prefix}.{name_of(path)}", CONTRACTS / path.name),
+        check(is_from(deployed(bench, f"{prefix}.{name_of(path)}")["text"], CONTRACTS / path.name),
               f"{path.stem} of {release.name}: the named commands lead to the newest template")
 
 

@@ -116,12 +116,21 @@ def batches(bench):
     check(states == ["ready"] and len(numbers) == 1, "unless that is requested")
 
 
+def moved_tests(bench):
+    """Release 0.4's transfer.rules differs from today's only by the test at its end."""
+    released = f"{harness.ROOT}/contracts/released/0.4/transfer.rules"
+    bench.run("contract", "deploy", new(bench, released, "moved.tests"))
+    equal(upgrade(bench, "transfer", "--contract=moved.tests"), (["current"], []),
+          "moving a template's tests causes no upgrade")
+
+
 def main(bench, _options):
     bench.up()
     community(bench)
     warnings(bench)
     bench.raise_level()
     batches(bench)
+    moved_tests(bench)
 
 
 if __name__ == "__main__":

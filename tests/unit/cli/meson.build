@@ -29,6 +29,13 @@ test(
   suite: 'unit',
   timeout: 300,
 )
+test(
+  'cli_contract_sources',
+  find_program('python3'),
+  args: [files('contract_sources_test.py'), concordat],
+  suite: 'unit',
+  timeout: 300,
+)
 # The module is found relative to the program, so the test copies both into one tree.
 test(
   'cli_documents',

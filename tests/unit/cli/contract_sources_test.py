@@ -1,0 +1,253 @@
+#!/usr/bin/env python3
+"""contract_sources_test.py CONCORDAT: test folders and sources with modules, in every offline
+command."""
+import hashlib
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+CONCORDAT = os.path.abspath(sys.argv[1])
+CONTRACTS = Path(__file__).resolve().parents[3] / "contracts"
+HEAD = """rules 1
+contract a.b version 1 effective 2026-07-01
+measure EUR to 0.01
+party office = "x"
+account till: EUR
+table seen [k: int] { n: int }
+"""
+PLAIN = HEAD + """on pay(x: EUR) signed by office dated day(now, "UTC") { clause 1 "Pay"
+  require x >= 1 EUR
+  issue x into till
+}
+"""
+SOURCE = HEAD + """include payments(signer: office)
+procedure take(x) {
+  require x >= 1 EUR
+  issue x into till
+}
+"""
+MODULE = """module payments(signer)
+on pay(x: EUR) signed by signer dated day(now, "UTC") { clause 1 "Pay"
+  do take(x)
+}
+on look() signed by signer dated day(now, "UTC") { clause 2 "Look"
+  require seen[1].n > 0
+}
+"""
+POLICY = 'access 1 for version 1\nallow "the office" on table seen to office\n'
+CALLS = ("      = called from modules/payments.rules:3\n"
+         "      = included from src/a.rules:7\n")
+
+
+def paying(title, expected="2 EUR"):
+    return (f'test "{title}" {{\n  when pay(x: 2 EUR) by "x"\n'
+            f"  then balance(till) == {expected}\n}}\n")
+
+
+def write(path, text):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Path(path).write_text(text, "utf-8")
+
+
+def read(path):
+    return Path(path).read_text("utf-8")
+
+
+def run(*words, code=0, stdin=""):
+    done = subprocess.run([CONCORDAT, "contract", *words], input=stdin, capture_output=True,
+                          text=True, check=False)
+    assert done.returncode == code, (words, done)
+    return done
+
+
+def has(text, part):
+    assert part in text, (text, part)
+
+
+def equal(have, want):
+    assert have == want, (have, want)
+
+
+def tested(path):
+    return [json.loads(line)["test"] for line in run("test", path).stdout.splitlines()]
+
+
+def write_source():
+    write("src/a.rules", SOURCE)
+    write("modules/payments.rules", MODULE)
+
+
+def test_order_of_tests():
+    write("a.rules", PLAIN + paying("own"))
+    write("a.tests/b.test", "define two(): EUR = 2 EUR\n" + paying("second", "two()"))
+    write("a.tests/a.test", "define two(): EUR = 1 EUR * 2\n" + paying("first", "two()"))
+    equal(tested("a.rules"), ["own", "first", "second"])
+    equal(tested("a.tests/b.test"), ["second"])
+    write("a.tests/c.rules", paying("misnamed"))
+    has(run("test", "a.rules").stderr, "a.tests/c.rules is not run")
+    write("stray.test", paying("stray"))
+    has(run("test", "stray.test", code=2).stderr, "belongs in the folder NAME.tests")
+    write("contract.test", PLAIN + paying("any extension"))
+    equal(tested("contract.test"), ["any extension"])
+
+
+def test_mistakes_in_test_files():
+    write("a.rules", PLAIN.rstrip())
+    write("a.tests/t.test", paying("wrong", "3 EUR"))
+    failure = ('a.tests/t.test:3: test "wrong": does not hold: "2.00 EUR" and "3 EUR"\n'
+               "    3 |   then balance(till) == 3 EUR\n")
+    write("old.rules", PLAIN)
+    write("s.yaml", "name: c.d\n")
+    for command in "test", "mutate":
+        has(run(command, "a.rules", code=1).stderr, failure)
+    has(run("new", "a.rules", "--settings", "s.yaml", "--out", "o.rules", code=2).stderr, failure)
+    write("a.rules", PLAIN.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1"))
+    has(run("check", "a.rules", "--against", "old.rules", code=1).stderr, failure)
+    write("a.tests/t.test", paying("unknown", "nothing"))
+    said = run("test", "a.rules", code=1).stderr
+    has(said, "a.tests/t.test:3:25: ")
+    has(said, "    3 |   then balance(till) == nothing\n")
+    for rule in ("account more: EUR", 'party p = "p"', "term t: int = 1", "parameter q: int = 1",
+                 "table u { n: int }", 'on e() signed by office dated day(now, "UTC") { }'):
+        write("a.tests/t.test", f"define f(): party = office\n{rule}\n")
+        has(run("test", "a.rules", code=1).stderr, "t.test:2:1: a test file holds only")
+    write("a.rules", PLAIN + "define one(): int = 1\n")
+    write("a.tests/t.test", '+ 1\ntest "t" { then one() == 2 }\n')
+    has(run("test", "a.rules", code=1).stderr, "t.test:1:1: a test file holds only")
+
+
+def test_size_limit():
+    write("a.rules", PLAIN)
+    padding = ("// " + "x" * 96 + "\n") * 1500
+    for name in "ab":
+        write(f"a.tests/{name}.test", padding + paying(name))
+    equal(tested("a.rules"), ["a", "b"])
+    write("a.tests/b.test", 2 * padding)
+    has(run("test", "a.rules", code=1).stderr, "b.test:1:1: this file and its contract exceed")
+
+
+def test_tools_use_the_folder():
+    write("a.rules", PLAIN)
+    write("a.tests/a.test", paying("pays"))
+    write("a.tests/b.test", 'test "edge"{\r\n\twhen pay(x:1 EUR) by "x"\r\n'
+                            'when pay(x: 0.99 EUR) by "x" rejected by clause 1\r\n}\r\n')
+    run("fmt", "--check", "a.tests/b.test", code=1)
+    run("fmt", "--write", "a.tests/b.test")
+    equal(read("a.tests/b.test"), 'test "edge" {\n  when pay(x: 1 EUR) by "x"\n'
+                                  '  when pay(x: 0.99 EUR) by "x" rejected by clause 1\n}\n')
+    run("mutate", "--least", "100", "a.rules")
+    run("try", "a.rules", stdin="pay x=5 EUR\nsave test one\nsave test two\n")
+    equal(tested("a.tests/tried.test"), ["one", "two"])
+    equal(read("a.rules"), PLAIN)
+    write("s.yaml", "name: c.d\n")
+    new = "new", "a.rules", "--settings", "s.yaml", "--out", "o.rules", "--force"
+    has(run(*new).stdout, 'pay {"x":"2.00 EUR"}')
+    os.rename("a.tests/tried.test", "a.tests/example.test")
+    has(run(*new).stdout, 'pay {"x":"5.00 EUR"}')
+
+
+def test_moved_tests_are_no_change():
+    write("old.rules", PLAIN + "\n" + paying("pays"))
+    write("a.rules", PLAIN.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1"))
+    write("a.tests/a.test", paying("pays"))
+    assert "tests that are" not in run("check", "a.rules", "--against", "old.rules").stdout
+    write("s.yaml", "name: c.d\n")
+    run("new", "transfer", "--settings", "s.yaml", "--out", "o.rules")
+    released = (CONTRACTS / "released/0.4/transfer.rules").read_bytes()
+    has(read("o.rules"), f"Template SHA-256: {hashlib.sha256(released).hexdigest()}")
+
+
+def test_every_command_expands():
+    write_source()
+    write("a.tests/a.test", paying("pays"))
+    write("a.access", POLICY)
+    write("s.yaml", "name: c.d\n")
+    write("e.jsonl", '{"event":"pay","by":["x"],"now":"2026-07-02T10:00:00Z","args":{"x":"2 EUR"}}')
+    equal(tested("src/a.rules"), ["pays"])
+    equal(tested("a.tests/a.test"), ["pays"])
+    run("check", "a.access")
+    has(run("show", "src/a.rules", "--rights").stdout, "the office")
+    has(run("run", "src/a.rules", "e.jsonl").stdout, '"end":"accepted"')
+    has(run("explain", "src/a.rules", "e.jsonl", "1").stdout, "accepted")
+    has(run("schema", "src/a.rules").stdout, "pay")
+    has(run("new", "src/a.rules", "--settings", "s.yaml", "--out", "o.rules").stdout, "2.00 EUR")
+    equal(run("check", "o.rules").stderr, "")
+    text = run("expand", "src/a.rules").stdout
+    has(run("check", "src/a.rules").stdout, hashlib.sha256(text.encode()).hexdigest())
+
+
+def test_messages_cite_the_author():
+    write_source()
+    has(run("check", "src/a.rules").stdout,
+        '"unguarded":["modules/payments.rules:6: seen[1], in `require seen[1].n > 0`, '
+        'included from src/a.rules:7"]')
+    has(run("mutate", "src/a.rules").stdout,
+        "src/a.rules:9:13: no test depends on this comparison: '>=' could be '>'\n"
+        "    9 |   require x >= 1 EUR\n" + CALLS)
+    write("s.yaml", "name: c.d\n")
+    new = "new", "src/a.rules", "--settings", "s.yaml", "--out", "o.rules"
+    write("src/a.rules", SOURCE + paying("wrong", "3 EUR"))
+    for words, code in (("test", "src/a.rules"), 1), (("mutate", "src/a.rules"), 1), (new, 2):
+        has(run(*words, code=code).stderr, 'src/a.rules:14: test "wrong"')
+    write("src/a.rules", SOURCE.replace("into till", "into nowhere"))
+    for words, code in (("check", "src/a.rules"), 1), (("expand", "src/a.rules"), 1), (new, 2):
+        said = run(*words, code=code).stderr
+        has(said, "src/a.rules:10:16: ")
+        has(said, "   10 |   issue x into nowhere\n      |                ^\n" + CALLS)
+    write("src/a.rules", SOURCE.replace("include payments", "include absent"))
+    has(run("test", "src/a.rules", code=1).stderr,
+        "there is no module 'absent' in src/modules/absent.rules or modules/absent.rules")
+
+
+def test_nearest_module():
+    write_source()
+    write("src/modules/payments.rules", MODULE.replace("look", "nearer"))
+    has(run("expand", "src/a.rules").stdout, "on nearer")
+    os.chdir("src")
+    Path("modules/payments.rules").unlink()
+    run("expand", "--write", "a.rules")
+    has(read("../a.rules"), "on look")
+
+
+def test_generated_files():
+    write_source()
+    write("src/a.access", POLICY)
+    sources = "src/a.rules", "src/a.access"
+    run("expand", *sources, code=2)
+    run("expand", "src/a.rules", "--out", "./src/a.rules", code=2)
+    run("expand", "--check", *sources, code=1)
+    equal(run("expand", "--write", *sources).stdout, "Wrote a.rules\nWrote a.access\n")
+    lines = run("expand", "--check", "--json", *sources).stdout.splitlines()
+    equal([json.loads(line)["status"] for line in lines], ["current", "current"])
+    equal(run("check", "a.rules").stderr, "")
+    generated = read("a.rules")
+    run("try", "a.rules", stdin="pay x=5 EUR\nsave test one\n")
+    equal((tested("src/a.rules"), read("a.rules")), (["one"], generated))
+
+    write("modules/payments.rules", "// Newer.\n" + MODULE)
+    has(run("check", "a.rules").stderr, "another version of the module 'payments'")
+    write("modules/payments.rules", MODULE)
+    write("src/a.rules", SOURCE + "// Newer.\n")
+    for command in "check", "test":
+        has(run(command, "a.rules").stderr, "a.rules is older than its source")
+    write("src/a.rules", SOURCE)
+    write("a.rules", generated + "// Mine.\n")
+    has(run("check", "a.rules").stderr, "a.rules was generated and then edited")
+    has(run("expand", "--write", "src/a.rules", code=2).stderr, "edited by hand")
+    run("expand", "--write", "--force", "src/a.rules")
+    equal(read("a.rules"), generated)
+
+
+def main():
+    tests = [test for name, test in globals().items() if name.startswith("test_")]
+    for test in tests:
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            test()
+    print(f"contract_sources: {len(tests)} tests pass")
+
+
+main()
