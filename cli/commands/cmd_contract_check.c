@@ -175,7 +175,7 @@ static int check_against(const struct given *g, const struct law_file *new, stru
     struct errtext why;
     const err e = compare(&old, new, &map->arena, &judged, &why);
     if (failed(e)) {
-        return law_file_close(&old, complain_err(e, &why));
+        return law_file_close(&old, source_complain(e, &why));
     }
     const json_t *refused = json_object_get(judged, "refused");
     if (g->json) {

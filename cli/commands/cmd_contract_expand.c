@@ -10,10 +10,11 @@
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
-#include "cli/common/source.h"
+#include "cli/common/source_map.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/modules/notice.h"
+#include "rules/tools/test_file.h"
 
 static const struct option OPTIONS[] = {
     {"write", NULL, "write the expansion of each src/NAME to NAME", false},
@@ -33,23 +34,46 @@ struct job {
     const char *out;             /* NULL: standard output */
 };
 
-static int expand(struct job *j, const struct law_file *env)
+static int contract_compiles(const struct job *j, const struct law_file *env)
 {
-    const char *path = j->expanded.path;
-    const bool is_policy = policy_file_named(path);
-    struct errtext why;
-    const err e = source_load(path, is_policy ? SOURCE_POLICY : SOURCE_CONTRACT, j->arena,
-                              &j->expanded.text, &why);
-    if (failed(e)) {
-        return source_complain(e, &why);
-    }
-    if (is_policy) {
-        return policy_file_compiles(env, j->expanded, j->arena);
-    }
-    struct rules_program *program = law_text_compile(&env->env, j->expanded.text, path);
+    struct rules_program *program = law_text_compile(&env->env, j->expanded.text, j->expanded.path);
     const int code = program == NULL ? EXIT_REFUSED : EXIT_DONE;
     rules_program_free(program);
     return code;
+}
+
+static int tests_compile(const struct job *j, const struct law_file *env)
+{
+    const char *path = NULL;
+    struct errtext why;
+    struct law_file contract = {0};
+    struct rules_test_file tests = {.program = NULL};
+    struct rules_diag diag;
+    const err e = test_file_contract(j->expanded.path, j->arena, &path, &why);
+    int code = failed(e) ? complain_err(e, &why) : law_file_beside(env, path, false, &contract);
+    if (code == EXIT_DONE &&
+        failed(rules_test_file_compile(contract.program, j->expanded.text, &tests, &diag))) {
+        source_report_diag(j->expanded, SOURCE_TESTS, &diag);
+        code = EXIT_REFUSED;
+    }
+    rules_program_free(tests.program);
+    return law_file_close(&contract, code);
+}
+
+static int expand(struct job *j, const struct law_file *env)
+{
+    const char *path = j->expanded.path;
+    const enum source_kind kind = policy_file_named(path) ? SOURCE_POLICY
+                                  : test_file_named(path) ? SOURCE_TESTS
+                                                          : SOURCE_CONTRACT;
+    struct errtext why;
+    const err e = source_load(path, kind, j->arena, &j->expanded.text, &why);
+    if (failed(e)) {
+        return source_complain(e, &why);
+    }
+    return kind == SOURCE_POLICY  ? policy_file_compiles(env, j->expanded, j->arena)
+           : kind == SOURCE_TESTS ? tests_compile(j, env)
+                                  : contract_compiles(j, env);
 }
 
 static void print_json(const struct job *j, const char *status)

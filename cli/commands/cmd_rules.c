@@ -43,7 +43,7 @@ static int test_contract(const struct given *g, struct arena *a)
     err e = one_file ? test_file_read(path, a, &files, &why)
                      : test_folder_read(path, a, &files, &why);
     e = failed(e) || !one_file ? e : test_file_contract(path, a, &contract, &why);
-    const int code = failed(e) ? complain_err(e, &why) : law_file_open_path(g, contract, &t);
+    const int code = failed(e) ? source_complain(e, &why) : law_file_open_path(g, contract, &t);
     if (code != EXIT_DONE) {
         return code;
     }

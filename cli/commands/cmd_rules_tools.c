@@ -19,6 +19,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/explain/explain.h"
+#include "rules/modules/read.h"
 #include "rules/tools/format.h"
 #include "rules/tools/mutate.h"
 #include "rules/tools/test_file.h"
@@ -147,24 +148,38 @@ static int fmt_tests(const struct given *g, const struct rules_program *contract
 static int fmt_test_file(const struct given *g)
 {
     const char *contract = NULL;
-    struct test_files files;
+    struct source_file file = {0};
     struct errtext why;
     struct law_file t = {0};
     struct arena a;
     arena_init(&a, TEST_FOLDER_ARENA_MAX);
-    err e = test_file_read(g->arguments[0], &a, &files, &why);
+    err e = source_file_read(g->arguments[0], SOURCE_TESTS, &a, &file, &why);
     e = failed(e) ? e : test_file_contract(g->arguments[0], &a, &contract, &why);
     int code = failed(e) ? complain_err(e, &why) : law_file_open_path(g, contract, &t);
     if (code == EXIT_DONE) {
-        code = law_file_close(&t, fmt_tests(g, t.program, files.texts[0], &a));
+        code = law_file_close(&t, fmt_tests(g, t.program, file.text, &a));
     }
     arena_done(&a);
     return code;
 }
 
+/* One with `include` does not compile as it stands, and is formatted like any other source. */
+static bool is_plain_test_file(const char *path)
+{
+    struct source_file file;
+    struct errtext why;
+    struct arena a;
+    arena_init(&a, TEST_FOLDER_ARENA_MAX);
+    const bool plain = test_file_named(path) &&
+                       (failed(source_file_read(path, SOURCE_TESTS, &a, &file, &why)) ||
+                        !read_needs_expansion(file.text));
+    arena_done(&a);
+    return plain;
+}
+
 static int run_fmt(const struct given *g)
 {
-    if (test_file_named(g->arguments[0])) {
+    if (is_plain_test_file(g->arguments[0])) {
         return fmt_test_file(g);
     }
     struct law_file t;
@@ -281,7 +296,7 @@ static int mutate(const struct given *g, const struct law_file *t, struct arena 
     struct mutant_printer printer = {.json = g->json};
     err e = test_folder_read(t->path, a, &files, &why);
     if (failed(e)) {
-        return complain_err(e, &why);
+        return source_complain(e, &why);
     }
     /* rules_mutate also runs the tests first, but cannot cite the author's files. */
     const struct source_file loaded = law_file_loaded(t);

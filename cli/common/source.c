@@ -14,8 +14,10 @@
 #include "rules/access/policy.h"
 #include "rules/tools/normalize.h"
 
-/* Above the policy's own limit, so that the compiler reports that one. */
-enum { POLICY_FILE_BYTES_MAX = 4 * RULES_POLICY_BYTES_MAX };
+/* Those of policies and tests are above the compiler's limits, whose messages say more. */
+static const size_t FILE_BYTES_MAX[] = {[SOURCE_CONTRACT] = CONTRACT_BYTES_MAX,
+                                        [SOURCE_POLICY] = 4 * RULES_POLICY_BYTES_MAX,
+                                        [SOURCE_TESTS] = 4 * CONTRACT_BYTES_MAX};
 
 #define REFUSED "cannot expand "
 
@@ -32,7 +34,7 @@ static err normalize_policy(struct source_file *file, struct arena *a, struct er
                             ? "is empty; a read policy begins with: access 1 for version N"
                             : "is not UTF-8; save it as plain text in UTF-8");
     }
-    buf_init_in(&text, a, 8 * POLICY_FILE_BYTES_MAX);
+    buf_init_in(&text, a, 8 * FILE_BYTES_MAX[SOURCE_POLICY]);
     rules_normalize(file->text, &text, NULL, ignore_change);
     file->text = buf_bytes(&text);
     return err_ok();
@@ -42,7 +44,7 @@ err source_file_read(const char *path, enum source_kind kind, struct arena *a,
                      struct source_file *ret, struct errtext *reterr)
 {
     struct buf text;
-    buf_init_in(&text, a, kind == SOURCE_POLICY ? POLICY_FILE_BYTES_MAX : CONTRACT_BYTES_MAX);
+    buf_init_in(&text, a, FILE_BYTES_MAX[kind]);
     TRY(keyfile_read_public(path, &text, reterr));
     *ret = (struct source_file){path, buf_bytes(&text)};
     return kind == SOURCE_POLICY ? normalize_policy(ret, a, reterr) : err_ok();

@@ -1,4 +1,4 @@
-/* Loads a contract or a read policy from a file, with its modules and procedures expanded. Every
+/* Loads a contract, read policy or test file, with its modules and procedures expanded. Every
  * command does so through source_load, so nobody has to run `contract expand` first. */
 #ifndef CLI_COMMON_SOURCE_H
 #define CLI_COMMON_SOURCE_H
@@ -6,7 +6,7 @@
 #include "rules/modules/expand.h"
 
 /* A policy is also freed of what editors change: line endings, byte order marks and quotes. */
-enum source_kind { SOURCE_CONTRACT, SOURCE_POLICY };
+enum source_kind { SOURCE_CONTRACT, SOURCE_POLICY, SOURCE_TESTS };
 
 /* The text to compile, in the arena. A mistake in the use of a module or procedure is printed here
  * with its line, and *reterr only sums it up. */

@@ -64,7 +64,7 @@ void source_report_test(struct source_file loaded, enum source_kind kind,
     const struct source_place place = source_map_locate(&map, failure->line, 0);
     complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", place.file->path, place.line,
              BYTES_ARG(failure->name), failure->message);
-    if (map.is_expanded) {
+    if (map.is_expanded || kind == SOURCE_TESTS) {
         source_print_line(place, stderr);
     }
     source_map_close(&map);

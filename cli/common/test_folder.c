@@ -10,9 +10,8 @@
 #include "base/limits.h"
 #include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
-#include "cli/common/source_print.h"
+#include "cli/common/source_map.h"
 #include "crypto/keyfile.h"
-#include "rules/model/compile.h"
 #include "rules/tools/test_file.h"
 
 const char *test_folder_find(const char *contract_path, struct arena *a)
@@ -42,13 +41,9 @@ bool test_file_named(const char *path)
 static err read_file(const char *path, struct arena *a, struct test_files *files,
                      struct errtext *reterr)
 {
-    struct buf text;
-    buf_init(&text, 4 * CONTRACT_BYTES_MAX); /* the compiler says what to do about the size */
-    const err e = keyfile_read_public(path, &text, reterr);
-    files->paths[files->count] = path;
-    files->texts[files->count++] = arena_copy(a, buf_bytes(&text));
-    buf_done(&text);
-    return e;
+    TRY(source_load(path, SOURCE_TESTS, a, &files->texts[files->count], reterr));
+    files->paths[files->count++] = path;
+    return err_ok();
 }
 
 static struct test_files room_for(size_t count, struct arena *a)
@@ -134,7 +129,7 @@ static bool run_file(const char *path, struct bytes text, const struct rules_pro
     struct rules_test_file file;
     struct rules_diag diag;
     if (failed(rules_test_file_compile(contract, text, &file, &diag))) {
-        law_print_diag(&diag, path);
+        source_report_diag((struct source_file){path, text}, SOURCE_TESTS, &diag);
         return false;
     }
     struct rules_test_result r = {.passed = true};
@@ -143,11 +138,8 @@ static bool run_file(const char *path, struct bytes text, const struct rules_pro
     for (size_t i = file.first_test; r.passed && i < count; i++) {
         rules_test_run(file.program, i, &steps, &r);
         if (!r.passed) {
-            const uint32_t line = r.line - file.lines_before;
-            complain(EXIT_REFUSED, "%s:%u: test \"%.*s\": %s", path, line, BYTES_ARG(r.name),
-                     r.message);
-            const struct source_file source = {path, text};
-            source_print_line((struct source_place){.file = &source, .line = line}, stderr);
+            r.line -= file.lines_before;
+            source_report_test((struct source_file){path, text}, SOURCE_TESTS, &r);
         } else if (on_passed != NULL) {
             on_passed(ctx, &r);
         }
@@ -174,7 +166,7 @@ bool test_folder_passes(const char *contract_path, const struct rules_program *c
     arena_init(&a, TEST_FOLDER_ARENA_MAX);
     const err e = test_folder_read(contract_path, &a, &files, &why);
     if (failed(e)) {
-        complain_err(e, &why);
+        source_complain(e, &why);
     }
     const bool passed = !failed(e) && test_files_run(&files, contract, NULL, NULL);
     arena_done(&a);

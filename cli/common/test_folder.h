@@ -9,14 +9,14 @@ enum { TEST_FOLDER_ARENA_MAX = 64 << 20 };
 
 struct test_files {
     const char **paths;
-    struct bytes *texts;
+    struct bytes *texts; /* expanded */
     size_t count;
 };
 
 /* The path of a contract's folder, or NULL if it has none. */
 const char *test_folder_find(const char *contract_path, struct arena *a);
 
-/* No files if there is no folder. */
+/* No files if there is no folder. Fails like source_load. */
 err test_folder_read(const char *contract_path, struct arena *a, struct test_files *ret,
                      struct errtext *reterr) ERR_MUST_USE;
 

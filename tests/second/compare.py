@@ -98,7 +98,7 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, default=1, help="each takes the next seed")
     parser.add_argument("--only", default="", help="the texts whose name contains this")
     options = parser.parse_args()
-    texts = all_texts()
+    texts = all_texts(options.concordat)
     names = [name for name in texts if options.only in name]
     ends: Counter[str] = Counter()
     differences = 0

@@ -1,6 +1,7 @@
 """The texts and recorded events on which the two implementations are compared."""
 
 import re
+import subprocess
 import sys
 from pathlib import Path
 
@@ -60,22 +61,23 @@ def form_texts() -> dict[str, str]:
     return texts
 
 
-def with_tests(contract: Path) -> dict[str, str]:
+def with_tests(concordat: str, contract: Path) -> dict[str, str]:
     """The contract followed by its test files, in as few texts as the size limit allows."""
     rules = contract.read_text()
     name = str(contract.relative_to(ROOT))
     texts = {name: rules}
     for path in sorted(contract.with_suffix(".tests").glob("*.test")):
-        tests = "\n" + path.read_text()
+        tests = "\n" + subprocess.check_output([concordat, "contract", "expand", path], text=True)
         if len((texts[name] + tests).encode()) > CONTRACT_BYTES_MAX or "\ndefine " in tests:
             name = str(path.relative_to(ROOT))  # two files may define the same name
         texts[name] = texts.get(name, rules) + tests
     return texts
 
 
-def all_texts() -> dict[str, str]:
+def all_texts(concordat: str) -> dict[str, str]:
     paths = [path for folder in FOLDERS for path in sorted((ROOT / folder).glob("*.rules"))]
-    contracts = {name: text for path in paths for name, text in with_tests(path).items()}
+    contracts = {name: text for path in paths
+                 for name, text in with_tests(concordat, path).items()}
     return page_texts() | form_texts() | contracts
 
 

@@ -7,6 +7,7 @@ a comment on the declaration, which begins with fixed words (docs/reference/cont
 """
 import argparse
 import re
+import subprocess
 import sys
 import tempfile
 from collections import defaultdict
@@ -429,8 +430,10 @@ def check_delivered(options: argparse.Namespace) -> int:
         kinds = "".join(k for k in options.kinds if k not in EXCUSED.get(path.stem, ()))
         found = findings(text, kinds)
         if "F" in kinds:
-            files = [path, *sorted(path.with_suffix(".tests").glob("*.test"))]
-            found += unfounded_finals("".join(file.read_text() for file in files))
+            tests = [subprocess.check_output([options.concordat, "contract", "expand", file],
+                                             text=True)
+                     for file in path.with_suffix(".tests").glob("*.test")]
+            found += unfounded_finals("".join([path.read_text(), *tests]))
         failures += len(found)
         print(f"{path.name}: {sum(map(len, text.histories))} steps", *found, sep="\n    ")
     return failures

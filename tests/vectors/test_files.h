@@ -8,15 +8,62 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/arena.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "crypto/sha256.h"
+#include "rules/modules/expand.h"
 #include "rules/tools/test_file.h"
 
 struct compiled_tests {
     struct rules_test_file *files;
     size_t count;
 };
+
+static inline struct source_file test_files_read(const char *path, struct arena *a)
+{
+    char *text = arena_new(a, CONTRACT_BYTES_MAX, 1);
+    FILE *f = fopen(path, "rb");
+    if (f == NULL) {
+        die("%s: cannot be read", path);
+    }
+    const size_t size = fread(text, 1, CONTRACT_BYTES_MAX, f);
+    require(fclose(f) == 0);
+    return (struct source_file){path, bytes_of(text, size)};
+}
+
+/* Both NAME.tests/ and modules/ are in the contract's folder. */
+static inline err test_files_find_module(void *arena, const char *name,
+                                         const struct source_file *from, struct source_file *ret,
+                                         struct errtext *reterr)
+{
+    const int folder = (int)(strrchr(from->path, '/') - from->path);
+    *ret = test_files_read(
+        arena_printf(arena, "%.*s/../modules/%s.rules", folder, from->path, name), arena);
+    return err_ok();
+}
+
+static inline struct rules_test_file test_files_compile_one(const char *path,
+                                                            const struct rules_program *contract)
+{
+    struct arena a;
+    struct expansion expansion;
+    struct expand_error error;
+    struct rules_test_file compiled;
+    struct rules_diag diag;
+    arena_init(&a, EXPAND_ARENA_MAX);
+    const struct expand_request request = {test_files_read(path, &a), sha256, &a,
+                                           test_files_find_module};
+    if (failed(expand_source(&request, &a, &expansion, &error))) {
+        die("%s: %s", path, error.why.text);
+    }
+    if (failed(rules_test_file_compile(contract, expansion.text, &compiled, &diag))) {
+        die("%s: %s, in `%s`", path, diag.message, diag.source);
+    }
+    arena_done(&a);
+    return compiled;
+}
 
 static inline struct compiled_tests test_files_compile(const char *contract_path,
                                                        const struct rules_program *contract)
@@ -28,18 +75,9 @@ static inline struct compiled_tests test_files_compile(const char *contract_path
     (void)glob(pattern, 0, NULL, &found);
     const struct compiled_tests all = {mem_new(found.gl_pathc + 1, sizeof *all.files),
                                        found.gl_pathc};
-    char *text = mem_new(CONTRACT_BYTES_MAX, 1);
     for (size_t i = 0; i < all.count; i++) {
-        struct rules_diag diag;
-        FILE *f = fopen(found.gl_pathv[i], "rb");
-        require(f != NULL);
-        const size_t size = fread(text, 1, CONTRACT_BYTES_MAX, f);
-        require(fclose(f) == 0);
-        if (failed(rules_test_file_compile(contract, bytes_of(text, size), &all.files[i], &diag))) {
-            die("%s:%u: %s", found.gl_pathv[i], diag.line, diag.message);
-        }
+        all.files[i] = test_files_compile_one(found.gl_pathv[i], contract);
     }
-    free(text);
     globfree(&found);
     return all;
 }

@@ -202,6 +202,18 @@ def test_messages_cite_the_author():
         "there is no module 'absent' in src/modules/absent.rules or modules/absent.rules")
 
 
+def test_modules_in_test_files():
+    write("a.rules", PLAIN)
+    write("modules/paying.rules", "module paying(expected)\n" + paying("shared", "expected"))
+    write("a.tests/a.test", "include paying(expected: 2 EUR)\n" + paying("own"))
+    equal(tested("a.rules"), ["shared", "own"])
+    has(run("expand", "a.tests/a.test").stdout, 'test "shared"')
+    write("a.tests/a.test", "include paying(expected: 3 EUR)\n")
+    said = run("test", "a.rules", code=1).stderr
+    has(said, 'modules/paying.rules:4: test "shared"')
+    has(said, "    4 |   then balance(till) == expected\n      = included from a.tests/a.test:1\n")
+
+
 def test_nearest_module():
     write_source()
     write("src/modules/payments.rules", MODULE.replace("look", "nearer"))
