@@ -6,6 +6,7 @@
 #include "cli/common/measures.h"
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
+#include "cli/governance/handover_review.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/restoration.h"
 #include "cli/governance/timer_review.h"
@@ -135,6 +136,17 @@ static err review_restorations(struct reviewer *r, const struct contract_version
     return err_ok();
 }
 
+static err review_handover(struct reviewer *r, const struct version_list *deployed)
+{
+    json_t *kept = json_array();
+    const err e = handover_review(deployed, r->registry, r->added[0], kept);
+    if (json_array_size(kept) > 0) {
+        json_object_set(r->result, "kept_roles", kept);
+    }
+    json_decref(kept);
+    return e;
+}
+
 static err review(struct reviewer *r, const struct bytes *args, size_t count)
 {
     struct version_list deployed;
@@ -152,7 +164,8 @@ static err review(struct reviewer *r, const struct bytes *args, size_t count)
     const struct version_history after = history_after(r, &c->history);
     review_date(r, &after);
     review_timers(r, first->contract, &after);
-    return review_restorations(r, c);
+    TRY(review_restorations(r, c));
+    return review_handover(r, &deployed);
 }
 
 json_t *version_review_json(struct session *s, const struct bytes *args, size_t count)
@@ -240,6 +253,19 @@ static void print_restoration(struct printer *p, const json_t *one)
     }
 }
 
+static void print_kept_roles(struct printer *p, const json_t *one)
+{
+    const json_t *roles = json_object_get(one, "roles");
+    const char *successor = text_of(p, one, "successor");
+    const char *parties = "";
+    for (size_t i = 0; i < json_array_size(roles); i++) {
+        parties = arena_printf(p->reader->arena, "%s%s%s: %s", parties, i == 0 ? "" : ", ",
+                               json_string_value(json_array_get(roles, i)), successor);
+    }
+    warn(p, TOLD(p->reader, WORD_KEEPS_ROLES, text_of(p, one, "party"), text_of(p, one, "contract"),
+                 joined(p, roles), arena_printf(p->reader->arena, "parties: {%s}", parties)));
+}
+
 static enum word reason_word(const char *reason)
 {
     return strcmp(reason, "earlier") == 0     ? WORD_TIMERS_EARLIER
@@ -280,7 +306,11 @@ static void print_review(const json_t *review, struct printer *p)
     const json_t *restores = json_object_get(review, "restores");
     const json_t *shadowed = json_object_get(review, "shadowed");
     const json_t *loops = json_object_get(review, "multiplying");
+    const json_t *kept = json_object_get(review, "kept_roles");
     p->contract = text_of(p, review, "contract");
+    for (size_t i = 0; i < json_array_size(kept); i++) {
+        print_kept_roles(p, json_array_get(kept, i));
+    }
     for (size_t i = 0; i < json_array_size(restores); i++) {
         print_restoration(p, json_array_get(restores, i));
     }

@@ -4,6 +4,7 @@
  *   {"shadowed":{"version":3,"by":2,"effective":"2026-12-01"},   the new version ends before today
  *    "timers":{...},                                             timer_review.h
  *    "multiplying":[{"version":3,"line":21,"event":"tick"}],     schedules itself in a loop
+ *    "kept_roles":[{...}],                                       handover_review.h
  *    "restores":[{...}]}                                         restoration.h
  *
  * A key is missing if there is nothing to say. `args` are those of contract_deploy actions for one

@@ -18,7 +18,15 @@ interface Restoration {
   widening: { readers: Record<string, string[]>; not_sensitive: string[] } | null;
 }
 
+interface KeptRoles {
+  party: string;
+  successor: string;
+  contract: string;
+  roles: string[];
+}
+
 export interface Review {
+  kept_roles?: KeptRoles[];
   shadowed?: { by: number; effective: string };
   /** Missing if none is affected, or if the user may not list timers. */
   timers?: { complete: boolean; groups: TimerGroup[] };
@@ -59,12 +67,24 @@ function Timers({ group, complete }: { group: TimerGroup; complete: boolean }) {
   );
 }
 
+function Kept({ party, successor, contract, roles }: KeptRoles) {
+  const setting = `parties: {${roles.map((role) => `${role}: ${successor}`).join(", ")}}`;
+  return (
+    <Notice tone="warn">
+      {t("council.kept_roles", { party, successor, contract, roles: roles.join(", "), setting })}
+    </Notice>
+  );
+}
+
 export function VersionReview({ review = {} }: { review: Review | undefined }) {
-  const { shadowed, timers, restores = [] } = review;
+  const { shadowed, timers, restores = [], kept_roles = [] } = review;
   return (
     <>
       {restores.map((one) => (
         <Restores key={one.rules_of} restoration={one} />
+      ))}
+      {kept_roles.map((one) => (
+        <Kept key={one.party + one.contract} {...one} />
       ))}
       {shadowed && (
         <Notice tone="warn">

@@ -233,8 +233,21 @@ def replace_list(c: HostedCommunity, folder: Path) -> None:
     c.run(NEW, "directory", "verify", c.name, "--directory", str(folder.parent))
 
 
+def name_kept_roles(bench: Any) -> None:
+    for name in "first", "second":
+        deploy(bench, "solar", name=name, effective=str(month(0)),
+               parties={"organiser": "two.roles", "grid": "two.roles"})
+    said = upgrade(bench, "solar", month(3), {"name": "first", "parties": {"organiser": NEW}},
+                   "--dry-run").stderr
+    check("keeps in first: grid. " in said and f"parties: {{grid: {NEW}}}" in said,
+          "a handover names the role that stays, and the setting that moves it")
+    check("keeps in second: organiser, grid. " in said, "and her roles in other contracts")
+
+
 def follow_guide(bench: Any) -> None:
-    deploy(bench, "solar", name="solar.hill", effective=str(month(0)), parties={"organiser": OLD})
+    register(bench, "hill.office")
+    deploy(bench, "solar", name="solar.hill", effective=str(month(0)),
+           parties={"organiser": OLD, "grid": OLD})
     guide.run(bench, "how-to/govern/hand-over-a-role.md", setup=f"""
 export CONCORDAT_PROFILE={bench.lab.profile}
 move_clock() {{ printf %-20s $(($(date -d "$1" +%s) - $(LD_PRELOAD= date +%s))) 1<>"$CLOCK"; }}
@@ -259,6 +272,7 @@ def main(bench: Any, _options: Any) -> None:
         hand_over(clock, [Community(bench, "office", released),
                           HostedCommunity(bench, "hosted", gateway), signed])
         replace_list(signed, lists / signed.name)
+    name_kept_roles(bench)
     follow_guide(bench)
 
 

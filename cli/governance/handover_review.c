@@ -1,0 +1,114 @@
+#include "cli/governance/handover_review.h"
+
+#include <string.h>
+
+#include "base/require.h"
+#include "cli/common/show.h"
+#include "clients/core/contract_fetch.h"
+#include "rules/host/lookup.h"
+
+struct handover {
+    const struct version_list *deployed;
+    const struct rules_registry *registry;
+    int32_t day;
+    struct bytes party, successor;
+    json_t *kept;
+};
+
+/* The caller frees *ret, which is NULL if the text lacks `word` or is hidden from this profile. */
+static err compile_version(const struct handover *h, const struct contract_versions *c,
+                           const struct deployed_version *version, struct bytes word,
+                           struct rules_program **ret)
+{
+    struct session *s = h->deployed->session;
+    const struct get_contract_request q = {.name = bytes_text(c->name),
+                                           .version = (uint64_t)version->number};
+    struct get_contract_reply *r = NULL;
+    struct rules_diag diag;
+    struct bytes answer;
+    struct arena a; /* the session's may hold the proposal */
+    *ret = NULL;
+    arena_init(&a, SESSION_ARENA);
+    get_contract_request_encode(&q, &s->request);
+    err e = session_ask_into(s, METHOD_GET_CONTRACT, &a, &answer);
+    e = failed(e) ? e : get_contract_reply_decode(answer, &a, &r, &s->why);
+    if (!failed(e) &&
+        (word.size == 0 || memmem(r->text.data, r->text.size, word.data, word.size) != NULL)) {
+        *ret = law_compile_deployed(r->text, h->registry, &diag);
+    }
+    arena_done(&a);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+/* A contract that begins after the handover counts with its latest version. */
+static const struct deployed_version *version_on(const struct contract_versions *c, int32_t day)
+{
+    const struct deployed_version *found = version_in_force(&c->history, c->history.count, day);
+    return found != NULL ? found : &c->history.versions[c->history.count - 1];
+}
+
+static void add_kept_roles(const struct handover *h, const struct rules_program *p)
+{
+    json_t *roles = json_array();
+    for (size_t i = 0; rules_role_name(p, i).size > 0; i++) {
+        if (bytes_equal(rules_party_in_role(p, rules_role_name(p, i)), h->party)) {
+            json_array_append_new(roles, show_text(rules_role_name(p, i)));
+        }
+    }
+    if (json_array_size(roles) > 0) {
+        json_array_append_new(h->kept, json_pack("{s:o,s:o,s:o,s:O}", "party", show_text(h->party),
+                                                 "successor", show_text(h->successor), "contract",
+                                                 show_text(rules_program_facts(p)->contract),
+                                                 "roles", roles));
+    }
+    json_decref(roles);
+}
+
+static err review_party(const struct handover *h, const struct rules_program *proposed)
+{
+    add_kept_roles(h, proposed);
+    for (const struct contract_versions *c = h->deployed->first; c != NULL; c = c->next) {
+        struct rules_program *other = NULL;
+        if (!bytes_equal(bytes_text(c->name), rules_program_facts(proposed)->contract)) {
+            TRY(compile_version(h, c, version_on(c, h->day), h->party, &other));
+        }
+        if (other != NULL) {
+            add_kept_roles(h, other);
+        }
+        rules_program_free(other);
+    }
+    return err_ok();
+}
+
+static bool is_reviewed(const json_t *kept, struct bytes party)
+{
+    for (size_t i = 0; i < json_array_size(kept); i++) {
+        const json_t *name = json_object_get(json_array_get(kept, i), "party");
+        if (bytes_equal(session_text(json_string_value(name)), party)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+err handover_review(const struct version_list *deployed, const struct rules_registry *registry,
+                    const struct rules_program *proposed, json_t *kept)
+{
+    const struct rules_facts *facts = rules_program_facts(proposed);
+    const struct contract_versions *c = version_list_find(deployed, facts->contract);
+    struct handover h = {deployed, registry, facts->effective, .kept = kept};
+    struct rules_program *replaced = NULL;
+    require(c != NULL);
+    err e = compile_version(&h, c, version_on(c, h.day), bytes_text(""), &replaced);
+    for (size_t i = 0; !failed(e) && replaced != NULL && rules_role_name(replaced, i).size > 0;
+         i++) {
+        h.party = rules_party_in_role(replaced, rules_role_name(replaced, i));
+        h.successor = rules_party_in_role(proposed, rules_role_name(replaced, i));
+        if (h.successor.size > 0 && !bytes_equal(h.party, h.successor) &&
+            !is_reviewed(kept, h.party)) {
+            e = review_party(&h, proposed);
+        }
+    }
+    rules_program_free(replaced);
+    return e;
+}
