@@ -43,8 +43,9 @@ COMMON = {
              "Dbtr:party DbtrAcct:account UltmtDbtr?:name RmtInf?:text",
     "mandated": "MndtRltdInf:mandate",
     "mandate": "MndtId:ref DtOfSgntr:date AmdmntInd?:truth AmdmntInfDtls?:amendment",
-    "amendment": "OrgnlDbtrAcct:old_account", "old_account": "Id:old_id", "old_id": "Othr:moved",
-    "moved": "Id:SMNDA",
+    "amendment": "OrgnlCdtrSchmeId?:old_creditor OrgnlDbtrAcct?:old_account",
+    "old_creditor": "Nm?:70 Id?:scheme_id",
+    "old_account": "Id:old_id", "old_id": "Othr:moved", "moved": "Id:SMNDA",
     "transfers": "GrpHdr:header PmtInf+:transfer_batch",
     "transfer_batch": "PmtInfId:ref PmtMtd:TRF BtchBookg?:truth NbOfTxs:count CtrlSum:sum "
                       "PmtTpInf:transfer_kind ReqdExctnDt:execution Dbtr:party DbtrAcct:account "
@@ -146,6 +147,8 @@ def read(data: bytes) -> tuple[str, ET.Element]:
         for debit in batch.iter("DrctDbtTxInf"):
             signed = datetime.date.fromisoformat(debit.findtext(".//DtOfSgntr", ""))
             need(signed <= day, "a mandate of the future")
+            need((debit.findtext(".//AmdmntInd") == "true")
+                 == (debit.find(".//AmdmntInfDtls/*/*") is not None), "an empty amendment")
             need(debit.findtext("DbtrAcct/Id/IBAN", "")[:2] not in OUTSIDE_EEA
                  or debit.find("Dbtr/PstlAdr") is not None, "no address outside the EEA")
     return name, message

@@ -130,43 +130,6 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     return e;
 }
 
-static err find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
-                         const struct match_order *o, struct bank_obstacle *ret)
-{
-    struct bank_tables *b = x->tables;
-    if (bank_export_names(&x->options->except, o)) {
-        *ret = (struct bank_obstacle){.cause = "except", .why = "--except"};
-        return err_ok();
-    }
-    *ret = bank_obstacle_to_order(b, batch, o);
-    if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
-        return err_ok();
-    }
-    struct bank_past past;
-    TRY(bank_history_of(&x->history, holders_find(&b->holders, o->holder), batch, &past));
-    if (past.hold == NULL) {
-        TRY(bank_related_check(x->related, holders_find(&b->holders, o->holder), &past.hold,
-                               &b->session.why));
-    }
-    if (past.hold == NULL && past.unexplained != NULL) {
-        complain(EXIT_DONE,
-                 "warning: the order %s for %s came back for a reason that is not known here; the "
-                 "account may be closed, so import that statement again first",
-                 past.unexplained->id, o->who);
-    }
-    if (past.hold != NULL) {
-        const char *code = past.hold->return_code;
-        *ret = (struct bank_obstacle){
-            .cause = "held",
-            .why = arena_printf(&b->arena,
-                                "on hold, because the bank returned %s: %s (%s). Enter a new "
-                                "account or mandate, or add --release %s",
-                                past.hold->id, sepa_final_return(code), code, o->holder),
-            .return_code = code};
-    }
-    return err_ok();
-}
-
 static err try_all(struct bank_export *x, bool collects)
 {
     struct bank_tables *b = x->tables;
@@ -205,7 +168,7 @@ static err find_owed(struct bank_export *x, const struct bank_tables_batch *batc
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
         struct bank_obstacle obstacle;
-        TRY(find_obstacle(x, batch, o, &obstacle));
+        TRY(bank_export_find_obstacle(x, batch, o, &obstacle));
         if (obstacle.cause == NULL) {
             x->owed[kept++] = *o;
             continue;
@@ -444,7 +407,7 @@ static err open_related(struct bank_export *x)
         law_done(&law);
     }
     if (with->count == 0 && x->tables->folder.path[0] != '\0') {
-        TRY(bank_related_find(x->tables, x->report->related));
+        TRY(bank_related_find(x->tables, false, x->report->related));
     }
     x->related = bank_related_open(x->tables, x->report->related);
     return err_ok();
@@ -454,6 +417,7 @@ static err finish(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
     bank_export_warn_accounts(x);
+    bank_export_warn_old_mandates(x);
     bank_warn_excess(b, x->report->batches);
     if (!x->keeps_plans) {
         return err_ok();

@@ -35,19 +35,26 @@ static err add_payment(struct bank_export *x, struct bank_file *file, const stru
     require(account != NULL);
     struct bank_past past;
     TRY(bank_history_of(&x->history, account, file->batch, &past));
+    const bool released = past.hold != NULL && bank_export_names(&x->options->release, o);
+    struct pain_amendment amendment = {0};
+    if (file->batch->collects) {
+        TRY(bank_mandate_amendment(&x->history, account, file->batch, &amendment));
+    }
     char text[SEPA_TEXT_SIZE];
     (void)sepa_text(arena_printf(&b->arena, "%s %s", o->who, file->text), text, sizeof text);
     /* The contract, which dates the invoices, may be a time zone ahead of the ledger. */
     bank_invoices_cite(&x->invoices, o->who, o->cents, bank_tables_day_ordered(b, file->batch) + 1,
                        text);
-    file->payments[file->count++] = (struct bank_payment){
-        .pain = {.id = o->id,
-                 .cents = llabs(o->cents),
-                 .holder = account,
-                 .text = arena_text(&b->arena, bytes_text(text)),
-                 .new_account = past.amends_mandate},
-        .who = o->who,
-        .released = past.hold != NULL && bank_export_names(&x->options->release, o)};
+    file->payments[file->count++] =
+        (struct bank_payment){.pain = {.id = o->id,
+                                       .cents = llabs(o->cents),
+                                       .holder = account,
+                                       .text = arena_text(&b->arena, bytes_text(text)),
+                                       .amendment = amendment},
+                              .who = o->who,
+                              .released = released,
+                              .releases = past.hold_ids,
+                              .release_count = released ? past.hold_count : 0};
     return err_ok();
 }
 
@@ -65,6 +72,13 @@ static err issue(struct bank_export *x, struct bank_file *file, struct buf *ret,
         if (b->orders[i].state == MATCH_OPEN) {
             TRY(add_payment(x, file, &b->orders[i]));
         }
+    }
+    if (!bank_file_add_payer_address(b, file)) {
+        complain(EXIT_DONE,
+                 "warning: %s has a transfer to outside the European Economic Area, which banks "
+                 "may reject without the payer's address; add the city and country of %s to the "
+                 "list",
+                 batch->name, b->own->party);
     }
     *ret_source = "issued";
     if (bank_plans_compare(&x->plans, b, batch->name, b->own) == BANK_PLAN_NONE) {

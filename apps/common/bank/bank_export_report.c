@@ -27,6 +27,11 @@ static err describe_order(struct bank_export *x, const struct bank_tables_batch 
     TRY(bank_history_of(&x->history, account, batch, &past));
     json_object_update_new(order, json_pack("{s:s*,s:o*}", "previous_iban", past.previous_iban,
                                             "shared_with", holders_sharing(&b->holders, listed)));
+    /* A new order is checked before it is recorded; this hold became known later. */
+    if (past.hold != NULL && !(issued != NULL && issued->released) &&
+        !bank_export_names(&x->options->release, o)) {
+        json_object_set_new(order, "return_code", json_string(past.hold->return_code));
+    }
     return err_ok();
 }
 
@@ -43,11 +48,14 @@ err bank_export_describe(struct bank_export *x, const struct bank_tables_batch *
             sum += llabs(orders[i].cents);
         }
     }
+    const int32_t upload_from = batch->due - SEPA_DEBIT_AHEAD_DAYS_MAX;
+    const bool is_early = batch->collects && upload_from > x->options->today;
     json_array_append_new(
-        list, json_pack("{s:s,s:s,s:s,s:s,s:b,s:o}", "batch", batch->name, "way",
+        list, json_pack("{s:s,s:s,s:s,s:s,s:b,s:o,s:s*}", "batch", batch->name, "way",
                         bank_way(batch->collects), "due", bank_tables_day(x->tables, batch->due),
                         "sum", bank_tables_amount(x->tables, sum), "new",
-                        json_object_get(x->fresh, batch->name) != NULL, "orders", open));
+                        json_object_get(x->fresh, batch->name) != NULL, "orders", open,
+                        "upload_from", is_early ? bank_tables_day(x->tables, upload_from) : NULL));
     return e;
 }
 
@@ -83,14 +91,37 @@ static const char *parties_with(const json_t *batch, const char *key, struct are
     return names.count == 0 ? NULL : name_list_text(&names, a);
 }
 
+static void warn_of_holds(const json_t *batches, struct arena *a)
+{
+    for (size_t i = 0; i < json_array_size(batches); i++) {
+        const json_t *batch = json_array_get(batches, i);
+        const char *held = parties_with(batch, "return_code", a);
+        if (held != NULL) {
+            complain(EXIT_DONE,
+                     "warning: %s has an order for %s, now on hold; withdraw it unless the bank "
+                     "has the file",
+                     json_string_value(json_object_get(batch, "batch")), held);
+        }
+    }
+}
+
 void bank_export_warn_accounts(const struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
+    warn_of_holds(x->report->batches, &b->arena);
+    warn_of_holds(x->report->open, &b->arena);
     for (size_t i = 0; i < json_array_size(x->report->batches); i++) {
         const json_t *batch = json_array_get(x->report->batches, i);
         const char *name = json_string_value(json_object_get(batch, "batch"));
         const char *changed = parties_with(batch, "previous_iban", &b->arena);
         const char *outdated = parties_with(batch, "current_iban", &b->arena);
+        const char *upload_from = json_string_value(json_object_get(batch, "upload_from"));
+        if (upload_from != NULL && !x->options->json) {
+            complain(EXIT_DONE,
+                     "upload %s on %s or later, unless your bank takes direct debits more than %d "
+                     "days ahead",
+                     name, upload_from, SEPA_DEBIT_AHEAD_DAYS_MAX);
+        }
         if (changed != NULL) {
             complain(EXIT_DONE, "warning: %s uses a changed account for %s", name, changed);
         }

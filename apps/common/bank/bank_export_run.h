@@ -7,6 +7,7 @@
 #include "apps/common/bank/bank_invoices.h"
 #include "apps/common/bank/bank_obstacle.h"
 #include "apps/common/bank/bank_related.h"
+#include "apps/formats/text/name_list.h"
 
 struct bank_export {
     struct bank_tables *tables;
@@ -22,7 +23,8 @@ struct bank_export {
     size_t list_max;  /* of one bank_order */
     uint32_t serial;  /* of the last batch that was named */
     bool warned_of_address;
-    struct match_order *owed; /* owned; for the current direction */
+    struct name_list old_mandates; /* their holders */
+    struct match_order *owed;      /* owned; for the current direction */
     size_t owed_count;
     json_t *fresh; /* names of the batches of this run */
     json_t *lost;  /* names of archived batches that the ledger lost in a recovery */
@@ -40,6 +42,16 @@ bool bank_export_wants(const struct bank_export *x, bool collects);
 /* Whether an option names the order's party or account holder. */
 bool bank_export_names(const struct option_values *names, const struct match_order *order);
 
+/* ---- bank_export_obstacles.c ---- */
+
+/* What the options, the list and her history say against a new order. She is covered. */
+err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
+                              const struct match_order *order,
+                              struct bank_obstacle *ret) ERR_MUST_USE;
+
+/* Warns of the mandates that were used although only another system can know if they are alive. */
+void bank_export_warn_old_mandates(const struct bank_export *x);
+
 /* ---- bank_export_report.c ---- */
 
 /* Appends a batch's open orders to `list`, with the accounts of `file` if that was found.
@@ -51,7 +63,7 @@ err bank_export_describe(struct bank_export *x, const struct bank_tables_batch *
 void bank_export_warn_address(struct bank_export *x, const struct match_order *order,
                               bool collects);
 
-/* Warns of changed accounts in the report's batches. */
+/* Warns of changed accounts, holds and early uploads in the report's batches. */
 void bank_export_warn_accounts(const struct bank_export *x);
 
 /* ---- bank_export_files.c ---- */

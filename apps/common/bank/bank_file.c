@@ -32,17 +32,26 @@ static json_t *encode_account(struct bank_tables *b, const struct sepa_holder *h
     return account;
 }
 
+static json_t *encode_payment(struct bank_tables *b, const struct bank_payment *p)
+{
+    const struct pain_amendment *amendment = &p->pain.amendment;
+    json_t *releases = p->release_count == 0 ? NULL : json_array();
+    for (size_t i = 0; i < p->release_count; i++) {
+        json_array_append_new(releases, json_string(p->releases[i]));
+    }
+    return json_pack("{s:s,s:s,s:I,s:s,s:o,s:o*,s:s*,s:s*,s:o*,s:o*}", "id", p->pain.id, "who",
+                     p->who, "cents", (json_int_t)p->pain.cents, "text", p->pain.text, "account",
+                     encode_account(b, p->pain.holder), "new_account",
+                     amendment->new_account ? json_true() : NULL, "original_creditor",
+                     amendment->creditor, "original_creditor_name", amendment->creditor_name,
+                     "released", p->released ? json_true() : NULL, "releases", releases);
+}
+
 static json_t *encode(struct bank_tables *b, const struct bank_file *file)
 {
     json_t *payments = json_array();
     for (size_t i = 0; i < file->count; i++) {
-        const struct bank_payment *p = &file->payments[i];
-        json_array_append_new(payments,
-                              json_pack("{s:s,s:s,s:I,s:s,s:o,s:o*,s:o*}", "id", p->pain.id, "who",
-                                        p->who, "cents", (json_int_t)p->pain.cents, "text",
-                                        p->pain.text, "account", encode_account(b, p->pain.holder),
-                                        "new_account", p->pain.new_account ? json_true() : NULL,
-                                        "released", p->released ? json_true() : NULL));
+        json_array_append_new(payments, encode_payment(b, &file->payments[i]));
     }
     require(json_array_size(payments) == file->count);
     return json_pack("{s:s,s:s,s:o,s:o}", "format", pain_name(file->edition, file->batch->collects),
@@ -76,6 +85,39 @@ static const struct sepa_holder *decode_account(const json_t *account, struct ar
     return h->name[0] != '\0' && h->iban[0] != '\0' ? h : NULL;
 }
 
+/* *ret is NULL if there is none. False: pain_write could not use it. */
+static bool decode_optional(const json_t *object, const char *name, struct arena *a,
+                            const char **ret)
+{
+    const struct bytes text = text_of(object, name);
+    *ret = text.size == 0 ? NULL : arena_text(a, text);
+    return *ret == NULL || strpbrk(*ret, "<&") == NULL;
+}
+
+static bool decode_payment(const json_t *one, struct arena *a, struct bank_payment *ret)
+{
+    const json_t *releases = json_object_get(one, "releases");
+    const size_t count = json_array_size(releases);
+    const char **ids = count == 0 ? NULL : arena_new(a, count, sizeof *ids);
+    for (size_t i = 0; i < count; i++) {
+        ids[i] = arena_text(a, session_text(json_string_value(json_array_get(releases, i))));
+    }
+    *ret = (struct bank_payment){
+        .pain = {.id = arena_text(a, text_of(one, "id")),
+                 .cents = json_integer_value(json_object_get(one, "cents")),
+                 .holder = decode_account(json_object_get(one, "account"), a),
+                 .text = arena_text(a, text_of(one, "text")),
+                 .amendment.new_account = json_is_true(json_object_get(one, "new_account"))},
+        .who = arena_text(a, text_of(one, "who")),
+        .released = json_is_true(json_object_get(one, "released")),
+        .releases = ids,
+        .release_count = count};
+    struct pain_amendment *amendment = &ret->pain.amendment;
+    return ret->pain.holder != NULL &&
+           decode_optional(one, "original_creditor", a, &amendment->creditor) &&
+           decode_optional(one, "original_creditor_name", a, &amendment->creditor_name);
+}
+
 static bool decode(struct bank_file *file, struct arena *a)
 {
     const json_t *details = file->entry.details;
@@ -88,21 +130,12 @@ static bool decode(struct bank_file *file, struct arena *a)
     file->count = json_array_size(payments);
     file->payments = arena_new(a, file->count + 1, sizeof *file->payments);
     for (size_t i = 0; i < file->count; i++) {
-        const json_t *one = json_array_get(payments, i);
-        const struct pain_payment pain = {
-            .id = arena_text(a, text_of(one, "id")),
-            .cents = json_integer_value(json_object_get(one, "cents")),
-            .holder = decode_account(json_object_get(one, "account"), a),
-            .text = arena_text(a, text_of(one, "text")),
-            .new_account = json_is_true(json_object_get(one, "new_account"))};
-        if (pain.holder == NULL || (collects && pain.holder->mandate[0] == '\0')) {
+        struct bank_payment *p = &file->payments[i];
+        if (!decode_payment(json_array_get(payments, i), a, p) ||
+            (collects && p->pain.holder->mandate[0] == '\0')) {
             return false;
         }
-        file->payments[i] =
-            (struct bank_payment){.pain = pain,
-                                  .who = arena_text(a, text_of(one, "who")),
-                                  .released = json_is_true(json_object_get(one, "released"))};
-        (void)map_put(&file->by_id, bytes_text(pain.id), &file->payments[i]);
+        (void)map_put(&file->by_id, bytes_text(p->pain.id), p);
     }
     return file->own != NULL && (!collects || file->own->creditor[0] != '\0');
 }
@@ -192,21 +225,46 @@ const struct bank_payment *bank_file_payment(const struct bank_file *file,
     return p;
 }
 
-void bank_file_render(const struct bank_file *file, struct buf *out)
+/* The caller frees *ret_payments, to which the result refers. */
+static struct pain_batch as_pain(const struct bank_file *file, struct pain_payment **ret_payments)
 {
     require(file->count > 0);
     struct pain_payment *payments = mem_new(file->count, sizeof *payments);
     for (size_t i = 0; i < file->count; i++) {
         payments[i] = file->payments[i].pain;
     }
-    const struct pain_batch batch = {.edition = file->edition,
-                                     .collects = file->batch->collects,
-                                     .id = file->batch->name,
-                                     .made_s = file->batch->made_s,
-                                     .due = file->batch->due,
-                                     .own = file->own,
-                                     .payments = payments,
-                                     .count = file->count};
+    *ret_payments = payments;
+    return (struct pain_batch){.edition = file->edition,
+                               .collects = file->batch->collects,
+                               .id = file->batch->name,
+                               .made_s = file->batch->made_s,
+                               .due = file->batch->due,
+                               .own = file->own,
+                               .payments = payments,
+                               .count = file->count};
+}
+
+bool bank_file_add_payer_address(struct bank_tables *b, struct bank_file *file)
+{
+    struct pain_payment *payments = NULL;
+    const struct pain_batch batch = as_pain(file, &payments);
+    const bool needed = pain_needs_payer_address(&batch);
+    free(payments);
+    if (!needed) {
+        return true;
+    }
+    struct sepa_holder *own = arena_new(&b->arena, 1, sizeof *own);
+    if (!holders_with_address(&b->holders, file->own, own)) {
+        return false;
+    }
+    file->own = own;
+    return true;
+}
+
+void bank_file_render(const struct bank_file *file, struct buf *out)
+{
+    struct pain_payment *payments = NULL;
+    const struct pain_batch batch = as_pain(file, &payments);
     pain_write(&batch, out);
     free(payments);
 }

@@ -13,6 +13,9 @@ struct bank_payment {
     struct pain_payment pain;
     const char *who;
     bool released; /* the office ordered it despite a hold */
+    /* The ids of the orders whose holds it ends; none in files of release 0.4, which ended all. */
+    const char *const *releases;
+    size_t release_count;
 };
 
 /* Apart from `entry` and `by_id`, it lives in the arena of the tables. */
@@ -36,6 +39,10 @@ err bank_file_find(struct bank_tables *b, struct archive *archive,
 /* The payment with the order's id, party and amount in a file that was found, or NULL. */
 const struct bank_payment *bank_file_payment(const struct bank_file *file,
                                              const struct match_order *order);
+
+/* Gives a new file's own account the address from the list, if its transfers need one. False if
+ * they do, and the list has none. */
+bool bank_file_add_payer_address(struct bank_tables *b, struct bank_file *file);
 
 /* Renders a new file into *ret and, for the issuer, archives it. */
 err bank_file_issue(struct bank_tables *b, struct archive *archive, struct bank_file *file,

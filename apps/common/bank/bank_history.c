@@ -6,22 +6,18 @@
 #include "base/mem.h"
 #include "base/require.h"
 
-/* Each holder has a list of her orders that were not withdrawn, newest first. */
-struct past_order {
-    const struct match_order *order;
-    const struct bank_tables_batch *batch;
-    struct past_order *older;
-};
-
 /* A party's undone bookings. They cancel out, unless an original lies before the window. */
 struct undone_total {
     int64_t cents;
     int32_t last_day;
 };
 
-enum { IMPORT_DELAY_DAYS = 62 }; /* by then, an export has seen a return */
+enum {
+    IMPORT_DELAY_DAYS = 62, /* by then, an export has seen a return */
+    REFUND_DAYS = 56,       /* in which a debtor may claim an authorized debit back */
+};
 
-static bool is_before(const struct bank_tables_batch *a, const struct bank_tables_batch *b)
+bool bank_batch_is_before(const struct bank_tables_batch *a, const struct bank_tables_batch *b)
 {
     if (a->made_s != b->made_s) {
         return a->made_s < b->made_s;
@@ -29,12 +25,17 @@ static bool is_before(const struct bank_tables_batch *a, const struct bank_table
     return a->due != b->due ? a->due < b->due : a->first < b->first;
 }
 
+bool bank_order_is_accepted(const struct match_order *order)
+{
+    return order->state != MATCH_WITHDRAWN && order->rejection == NULL;
+}
+
 static void add_order(struct bank_history *h, const struct bank_tables_batch *batch,
                       const struct match_order *order)
 {
     struct past_order *newest = map_get(&h->by_holder, bytes_text(order->holder));
     struct past_order **place = &newest;
-    while (*place != NULL && is_before(batch, (*place)->batch)) {
+    while (*place != NULL && bank_batch_is_before(batch, (*place)->batch)) {
         place = &(*place)->older;
     }
     struct past_order *added = arena_new(&h->tables->arena, 1, sizeof *added);
@@ -74,7 +75,7 @@ static err read_orders(struct bank_tables *b, struct archive *archive, struct ba
     for (size_t i = 0; i < b->batch_count; i++) {
         const struct bank_tables_batch *batch = &b->batches[i];
         for (size_t k = batch->first; k < batch->first + batch->count; k++) {
-            if (b->orders[k].state != MATCH_WITHDRAWN) {
+            if (b->orders[k].state != MATCH_WITHDRAWN || b->orders[k].return_code != NULL) {
                 add_order(ret, batch, &b->orders[k]);
             }
         }
@@ -88,10 +89,12 @@ static bool may_need_older(const struct bank_history *h, const char *who, bool c
     const struct undone_total *undone = map_get(&h->undone_by_party, bytes_text(who));
     const struct past_order *last = map_get(&h->by_holder, bytes_text(who));
     while (last != NULL &&
-           (last->batch->collects != collects || last->order->state == MATCH_OPEN)) {
+           (last->batch->collects != collects || last->order->state != MATCH_BOOKED ||
+            !bank_order_is_accepted(last->order))) {
         last = last->older;
     }
-    return last == NULL ||
+    /* A batch before the window is read for its open orders, and says nothing of later ones. */
+    return last == NULL || last->batch->due < h->tables->window.start ||
            (undone != NULL && undone->cents != 0 &&
             bank_tables_day_ordered(h->tables, last->batch) < undone->last_day + IMPORT_DELAY_DAYS);
 }
@@ -138,8 +141,8 @@ err bank_history_read_new_orders(struct bank_history *h)
     return read_orders(b, archive, h);
 }
 
-static err read_file(struct bank_history *h, const struct bank_tables_batch *batch,
-                     const struct bank_file **ret)
+err bank_history_file(struct bank_history *h, const struct bank_tables_batch *batch,
+                      const struct bank_file **ret)
 {
     const size_t index = (size_t)(batch - h->tables->batches);
     require(index < h->file_count);
@@ -157,22 +160,15 @@ static err read_payment(struct bank_history *h, const struct past_order *past,
                         const struct bank_payment **ret)
 {
     const struct bank_file *file = NULL;
-    TRY(read_file(h, past->batch, &file));
+    TRY(bank_history_file(h, past->batch, &file));
     *ret = bank_file_payment(file, past->order);
     return err_ok();
 }
 
-/* How today's account differs from that of an earlier order. */
-struct difference {
-    const char *old_iban; /* NULL: it is the same, as far as is known */
-    bool new_mandate;
-    const struct bank_payment *payment; /* NULL: not archived */
-};
-
-static err compare(struct bank_history *h, const struct past_order *past,
-                   const struct sepa_holder *account, struct difference *ret)
+err bank_history_compare(struct bank_history *h, const struct past_order *past,
+                         const struct sepa_holder *account, struct account_difference *ret)
 {
-    *ret = (struct difference){0};
+    *ret = (struct account_difference){0};
     TRY(read_payment(h, past, &ret->payment));
     if (ret->payment == NULL) {
         const int32_t ordered = bank_tables_day_ordered(h->tables, past->batch);
@@ -188,58 +184,107 @@ static err compare(struct bank_history *h, const struct past_order *past,
     return err_ok();
 }
 
-static err find_amendment(struct bank_history *h, const struct past_order *newest,
-                          const struct sepa_holder *account, bool *ret)
+const struct past_order *bank_history_before(const struct bank_history *h, const char *holder,
+                                             const struct bank_tables_batch *batch)
 {
-    const struct past_order *debit = newest;
-    while (debit != NULL && !debit->batch->collects) {
-        debit = debit->older;
+    const struct past_order *newest = map_get(&h->by_holder, bytes_text(holder));
+    while (newest != NULL && !bank_batch_is_before(newest->batch, batch)) {
+        newest = newest->older;
     }
-    if (debit == NULL) {
-        return err_ok();
-    }
-    struct difference d;
-    TRY(compare(h, debit, account, &d));
-    const bool amendment_returned =
-        d.payment != NULL && d.payment->pain.new_account && debit->order->return_code != NULL;
-    *ret = !d.new_mandate && (d.old_iban != NULL || amendment_returned);
-    return err_ok();
+    return newest;
 }
 
-static bool is_final(const struct past_order *past, bool collects)
+bool bank_history_has_failed(const struct bank_history *h, const struct match_order *order)
 {
-    const char *code = past->order->return_code;
-    return code != NULL && sepa_final_return(code) != NULL &&
-           (past->batch->collects == collects || sepa_return_ends_account(code));
+    return order->return_code != NULL || map_get(&h->undone, bytes_text(order->ref)) != NULL;
+}
+
+/* ---- holds ---- */
+
+/* Whether the order's return or rejection is one that stops orders of this direction. */
+static bool stops(const struct past_order *past, bool collects)
+{
+    switch (sepa_hold_of(past->order->return_code)) {
+    case SEPA_HOLD_NONE:
+        return false;
+    case SEPA_HOLD_MANDATE:
+        return past->batch->collects && collects;
+    case SEPA_HOLD_DIRECTION:
+        return past->batch->collects == collects;
+    case SEPA_HOLD_ACCOUNT:
+        break;
+    }
+    return true;
+}
+
+static bool releases(const struct bank_payment *payment, const struct past_order *later,
+                     const struct past_order *held)
+{
+    if (payment == NULL || !payment->released || !stops(held, later->batch->collects)) {
+        return false;
+    }
+    bool named = payment->release_count == 0;
+    for (size_t i = 0; i < payment->release_count; i++) {
+        named |= strcmp(payment->releases[i], held->order->id) == 0;
+    }
+    return named;
+}
+
+/* Release 0.4 debited again after an objection. If the debtor then let a debit stand that was
+ * ordered long after, she does not object to the mandate. */
+static bool outlives_objection(const struct bank_history *h, const struct past_order *later,
+                               const struct past_order *held)
+{
+    return sepa_hold_of(held->order->return_code) == SEPA_HOLD_MANDATE && later->batch->collects &&
+           later->order->state == MATCH_BOOKED && !bank_history_has_failed(h, later->order) &&
+           bank_tables_day_ordered(h->tables, later->batch) >
+               held->batch->due + REFUND_DAYS + IMPORT_DELAY_DAYS;
 }
 
 /* A later order alone is no release: it may have been recorded before the return was known. */
 static err find_release(struct bank_history *h, const struct past_order *newest,
-                        const struct past_order *returned, bool *ret)
+                        const struct past_order *held, bool *ret)
 {
     *ret = false;
-    for (const struct past_order *p = newest; p->batch != returned->batch && !*ret; p = p->older) {
+    for (const struct past_order *p = newest; p->batch != held->batch && !*ret; p = p->older) {
         const struct bank_payment *payment = NULL;
-        TRY(read_payment(h, p, &payment));
-        *ret = payment != NULL && payment->released;
+        if (bank_order_is_accepted(p->order)) {
+            TRY(read_payment(h, p, &payment));
+            *ret = releases(payment, p, held) || outlives_objection(h, p, held);
+        }
     }
     return err_ok();
 }
 
-static err find_hold(struct bank_history *h, const struct past_order *newest,
-                     const struct sepa_holder *account, bool collects,
-                     const struct match_order **ret)
+static void add_hold(struct bank_history *h, const struct past_order *held, struct bank_past *past)
 {
-    for (const struct past_order *p = newest; p != NULL && *ret == NULL; p = p->older) {
-        if (!is_final(p, collects)) {
+    if (past->hold == NULL) {
+        size_t most = 0;
+        for (const struct past_order *p = held; p != NULL; p = p->older) {
+            most++;
+        }
+        past->hold = held->order;
+        past->hold_ids = arena_new(&h->tables->arena, most, sizeof *past->hold_ids);
+    }
+    past->hold_ids[past->hold_count++] = held->order->id;
+}
+
+static err find_holds(struct bank_history *h, const struct past_order *newest,
+                      const struct sepa_holder *account, bool collects, struct bank_past *past)
+{
+    for (const struct past_order *p = newest; p != NULL; p = p->older) {
+        if (!stops(p, collects)) {
             continue;
         }
-        struct difference d;
+        struct account_difference d;
         bool released = false;
-        TRY(compare(h, p, account, &d));
+        TRY(bank_history_compare(h, p, account, &d));
         TRY(find_release(h, newest, p, &released));
-        if (!released && d.old_iban == NULL && !d.new_mandate) {
-            *ret = p->order;
+        /* She has objected to the mandate, whatever account it names. */
+        const bool moved =
+            d.old_iban != NULL && sepa_hold_of(p->order->return_code) != SEPA_HOLD_MANDATE;
+        if (!released && !moved && !d.new_mandate) {
+            add_hold(h, p, past);
         }
     }
     return err_ok();
@@ -248,26 +293,24 @@ static err find_hold(struct bank_history *h, const struct past_order *newest,
 err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
                     const struct bank_tables_batch *batch, struct bank_past *ret)
 {
+    const struct past_order *newest = bank_history_before(h, account->party, batch);
+    const struct past_order *accepted = newest;
     *ret = (struct bank_past){0};
-    const struct past_order *newest = map_get(&h->by_holder, bytes_text(account->party));
-    while (newest != NULL && !is_before(newest->batch, batch)) {
-        newest = newest->older;
+    while (accepted != NULL && !bank_order_is_accepted(accepted->order)) {
+        accepted = accepted->older;
     }
-    if (newest == NULL) {
+    if (accepted == NULL) {
         ret->previous_iban = holders_replaced_iban(&h->tables->holders, account->party, 0);
-        return err_ok();
+    } else {
+        struct account_difference d;
+        TRY(bank_history_compare(h, accepted, account, &d));
+        ret->previous_iban = d.old_iban;
+        if (d.old_iban == NULL && accepted->order->return_code == NULL &&
+            bank_history_has_failed(h, accepted->order)) {
+            ret->unexplained = accepted->order;
+        }
     }
-    struct difference d;
-    TRY(compare(h, newest, account, &d));
-    ret->previous_iban = d.old_iban;
-    if (d.old_iban == NULL && newest->order->return_code == NULL &&
-        map_get(&h->undone, bytes_text(newest->order->ref)) != NULL) {
-        ret->unexplained = newest->order;
-    }
-    if (batch->collects) {
-        TRY(find_amendment(h, newest, account, &ret->amends_mandate));
-    }
-    return find_hold(h, newest, account, batch->collects, &ret->hold);
+    return find_holds(h, newest, account, batch->collects, ret);
 }
 
 err bank_history_previous_own(struct bank_history *h, const char **ret)
@@ -275,13 +318,13 @@ err bank_history_previous_own(struct bank_history *h, const char **ret)
     const struct bank_tables *b = h->tables;
     const struct bank_tables_batch *latest = NULL;
     for (size_t i = 0; i < b->batch_count; i++) {
-        if (latest == NULL || is_before(latest, &b->batches[i])) {
+        if (latest == NULL || bank_batch_is_before(latest, &b->batches[i])) {
             latest = &b->batches[i];
         }
     }
     const struct bank_file *file = NULL;
     if (latest != NULL) {
-        TRY(read_file(h, latest, &file));
+        TRY(bank_history_file(h, latest, &file));
     }
     if (file == NULL || file->own == NULL) {
         *ret = holders_replaced_iban(&b->holders, b->own->party, 0);

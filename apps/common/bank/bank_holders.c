@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/name.h"
+#include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/findings_report.h"
 #include "rules/rules.h"
@@ -93,6 +94,18 @@ struct sepa_holder holders_account(const struct person *person)
     take_person(&unused, person, &account);
     findings_done(&unused);
     return account;
+}
+
+bool holders_with_address(const struct holders *h, const struct sepa_holder *account,
+                          struct sepa_holder *ret)
+{
+    const struct person *person = people_find(&h->source.people, account->party);
+    struct findings unused = {0};
+    require(person != NULL);
+    *ret = *account;
+    take_address(&unused, person, ret);
+    findings_done(&unused);
+    return ret->country[0] != '\0';
 }
 
 void holders_check(const struct people *people, struct findings *f)

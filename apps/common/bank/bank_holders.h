@@ -24,6 +24,11 @@ struct sepa_holder holders_account(const struct person *person);
 /* NULL: not in the list, or without an IBAN. */
 const struct sepa_holder *holders_find(const struct holders *h, const char *party);
 
+/* Copies one of the list's accounts with its holder's address, which only those outside the
+ * European Economic Area have otherwise. False if her row lacks the city or the country. */
+bool holders_with_address(const struct holders *h, const struct sepa_holder *account,
+                          struct sepa_holder *ret);
+
 /* Her former IBAN, if the list's versions show a change after that day; otherwise NULL. */
 const char *holders_replaced_iban(const struct holders *h, const char *party, int32_t day);
 

@@ -20,25 +20,26 @@ static err add_if_related(struct bank_tables *b, const char *contract, json_t *n
     return err_ok();
 }
 
-err bank_related_find(struct bank_tables *b, json_t *names)
+static bool has_folder(struct bank_tables *b, const char *contract)
+{
+    struct folder folder;
+    return !failed(folder_locate(b->settings.directory, &b->session, contract, &folder)) &&
+           access(folder.path, F_OK) == 0;
+}
+
+err bank_related_find(struct bank_tables *b, bool only_here, json_t *names)
 {
     json_t *all = json_object();
     err e = bank_list_contracts(&b->session, all);
     json_object_del(all, b->law.name);
     for (void *at = json_object_iter(all); at != NULL && !failed(e);
          at = json_object_iter_next(all, at)) {
-        e = add_if_related(b, json_object_iter_key(at), names);
+        const char *contract = json_object_iter_key(at);
+        e = only_here && !has_folder(b, contract) ? err_ok() : add_if_related(b, contract, names);
         e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
     }
     json_decref(all);
     return e;
-}
-
-static bool has_folder(struct bank_tables *b, const char *contract)
-{
-    struct folder folder;
-    return !failed(folder_locate(b->settings.directory, &b->session, contract, &folder)) &&
-           access(folder.path, F_OK) == 0;
 }
 
 static err load(struct bank_related *r)
@@ -91,32 +92,66 @@ struct bank_related *bank_related_open(struct bank_tables *b, const json_t *name
     return first;
 }
 
-err bank_related_check(struct bank_related *first, const struct sepa_holder *account,
-                       const struct match_order **ret, struct errtext *reterr)
+static const struct sepa_holder *listed_in(const struct bank_related *r, const char *party)
 {
-    const struct bank_tables_batch next = {.made_s = BANK_NOT_ORDERED};
-    /* A mandate of this contract says nothing about a hold in another. */
-    struct sepa_holder bare = {.party = account->party};
-    memcpy(bare.iban, account->iban, sizeof bare.iban);
-    for (struct bank_related *r = first; r != NULL; r = r->next) {
-        const struct holders *holders = &r->tables.holders;
-        const struct sepa_holder *listed =
-            holders->source.found ? holders_find(holders, account->party) : NULL;
+    return r->tables.holders.source.found ? holders_find(&r->tables.holders, party) : NULL;
+}
+
+void bank_related_warn(const struct bank_related *first, const struct sepa_holder *account)
+{
+    for (const struct bank_related *r = first; r != NULL; r = r->next) {
+        const struct sepa_holder *listed = listed_in(r, account->party);
         if (listed != NULL && strcmp(listed->iban, account->iban) != 0) {
             complain(EXIT_DONE,
                      "warning: %s has the account %s here, but %s in the list of %s; store a "
                      "change in both lists",
                      account->party, account->iban, listed->iban, r->tables.law.name);
-            listed = NULL;
         }
-        struct bank_past past;
-        const err e = bank_history_of(&r->history, listed == NULL ? &bare : listed, &next, &past);
+    }
+}
+
+static err find_hold(struct bank_related *r, const struct sepa_holder *account, bool collects,
+                     const struct match_order **ret)
+{
+    /* Another mandate in this contract does not reopen an account that ended in that one. */
+    const struct sepa_holder *listed = listed_in(r, account->party);
+    struct sepa_holder bare = {.party = account->party};
+    memcpy(bare.iban, account->iban, sizeof bare.iban);
+    const bool same_account = listed != NULL && strcmp(listed->iban, account->iban) == 0;
+    struct bank_tables_batch next = {.made_s = BANK_NOT_ORDERED};
+    struct bank_past past;
+    TRY(bank_history_of(&r->history, same_account ? listed : &bare, &next, &past));
+    if (past.hold != NULL && sepa_hold_of(past.hold->return_code) == SEPA_HOLD_ACCOUNT) {
+        *ret = past.hold;
+    } else if (collects) { /* with this contract's mandate, only holds on that one are found */
+        next.collects = true;
+        TRY(bank_history_of(&r->history, account, &next, &past));
+        *ret = past.hold;
+    }
+    return err_ok();
+}
+
+err bank_related_hold(struct bank_related *first, const struct sepa_holder *account, bool collects,
+                      const struct match_order **ret, struct errtext *reterr)
+{
+    for (struct bank_related *r = first; r != NULL && *ret == NULL; r = r->next) {
+        const err e = find_hold(r, account, collects, ret);
         if (failed(e)) {
             *reterr = r->tables.session.why;
             return e;
         }
-        if (past.hold != NULL && sepa_return_ends_account(past.hold->return_code)) {
-            *ret = past.hold;
+    }
+    return err_ok();
+}
+
+err bank_related_add_uses(struct bank_related *first, const struct sepa_holder *account,
+                          struct mandate_life *life, struct errtext *reterr)
+{
+    for (struct bank_related *r = first; r != NULL; r = r->next) {
+        const err e = bank_mandate_add_use(&r->history, account, life);
+        if (failed(e)) {
+            *reterr = r->tables.session.why;
+            return e;
         }
     }
     return err_ok();

@@ -25,6 +25,15 @@ static const struct bank_tables_batch *find_batch(struct bank_tables *b, struct 
     return NULL;
 }
 
+/* In a file of transfers, the payer comes before the first payment. */
+static bool has_payer_address(struct bytes content)
+{
+    static const char PAYMENT[] = "<CdtTrfTxInf>";
+    const uint8_t *first = memmem(content.data, content.size, PAYMENT, strlen(PAYMENT));
+    return first != NULL &&
+           contains(bytes_of(content.data, (size_t)(first - content.data)), "<PstlAdr>");
+}
+
 static err add_order(struct bank_tables *b, const struct match_order *o, struct bytes content,
                      struct bank_file *file)
 {
@@ -76,6 +85,9 @@ static err compare(struct bank_tables *b, struct bytes content, struct bank_file
     }
     if (ret->count == 0) {
         return err_fail(why, ERR_DENIED, "%s has no open order", batch->name);
+    }
+    if (has_payer_address(content)) { /* files of release 0.4 lack it, and stay valid */
+        (void)bank_file_add_payer_address(b, ret);
     }
 
     struct buf expected;

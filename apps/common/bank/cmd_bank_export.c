@@ -18,7 +18,7 @@ static const struct option EXPORT_OPTIONS[] = {
     {"out", "DIR", "output directory; default: the current directory", false},
     {"only", "collect|pay", "export only direct debits or only transfers", false},
     {"except", "WHO", "create no order for this party", true},
-    {"release", "WHO", "order for this party although a return has put her on hold", true},
+    {"release", "WHO", "order for this party despite a hold or a lapsed mandate", true},
     {"with", "CONTRACT", "also check its holds and list; default: all with the same signer", true},
     {"reprint", NULL, "order nothing; copy the executed files of --due from the archive", false},
     {"text", "TEXT", "remittance text on bank statements; default: the contract's name", false},
@@ -184,8 +184,8 @@ const struct command BANK_EXPORT = {
     "Writes direct debits (pain.008) and transfers (pain.001). The contract\n"
     "determines what is due and records each order, so nothing is ordered twice, even\n"
     "on another day or computer. Each file is archived, and the same --due returns it\n"
-    "again. Parties without an IBAN or a mandate, with an unconfirmed account, or on\n"
-    "hold after a return are listed and keep their balance.",
+    "again. Parties without an IBAN or a valid mandate, with an unconfirmed account,\n"
+    "or on hold after a return or rejection are listed and keep their balance.",
     EXPORT_OPTIONS,
     "  due=$(date -d '+14 days' +%F)\n"
     "  concordat bank export solar.roq --people people.csv --due $due --dry-run\n"

@@ -108,8 +108,10 @@ static void print_notices(struct issuing *run)
         [ISSUING_OUTDATED] =
             "issued earlier with other details, which are kept; to correct a "
             "mistake, add --reissue and select the recipient with --member or --to",
-        [ISSUING_HELD] = "no direct debit is announced, because the bank returned one and the "
-                         "account is on hold",
+        [ISSUING_HELD] = "no direct debit is announced, because the bank returned or rejected "
+                         "one and the account is on hold",
+        [ISSUING_LAPSED] = "no direct debit is announced, because the mandate has lapsed after 36 "
+                           "months without use; ask for a new one",
         [ISSUING_REPLACED] = "issued in a new version, in place of one that is lost or void",
         [ISSUING_REISSUED] = "issued in a new version; the earlier one stays in the archive",
         [ISSUING_INCOMPLETE] = "incomplete, and therefore not archived",
@@ -148,7 +150,7 @@ err issuing_finish(struct issuing *run)
 
 void issuing_done(struct issuing *run)
 {
-    json_decref(run->holds.parties);
+    bank_holds_done(&run->holds);
     archive_done(&run->archive);
     issuer_list_done(&run->list);
     folder_close(&run->folder);
@@ -210,18 +212,23 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
     return err_ok();
 }
 
-err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, struct contact *recipient)
+err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_t debit_day,
+                          struct contact *recipient)
 {
     if (recipient->mandate == NULL || recipient->mandate[0] == '\0' ||
         !may_use_archive(run, &plan->id)) {
         return err_ok();
     }
     if (run->holds.parties == NULL) {
-        TRY(bank_holds_read(&run->archive, &run->list.people, &run->holds));
+        const struct bank_holds_request request = {&run->archive, &run->list.people,
+                                                   run->request.directory, run->today};
+        TRY(bank_holds_read(&request, &run->holds));
     }
     plan->undecided = run->holds.unknown && !run->archive.as_issuer;
     plan->held = json_object_get(run->holds.parties, plan->id.who) != NULL;
-    if (plan->held) {
+    plan->lapsed = bank_holds_lapsed(&run->holds, plan->id.who,
+                                     debit_day > run->today ? debit_day : run->today);
+    if (plan->held || plan->lapsed) {
         recipient->mandate = "";
     }
     return err_ok();
@@ -322,8 +329,8 @@ static err issue(struct issuing *run, struct issuing_plan *plan, struct document
     if (plan->entry.revision > 1) {
         note(run, lost ? ISSUING_REPLACED : ISSUING_REISSUED, plan);
     }
-    if (plan->held) {
-        note(run, ISSUING_HELD, plan);
+    if (plan->held || plan->lapsed) {
+        note(run, plan->held ? ISSUING_HELD : ISSUING_LAPSED, plan);
     }
     return err_ok();
 }

@@ -39,6 +39,7 @@ enum issuing_notice {
     ISSUING_UNCONFIRMED,
     ISSUING_FOREIGN,
     ISSUING_HELD,
+    ISSUING_LAPSED,
     ISSUING_REPLACED,
     ISSUING_NOTICES,
 };
@@ -71,8 +72,8 @@ struct issuing_plan {
     /* Set by issuing_find. */
     struct archive_entry entry;
     struct issuing_details archived; /* part of the entry; NULL unless found */
-    bool held;                       /* set by issuing_check_mandate */
-    bool undecided;                  /* only the issuer can tell whether it is */
+    bool held, lapsed;               /* set by issuing_check_mandate */
+    bool undecided;                  /* only the issuer can tell either */
     /* The caller then fills these in as of today. */
     struct issuing_details details; /* owned; issuing_decide makes them those to print */
     bool complete;
@@ -95,8 +96,9 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret);
 err issuing_find(struct issuing *run, const struct archive_id *id,
                  struct issuing_plan *ret) ERR_MUST_USE;
 
-/* Removes a mandate that is on hold, so that the document asks for a transfer. */
-err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan,
+/* Removes a mandate that is on hold, or lapses before the debit's day, so that the document asks
+ * for a transfer. */
+err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_t debit_day,
                           struct contact *recipient) ERR_MUST_USE;
 
 void issuing_decide(struct issuing *run, struct issuing_plan *plan);

@@ -76,7 +76,7 @@ static err save_details(struct letters *l, const struct letter *letter)
         details_day(archived, "date", &date);
     }
     if (letter->asks_payment) {
-        TRY(issuing_check_mandate(&l->issuing, plan, &recipient));
+        TRY(issuing_check_mandate(&l->issuing, plan, date, &recipient));
     }
     details_contact(listed, "sender", &sender);
     details_contact(listed, "recipient", &recipient);
@@ -105,6 +105,7 @@ err letters_begin(struct letters *l, const struct letter *letter)
     details_contact((struct details){plan->details.listed, true}, "sender", &sender);
     details_contact((struct details){plan->details.listed, true}, "recipient", &recipient);
     document_init(d, &(struct locale){plan->language, &l->arena}, &sender, &recipient);
+    d->smallest_debit = bank_smallest_debit(l->issuing.request.law, letters_date(l));
     if (plan->no_payment) {
         document_withhold_payment(d);
     }

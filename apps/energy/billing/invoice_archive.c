@@ -36,6 +36,7 @@ static void copy_listed(struct details d, struct invoice *in, struct arena *a)
 static void copy_payment(struct details d, struct invoice *in)
 {
     details_number(d, "carried", &in->carried);
+    details_number(d, "smallest_debit", &in->smallest_debit);
     details_day(d, "debit_day", &in->debit_day);
 }
 
@@ -98,7 +99,8 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
                                   in->short_number != NULL ? in->short_number : in->number,
                                   invoice_recipient(in)->party, facts(in, a)};
     TRY(issuing_find(run, &id, plan));
-    TRY(issuing_check_mandate(run, plan, in->self_billed ? &in->seller : &in->buyer));
+    TRY(issuing_check_mandate(run, plan, invoice_debit_day(in),
+                              in->self_billed ? &in->seller : &in->buyer));
     copy_listed((struct details){plan->details.listed, false}, in, a);
     plan->complete = invoice_checks_pass(in);
     plan->payee = invoice_issuer(in)->party;
@@ -109,6 +111,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     } else {
         json_object_clear(plan->details.state);
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
+        in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);

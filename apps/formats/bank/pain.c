@@ -87,14 +87,25 @@ static void put_address(struct writer *w, const struct sepa_holder *h)
     end(w, "PstlAdr");
 }
 
+static bool shows_address(const struct pain_batch *b, const char *role, const struct sepa_holder *h)
+{
+    const bool is_creditor = role[0] == 'C';
+    if (h->city[0] == '\0' || h->country[0] == '\0') {
+        return false;
+    }
+    if (b->collects) {
+        return !is_creditor; /* Austrian banks take no address of who collects */
+    }
+    return is_creditor || pain_needs_payer_address(b);
+}
+
 /* role: "Dbtr" or "Cdtr". */
 static void put_holder(struct writer *w, const char *role, const struct sepa_holder *h)
 {
     char path[32];
     begin(w, role);
     put(w, "Nm", h->name);
-    /* Austrian banks take no address of who collects. */
-    if (h->city[0] != '\0' && h->country[0] != '\0' && !(w->batch->collects && role[0] == 'C')) {
+    if (shows_address(w->batch, role, h)) {
         put_address(w, h);
     }
     end(w, role);
@@ -117,6 +128,37 @@ static void put_text(struct writer *w, const char *text)
     if (plain[0] != '\0') {
         put(w, "RmtInf/Ustrd", plain);
     }
+}
+
+static void put_inline(struct writer *w, const char *open, const char *text, const char *close)
+{
+    if (text != NULL) {
+        require(text[0] != '\0');
+        require(strpbrk(text, "<&") == NULL);
+        buf_printf(w->out, "%s%s%s", open, text, close);
+    }
+}
+
+/* The details are one line, which pain_compare skips. */
+static void put_amendment(struct writer *w, const struct pain_amendment *a)
+{
+    const bool new_creditor = a->creditor != NULL || a->creditor_name != NULL;
+    if (!new_creditor && !a->new_account) {
+        return;
+    }
+    put(w, "AmdmntInd", "true");
+    buf_printf(w->out, "%*s<AmdmntInfDtls>", 2 * w->depth, "");
+    if (new_creditor) {
+        buf_put_text(w->out, "<OrgnlCdtrSchmeId>");
+        put_inline(w, "<Nm>", a->creditor_name, "</Nm>");
+        put_inline(w, "<Id><PrvtId><Othr><Id>", a->creditor,
+                   "</Id><SchmeNm><Prtry>SEPA</Prtry></SchmeNm></Othr></PrvtId></Id>");
+        buf_put_text(w->out, "</OrgnlCdtrSchmeId>");
+    }
+    if (a->new_account) {
+        buf_put_text(w->out, "<OrgnlDbtrAcct><Id><Othr><Id>SMNDA</Id></Othr></Id></OrgnlDbtrAcct>");
+    }
+    buf_put_text(w->out, "</AmdmntInfDtls>\n");
 }
 
 static void put_debits(struct writer *w)
@@ -148,10 +190,7 @@ static void put_debits(struct writer *w)
         begin(w, "MndtRltdInf");
         put(w, "MndtId", p->holder->mandate);
         put_day(w, "DtOfSgntr", p->holder->signed_day);
-        if (p->new_account) {
-            put(w, "AmdmntInd", "true");
-            put(w, "AmdmntInfDtls/OrgnlDbtrAcct/Id/Othr/Id", "SMNDA");
-        }
+        put_amendment(w, &p->amendment);
         end(w, "MndtRltdInf");
         end(w, "DrctDbtTx");
         put_agent(w, "Dbtr", p->holder);
@@ -190,6 +229,15 @@ const char *pain_name(enum pain_edition edition, bool collects)
         return collects ? "pain.008.001.02" : "pain.001.001.03";
     }
     return collects ? "pain.008.001.08" : "pain.001.001.09";
+}
+
+bool pain_needs_payer_address(const struct pain_batch *b)
+{
+    bool leaves = !iban_in_eea(b->own->iban);
+    for (size_t i = 0; i < b->count && !leaves; i++) {
+        leaves = !iban_in_eea(b->payments[i].holder->iban);
+    }
+    return leaves && !b->collects;
 }
 
 void pain_write(const struct pain_batch *b, struct buf *out)

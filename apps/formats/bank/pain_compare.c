@@ -1,13 +1,25 @@
 #include "apps/formats/bank/pain_compare.h"
 
-static const struct {
-    const char *open, *close;
-} IGNORED[] = {
-    {"<CreDtTm>", "</CreDtTm>"},
-    {"<RmtInf><Ustrd>", "</Ustrd></RmtInf>"},
-    {"<AmdmntInd>", "</AmdmntInd>"},
-    {"<AmdmntInfDtls><OrgnlDbtrAcct><Id><Othr><Id>",
-     "</Id></Othr></Id></OrgnlDbtrAcct></AmdmntInfDtls>"},
+#define OLD_NAME "<Nm>*</Nm>"
+#define OLD_ID                                                                                     \
+    "<Id><PrvtId><Othr><Id>*</Id><SchmeNm><Prtry>SEPA</Prtry></SchmeNm></Othr></PrvtId></Id>"
+#define OLD_CREDITOR(parts) "<OrgnlCdtrSchmeId>" parts "</OrgnlCdtrSchmeId>"
+#define OLD_ACCOUNT "<OrgnlDbtrAcct><Id><Othr><Id>*</Id></Othr></Id></OrgnlDbtrAcct>"
+#define AMENDMENT(parts) ("<AmdmntInfDtls>" parts "</AmdmntInfDtls>")
+
+/* Whole lines; '*' stands for plain text. */
+static const char *const IGNORED[] = {
+    "",
+    "<CreDtTm>*</CreDtTm>",
+    "<RmtInf><Ustrd>*</Ustrd></RmtInf>",
+    "<AmdmntInd>*</AmdmntInd>",
+    AMENDMENT(OLD_ACCOUNT),
+    AMENDMENT(OLD_CREDITOR(OLD_NAME)),
+    AMENDMENT(OLD_CREDITOR(OLD_NAME) OLD_ACCOUNT),
+    AMENDMENT(OLD_CREDITOR(OLD_ID)),
+    AMENDMENT(OLD_CREDITOR(OLD_ID) OLD_ACCOUNT),
+    AMENDMENT(OLD_CREDITOR(OLD_NAME OLD_ID)),
+    AMENDMENT(OLD_CREDITOR(OLD_NAME OLD_ID) OLD_ACCOUNT),
 };
 
 struct reader {
@@ -15,20 +27,29 @@ struct reader {
     size_t at, line;
 };
 
-/* Only plain text may stand between the tags. */
+static bool matches(struct bytes line, const char *pattern)
+{
+    size_t at = 0;
+    for (; *pattern != '\0'; pattern++) {
+        if (*pattern == '*') {
+            while (at < line.size && line.data[at] != '<' && line.data[at] != '&') {
+                at++;
+            }
+        } else if (at == line.size || line.data[at++] != (uint8_t)*pattern) {
+            return false;
+        }
+    }
+    return at == line.size;
+}
+
 static bool is_ignored(struct bytes line)
 {
     for (size_t i = 0; i < sizeof IGNORED / sizeof *IGNORED; i++) {
-        if (!bytes_has_prefix(line, bytes_text(IGNORED[i].open))) {
-            continue;
+        if (matches(line, IGNORED[i])) {
+            return true;
         }
-        size_t at = strlen(IGNORED[i].open);
-        while (at < line.size && line.data[at] != '<' && line.data[at] != '&') {
-            at++;
-        }
-        return bytes_equal(bytes_of(line.data + at, line.size - at), bytes_text(IGNORED[i].close));
     }
-    return line.size == 0;
+    return false;
 }
 
 /* The next line that counts, without its indentation; empty at the end. */

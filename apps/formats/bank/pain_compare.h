@@ -10,8 +10,8 @@ struct pain_difference {
     struct bytes expected; /* a view of the line; empty at the end of the file */
 };
 
-/* True if they differ at most in indentation, time of creation, remittance texts and notices of a
- * debtor's new account. None of these decides where money goes. */
+/* True if they differ at most in indentation, time of creation, remittance texts and amendments of
+ * mandates. None of these decides where money goes. */
 bool pain_compare(struct bytes expected, struct bytes actual, struct pain_difference *ret);
 
 #endif

@@ -185,16 +185,46 @@ int32_t sepa_business_day(int32_t day)
     return day;
 }
 
+/* ---- mandates ---- */
+
+int32_t sepa_mandate_last_day(int32_t day)
+{
+    int32_t last = 0;
+    const enum num_end end =
+        civil_day_add_months(day, SEPA_MANDATE_IDLE_MONTHS_MAX, CIVIL_MISSING_DOWN, &last);
+    return end == NUM_OK ? last : CIVIL_DAY_MAX;
+}
+
+/* Country and check digits, business code, national identifier: DE98 ZZZ 09999999999. */
+bool sepa_same_creditor(const char *a, const char *b)
+{
+    enum { CODE_START = 4, CODE_END = 7 };
+    if (strlen(a) < CODE_END || strlen(b) < CODE_END) {
+        return strcmp(a, b) == 0;
+    }
+    return strncmp(a, b, CODE_START) == 0 && strcmp(a + CODE_END, b + CODE_END) == 0;
+}
+
+/* ---- reasons of returns and rejections ---- */
+
+/* Not among them: AM04 (no funds), and MS03, which banks give when they may not tell the reason. */
 static const struct final_return {
     const char *code, *meaning;
-    bool ends_account;
+    enum sepa_hold hold;
 } FINAL_RETURNS[] = {
-    {"AC01", "the account number is wrong", true},
-    {"AC04", "the account is closed", true},
-    {"AC06", "the account is blocked", false},
-    {"AG01", "the account does not allow this kind of payment", false},
-    {"MD01", "there is no valid mandate", false},
-    {"MD07", "the account holder has died", true},
+    {"AC01", "the account number is wrong", SEPA_HOLD_ACCOUNT},
+    {"AC04", "the account is closed", SEPA_HOLD_ACCOUNT},
+    {"MD07", "the account holder has died", SEPA_HOLD_ACCOUNT},
+    {"AC06", "the account is blocked", SEPA_HOLD_DIRECTION},
+    {"AG01", "the account does not allow this kind of payment", SEPA_HOLD_DIRECTION},
+    {"MD01", "there is no valid mandate", SEPA_HOLD_DIRECTION},
+    {"MD06", "the debtor has claimed a refund", SEPA_HOLD_MANDATE},
+    {"MS02", "the debtor has refused the debit", SEPA_HOLD_MANDATE},
+    {"SL01", "the debtor has told her bank to block such debits", SEPA_HOLD_MANDATE},
+    {"SL11", "the creditor is not among those that the debtor allows", SEPA_HOLD_MANDATE},
+    {"SL12", "the debtor has blocked this creditor", SEPA_HOLD_MANDATE},
+    {"SL13", "the debtor allows fewer debits", SEPA_HOLD_MANDATE},
+    {"SL14", "the debtor allows only smaller debits", SEPA_HOLD_MANDATE},
 };
 
 static struct final_return find_final_return(const char *code)
@@ -212,7 +242,7 @@ const char *sepa_final_return(const char *code)
     return find_final_return(code).meaning;
 }
 
-bool sepa_return_ends_account(const char *code)
+enum sepa_hold sepa_hold_of(const char *code)
 {
-    return find_final_return(code).ends_account;
+    return code == NULL ? SEPA_HOLD_NONE : find_final_return(code).hold;
 }

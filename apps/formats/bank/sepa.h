@@ -43,11 +43,31 @@ bool sepa_text(const char *text, char *ret, size_t size);
 /* The first day from this one on on which TARGET settles. */
 int32_t sepa_business_day(int32_t day);
 
-/* The meaning of a return reason after which the same order would fail again; NULL for others. */
-const char *sepa_final_return(const char *code);
+/* A bank may refuse a direct debit that it gets earlier than this before the due date. */
+enum { SEPA_DEBIT_AHEAD_DAYS_MAX = 14 };
 
-/* Whether such a reason rules out payments in both directions. */
-bool sepa_return_ends_account(const char *code);
+/* A mandate lapses if no direct debit is presented under it for this long. */
+enum { SEPA_MANDATE_IDLE_MONTHS_MAX = 36 };
+
+/* The last day for a direct debit under a mandate that was signed or last used on `day`. */
+int32_t sepa_mandate_last_day(int32_t day);
+
+/* Whether two creditor identifiers differ at most in the business code, which mandates ignore. */
+bool sepa_same_creditor(const char *a, const char *b);
+
+/* What the reason of a return or a rejection rules out. */
+enum sepa_hold {
+    SEPA_HOLD_NONE,      /* nothing: the order may succeed next time */
+    SEPA_HOLD_MANDATE,   /* direct debits under this mandate: the debtor has objected */
+    SEPA_HOLD_DIRECTION, /* orders of the same direction on this account */
+    SEPA_HOLD_ACCOUNT,   /* all orders on this account */
+};
+
+/* `code` is an ISO 20022 reason such as "AC04", or NULL. */
+enum sepa_hold sepa_hold_of(const char *code);
+
+/* The meaning of a reason that rules something out; NULL for others. */
+const char *sepa_final_return(const char *code);
 
 /* "-12.05"; returns ret. */
 const char *sepa_amount(int64_t cents, char ret[SEPA_AMOUNT_SIZE]);

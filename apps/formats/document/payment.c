@@ -96,7 +96,11 @@ void payment_put_debit(struct document *d, const struct payment *p)
         return;
     }
     document_panel(d, NULL, NULL);
-    put_sentence(d, p, PHRASE_DEBIT_ON, PHRASE_DEBIT);
+    if (p->cents < d->smallest_debit) {
+        put_sentence(d, p, PHRASE_DEBIT_LATER, PHRASE_DEBIT_LATER);
+    } else {
+        put_sentence(d, p, PHRASE_DEBIT_ON, PHRASE_DEBIT);
+    }
     put_recipient_account(d);
     put_detail(d, locale_word(&d->locale, LABEL_MANDATE), d->recipient.mandate);
     put_detail(d, locale_word(&d->locale, LABEL_CREDITOR_ID), d->sender.creditor);

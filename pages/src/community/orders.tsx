@@ -24,6 +24,8 @@ interface Batch {
   due: string;
   sum: string;
   new: boolean;
+  /** The first day on which banks take it, if that is still to come. */
+  upload_from?: string;
   orders: (Payee & { who: string; name: string; amount: string })[];
   /** Why its file cannot be written. */
   blocked?: Obstacle[];
@@ -74,6 +76,7 @@ function Orders({ batch }: { batch: Batch }) {
   return (
     <>
       <h3>{titleOf(batch)}</h3>
+      {batch.upload_from && <p>{t("bank.upload_from", { day: format.day(batch.upload_from) })}</p>}
       <Table
         caption={titleOf(batch)}
         rows={batch.orders}
@@ -185,7 +188,9 @@ function Left({ left, onRelease }: { left: Report["left"]; onRelease: Release })
   const reason = (one: Report["left"][number]) => (
     <>
       <Reason {...one} />
-      {one.cause === "held" && <Action label={t("bank.release")} run={() => onRelease(one.who)} />}
+      {(one.cause === "held" || one.cause === "lapsed") && (
+        <Action label={t("bank.release")} run={() => onRelease(one.who)} />
+      )}
     </>
   );
   return (

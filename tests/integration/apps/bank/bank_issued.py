@@ -1,4 +1,5 @@
-"""Bank files with an unregistered list: issued once, holds, amendments and a disaster recovery."""
+"""Bank files with an unregistered list: issued once, holds, mandates and a disaster recovery."""
+import datetime
 import json
 import os
 import pathlib
@@ -15,6 +16,8 @@ from bank_desk import OWN, SOLAR, Desk, bill_july, ordered, read, wallets
 from bank_files import (blocked, edit, files, left, move_account, open_desk, sign, sources,
                         warnings, withdraw_all)
 from harness import check, equal
+from invoice_office import text_of
+from mandate_desk import MandateDesk, amendments
 
 
 def orders(report: Any) -> dict[str, Any]:
@@ -207,6 +210,149 @@ def forgotten(desk: Desk) -> None:
           "an erasure removes the fingerprint of her account")
 
 
+def causes(desk: MandateDesk) -> dict[str, str]:
+    """Of the members who would get no order; a hold is named by its code."""
+    return {one["who"]: one.get("return_code", one["cause"])
+            for one in desk.export("--dry-run")["left"]
+            if desk.rows.get(one["who"], {}).get("mandate")}
+
+
+def objections(desk: MandateDesk) -> None:
+    desk.owe("ann", "bob", "cy")
+    check("mandates of ann, bob, cy are older than 36 months" in warnings(desk),
+          "mandates from an earlier system are used, with a warning")
+    first = desk.execute(desk.export())
+    desk.owe("ann", "bob", "cy")
+    desk.execute(desk.export(), ann="MS02", bob="SL01", cy="MS03")
+    equal(causes(desk), {"ann": "MS02", "bob": "SL01"}, "an objection holds the mandate")
+
+    twin = MandateDesk(desk.bench, "solar.twin", ["ann", "bob"])
+    twin.owe("ann", "bob")
+    twin.change("bob", mandate="M-TWIN")
+    equal(causes(twin), {"ann": "MS02"}, "also in another contract, if it has the same mandate")
+
+    desk.change("ann", iban=play_bank.iban("DE", 11))
+    desk.change("bob", mandate="M-BOB")
+    equal(causes(desk), {"ann": "MS02"}, "a new mandate ends it, and a new account does not")
+    desk.withdraw(desk.export("--release", "ann"))
+    equal(causes(desk), {"ann": "MS02"}, "a release that is withdrawn does not end it")
+    desk.withdraw(desk.export("--release", "ann"), ann="AM04")
+    equal(causes(desk), {"ann": "MS02"}, "nor does one that is rejected")
+    desk.execute(desk.export("--release", "ann"))
+    desk.owe("ann")
+    equal(causes(desk), {}, "one that is executed does")
+
+    waiting = desk.export()
+    desk.take_back(first, ann="MD06")
+    check("has an order for ann, now on hold" in warnings(desk),
+          "a release does not cover a later objection to an earlier debit")
+    desk.withdraw(waiting)
+    desk.execute(desk.export("--release", "ann"))
+
+
+def rejections(desk: MandateDesk) -> None:
+    desk.owe("bob", "cy")
+    desk.withdraw(desk.export(), bob="AM04", cy="AC06")
+    equal(causes(desk), {"cy": "AC06"}, "a rejected debit holds like a returned one")
+    desk.execute(desk.export("--release", "cy"))
+    desk.owe("cy", event="bank_received")
+    desk.withdraw(desk.export(), cy="AC04")
+    equal(causes(desk), {"cy": "AC04"}, "so does a rejected transfer")
+
+
+def transfer_abroad(desk: MandateDesk) -> None:
+    desk.change("cy", iban=play_bank.iban("CH", 1), city="Chur", country="CH")
+    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json")
+    check("without the payer's address" in done.stderr, "a missing address of the payer is named")
+    desk.change(OWN, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR")
+    verify(desk, json.loads(done.stdout))
+    desk.withdraw(json.loads(done.stdout))
+    report = desk.export()
+    equal(pain_rules.read(files(report)[0])[1].findtext("PmtInf/Dbtr/PstlAdr/TwnNm"), "Roquefort",
+          "a transfer to Switzerland has the payer's address")
+    verify(desk, report)
+    desk.execute(report)
+
+
+def verify(desk: Desk, report: Any) -> None:
+    """From a directory without the archive, so that the file is compared with the list."""
+    for batch in report["batches"]:
+        desk.bench.run("directory", "verify", desk.contract, "--file", batch["file"], "--people",
+                       desk.people, "--directory", desk.path("checker"))
+
+
+def new_creditor(desk: MandateDesk) -> None:
+    old = [f"Holder {OWN}", play_bank.CREDITOR]
+    tomorrow = datetime.date.today() + datetime.timedelta(1)
+    desk.change(OWN, name="Successor", creditor="DE79ZZZ01234567890")
+    desk.change("bob", iban=play_bank.iban("DE", 12))
+    desk.change("cy", mandate="M-CY", signed=str(tomorrow))
+    desk.owe("ann", "bob", "cy", "dee")
+    report = desk.export()
+    expected = {"ann": old, "bob": [*old, "SMNDA"], "dee": old}
+    equal(amendments(report), expected, "used and unused mandates are amended, a new one is not")
+    verify(desk, report)
+    equal(amendments(desk.export("--edition", "2009")), expected, "also in the other edition")
+    desk.withdraw(report, ann="MS03")
+    report = desk.export()
+    equal(amendments(report), expected, "a rejected or withdrawn amendment is repeated")
+    desk.execute(report, bob="AM04")
+    desk.owe("ann", "dee")
+    report = desk.export()
+    equal(amendments(report), {"bob": expected["bob"]}, "so is a returned one, and no other")
+    desk.execute(report)
+
+
+def invoice_text(desk: MandateDesk, party: str) -> str:
+    for who in OWN, "panel", party:
+        desk.change(who, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR",
+                    vat="FR15000000001", register="000000001")
+    desk.bench.run("invoice", "write", desk.contract, "2026-07", "--people", desk.people,
+                   "--member", party, "--pdf", desk.path(f"{party}.pdf"), "--lang=en")
+    return text_of(read(desk.path(f"{party}.pdf")))
+
+
+def lapse(desk: MandateDesk) -> None:
+    """Eve's only debit was due 38 months ago, and Fay never had one."""
+    then = datetime.date.today() - datetime.timedelta(38 * 31)
+    batch = f"DD{then:%y%m%d}-1-000000"
+    desk.owe("eve")
+    desk.submit(OWN, ("bank_order", {"batch": batch, "way": "collect", "due": str(then),
+                                     "whom": ["eve"]}),
+                ("bank_received", {"ref": "then", "who": "eve", "amount": "5.00 EUR",
+                                   "booked": str(then), "batch": batch}),
+                ("admit", {"meter": "panel", "price": "0.10 EUR/kWh"}))
+    desk.submit("enedis", ("metering", {
+        "start": "2026-07-01T10:00:00Z", "made": [{"meter": "panel", "energy": "300 kWh"}],
+        "used": [{"meter": who, "energy": "100 kWh"} for who in ("ann", "eve", "fay")]}))
+    desk.submit(OWN, ("close", {"period": "2026-07-01"}))
+    equal(causes(desk), {"eve": "lapsed", "fay": "lapsed"},
+          "a mandate lapses after 36 months without a debit")
+    check("by SEPA direct debit" in invoice_text(desk, "ann"), "an invoice announces a debit")
+    check("Please transfer" in invoice_text(desk, "eve"), "but none under a lapsed mandate")
+    desk.execute(desk.export("--release", "eve"))
+    desk.owe("eve")
+    equal(causes(desk), {"fay": "lapsed"}, "a released debit is a new use")
+
+
+def early_upload(desk: MandateDesk) -> None:
+    desk.day += datetime.timedelta(49)
+    due = desk.next_day()
+    done = desk.run("export", "--due", str(due), "--dry-run")
+    check(f"on {due - datetime.timedelta(14)} or later" in done.stderr,
+          "the export says from when banks take a file")
+
+
+def mandates(bench: Any) -> None:
+    desk = MandateDesk(bench, "solar.mandates", ["ann", "bob", "cy", "dee", "eve", "fay"])
+    objections(desk)
+    rejections(desk)
+    transfer_abroad(desk)
+    new_creditor(desk)
+    lapse(desk)
+    early_upload(desk)
+
+
 def main(bench: Any, _args: object) -> None:
     bench.up(3)
     desk = open_desk(bench)
@@ -219,6 +365,7 @@ def main(bench: Any, _args: object) -> None:
     holds(desk)
     shared_account(desk)
     forgotten(desk)
+    mandates(bench)
 
 
 if __name__ == "__main__":

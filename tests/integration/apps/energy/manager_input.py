@@ -133,7 +133,7 @@ def bank_files(town):
     people = town.write("people.csv", (
         "Mitglied;Vorname;Name;Straße;Nr.;Ort;Land;IBAN;Mandat;Mandatsdatum;Gläubiger-ID\n"
         f"{OFFICE};;Hill eG;Markt;1;Au;DE;{play_bank.iban('FR', 1)};;;DE98ZZZ09999999999\n"
-        "ida.berg;Ida;Berg;Am Bach;4;Chur;CH;CH9300762011623852957;M-1;2026-01-05;\n"))
+        f"ida.berg;Ida;Berg;Am Bach;4;Chur;CH;CH9300762011623852957;M-1;{town.month};\n"))
     bill = town.run("invoice", "write", HILL, f"{town.month:%Y-%m}", "--member", "ida.berg",
                     "--json")
     due = json.loads(bill.stdout)["bought"][0]["due"]

@@ -24,7 +24,11 @@ int main(int argc, char **argv)
     }
     struct sepa_holder own = {.name = "Energie Roquefort",
                               .iban = "FR1420041010050500013M02606",
-                              .creditor = "DE98ZZZ09999999999"};
+                              .creditor = "DE98ZZZ09999999999",
+                              .street = "1 rue Haute",
+                              .postcode = "12250",
+                              .city = "Roquefort",
+                              .country = "FR"};
     struct sepa_holder plain = {.iban = "DE89370400440532013000", .mandate = "M-1"};
     struct sepa_holder abroad = {.name = "Kiosk",
                                  .iban = "CH9300762011623852957",
@@ -41,9 +45,9 @@ int main(int argc, char **argv)
               "ckerei <M\xc3\xbcller> & S\xc3\xb6hne",
               plain.name, sizeof plain.name);
     const struct pain_payment payments[] = {
-        {"B-1", 1, &plain, "\xc3\xa9t\xc3\xa9 <2026> & \"co\"", false},
-        {"B-2", SEPA_CENTS_MAX, &abroad, long_text, true},
-        {"B-3", 1250, &plain, "\xe2\x82\xac", false}};
+        {"B-1", 1, &plain, "\xc3\xa9t\xc3\xa9 <2026> & \"co\"", {0}},
+        {"B-2", SEPA_CENTS_MAX, &abroad, long_text, {true, "DE79ZZZ01234567890", "Old Name"}},
+        {"B-3", 1250, &plain, "\xe2\x82\xac", {.creditor_name = "Old Name"}}};
     struct pain_batch b = {.collects = strncmp(argv[1], "pain.008", 8) == 0,
                            .id = "B",
                            .made_s = 1786000000,

@@ -63,6 +63,14 @@ def by_rules(program: str) -> None:
                    and debit.findtext(".//OrgnlDbtrAcct/Id/Othr/Id") == "SMNDA"]
         check(amended == (["B-2"] if name.startswith("pain.008") else []),
               "only the debit from a new account amends its mandate")
+        originals = [[e.text for e in old.iter() if e.text]
+                     for old in message.iter("OrgnlCdtrSchmeId")]
+        check(originals == ([["Old Name", "DE79ZZZ01234567890", "SEPA"], ["Old Name"]]
+                            if name.startswith("pain.008") else []),
+              "an amendment has only what the creditor has changed")
+        own = message.find("PmtInf/Cdtr/PstlAdr"), message.find("PmtInf/Dbtr/PstlAdr")
+        check([address is not None for address in own] == [False, name.startswith("pain.001")],
+              "a transfer to Switzerland has the payer's address, and a debit not the creditor's")
         unseen = [old for old, new in DAMAGE if is_taken(re.sub(old, new, data, count=1))]
         check(not unseen, f"the rules refuse {len(DAMAGE)} kinds of damage {unseen or ''}")
         for other in pain_rules.MESSAGES:

@@ -136,12 +136,53 @@ static void creditor_references_have_check_digits(void **state)
     assert_false(sepa_reference("--", reference));
 }
 
+static void reasons_hold_an_account_a_direction_or_a_mandate(void **state)
+{
+    static const struct {
+        const char *code;
+        enum sepa_hold hold;
+    } CASES[] = {
+        {"AC04", SEPA_HOLD_ACCOUNT}, {"MD07", SEPA_HOLD_ACCOUNT}, {"AC06", SEPA_HOLD_DIRECTION},
+        {"MD06", SEPA_HOLD_MANDATE}, {"MS02", SEPA_HOLD_MANDATE}, {"SL01", SEPA_HOLD_MANDATE},
+        {"SL12", SEPA_HOLD_MANDATE}, {"AM04", SEPA_HOLD_NONE},    {"MS03", SEPA_HOLD_NONE},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        assert_int_equal(sepa_hold_of(CASES[i].code), CASES[i].hold);
+        assert_int_equal(sepa_final_return(CASES[i].code) == NULL, CASES[i].hold == SEPA_HOLD_NONE);
+    }
+    assert_int_equal(sepa_hold_of(NULL), SEPA_HOLD_NONE);
+}
+
+static void a_mandate_lasts_36_months(void **state)
+{
+    static const char *const CASES[][2] = {
+        {"2027-02-15", "2030-02-15"}, {"2028-02-29", "2031-02-28"}, {"9998-01-01", "9999-12-31"}};
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        int32_t day = 0;
+        char text[CIVIL_DATE_TEXT_MAX];
+        assert_int_equal(civil_day_parse(bytes_text(CASES[i][0]), &day), NUM_OK);
+        civil_day_print(sepa_mandate_last_day(day), text);
+        assert_string_equal(text, CASES[i][1]);
+    }
+}
+
+static void a_business_code_makes_no_other_creditor(void **state)
+{
+    assert_true(sepa_same_creditor("DE98ZZZ09999999999", "DE98ABC09999999999"));
+    assert_false(sepa_same_creditor("DE98ZZZ09999999999", "DE79ZZZ01234567890"));
+    assert_false(sepa_same_creditor("DE98ZZZ09999999999", ""));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(numbers_are_read_or_refused),
-                                       cmocka_unit_test(texts_come_into_the_character_set),
-                                       cmocka_unit_test(creditor_references_have_check_digits),
-                                       cmocka_unit_test(names_are_complete_or_reported),
-                                       cmocka_unit_test(days_off_move_on)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(numbers_are_read_or_refused),
+        cmocka_unit_test(texts_come_into_the_character_set),
+        cmocka_unit_test(creditor_references_have_check_digits),
+        cmocka_unit_test(names_are_complete_or_reported),
+        cmocka_unit_test(reasons_hold_an_account_a_direction_or_a_mandate),
+        cmocka_unit_test(a_mandate_lasts_36_months),
+        cmocka_unit_test(a_business_code_makes_no_other_creditor),
+        cmocka_unit_test(days_off_move_on)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,101 @@
+/* Decides who gets no order although an amount is due. */
+#include "apps/common/bank/bank_export_run.h"
+#include "input/figures.h"
+
+static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_order *hold,
+                                    const char *holder)
+{
+    const char *code = hold->return_code;
+    const bool objected = sepa_hold_of(code) == SEPA_HOLD_MANDATE;
+    return (struct bank_obstacle){
+        .cause = "held",
+        .why =
+            arena_printf(&b->arena,
+                         "on hold, because the bank %s %s: %s (%s). Enter a new %s, or %sadd "
+                         "--release %s",
+                         bank_order_is_accepted(hold) ? "returned" : "rejected", hold->id,
+                         sepa_final_return(code), code, objected ? "mandate" : "account or mandate",
+                         objected ? "get her consent and " : "", holder),
+        .return_code = code};
+}
+
+static err check_hold(struct bank_export *x, const struct bank_tables_batch *batch,
+                      const struct match_order *o, struct bank_obstacle *ret)
+{
+    struct bank_tables *b = x->tables;
+    const struct sepa_holder *account = holders_find(&b->holders, o->holder);
+    struct bank_past past;
+    TRY(bank_history_of(&x->history, account, batch, &past));
+    if (past.hold == NULL) {
+        bank_related_warn(x->related, account);
+        TRY(bank_related_hold(x->related, account, batch->collects, &past.hold, &b->session.why));
+    }
+    if (past.hold != NULL) {
+        *ret = on_hold(b, past.hold, o->holder);
+    } else if (past.unexplained != NULL) {
+        complain(EXIT_DONE,
+                 "warning: the order %s for %s came back for a reason that is not known here; the "
+                 "account may be closed, so import that statement again first",
+                 past.unexplained->id, o->who);
+    }
+    return err_ok();
+}
+
+static struct bank_obstacle lapsed(struct bank_tables *b, const struct mandate_life *life,
+                                   const char *holder)
+{
+    const char *use = life->last_used == NO_DAY ? "the ledger has no direct debit under it"
+                                                : arena_printf(&b->arena, "it was last used on %s",
+                                                               bank_tables_day(b, life->last_used));
+    return (struct bank_obstacle){
+        .cause = "lapsed",
+        .why = arena_printf(&b->arena,
+                            "the mandate lapses after %d months without use, and %s. Enter a new "
+                            "mandate or, if it was used elsewhere since, add --release %s",
+                            SEPA_MANDATE_IDLE_MONTHS_MAX, use, holder)};
+}
+
+static err check_lapse(struct bank_export *x, const struct bank_tables_batch *batch,
+                       const struct match_order *o, struct bank_obstacle *ret)
+{
+    struct bank_tables *b = x->tables;
+    const struct sepa_holder *account = holders_find(&b->holders, o->holder);
+    struct mandate_life life;
+    if (batch->due <= sepa_mandate_last_day(account->signed_day)) {
+        return err_ok();
+    }
+    TRY(bank_mandate_life(&x->history, account, batch, &life));
+    TRY(bank_related_add_uses(x->related, account, &life, &b->session.why));
+    if (batch->due > life.last_day) {
+        *ret = lapsed(b, &life, o->holder);
+    } else if (life.last_used == NO_DAY) {
+        name_list_add(&x->old_mandates, o->holder, &b->arena);
+    }
+    return err_ok();
+}
+
+err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
+                              const struct match_order *o, struct bank_obstacle *ret)
+{
+    if (bank_export_names(&x->options->except, o)) {
+        *ret = (struct bank_obstacle){.cause = "except", .why = "--except"};
+        return err_ok();
+    }
+    *ret = bank_obstacle_to_order(x->tables, batch, o);
+    if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
+        return err_ok();
+    }
+    TRY(check_hold(x, batch, o, ret));
+    return ret->cause == NULL && batch->collects ? check_lapse(x, batch, o, ret) : err_ok();
+}
+
+void bank_export_warn_old_mandates(const struct bank_export *x)
+{
+    if (x->old_mandates.count > 0) {
+        complain(EXIT_DONE,
+                 "warning: the mandates of %s are older than %d months, and the ledger has no "
+                 "direct debit under them; unless your earlier system used them in that time, "
+                 "they have lapsed and need a new signature",
+                 name_list_text(&x->old_mandates, &x->tables->arena), SEPA_MANDATE_IDLE_MONTHS_MAX);
+    }
+}
