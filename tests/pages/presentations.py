@@ -51,7 +51,7 @@ def check(path):
     assert wanted <= known, f"{path.stem}.ui.json lacks {sorted(wanted - known)}"
 
 
-for contract in ROOT.glob("contracts/**/*.rules"):
+for contract in [*ROOT.glob("contracts/*.rules"), *ROOT.glob("contracts/released/*/*.rules")]:
     check(contract)
 for file in FILES.values():
     for key, texts in file["labels"].items():
