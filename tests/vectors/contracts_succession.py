@@ -64,6 +64,12 @@ def successors(name: str, release: str) -> list[Path]:
     return [new for old, new in zip(paths, paths[1:]) if without_tests(old) != without_tests(new)]
 
 
+def next_text(name: str, release: str) -> Path:
+    """What changed after the following release is left to the cases of that release."""
+    later = [released_text(name, r) for r in CASES if r > release]
+    return later[0] if later else DELIVERED[name]
+
+
 def without_tests(path: Path) -> str:
     return path.read_text().split('\ntest "')[0]
 
@@ -133,7 +139,7 @@ def main() -> int:
                   sep="\n    ", flush=True)
         for name in DELIVERED.keys() - seen:
             old = released_text(name, release)
-            if old.exists() and rules_of(old) != rules_of(DELIVERED[name]):
+            if old.exists() and rules_of(old) != rules_of(next_text(name, release)):
                 failures += 1
                 print(f"{name}: changed since {release}, but no case in {folder} upgrades it")
     with Ledger(program) as ledger:
