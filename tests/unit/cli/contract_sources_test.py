@@ -253,6 +253,16 @@ def test_generated_files():
     equal(read("a.rules"), generated)
 
 
+def test_bank_events_are_written_twice():
+    """Tax has its own, because it books by bill."""
+    sources = [path for pattern in ("*.rules", "src/*", "modules/*")
+               for path in CONTRACTS.glob(pattern)
+               if not (path.parent == CONTRACTS and (CONTRACTS / "src" / path.name).exists())]
+    equal(sorted(str(path.relative_to(CONTRACTS)) for path in sources
+                 if "\non bank_order" in read(path)),
+          ["modules/bank.rules", "src/tax.rules"])
+
+
 def main():
     tests = [test for name, test in globals().items() if name.startswith("test_")]
     for test in tests:
