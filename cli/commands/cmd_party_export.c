@@ -402,6 +402,7 @@ static void put_directory(struct exporting *x)
         personal_files_collect(x->s, given_value(x->s->given, "directory"));
     put_lines(x, "list_row", files.rows);
     put_lines(x, "document", files.documents);
+    put_lines(x, "bank_entry", files.bank_entries);
     if (files.incomplete) {
         put_omission(x, "directory",
                      "Some stored lists or documents, which are unreadable or too large. Ask the "
@@ -447,8 +448,9 @@ static err write_export(struct exporting *x, const char *path)
 
 static void print_summary(const struct exporting *x, const char *path)
 {
-    static const char *const TYPES[] = {"record", "row",      "account",  "posting",   "key",
-                                        "grant",  "list_row", "document", "access_log"};
+    static const char *const TYPES[] = {"record",     "row",       "account",  "posting",
+                                        "key",        "grant",     "list_row", "document",
+                                        "bank_entry", "access_log"};
     if (x->s->given->json) {
         show_json_line(json_pack("{so sO sO}", "file", show_text(bytes_text(path)), "lines",
                                  x->counts, "not_included", x->omissions));

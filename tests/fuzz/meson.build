@@ -5,7 +5,7 @@ fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 # folder: [targets, their dependencies, further sources]
 foreach folder, parts : {
   'ballot': [['ballot'], [ballot_dep], []],
-  'bank': [['camt', 'mt940', 'csv'], [bank_dep], []],
+  'bank': [['camt', 'mt940', 'csv', 'pain002'], [bank_dep], []],
   'client': [['conditions', 'recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],

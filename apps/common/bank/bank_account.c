@@ -4,6 +4,7 @@
 
 #include "apps/common/bank/bank_mentions.h"
 #include "apps/common/bank/bank_origins.h"
+#include "apps/common/bank/bank_rejections.h"
 #include "apps/common/bank/bank_returns.h"
 #include "apps/common/people/counterparties.h"
 #include "apps/common/retention/retention.h"
@@ -51,7 +52,7 @@ err bank_account_read_bookings(struct bank_account *a)
 {
     a->bookings.count = 0;
     a->unread_cents = 0;
-    for (size_t i = 0; i < a->count; i++) {
+    for (size_t i = 0; i < a->count && !a->orders_only; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_tables_read_bookings(b)));
         TRY(forward(a, i, retention_add_forgotten(&b->law, &a->unread_cents)));
@@ -126,7 +127,6 @@ static err read_elsewhere(struct bank_account *a)
 {
     json_t *names = json_object();
     err e = bank_list_contracts(&a->tables->session, names);
-    a->others = json_array();
     for (size_t i = 0; i < a->count; i++) {
         json_object_del(names, a->tables[i].law.name);
     }
@@ -201,6 +201,10 @@ static err read_contract(struct bank_account *a, size_t index)
                                                   .holder_count = holders->source.people.count,
                                                   .holders_pay = b->schema.who_is_party};
     TRY(forward(a, index, bank_tables_read_orders(b)));
+    TRY(forward(a, index, bank_rejections_read(b)));
+    if (a->orders_only) {
+        return err_ok();
+    }
     TRY(read_known(a, index, false));
     TRY(read_documents(a, index, false));
     if (bank_schema_books_own(law_today(&b->law)) && b->schema.who_is_party) {
@@ -219,7 +223,9 @@ static err set_windows(struct bank_account *a, struct bank_mentions *mentions)
     for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_window_set(b, start)));
-        TRY(forward(a, i, bank_window_read_earlier(b, mentions->refs, mentions->ref_count)));
+        if (!a->orders_only) {
+            TRY(forward(a, i, bank_window_read_earlier(b, mentions->refs, mentions->ref_count)));
+        }
     }
     return err_ok();
 }
@@ -289,7 +295,8 @@ err bank_account_read(struct bank_account *a, struct match *m)
     for (size_t i = 0; i < a->count; i++) {
         order_count += a->tables[i].order_count;
     }
-    TRY(read_elsewhere(a));
+    a->others = json_array();
+    TRY(a->orders_only ? err_ok() : read_elsewhere(a));
     TRY(bank_account_read_bookings(a));
     m->orders = arena_new(&a->tables->arena, order_count + 1, sizeof *m->orders);
     for (size_t i = 0; i < a->count; i++) {

@@ -14,6 +14,8 @@ struct bank_account {
      * reason for all. A contract without a people list uses that of the first. */
     struct bank_tables *tables;
     size_t count;
+    const char *iban; /* of the statements: the contracts' account, or a former one */
+    bool orders_only; /* nothing will be booked, and the profile may not read the bookings */
 
     struct bank_bookings bookings;  /* of all these contracts */
     int64_t unread_cents;           /* of those before the window, or forgotten */

@@ -7,6 +7,7 @@
 
 #include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export_run.h"
+#include "apps/common/bank/bank_rejections.h"
 #include "apps/common/paused.h"
 #include "apps/common/retention/retention.h"
 #include "base/limits.h"
@@ -393,6 +394,7 @@ static err read_state(struct bank_export *x)
     }
     TRY(bank_history_read(b, &x->archive, &x->history));
     TRY(bank_history_previous_own(&x->history, &x->report->previous_account));
+    bank_rejections_warn_open(b);
     TRY(bank_plans_read(b, x->options->today, &x->plans));
     return bank_tables_read_known(b, &b->holders, false);
 }

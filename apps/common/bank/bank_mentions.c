@@ -29,6 +29,7 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
     if (rules_day_parse(session_text(json_string_value(json_object_get(row, "due"))), due)) {
         (void)map_put(&mentions->batches, session_text(json_string_value(json_array_get(key, 0))),
                       due);
+        mentions->last_due = *due > mentions->last_due ? *due : mentions->last_due;
     }
     return err_ok();
 }
@@ -87,9 +88,11 @@ int32_t bank_mentions_window_start(const struct bank_mentions *mentions)
 {
     const struct match *m = mentions->match;
     const struct camt *c = m->camt;
-    int32_t first = INT32_MAX;
+    int32_t first = camt_read_count(c) > 0 ? INT32_MAX : mentions->last_due;
     int32_t due = INT32_MAX;
-    require(c->statement_count > 0);
+    for (size_t i = 0; i < c->status_count; i++) {
+        due = earlier(due, due_of(mentions, bytes_text(c->statuses[i].id)));
+    }
     for (size_t i = 0; i < c->statement_count; i++) {
         first = earlier(first, c->statements[i].opening_day);
     }

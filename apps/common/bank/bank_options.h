@@ -5,12 +5,14 @@
 #include "apps/common/bank/bank_tables.h"
 
 /* For option tables. */
-#define BANK_PEOPLE_OPTIONS                                                                        \
+#define BANK_LIST_OPTIONS                                                                          \
     {"people", "FILE",                                                                             \
      "people list (party, name, iban, mandate, signed); never sent to a\n"                         \
      "node; default: the stored list",                                                             \
      false},                                                                                       \
-        DIRECTORY_OPTION,                                                                          \
+        DIRECTORY_OPTION
+#define BANK_PEOPLE_OPTIONS                                                                        \
+    BANK_LIST_OPTIONS,                                                                             \
     {                                                                                              \
         "own", "PARTY", "party whose row has the contract's bank account; default: the signer",    \
             false                                                                                  \

@@ -7,11 +7,11 @@
 
 enum { DIGEST_BYTES = 4 };
 
-static const char *account_digest(struct bank_tables *b)
+static const char *account_digest(const struct bank_account *a)
 {
     uint8_t digest[SHA256_SIZE];
-    char *text = arena_new(&b->arena, 2 * DIGEST_BYTES + 1, 1);
-    sha256(b->own->iban, strlen(b->own->iban), digest);
+    char *text = arena_new(&a->tables->arena, 2 * DIGEST_BYTES + 1, 1);
+    sha256(a->iban, strlen(a->iban), digest);
     hex_encode(bytes_of(digest, DIGEST_BYTES), text);
     return text;
 }
@@ -60,7 +60,7 @@ static void mark_from(const struct folder *folder, struct bank_tables *b, const 
 
 void bank_origins_mark(struct bank_account *a, struct bank_tables *from, const char *contract)
 {
-    const char *own = account_digest(a->tables);
+    const char *own = account_digest(a);
     struct folder folder = {0};
     for (size_t i = 0; i < a->count; i++) {
         mark_from(&a->tables[i].folder, from, contract, own);
@@ -72,10 +72,11 @@ void bank_origins_mark(struct bank_account *a, struct bank_tables *from, const c
     }
 }
 
-static err store(struct bank_tables *b, const struct match *m, json_t *files,
+static err store(struct bank_account *a, const struct match *m, json_t *files,
                  struct errtext *reterr)
 {
-    const char *own = account_digest(b);
+    struct bank_tables *b = a->tables;
+    const char *own = account_digest(a);
     TRY(folder_lock(&b->folder, reterr));
     for (size_t i = 0; i < m->step_count; i++) {
         const struct match_booking *k = &m->steps[i].booking;
@@ -97,7 +98,7 @@ void bank_origins_store(struct bank_account *a, const struct match *m)
     struct errtext why;
     json_t *files = json_object();
     if (m->step_count > 0 && folder_is_writable(&a->tables->folder) &&
-        failed(store(a->tables, m, files, &why))) {
+        failed(store(a, m, files, &why))) {
         complain(EXIT_DONE, "warning: the account of these entries could not be stored: %s",
                  why.text);
     }

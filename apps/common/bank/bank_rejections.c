@@ -62,8 +62,8 @@ err bank_rejections_read(struct bank_tables *b)
         const json_t *row = o->state == MATCH_WITHDRAWN
                                 ? json_object_get(recorded, row_key(b, o->part, o->who))
                                 : NULL;
-        const char *code = return_code_prefer(json_string_value(row),
-                                              json_string_value(json_object_get(stored, o->id)));
+        const char *code = return_code_prefer(json_string_value(json_object_get(stored, o->id)),
+                                              json_string_value(row));
         o->rejection = code == NULL ? NULL : arena_text(&b->arena, bytes_text(code));
     }
     json_decref(recorded);
@@ -78,7 +78,8 @@ static bool add_orders(json_t *file, const struct match_order *orders, size_t co
     bool changed = false;
     for (const struct match_order *o = orders; o < orders + count; o++) {
         const char *known = json_string_value(json_object_get(stored, o->id));
-        if (return_code_prefer(known, o->rejection) != known) {
+        if (o->rejection != NULL && (known == NULL || strcmp(known, o->rejection) != 0) &&
+            return_code_prefer(o->rejection, known) == o->rejection) {
             require(strlen(o->rejection) == RETURN_CODE_LENGTH);
             json_object_set_new(stored, o->id, json_string(o->rejection));
             changed = true;
@@ -101,7 +102,7 @@ static err store_locked(struct bank_tables *b, const struct match_order *orders,
     return e;
 }
 
-err bank_rejections_store(struct bank_tables *b, const struct match_order *orders, size_t count)
+static err store(struct bank_tables *b, const struct match_order *orders, size_t count)
 {
     json_t *file = NULL;
     const err e = load(b, &file);
@@ -112,6 +113,27 @@ err bank_rejections_store(struct bank_tables *b, const struct match_order *order
     }
     TRY(folder_lock(&b->folder, &b->session.why));
     return store_locked(b, orders, count);
+}
+
+void bank_rejections_store(struct bank_tables *b, const struct match_order *orders, size_t count)
+{
+    if (failed(store(b, orders, count))) {
+        complain(EXIT_DONE,
+                 "warning: the rejections of %s are not kept in the directory, so later commands "
+                 "know only those that the contract records: %s",
+                 b->law.name, b->session.why.text);
+    }
+}
+
+void bank_rejections_warn_open(struct bank_tables *b)
+{
+    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
+        if (o->state == MATCH_OPEN && o->rejection != NULL) {
+            complain(EXIT_DONE,
+                     "warning: the bank has rejected the order %s, which is still open; run: %s",
+                     o->id, bank_rejections_command(b, o, o->who));
+        }
+    }
 }
 
 struct bank_tables_event bank_rejections_withdrawal(struct bank_tables *b,

@@ -14,9 +14,11 @@
 err bank_rejections_read(struct bank_tables *b) ERR_MUST_USE;
 
 /* Adds the `rejection` of these orders to the directory, and leaves it locked if that is a change.
- * Call it before they are withdrawn. DENIED: there is no directory; CORRUPT, IO. */
-err bank_rejections_store(struct bank_tables *b, const struct match_order *orders,
-                          size_t count) ERR_MUST_USE;
+ * Call it before they are withdrawn. Warns if it cannot. */
+void bank_rejections_store(struct bank_tables *b, const struct match_order *orders, size_t count);
+
+/* Names the command for each rejected order that the party which books could not withdraw. */
+void bank_rejections_warn_open(struct bank_tables *b);
 
 /* The event that withdraws an open order, with its `rejection` if the contract takes one. `who` is
  * the contract's own name for the party. */

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "base/require.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -12,7 +11,8 @@ struct report {
     struct bank_outcome of;
     struct bank_tables *books;
     const struct camt_statement *last; /* the latest, preferably with balances */
-    json_t *booked, *left, *strays;
+    json_t *booked, *left, *kept, *strays;
+    int64_t unbooked_cents; /* left or kept, up to the statements' last day */
     int64_t ledger_cents;   /* booked on the days of the statements */
     int64_t ledger_balance; /* booked up to their last day */
 };
@@ -26,14 +26,15 @@ static json_t *booking_json(struct bank_tables *b, const struct match_booking *k
 }
 
 static json_t *tell_left(struct report *u, const struct match_booking *k,
-                         const struct camt_payment *p, const char *why)
+                         const struct camt_payment *p, const char *why, bool kept)
 {
     json_t *j = booking_json(u->books, k);
     json_object_set_new(j, "name", show_text(bytes_text(p->name)));
     json_object_set_new(j, "iban", show_text(bytes_text(p->iban)));
     json_object_set_new(j, "text", show_text(bytes_text(p->text)));
     json_object_set_new(j, "why", show_text(bytes_text(why)));
-    json_array_append_new(u->left, j);
+    json_array_append_new(kept ? u->kept : u->left, j);
+    u->unbooked_cents += k->day <= u->last->closing_day ? k->cents : 0;
     return j;
 }
 
@@ -41,11 +42,12 @@ static void tell_question(struct report *u, const struct match_left *left)
 {
     json_t *choices =
         left->choices[0] == NULL ? NULL : json_pack("[s,s]", left->choices[0], left->choices[1]);
-    json_object_update_new(tell_left(u, &left->booking, left->payment, left->why),
-                           json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "duplicate_of",
-                                     left->duplicate_of, "cause", left->cause, "debit_of",
-                                     left->debit_of, "return_of", left->return_of, "booked_in",
-                                     left->booked_in, "choices", choices));
+    json_object_update_new(tell_left(u, &left->booking, left->payment, left->why, left->kept),
+                           json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "waits_for",
+                                     left->waits_for, "duplicate_of", left->duplicate_of, "cause",
+                                     left->cause, "debit_of", left->debit_of, "return_of",
+                                     left->return_of, "booked_in", left->booked_in, "choices",
+                                     choices));
 }
 
 static void tell_refusal(struct report *u, const struct match_step *s, const char *why)
@@ -54,7 +56,7 @@ static void tell_refusal(struct report *u, const struct match_step *s, const cha
     if (hint != NULL && s->booking.cents < 0 && s->batch == NULL && s->of == NULL) {
         why = arena_printf(&u->books->arena, "%s; %s", why, hint);
     }
-    tell_left(u, &s->booking, s->payment, why);
+    tell_left(u, &s->booking, s->payment, why, s->kept);
 }
 
 static json_t *report_doubles(struct report *u)
@@ -127,6 +129,9 @@ static void tell_step(struct report *u, const struct match_step *s)
     json_t *j = booking_json(u->books, &s->booking);
     json_object_set_new(j, "ref", json_string(match_ledger_ref(u->of.match, s->booking.ref)));
     json_object_set_new(j, "what", json_string(what));
+    if (s->kept) {
+        json_object_set_new(j, "kept", json_true());
+    }
     if (s->batch != NULL) {
         json_object_set_new(j, "batch", json_string(s->batch));
     }
@@ -138,7 +143,7 @@ static void tell_step(struct report *u, const struct match_step *s)
 
 static bool is_covered(const struct camt *c, int32_t day)
 {
-    for (size_t at = 0; at < c->statement_count; at++) {
+    for (size_t at = 0; at < camt_read_count(c); at++) {
         if (camt_covers(c, &c->statements[at], day)) {
             return true;
         }
@@ -177,6 +182,18 @@ static json_t *report_assumed(const struct match *m, bool balanced)
     return refs;
 }
 
+static bool movements_agree(const struct report *u)
+{
+    const struct match *m = u->of.match;
+    return u->ledger_cents + m->skipped_cents + m->cancelled_cents == m->in_cents + m->out_cents;
+}
+
+/* By how much the bank's closing balance exceeds the ledger's; 0 if it is not known. */
+static int64_t balance_difference(const struct report *u)
+{
+    return u->last->has_balances ? u->last->closing - u->ledger_balance : 0;
+}
+
 static json_t *make_report(struct report *u)
 {
     struct bank_tables *b = u->books;
@@ -184,7 +201,7 @@ static json_t *make_report(struct report *u)
     const struct camt_statement *last = u->last;
     bool partial = true; /* notifications have no totals to compare */
     size_t pending = 0;
-    for (size_t i = 0; i < m->camt->statement_count; i++) {
+    for (size_t i = 0; i < camt_read_count(m->camt); i++) {
         pending += m->camt->statements[i].pending;
         partial &= m->camt->statements[i].partial;
     }
@@ -208,14 +225,13 @@ static json_t *make_report(struct report *u)
     /* If all that was ever booked is the balance, other statements of these days had the rest. */
     int64_t bank = m->in_cents + m->out_cents;
     bool whole = last->has_balances && u->ledger_balance + m->skipped_cents == last->closing;
-    bool equal = json_array_size(u->left) == 0 &&
-                 (u->ledger_cents + m->skipped_cents == bank || whole || partial);
+    bool equal = json_array_size(u->left) == 0 && (movements_agree(u) || whole || partial);
     if (equal) {
         json_array_clear(u->strays);
     }
     return json_pack(
         "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s},s:s,s:b,s:O*,s:o}",
-        "dry_run", u->of.dry, "statements", (json_int_t)m->camt->statement_count, "there",
+        "dry_run", u->of.dry, "statements", (json_int_t)camt_read_count(m->camt), "there",
         (json_int_t)m->there, "pending", (json_int_t)pending, "booked", u->booked, "left", u->left,
         "ledger_only", u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
         bank_tables_amount(b, -m->out_cents), "net", bank_tables_amount(b, bank), "balance",
@@ -235,6 +251,20 @@ static const char *field(const json_t *object, const char *name)
     return text == NULL ? "" : text;
 }
 
+static void print_unbooked(const json_t *list, const char *label)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *one = json_array_get(list, i);
+        printf("%s %16s  %s  %s", field(one, "day"), field(one, "amount"), label,
+               field(one, "ref"));
+        const char *const SAID[] = {field(one, "name"), field(one, "iban"), field(one, "text")};
+        for (size_t k = 0; k < sizeof SAID / sizeof *SAID; k++) {
+            printf("%s%s", SAID[k][0] == '\0' ? "" : ", ", SAID[k]);
+        }
+        printf("\n    %s\n", field(one, "why"));
+    }
+}
+
 static void print_lines(const struct report *u)
 {
     size_t i;
@@ -245,16 +275,8 @@ static void print_lines(const struct report *u)
                field(one, "what"), field(one, "who"), field(one, "ref"),
                field(one, "reason")[0] == '\0' ? "" : ", reason ", field(one, "reason"));
     }
-    json_array_foreach(u->left, i, one)
-    {
-        printf("%s %16s  NOT BOOKED  %s", field(one, "day"), field(one, "amount"),
-               field(one, "ref"));
-        const char *const SAID[] = {field(one, "name"), field(one, "iban"), field(one, "text")};
-        for (size_t k = 0; k < sizeof SAID / sizeof *SAID; k++) {
-            printf("%s%s", SAID[k][0] == '\0' ? "" : ", ", SAID[k]);
-        }
-        printf("\n    %s\n", field(one, "why"));
-    }
+    print_unbooked(u->left, "NOT BOOKED");
+    print_unbooked(u->kept, "STILL NOT BOOKED");
     json_array_foreach(u->strays, i, one)
     {
         printf("%s %16s  ONLY IN THE LEDGER  %s, %s\n"
@@ -264,43 +286,76 @@ static void print_lines(const struct report *u)
     }
 }
 
-static void print_report(const struct report *u, const json_t *r)
+static void print_difference(const struct report *u)
+{
+    struct bank_tables *b = u->books;
+    const int64_t rest = balance_difference(u) - u->unbooked_cents;
+    printf(" for these days, but the balances differ by %s:\n",
+           bank_tables_amount(b, balance_difference(u)));
+    if (u->unbooked_cents != 0) {
+        printf("    %s is still not booked\n", bank_tables_amount(b, u->unbooked_cents));
+    }
+    if (rest != 0) {
+        printf("    %s is skipped money, a rejected order that is taken back on another day, money "
+               "from before the contract or of another account, or on a missing statement\n",
+               bank_tables_amount(b, rest));
+    }
+}
+
+static void print_sums(const struct report *u, const json_t *r)
 {
     const json_t *bank = json_object_get(r, "bank");
     const json_t *ledger = json_object_get(r, "ledger");
-    json_int_t pending = json_integer_value(json_object_get(r, "pending"));
-    print_lines(u);
-    printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
-           u->of.dry ? "would be booked" : "booked", u->of.match->there, json_array_size(u->left));
-    if (pending > 0) {
-        printf(", %lld pending at the bank", (long long)pending);
-    }
-    printf("\n%-8s %18s %18s\n", "", "MOVED", field(bank, "day"));
+    const bool equal = json_is_true(json_object_get(r, "equal"));
+    printf("%-8s %18s %18s\n", "", "MOVED", field(bank, "day"));
     printf("%-8s %18s %18s\n", "bank", field(bank, "net"), field(bank, "balance"));
     printf("%-8s %18s %18s\n", "ledger", field(ledger, "net"), field(ledger, "balance"));
     if (u->of.match->skipped_cents != 0) {
         printf("%-8s %18s\n", "skipped", field(r, "skipped"));
     }
-    const struct match *m = u->of.match;
-    if (json_is_true(json_object_get(r, "equal")) &&
-        u->ledger_cents + m->skipped_cents != m->in_cents + m->out_cents) {
+    if (u->of.match->cancelled_cents != 0) {
+        printf("%-8s %18s\n", "rejected", field(r, "cancelled"));
+    }
+    if (equal && !movements_agree(u)) {
         printf("the movements differ, %s\n",
                u->last->has_balances
                    ? "but the closing balances agree: these days have entries on other statements"
                    : "because notifications do not list all entries");
         return;
     }
-    printf("the bank's sums %s%s the ledger's\n", u->of.dry ? "would" : "are",
-           json_is_true(json_object_get(r, "equal")) ? u->of.dry ? " be" : ""
-           : u->of.dry                               ? " NOT be"
-                                                     : " NOT");
+    printf("the bank's sums %s%s%s the ledger's", u->of.dry ? "would" : "are", equal ? "" : " NOT",
+           u->of.dry ? " be" : "");
+    if (equal && balance_difference(u) != 0) {
+        print_difference(u);
+    } else {
+        putchar('\n');
+    }
+}
+
+static void print_report(const struct report *u, const json_t *r)
+{
+    json_int_t pending = json_integer_value(json_object_get(r, "pending"));
+    bank_status_print(r);
+    print_lines(u);
+    printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
+           u->of.dry ? "would be booked" : "booked", u->of.match->there, json_array_size(u->left));
+    if (pending > 0) {
+        printf(", %lld pending at the bank", (long long)pending);
+    }
+    if (json_array_size(u->kept) > 0) {
+        printf(", %zu kept from earlier imports", json_array_size(u->kept));
+    }
+    putchar('\n');
+    if (camt_read_count(u->of.match->camt) > 0) {
+        print_sums(u, r);
+    }
 }
 
 static const struct camt_statement *last_statement(const struct camt *c)
 {
-    require(c->statement_count > 0);
-    const struct camt_statement *last = c->statements;
-    for (size_t i = 1; i < c->statement_count; i++) {
+    static const struct camt_statement NONE = {.closing_day = INT32_MAX};
+    const struct camt_statement *last = camt_read_count(c) > 0 ? c->statements : &NONE;
+    for (size_t i = 1; i < camt_read_count(c); i++) {
         const struct camt_statement *s = &c->statements[i];
         if (s->has_balances || s->closing_day > last->closing_day) {
             last = s;
@@ -316,9 +371,17 @@ bool bank_report_print(const struct bank_outcome *outcome)
                        .last = last_statement(outcome->match->camt),
                        .booked = json_array(),
                        .left = json_array(),
+                       .kept = bank_kept_unmatched(outcome->kept, outcome->match),
                        .strays = json_array()};
     json_t *report = make_report(&u);
     const bool equal = json_is_true(json_object_get(report, "equal"));
+    const bool settled = bank_status_report(outcome->status, !outcome->has_files, report) &&
+                         (outcome->has_files || json_array_size(u.kept) == 0);
+    json_object_update_new(
+        report,
+        json_pack("{s:s,s:O,s:s,s:s}", "account", outcome->account->iban, "kept", u.kept,
+                  "cancelled", bank_tables_amount(u.books, outcome->match->cancelled_cents),
+                  "balance_difference", bank_tables_amount(u.books, balance_difference(&u))));
     json_object_set_new(report, "double_bookings", report_doubles(&u));
     json_object_set_new(report, "not_skipped", report_not_skipped(outcome->match));
     json_object_set(report, "other_contracts", outcome->account->others);
@@ -333,6 +396,7 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_decref(report);
     json_decref(u.booked);
     json_decref(u.left);
+    json_decref(u.kept);
     json_decref(u.strays);
-    return equal;
+    return equal && settled;
 }

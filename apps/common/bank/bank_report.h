@@ -2,7 +2,8 @@
 #ifndef APPS_COMMON_BANK_BANK_REPORT_H
 #define APPS_COMMON_BANK_BANK_REPORT_H
 
-#include "apps/common/bank/bank_account.h"
+#include "apps/common/bank/bank_kept.h"
+#include "apps/common/bank/bank_status.h"
 
 struct bank_outcome {
     const struct bank_account *account;
@@ -10,9 +11,13 @@ struct bank_outcome {
     const struct bank_tables_event *events; /* one for each step */
     json_t *mapping;                        /* may be NULL */
     bool dry;                               /* the account's bookings do not include the steps */
+    const struct bank_kept *kept;
+    const struct bank_status *status;
+    bool has_files;
 };
 
-/* Prints text or JSON. True if nothing is left and the bank's sums are the ledger's. */
+/* Prints text or JSON. True if nothing of the files is left and the bank's sums are the
+ * ledger's. What earlier imports have left counts only if there are no files. */
 bool bank_report_print(const struct bank_outcome *outcome);
 
 #endif

@@ -149,6 +149,31 @@ static bool same_signer(const struct bank_tables_event *a, const struct bank_tab
                        session_text(bank_tables_signer(b->contract, b->action)));
 }
 
+static struct event ledger_event(const struct bank_tables *b, const struct law_event *typed)
+{
+    return (struct event){.contract = bytes_text(b->law.name),
+                          .action = typed->action,
+                          .args = typed->args,
+                          .has_legal_date = typed->has_legal,
+                          .legal_date = typed->has_legal ? typed->legal : 0};
+}
+
+bool bank_tables_join(struct bank_tables *b, struct bank_tables_event *events, size_t count)
+{
+    struct request_fill fill = {0};
+    bool fits = count <= REQUEST_EVENTS;
+    for (size_t i = 0; i < count && fits; i++) {
+        struct law_event typed;
+        fits = !failed(bank_tables_type(b, events[i].action, events[i].args, &typed));
+        const struct event ready = ledger_event(b, &typed);
+        fits = fits && request_fill_add(&fill, &ready, &typed.bound);
+    }
+    for (size_t i = 0; i + 1 < count && fits; i++) {
+        events[i].with_next = true;
+    }
+    return fits;
+}
+
 /* One event, or several that stand and fall together. */
 static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_event *events,
                 size_t count)
@@ -168,11 +193,7 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
                          "%s and %s have different signers, so one request cannot change both",
                          events->contract->law.name, contract->law.name);
         }
-        ready[i] = (struct event){.contract = bytes_text(contract->law.name),
-                                  .action = typed[i].action,
-                                  .args = typed[i].args,
-                                  .has_legal_date = typed[i].has_legal,
-                                  .legal_date = typed[i].has_legal ? typed[i].legal : 0};
+        ready[i] = ledger_event(contract, &typed[i]);
         if (!failed(e) && !request_fill_add(&alone, &ready[i], &typed[i].bound)) {
             e = err_fail(&b->session.why, ERR_INVALID,
                          "too many shares for one request of this contract");
@@ -285,6 +306,21 @@ static bool acts_for(const struct profile *profile, const char *party)
 {
     return profile_key_path(profile, party) != NULL ||
            bytes_equal(session_text(profile->party), bytes_text(party));
+}
+
+bool bank_tables_may_sign(struct bank_tables *b, const char *action)
+{
+    const char *signer = bank_tables_signer(b, action);
+    if (signer == NULL || acts_for(&b->session.profile, signer)) {
+        return true;
+    }
+    for (size_t i = 0; i < BANK_EVENT_COUNT; i++) {
+        const char *other = bank_tables_signer(b, BANK_EVENTS[i]);
+        if (other != NULL && acts_for(&b->session.profile, other)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* The party that signs orders. Another that books the statements may use a list of her own. */

@@ -90,6 +90,10 @@ err bank_tables_load(struct bank_tables *b) ERR_MUST_USE;
 /* NULL: the settings name no signer, and the version in force does not name exactly one. */
 const char *bank_tables_signer(struct bank_tables *b, const char *action);
 
+/* False if the event's signer is another party than the one of the contract's signers for which
+ * this profile acts. */
+bool bank_tables_may_sign(struct bank_tables *b, const char *action);
+
 /* Frees all; says the failure and returns its exit code, or else the given one. */
 int bank_tables_close(struct bank_tables *b, err e, int code);
 
@@ -132,6 +136,9 @@ int32_t bank_tables_day_ordered(const struct bank_tables *b, const struct bank_t
 /* Types an event by the contract's text. INVALID with the reason. */
 err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
                      struct law_event *ret) ERR_MUST_USE;
+
+/* Makes events of one contract and signer atomic, if one request holds them. */
+bool bank_tables_join(struct bank_tables *b, struct bank_tables_event *events, size_t count);
 
 /* Signs and enters events in their order. TIMEOUT: what became of some is not known. With
  * --unsigned it writes that file instead. */

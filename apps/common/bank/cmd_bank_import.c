@@ -1,8 +1,11 @@
-/* concordat bank import: statements of the bank are booked through the contract's events. */
+/* concordat bank import: the bank's statements and status reports are booked
+ * through the contract's events. */
 #include "apps/common/commands.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_files.h"
 #include "apps/common/bank/bank_mapping.h"
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_origins.h"
@@ -13,13 +16,20 @@
 #include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {
-    BANK_PEOPLE_OPTIONS,
+    BANK_LIST_OPTIONS,
+    {"own", "PARTY|IBAN",
+     "the statements' account, or the party whose row has it; default:\nthe signer's, or one that "
+     "her stored row had before",
+     false},
     {"with", "CONTRACT", "another contract that uses this bank account", true},
     {"fees", "WHO", "party that pays the bank's fees, or @fees for the office", false},
     {"assign", "REF=WHO", "assign or reassign a payment to a party, bill, order or batch", true},
     {"split", "REF=WHO:AMOUNT", "one share of a payment; the shares must add up to it", true},
     {"distinct", "REF", "book a possible duplicate as a separate payment", true},
-    {"skip", "REF", "skip a duplicate or unrelated payment; 'fees' skips all fees", true},
+    {"skip", "REF",
+     "skip a duplicate or unrelated payment, also in later imports;\n'fees' skips all fees of this "
+     "one",
+     true},
     {"undo", "REF", "take a booked payment out again; later imports skip it", true},
     {"column", "FIELD=HEADING",
      "a table's column, by heading or number; fields include\ndate, amount, credit, debit, name, "
@@ -43,7 +53,9 @@ struct importing {
     struct columns columns;
     struct bank_mapping mapping;
     struct match match;
-    struct bank_tables_event *events; /* one for each step */
+    struct bank_kept kept;
+    struct bank_status status;
+    struct bank_tables_event *events; /* the withdrawals, then one for each step */
     bool dry;
 };
 
@@ -196,6 +208,43 @@ static err check_words(struct importing *u)
 
 /* ---- booking ---- */
 
+static struct bank_tables_event *step_events(const struct importing *u)
+{
+    return u->events + u->status.event_count;
+}
+
+/* A kept entry stays until the ledger is known to have its booking. */
+static void keep_unbooked(struct importing *u, bool sent)
+{
+    const struct match *m = &u->match;
+    if (u->account.orders_only || !bank_mapping_is_settled(&u->mapping, &u->columns)) {
+        return;
+    }
+    const char **whys = (const char **)arena_new(&u->books->arena, m->step_count + 1, sizeof *whys);
+    for (size_t i = 0; i < m->step_count; i++) {
+        if (sent) {
+            whys[i] = step_events(u)[i].refusal;
+        } else if (match_was_kept(&m->steps[i])) {
+            whys[i] = "it can be booked now";
+        }
+    }
+    bank_kept_store(&u->kept, m, whys);
+}
+
+static err send_events(struct importing *u)
+{
+    const struct match *m = &u->match;
+    bank_status_withdrawals(&u->status, u->events);
+    for (size_t i = 0; i < m->step_count; i++) {
+        step_events(u)[i] = bank_account_event(&u->account, m, &m->steps[i]);
+    }
+    TRY(bank_tables_send(u->books, u->events, u->status.event_count + m->step_count));
+    if (!u->dry) {
+        keep_unbooked(u, true);
+    }
+    return bank_account_read_bookings(&u->account); /* the sums are the ledger's, not ours */
+}
+
 static err book(struct importing *u)
 {
     struct bank_tables *b = u->books;
@@ -205,40 +254,57 @@ static err book(struct importing *u)
     TRY(take_words(u));
     TRY(bank_account_read(&u->account, m));
     TRY(resolve_names(u));
+    bank_status_apply(&u->account, m, &u->status);
     match_run(m);
     TRY(check_words(u));
     TRY(bank_mapping_confirm(b, &u->mapping, &u->columns, m->step_count > 0 && sends));
-    u->events = arena_new(&b->arena, m->step_count + 1, sizeof *u->events);
+    const size_t count = u->status.event_count + m->step_count;
+    u->events = arena_new(&b->arena, count + 1, sizeof *u->events);
     if (sends) {
+        bank_status_store(&u->status);
         bank_account_store_returns(&u->account, m);
         bank_origins_store(&u->account, m);
+        keep_unbooked(u, false);
     }
-    if (!b->settings.writes_unsigned && (u->dry || m->step_count == 0)) {
-        return err_ok();
-    }
-    for (size_t i = 0; i < m->step_count; i++) {
-        u->events[i] = bank_account_event(&u->account, m, &m->steps[i]);
-    }
-    TRY(bank_tables_send(b, u->events, m->step_count));
-    return bank_account_read_bookings(&u->account); /* the sums are the ledger's, not ours */
+    return b->settings.writes_unsigned || (!u->dry && count > 0) ? send_events(u) : err_ok();
 }
 
-static bool read_statements(struct importing *u)
+/* Without statements, the party that only orders withdraws what is rejected, and books nothing. */
+static err add_kept(struct importing *u, bool account_is_given)
 {
-    const struct given *g = u->books->session.given;
-    struct findings findings = {0};
-    camt_init(&u->camt, u->books->own->iban, &findings);
-    u->camt.columns = &u->columns;
-    for (size_t i = 1; i < g->argument_count; i++) {
-        camt_read(&u->camt, g->arguments[i]);
+    struct bank_account *a = &u->account;
+    const bool has_statements = u->camt.statement_count > 0;
+    a->orders_only = !has_statements && !bank_tables_may_sign(u->books, "bank_paid");
+    if (a->orders_only) {
+        u->kept.account = a;
+        return err_ok();
     }
+    TRY(bank_kept_load(a, &u->kept));
+    if (!has_statements && !account_is_given) {
+        a->iban = bank_kept_account(&u->kept, a->iban);
+    }
+    return bank_kept_add(&u->kept, &u->camt, &u->match);
+}
+
+static err read_files(struct importing *u)
+{
+    struct findings findings = {0};
+    const bool account_is_given = u->account.iban != NULL;
+    u->camt.findings = &findings;
+    const bool is_own =
+        bank_files_read(&u->account, u->books->session.given, &u->columns, &u->camt);
+    const err e = findings.fault_count == 0 ? add_kept(u, account_is_given) : err_ok();
     camt_finish(&u->camt);
     u->camt.findings = NULL;
-    const bool readable = findings_report(&findings);
-    if (!readable && u->camt.other[0] != '\0') {
-        complain(EXIT_USAGE, "for the statement of a predecessor's account, add --own PARTY");
+    if (findings_report(&findings)) {
+        return e;
     }
-    return readable;
+    if (!is_own) {
+        complain(EXIT_USAGE,
+                 "for the statement of a predecessor's account, add --own PARTY, and "
+                 "for another former account, --own IBAN; import each account by itself");
+    }
+    return err_fail(&u->books->session.why, ERR_INVALID, "nothing was booked");
 }
 
 static struct bank_mapping mapping_of(const struct given *g, struct arena *a)
@@ -258,12 +324,18 @@ static err import(const struct given *g, struct importing *u, int *ret_code)
     u->mapping = mapping_of(g, &u->books->arena);
     u->match.fees = given_value(g, "fees");
     TRY(bank_mapping_load(u->books, &u->mapping, &u->columns));
-    const bool readable = read_statements(u);
-    const err e =
-        readable ? book(u) : err_fail(&u->books->session.why, ERR_INVALID, "nothing was booked");
+    err e = read_files(u);
+    e = failed(e) ? e : book(u);
     json_t *mapping = bank_mapping_json(&u->mapping, &u->columns);
     if (!failed(e)) {
-        const struct bank_outcome outcome = {&u->account, &u->match, u->events, mapping, u->dry};
+        const struct bank_outcome outcome = {.account = &u->account,
+                                             .match = &u->match,
+                                             .events = step_events(u),
+                                             .mapping = mapping,
+                                             .dry = u->dry,
+                                             .kept = &u->kept,
+                                             .status = &u->status,
+                                             .has_files = g->argument_count > 1};
         *ret_code = bank_report_print(&outcome) ? EXIT_DONE : EXIT_REFUSED;
     } else if (g->json && mapping != NULL) {
         show_json_line(json_pack("{s:O}", "mapping", mapping));
@@ -272,9 +344,17 @@ static err import(const struct given *g, struct importing *u, int *ret_code)
     return e;
 }
 
-static int open_contracts(const struct given *g, struct bank_account *a)
+static int open_contracts(const struct given *g, struct bank_account *a, char iban[SEPA_ID_SIZE])
 {
     struct bank_settings settings = bank_options_settings(g);
+    if (settings.own != NULL && isupper((unsigned char)settings.own[0])) { /* no party's name is */
+        const char *fault = iban_parse(settings.own, iban);
+        if (fault != NULL) {
+            return complain(EXIT_USAGE, "--own %s: %s", settings.own, fault);
+        }
+        a->iban = iban;
+        settings.own = NULL;
+    }
     if (given_each(g, "with", MATCH_CONTRACTS_MAX - 1) != NULL) {
         return complain(EXIT_USAGE, "--with: up to %d contracts can share an account",
                         MATCH_CONTRACTS_MAX);
@@ -302,9 +382,12 @@ static int run(const struct given *g)
     struct importing u = {.account = {.tables = tables},
                           .books = tables,
                           .dry = given_has(g, "dry-run") || given_has(g, "out")};
-    int code = open_contracts(g, &u.account);
+    char iban[SEPA_ID_SIZE];
+    int code = open_contracts(g, &u.account, iban);
     const err e = code == EXIT_DONE ? import(g, &u, &code) : err_ok();
     match_done(&u.match);
+    bank_status_done(&u.status);
+    bank_kept_done(&u.kept);
     camt_done(&u.camt);
     bank_account_done(&u.account);
     for (size_t i = u.account.count; i-- > 0;) {
@@ -316,14 +399,17 @@ static int run(const struct given *g)
 
 const struct command BANK_IMPORT = {
     "bank import",
-    "CONTRACT STATEMENT...",
-    2,
+    "CONTRACT [FILE...]",
+    1,
     ARGUMENTS_MAX,
     "Import bank statements and reconcile payments\n\n"
-    "A STATEMENT is camt.052, camt.053, camt.054, a ZIP archive of those, MT940, CSV\n"
-    "or .xlsx. Entries that are already booked, from any format, are skipped.\n"
-    "Unmatched entries and possible duplicates are listed with a remedy. Exits with 1\n"
-    "if the bank's totals differ from the ledger's.\n\n"
+    "A FILE is camt.052, camt.053, camt.054, a status report (pain.002), a ZIP archive\n"
+    "of those, MT940, CSV or .xlsx. Entries that are already booked, from any format,\n"
+    "are skipped. Orders that a report rejects are withdrawn. Exits with 1 if the\n"
+    "bank's totals differ from the ledger's, or a report cannot be applied.\n\n"
+    "Unmatched entries and possible duplicates are listed with a remedy, and kept in\n"
+    "the directory. Every import matches and lists them again. Without a FILE, it does\n"
+    "only that, and exits with 1 if any remain.\n\n"
     "If contracts share the account, name the others with --with; WHO can then be\n"
     "CONTRACT/WHO. For the office's own money, WHO is @funding, @treasury or @fees.\n\n"
     "A credit undoes a payout only if it has the full amount, or the bank marks it as\n"
@@ -332,6 +418,7 @@ const struct command BANK_IMPORT = {
     "  concordat bank import solar.roq august.xml --people people.csv --fees roq.office\n"
     "  concordat bank import solar.roq august.xml --people people.csv \\\n"
     "      --assign 2026081700042=solar.roq.m1 --skip 2026082000007\n"
+    "  concordat bank import solar.roq --assign 2026081700042=solar.roq.m1\n"
     "  concordat bank import solar.roq august.csv --people people.csv \\\n"
     "      --column text=Details --save-mapping bank.yaml --dry-run\n"
     "  concordat bank import solar.roq august.sta --people people.csv \\\n"

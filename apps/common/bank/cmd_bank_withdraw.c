@@ -1,92 +1,196 @@
 /* concordat bank withdraw: orders that the bank will not execute become due again. */
 #include "apps/common/commands.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 #include "apps/common/bank/bank_options.h"
+#include "apps/common/bank/bank_rejections.h"
+#include "apps/formats/bank/returns.h"
 #include "cli/common/show.h"
 
-static const struct option WITHDRAW_OPTIONS[] = {
-    BANK_SIGNER_OPTION, REGISTRY_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
+static const struct option OPTIONS[] = {
+    {"reason", "CODE", "the code with which the bank has rejected them, such as AC04", false},
+    DIRECTORY_OPTION,
+    BANK_SIGNER_OPTION,
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
 
-/* Marks the orders that the arguments name; without any, all that are open. */
-static err choose(struct bank_tables *b, const struct bank_tables_batch *batch, bool *ret)
+struct withdrawal {
+    struct bank_tables *tables;
+    const struct bank_tables_batch *batch;
+    struct match_order *orders;              /* of the batch */
+    bool *chosen;                            /* for each of them */
+    const char *reason;                      /* may be NULL */
+    size_t withdrawn, refused, booked, open; /* open: afterwards */
+};
+
+static err take_reason(struct withdrawal *w)
 {
-    const struct given *g = b->session.given;
-    const struct match_order *orders = b->orders + batch->first;
-    for (size_t k = 0; k < batch->count; k++) {
-        ret[k] = g->argument_count == 2 && orders[k].state == MATCH_OPEN;
+    struct bank_tables *b = w->tables;
+    const char *given = given_value(b->session.given, "reason");
+    if (given == NULL) {
+        return err_ok();
     }
-    for (size_t i = 2; i < g->argument_count; i++) {
-        size_t k = 0;
-        while (k < batch->count && strcmp(orders[k].who, g->arguments[i]) != 0 &&
-               strcmp(orders[k].id, g->arguments[i]) != 0) {
-            k++;
-        }
-        if (k == batch->count) {
-            return err_fail(&b->session.why, ERR_INVALID, "%s has no order for %s", batch->name,
-                            g->arguments[i]);
-        }
-        if (orders[k].state == MATCH_BOOKED) {
-            return err_fail(&b->session.why, ERR_DENIED,
-                            "the bank has carried out the order for %s; its return comes with a "
-                            "statement",
-                            orders[k].who);
-        }
-        ret[k] = orders[k].state == MATCH_OPEN;
+    char *code = arena_text(&b->arena, bytes_text(given));
+    for (char *at = code; *at != '\0'; at++) {
+        *at = (char)toupper((unsigned char)*at);
+    }
+    if (!return_code_is_valid(code)) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "--reason %s: a code of four characters is expected, such as AC04, or MS03 "
+                        "if the bank gives none",
+                        given);
+    }
+    w->reason = code;
+    return err_ok();
+}
+
+/* BATCH, or the path of its file. */
+static err find_batch(struct withdrawal *w, const char *argument)
+{
+    struct bank_tables *b = w->tables;
+    const char *slash = strrchr(argument, '/');
+    const char *file = slash == NULL ? argument : slash + 1;
+    w->batch = bank_tables_batch(b, argument);
+    if (w->batch == NULL) {
+        w->batch = bank_tables_batch(b, arena_text(&b->arena, bytes_of(file, strcspn(file, "."))));
+    }
+    if (w->batch == NULL) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "no batch %s; a batch has the name of its file, without .xml", argument);
+    }
+    w->orders = b->orders + w->batch->first;
+    w->chosen = arena_new(&b->arena, w->batch->count + 1, sizeof *w->chosen);
+    return err_ok();
+}
+
+static err choose_all(struct withdrawal *w)
+{
+    size_t count = 0;
+    for (size_t k = 0; k < w->batch->count; k++) {
+        w->chosen[k] = w->orders[k].state == MATCH_OPEN;
+        count += w->chosen[k];
+    }
+    if (count > 1 && w->reason != NULL && sepa_final_return(w->reason) != NULL) {
+        return err_fail(
+            &w->tables->session.why, ERR_INVALID,
+            "--reason %s would put all %zu parties of %s on hold; name those that it is "
+            "about, then withdraw the rest with --reason MS03",
+            w->reason, count, w->batch->name);
     }
     return err_ok();
 }
 
-static err withdraw(struct bank_tables *b, int *ret_code)
+static err choose_one(struct withdrawal *w, const char *name)
 {
-    const struct given *g = b->session.given;
-    TRY(bank_tables_read_orders(b));
-    const struct bank_tables_batch *batch = bank_tables_batch(b, g->arguments[1]);
-    if (batch == NULL) {
-        return err_fail(&b->session.why, ERR_INVALID,
-                        "no batch %s; a batch has the name of its file, without .xml",
-                        g->arguments[1]);
+    struct errtext *why = &w->tables->session.why;
+    size_t k = 0;
+    while (k < w->batch->count && strcmp(w->orders[k].who, name) != 0 &&
+           strcmp(w->orders[k].id, name) != 0) {
+        k++;
     }
-    bool *chosen = arena_new(&b->arena, batch->count + 1, sizeof *chosen);
-    struct bank_tables_event *events = arena_new(&b->arena, batch->count + 1, sizeof *events);
-    size_t count = 0;
-    size_t refused = 0;
-    TRY(choose(b, batch, chosen));
-    for (size_t k = 0; k < batch->count; k++) {
-        if (chosen[k]) {
-            events[count++] = (struct bank_tables_event){
-                .action = "bank_withdraw",
-                .args = json_pack("{s:s,s:s}", "batch", b->orders[batch->first + k].part, "who",
-                                  b->orders[batch->first + k].who)};
+    if (k == w->batch->count) {
+        return err_fail(why, ERR_INVALID, "%s has no order for %s", w->batch->name, name);
+    }
+    if (w->orders[k].state == MATCH_BOOKED && w->reason == NULL) {
+        return err_fail(why, ERR_DENIED,
+                        "the bank has carried out the order for %s; its return comes with a "
+                        "statement",
+                        w->orders[k].who);
+    }
+    w->chosen[k] = true;
+    return err_ok();
+}
+
+/* The reason is a fact about the order, whatever its state. */
+static void store_reason(struct withdrawal *w)
+{
+    for (size_t k = 0; k < w->batch->count; k++) {
+        if (w->chosen[k]) {
+            w->orders[k].rejection = return_code_prefer(w->reason, w->orders[k].rejection);
+            w->booked += w->orders[k].state == MATCH_BOOKED;
         }
     }
+    if (w->reason != NULL) {
+        bank_rejections_store(w->tables, w->orders, w->batch->count);
+    }
+}
+
+static err send_events(struct withdrawal *w)
+{
+    struct bank_tables *b = w->tables;
+    struct bank_tables_event *events = arena_new(&b->arena, w->batch->count + 1, sizeof *events);
+    size_t count = 0;
+    for (size_t k = 0; k < w->batch->count; k++) {
+        w->open += w->orders[k].state == MATCH_OPEN;
+        if (w->chosen[k] && w->orders[k].state == MATCH_OPEN) {
+            events[count++] = bank_rejections_withdrawal(b, &w->orders[k], w->orders[k].who);
+        }
+    }
+    const bool atomic = bank_tables_join(b, events, count);
     TRY(bank_tables_send(b, events, count));
     for (size_t i = 0; i < count; i++) {
         if (events[i].refusal != NULL) {
-            refused++;
-            *ret_code = complain(EXIT_REFUSED, "%s", events[i].refusal);
+            w->refused = atomic ? count : w->refused + 1;
+            complain(EXIT_REFUSED, "%s", events[i].refusal);
         }
     }
-    if (g->json) {
-        show_json_line(json_pack("{s:s,s:I,s:I}", "batch", batch->name, "withdrawn",
-                                 (json_int_t)(count - refused), "refused", (json_int_t)refused));
-    } else {
-        printf("%s: %zu withdrawn, which the next export orders again; delete the batch's file\n",
-               batch->name, count - refused);
-    }
+    w->withdrawn = count - w->refused;
+    w->open -= w->withdrawn;
     return err_ok();
 }
 
-static int run_withdraw(const struct given *g)
+static void report(const struct withdrawal *w, bool json)
+{
+    const char *name = w->batch->name;
+    if (json) {
+        show_json_line(json_pack("{s:s,s:I,s:I,s:I,s:I}", "batch", name, "withdrawn",
+                                 (json_int_t)w->withdrawn, "refused", (json_int_t)w->refused,
+                                 "booked", (json_int_t)w->booked, "open", (json_int_t)w->open));
+        return;
+    }
+    printf("%s: %zu withdrawn, which the next export orders again; delete the batch's file\n", name,
+           w->withdrawn);
+    if (w->booked > 0) {
+        printf("%zu booked already: the reason is kept, and a statement will take them back\n",
+               w->booked);
+    }
+    if (w->open > 0) {
+        printf("%zu still open, under the same file id; if the bank has refused the whole file, "
+               "withdraw them too, so that they get a new id: concordat bank withdraw %s %s\n",
+               w->open, w->tables->law.name, name);
+    }
+}
+
+static err withdraw(struct withdrawal *w, const struct given *g)
+{
+    TRY(take_reason(w));
+    TRY(bank_tables_read_orders(w->tables));
+    TRY(bank_rejections_read(w->tables));
+    TRY(find_batch(w, g->arguments[1]));
+    TRY(g->argument_count == 2 ? choose_all(w) : err_ok());
+    for (size_t i = 2; i < g->argument_count; i++) {
+        TRY(choose_one(w, g->arguments[i]));
+    }
+    store_reason(w);
+    TRY(send_events(w));
+    report(w, g->json);
+    return err_ok();
+}
+
+static int run(const struct given *g)
 {
     struct bank_tables b;
-    int code = bank_options_open(g, bank_options_settings(g), &b);
+    struct withdrawal w = {.tables = &b};
+    const int code = bank_options_open(g, bank_options_settings(g), &b);
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = withdraw(&b, &code);
-    return bank_tables_close(&b, e, code);
+    const err e = withdraw(&w, g);
+    return bank_tables_close(&b, e, w.refused > 0 ? EXIT_REFUSED : EXIT_DONE);
 }
 
 const struct command BANK_WITHDRAW = {
@@ -95,10 +199,14 @@ const struct command BANK_WITHDRAW = {
     2,
     ARGUMENTS_MAX,
     "Withdraw orders that the bank refused or never received\n\n"
-    "The amounts become due again. Without WHO, all open orders of the batch are\n"
-    "withdrawn.\n\n"
+    "The amounts become due again. BATCH may be the path of its file. Without WHO, all\n"
+    "open orders of the batch are withdrawn, and the next export gives them a new file\n"
+    "id. If the command is interrupted, run it again.\n\n"
+    "If the bank has rejected them, import its status report instead, or give --reason.\n"
+    "A reason such as AC04 (account closed) puts the party on hold.\n\n"
     "Warning: the bank is not notified. Withdraw only orders that it will not\n"
     "execute.",
-    WITHDRAW_OPTIONS,
-    "  concordat bank withdraw solar.roq DD260817-1-3FA9C1 solar.roq.m1\n",
-    run_withdraw};
+    OPTIONS,
+    "  concordat bank withdraw solar.roq DD260817-1-3FA9C1 solar.roq.m1 --reason AC04\n"
+    "  concordat bank withdraw solar.roq bank/DD260817-1-3FA9C1.xml\n",
+    run};

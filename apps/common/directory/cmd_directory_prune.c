@@ -6,6 +6,7 @@
 
 #include "apps/common/archive/archive.h"
 #include "apps/common/directory/directory_command.h"
+#include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/retention/retention.h"
@@ -166,9 +167,14 @@ static err update_ledger(struct pruning *p)
 static err delete_expired(struct pruning *p)
 {
     size_t versions = 0;
+    char floor[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(p->floor, floor);
     TRY(p->list.registration.registered ? update_ledger(p) : err_ok());
     for (size_t i = 0; i < json_array_size(p->documents); i++) {
         TRY(archive_remove(&p->archive, json_array_get(p->documents, i)));
+    }
+    if (json_object_size(p->held) == 0) { /* a kept entry may be anybody's */
+        TRY(kept_entries_prune(&p->command->folder, floor, &p->command->session.why));
     }
     return json_array_size(p->people) == 0 ? err_ok()
                                            : in_force_forget(&p->list, p->people, &versions);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/planned_accounts.h"
 #include "apps/common/people/counterparties.h"
 #include "cli/common/show.h"
@@ -199,7 +200,9 @@ static err forget_in(struct stored_list *stored, const json_t *parties, size_t *
     }
     for (size_t i = 0; i < json_array_size(parties); i++) {
         const char *party = json_string_value(json_array_get(parties, i));
-        *versions += index_versions(stored->index, party).count;
+        const struct index_versions hers = index_versions(stored->index, party);
+        *versions += hers.count;
+        TRY(kept_entries_forget(stored->folder, hers, &stored->law->session->why));
     }
     return stored_list_forget(stored, parties);
 }

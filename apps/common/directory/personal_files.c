@@ -4,6 +4,7 @@
 
 #include "apps/common/archive/archive.h"
 #include "apps/common/directory/folder.h"
+#include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/stored_list.h"
 #include "base/hex.h"
 #include "base/mem.h"
@@ -32,6 +33,29 @@ static json_t *details_json(const struct person *p)
     return details;
 }
 
+/* Several lists of a contract may have her account. */
+static err add_bank_entries(struct collecting *c, struct index_versions versions)
+{
+    json_t *entries = json_array();
+    const size_t known = json_array_size(c->files.bank_entries);
+    const err e = versions.count == 0
+                      ? err_ok()
+                      : kept_entries_of(&c->folder, versions, entries, &c->session->why);
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        json_t *entry = json_array_get(entries, i);
+        size_t at = 0;
+        json_object_set_new(entry, "contract", json_string(c->law.name));
+        while (at < known && !json_equal(json_array_get(c->files.bank_entries, at), entry)) {
+            at++;
+        }
+        if (at == known) {
+            json_array_append(c->files.bank_entries, entry);
+        }
+    }
+    json_decref(entries);
+    return e;
+}
+
 static err add_rows(struct collecting *c, struct stored_list *list)
 {
     TRY(stored_list_open(list));
@@ -47,7 +71,8 @@ static err add_rows(struct collecting *c, struct stored_list *list)
                                         show_time_json((uint64_t)row->kept_s * NS_PER_S), "listed",
                                         row->listed, "details", details_json(&row->person)));
     }
-    return stored_list_status(list);
+    TRY(stored_list_status(list));
+    return add_bank_entries(c, versions);
 }
 
 static void add_document(struct collecting *c, json_t *document)
@@ -111,9 +136,10 @@ static err add_contract(struct collecting *c, const char *directory, const char 
 
 struct personal_files personal_files_collect(struct session *s, const char *directory)
 {
-    struct collecting c = {.session = s,
-                           .room = CONTENT_BYTES_MAX,
-                           .files = {.rows = json_array(), .documents = json_array()}};
+    struct collecting c = {
+        .session = s,
+        .room = CONTENT_BYTES_MAX,
+        .files = {.rows = json_array(), .documents = json_array(), .bank_entries = json_array()}};
     json_t *contracts = folder_contracts(directory, &s->profile);
     for (void *at = json_object_iter(contracts); at != NULL;
          at = json_object_iter_next(contracts, at)) {

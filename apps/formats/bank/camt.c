@@ -245,6 +245,7 @@ void camt_read(struct camt *c, const char *path)
     struct place at = {.file = arena_printf(&c->names, "%s", path)};
     uint8_t magic[2] = {0};
     size_t before = c->statement_count;
+    const size_t statuses_before = c->status_count;
     uint64_t faults = faults_so_far(c->findings);
     if (failed(source_open(path, &s, &why))) {
         find_fault(c->findings, NULL, NOTHING, "%s", why.text);
@@ -263,7 +264,8 @@ void camt_read(struct camt *c, const char *path)
     } else if (c->other[0] != '\0') {
         find_fault(c->findings, &at, bytes_text(c->other), "a statement of another account than %s",
                    c->iban);
-    } else if (c->statement_count == before && faults_so_far(c->findings) == faults) {
+    } else if (c->statement_count == before && c->status_count == statuses_before &&
+               faults_so_far(c->findings) == faults) {
         find_fault(c->findings, &at, NOTHING, "there is no statement in it");
     }
 }
@@ -272,6 +274,9 @@ static int by_time(const void *left, const void *right)
 {
     const struct camt_statement *a = left;
     const struct camt_statement *b = right;
+    if (a->kept != b->kept) {
+        return a->kept ? 1 : -1;
+    }
     if (a->closing_day != b->closing_day) {
         return a->closing_day < b->closing_day ? -1 : 1;
     }
@@ -308,7 +313,7 @@ void camt_finish(struct camt *c)
     if (c->statement_count > 1) {
         qsort(c->statements, c->statement_count, sizeof *c->statements, by_time);
     }
-    for (size_t i = 0; i < c->statement_count; i++) {
+    for (size_t i = 0; i < camt_read_count(c); i++) {
         struct camt_statement *s = &c->statements[i];
         char texts[2][SEPA_AMOUNT_SIZE];
         for (size_t back = 1; back <= i && back <= PAGES_MAX && s->previous == NULL; back++) {
@@ -345,6 +350,7 @@ void camt_done(struct camt *c)
     free(c->statements);
     free(c->entries);
     free(c->payments);
+    free(c->statuses);
     arena_done(&c->names);
     *c = (struct camt){0};
 }

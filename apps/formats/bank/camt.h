@@ -1,5 +1,6 @@
 /* Statements of one bank account, in the model of ISO 20022: camt.052, .053 and .054 (alone or in a
- * ZIP archive), MT940 and tables. Nothing here knows a ledger.
+ * ZIP archive), MT940 and tables. Status reports (status.h) may be among them. Nothing here knows a
+ * ledger.
  *
  * Glossary
  *   statement  entries, mostly between two balances; they add up, or it is a fault
@@ -11,6 +12,7 @@
 #define APPS_FORMATS_BANK_CAMT_H
 
 #include "apps/formats/bank/sepa.h"
+#include "apps/formats/bank/status.h"
 #include "base/arena.h"
 #include "input/findings.h"
 
@@ -35,6 +37,7 @@ struct camt_payment {
     bool return_in_text; /* a tag in the text says so, which the payer may have written */
     bool ordered; /* the bank says that it is a batch, or that the account's holder ordered it */
     bool untyped; /* the file does not distinguish transfers from direct debits */
+    uint32_t no;  /* in a kept entry, which lacks the settled payments: its place, from 1 */
 };
 
 struct camt_entry {
@@ -60,16 +63,23 @@ struct camt_statement {
     bool has_balances;
     bool partial;                          /* a notification: its days may have other entries */
     const struct camt_statement *previous; /* the one that it continues within a day, or NULL */
+    /* It has only what an earlier import could not book (kept.h). `peers` are the references of
+     * the other entries that it listed with the same day and amount. */
+    bool kept;
+    const char **peers;
+    size_t peer_count;
 };
 
 struct camt {
     const char *iban; /* of the account */
     struct findings *findings;
     struct columns *columns;           /* for tables; NULL: found by their headings */
-    struct camt_statement *statements; /* the three arrays are owned */
+    struct camt_statement *statements; /* the four arrays are owned */
     struct camt_entry *entries;
     struct camt_payment *payments;
-    size_t statement_count, entry_count, payment_count;
+    struct status_item *statuses;
+    size_t statement_count, entry_count, payment_count, status_count;
+    size_t kept_count;        /* of the statements; after camt_finish, they are the last */
     char other[SEPA_ID_SIZE]; /* the last other account of the file that is being read */
     struct arena names;       /* of files */
 };
@@ -77,12 +87,18 @@ struct camt {
 /* The IBAN and the findings outlive it; the findings name its files until camt_done. */
 void camt_init(struct camt *c, const char *iban, struct findings *f);
 
-/* Adds the account's statements in a file. A file without any is a fault. */
+/* Adds the account's statements in a file, and its reports. A file without any is a fault. */
 void camt_read(struct camt *c, const char *path);
 
 /* After the last file: puts statements in order of time, gives the entries their references, and
  * remarks where a statement is missing. */
 void camt_finish(struct camt *c);
+
+/* The number of statements that were read from files. */
+static inline size_t camt_read_count(const struct camt *c)
+{
+    return c->statement_count - c->kept_count;
+}
 
 /* Whether the day is in the period of a statement that lists all entries. */
 bool camt_covers(const struct camt *c, const struct camt_statement *s, int32_t day);

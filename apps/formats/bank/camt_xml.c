@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/statement.h"
-#include "apps/formats/table/decimal.h"
 #include "base/mem.h"
 #include "rules/model/civil.h"
 
@@ -54,6 +53,7 @@ struct camt_xml {
     struct balance balance;
     struct entry entry;
     struct detail detail;
+    struct status_reader status;
 };
 
 /* ---- values ---- */
@@ -92,11 +92,7 @@ static void keep_iban(char to[SEPA_ID_SIZE], struct bytes text)
 
 static bool read_cents(const struct camt_xml *r, struct bytes text, struct amount *ret)
 {
-    struct decimal d;
-    bool rounded = false;
-    ret->there = r->euros && decimal_parse(text, &d) && !d.negative &&
-                 decimal_to_mwh(d, 100, &ret->cents, &rounded) && !rounded &&
-                 ret->cents <= STATEMENT_CENTS_MAX;
+    ret->there = r->euros && statement_cents(text, &ret->cents);
     ret->cents = ret->there ? ret->cents : 0;
     return ret->there;
 }
@@ -412,7 +408,7 @@ static const char *kind_of(const char *message)
         {"BkToCstmrStmt", NULL},
         {"BkToCstmrAcctRpt", NULL},
         {"BkToCstmrDbtCdtNtfctn", NULL},
-        {"CstmrPmtStsRpt", "a status report (pain.002); withdraw the orders that it refuses"},
+        {"CstmrPmtStsRpt", NULL},
         {"CstmrDrctDbtInitn", "an order (pain.008), which goes to the bank"},
         {"CstmrCdtTrfInitn", "an order (pain.001), which goes to the bank"},
     };
@@ -440,6 +436,14 @@ static const char *in_statement(const char *path, enum camt_format *ret)
     return NULL;
 }
 
+/* Below CstmrPmtStsRpt; NULL: not there. */
+static const char *in_report(const char *path)
+{
+    const char *at = strstr(path, "/CstmrPmtStsRpt");
+    const char *rest = at == NULL ? NULL : at + strlen("/CstmrPmtStsRpt");
+    return rest != NULL && (*rest == '\0' || *rest == '/') ? rest : NULL;
+}
+
 static void on_begin(struct xml *x, const char *name, const char **attributes)
 {
     struct camt_xml *r = x->ctx;
@@ -452,6 +456,10 @@ static void on_begin(struct xml *x, const char *name, const char **attributes)
     }
     enum camt_format format = CAMT_053;
     const char *path = in_statement(r->path, &format);
+    if (in_report(r->path) != NULL) {
+        stop_unless(r, status_begin(r->camt, &r->status, r->name, in_report(r->path)));
+        return;
+    }
     if (path == NULL) {
         return;
     }
@@ -479,7 +487,11 @@ static void on_end(struct xml *x, const char *name, struct bytes text)
     struct camt_xml *r = x->ctx;
     enum camt_format format = CAMT_053;
     const char *path = in_statement(r->path, &format);
-    if (path != NULL) {
+    if (in_report(r->path) != NULL) {
+        if (!x->stopped) {
+            status_end(r->camt, &r->status, in_report(r->path), statement_trim(text), r->euros);
+        }
+    } else if (path != NULL) {
         take_statement(r, path, statement_trim(text));
     } else if (is(name, "MsgId") || is(name, "CreDtTm")) {
         statement_append(r->message, sizeof r->message, statement_trim(text));

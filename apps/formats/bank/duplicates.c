@@ -11,12 +11,6 @@
 
 enum { REUSE_DAYS = 20 }; /* the same reference and amount within them may be the same entry */
 
-/* A statement that lists a movement. Consecutive statements are represented by the first. */
-struct listing {
-    const struct camt_statement *first;
-    struct listing *next;
-};
-
 /* Where in its opening day a statement begins, judged by the ledger's balance. */
 enum start { START_UNKNOWN, START_OF_DAY, START_AFTER_BOOKINGS };
 
@@ -242,13 +236,14 @@ static void absorb(struct search *s, struct movement *to, const struct movement 
 {
     const struct camt *c = s->match->camt;
     struct listing *last = from->listings;
-    to->repeated |= to->booked || to->entry != NULL;
+    const bool kept = from->statement->kept; /* then `to` has all its payments, or is new */
+    to->repeated |= !kept && (to->booked || to->entry != NULL);
     to->certain |= from->certain;
     if (to->entry == NULL) {
         s->listed[s->listed_count++] = to;
         to->statement = from->statement;
     }
-    if (to->entry == NULL || detail(c, from->entry) > detail(c, to->entry)) {
+    if (to->entry == NULL || (!kept && detail(c, from->entry) > detail(c, to->entry))) {
         to->entry = from->entry;
     }
     while (last->next != NULL) {
@@ -258,7 +253,7 @@ static void absorb(struct search *s, struct movement *to, const struct movement 
     to->listings = from->listings;
     to->from_start |= from->from_start;
     to->whole_day |= from->whole_day;
-    to->explained = true;
+    to->explained |= !kept;
 }
 
 static void add_statement(struct search *s, const struct camt_statement *statement)
@@ -285,6 +280,19 @@ static void add_statement(struct search *s, const struct camt_statement *stateme
             by_bank_ref || (statement->has_balances &&
                             (e->day > s->first->opening_day + 1 || s->start == START_OF_DAY));
         absorb(s, v, &seen);
+    }
+}
+
+/* Without them, a kept entry would pass for a duplicate of an equal one that was booked. */
+static void add_peers(struct match *m, const struct camt_statement *kept)
+{
+    for (size_t i = 0; i < kept->peer_count; i++) {
+        struct movement *v = duplicates_find(m, kept->peers[i]);
+        if (v != NULL) {
+            struct listing *added = arena_new(&m->arena, 1, sizeof *added);
+            *added = (struct listing){.first = kept, .next = v->listings};
+            v->listings = added;
+        }
     }
 }
 
@@ -544,6 +552,9 @@ struct movement **duplicates_merge(struct match *m)
     add_bookings(&s);
     for (size_t i = 0; i < m->camt->statement_count; i++) {
         add_statement(&s, &m->camt->statements[i]);
+    }
+    for (size_t i = camt_read_count(m->camt); i < m->camt->statement_count; i++) {
+        add_peers(m, &m->camt->statements[i]);
     }
     for (size_t i = 0; i < m->word_count; i++) {
         const struct movement *v = duplicates_find(m, m->words[i].ref);

@@ -13,6 +13,12 @@
 
 enum { VALUE_DAYS = 5 }; /* between a value date and the booking date */
 
+/* A statement that lists a movement. Consecutive statements are represented by the first. */
+struct listing {
+    const struct camt_statement *first;
+    struct listing *next;
+};
+
 /* One movement of the bank account, however many statements show it. */
 struct movement {
     const char *ref;

@@ -2,9 +2,11 @@
 
 #include <stdlib.h>
 
+#include "apps/formats/bank/match_batch.h"
 #include "apps/formats/bank/match_documents.h"
 #include "apps/formats/bank/match_doubles.h"
 #include "apps/formats/bank/match_payer.h"
+#include "apps/formats/bank/match_rejected.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/match_twins.h"
 #include "apps/formats/bank/returns.h"
@@ -15,21 +17,12 @@
 
 /* ---- what is known ---- */
 
-static struct bytes entry_ref(const char *ref)
-{
-    return bytes_of(ref, strcspn(ref, "#"));
-}
-
 static void index_books(struct match *m)
 {
     match_doubles_index(m);
-    for (size_t i = 0; i < m->order_count; i++) {
-        struct match_order *o = &m->orders[i];
-        map_put(&m->by_id, bytes_text(o->id), o);
-        if (map_get(&m->by_batch, bytes_text(o->batch)) == NULL) {
-            map_put(&m->by_batch, bytes_text(o->batch), o);
-        }
-    }
+    match_index_orders(m->orders, m->order_count, &m->by_id, &m->by_batch);
+    match_index_decisions(m);
+    match_rejected_index(m);
     for (size_t i = 0; i < m->booking_count; i++) {
         match_remember(m, &m->bookings[i]);
     }
@@ -48,16 +41,13 @@ static struct match_order *find_named(const struct map *in, const char *id, cons
     return o;
 }
 
-static const struct match_word *word_on(const struct match *m, const char *ref)
+/* A payer may quote an order in her own transfer: search only returns and orders. */
+static struct match_order *order_named(const struct match *m, const struct line *l)
 {
-    const struct match_word *found = NULL;
-    for (size_t i = 0; i < m->word_count; i++) {
-        if (strcmp(m->words[i].alias != NULL ? m->words[i].alias : m->words[i].ref, ref) == 0) {
-            m->words[i].used = true;
-            found = &m->words[i];
-        }
-    }
-    return found;
+    const struct camt_payment *p = l->payment;
+    struct match_order *o =
+        find_named(&m->by_id, p->end_to_end, return_is_claimed(p) || p->ordered ? p->text : "");
+    return o != NULL ? o : match_rejected_order_of(m, l);
 }
 
 /* ---- results ---- */
@@ -65,18 +55,6 @@ static const struct match_word *word_on(const struct match *m, const char *ref)
 static void leave(struct match *m, const struct line *l, const char *cause)
 {
     match_ask(m, l, cause, NULL);
-}
-
-/* An order that was withdrawn and carried out all the same is money like any other. */
-static void carry_out(struct match *m, const struct line *l, struct match_order *o)
-{
-    struct match_step *s = match_book(m, l, o->who);
-    if (o->state == MATCH_OPEN) {
-        s->batch = o->batch;
-        s->part = o->part != NULL ? o->part : o->batch;
-        o->state = MATCH_BOOKED;
-        o->ref = l->ref;
-    }
 }
 
 /* ---- fees and returns ---- */
@@ -104,7 +82,7 @@ static void take_rest(struct match *m, struct line l, int64_t returned,
     if (l.cents == 0) {
         return;
     }
-    const struct match_word *w = word_on(m, l.ref);
+    const struct match_word *w = match_word_on(m, &l);
     w = w != NULL ? w : inherited;
     if (match_take_change(m, &l, w)) {
         return;
@@ -121,7 +99,7 @@ static void take_rest(struct match *m, struct line l, int64_t returned,
     }
     l.distinct = true; /* its return is not a duplicate */
     if (w != NULL && w->to == NULL && !w->distinct) {
-        m->skipped_cents += l.cents;
+        match_skip(m, &l);
     } else if (w != NULL && w->to != NULL) {
         match_book(m, &l, w->to);
     } else {
@@ -155,31 +133,59 @@ static void ask_return(struct match *m, const struct line *l, const struct match
     match_leave(m, l, why)->return_of = o->id;
 }
 
+/* The take-back of a withdrawn order whose share is not booked. */
+static void take_back(struct match *m, const struct line *l, struct match_order *o)
+{
+    struct line back = *l;
+    back.cents = -o->cents;
+    match_rejected_take(m, &back, o);
+    take_rest(m, *l, back.cents, NULL);
+}
+
 static void take_return(struct match *m, const struct line *l, struct match_order *o)
 {
-    struct match_booking *b = match_booked(m, o->ref);
+    const bool withdrawn = o->state == MATCH_WITHDRAWN;
+    struct match_booking *b =
+        withdrawn ? match_rejected_booked_share(m, o, l->confirmed) : match_booked(m, o->ref);
     if (o->state == MATCH_OPEN) {
         match_leave(m, l,
                     arena_printf(&m->arena,
                                  "it returns the order %s, which no statement has shown yet; "
                                  "import the one that has it, too",
                                  o->id));
-    } else if (b == NULL || b->undone) {
+    } else if (b == NULL ? !withdrawn : b->undone) {
         leave(m, l,
               arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id, o->who,
                            b == NULL ? "withdrawn" : "returned already"));
-    } else if (l->cents > -b->cents) {
+    } else if (l->cents > -o->cents) {
         leave(m, l,
               arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
                            o->id, o->who));
-    } else if (!l->confirmed && !return_is_proven(l->payment, o->cents)) {
+    } else if (!l->confirmed && !return_is_proven(l->payment, o->cents) &&
+               match_rejected_order_of(m, l) != o) {
         ask_return(m, l, o);
+    } else if (b == NULL) {
+        take_back(m, l, o);
     } else {
         int64_t returned = -b->cents;
-        o->return_code = return_code_of(l->payment);
+        o->return_code = return_code_prefer(return_code_of(l->payment), o->rejection);
         match_undo(m, *l, b)->booking.return_code = o->return_code;
         take_rest(m, *l, returned, NULL);
     }
+}
+
+/* How likely a return without an id is of this order; 0: it cannot be. A rejected order may have
+ * been ordered and booked again with the same amount. */
+static int return_rank(const struct match *m, const struct match_order *o)
+{
+    const struct match_booking *b = match_booked(m, o->ref);
+    if (b != NULL) {
+        return b->undone ? 0 : o->rejection != NULL ? 3 : 2;
+    }
+    if (!match_rejected_cancels(m, o) || match_rejected_has(m, o, -o->cents)) {
+        return 0;
+    }
+    return match_rejected_has(m, o, o->cents) ? 3 : 1;
 }
 
 /* Of several with the same party and amount, the latest: the books come out the same. */
@@ -191,28 +197,39 @@ static struct match_order *find_returned(const struct match *m, const struct lin
         struct match_order *o = &m->orders[at];
         bool fits = (o->cents > 0) != (l->cents > 0) &&
                     (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
-        const struct match_booking *b = fits ? match_booked(m, o->ref) : NULL;
-        if (b == NULL || b->undone ||
+        const int rank = fits ? return_rank(m, o) : 0;
+        if (rank == 0 ||
             !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
             continue;
         }
         if (found != NULL && strcmp(found->who, o->who) != 0) {
             return NULL;
         }
-        found = found == NULL || o->due > found->due ? o : found;
+        const int best = found == NULL ? 0 : return_rank(m, found);
+        found = rank > best || (rank == best && o->due > found->due) ? o : found;
     }
     return found;
 }
 
 /* ---- orders ---- */
 
-/* Of several with the same party and amount, the one that it names, or else the earliest. */
+/* Whether the payment may be the order, or its share if it is rejected. */
+static bool is_awaited(const struct match *m, const struct line *l, const struct match_order *o)
+{
+    return o->cents == l->cents &&
+           (o->state == MATCH_OPEN ||
+            (match_rejected_cancels(m, o) && !match_rejected_has(m, o, o->cents) &&
+             abs(l->day - o->due) <= LATE_DAYS));
+}
+
+/* Of several with the same party and amount, the one that it names, or else the earliest. Between
+ * a rejected order and its repetition, the day decides. */
 static struct match_order *find_open(const struct match *m, const struct line *l, const char *who)
 {
     struct match_order *found = NULL;
     for (size_t at = 0; at < m->order_count; at++) {
         struct match_order *o = &m->orders[at];
-        if (o->state != MATCH_OPEN || o->cents != l->cents ||
+        if (!is_awaited(m, l, o) ||
             !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
             continue;
         }
@@ -222,7 +239,12 @@ static struct match_order *find_open(const struct match *m, const struct line *l
         if (o == l->movement->order) {
             return o;
         }
-        found = found == NULL || o->due < found->due ? o : found;
+        if (found == NULL || found->state == o->state) {
+            found = found == NULL || o->due < found->due ? o : found;
+        } else {
+            const int nearer = abs(l->day - found->due) - abs(l->day - o->due);
+            found = nearer > 0 || (nearer == 0 && o->state == MATCH_OPEN) ? o : found;
+        }
     }
     return found;
 }
@@ -244,134 +266,8 @@ static void take_order(struct match *m, const struct line *l, struct match_order
                            "the order %s of %s is booked already, as %s: was its file sent twice?",
                            o->id, o->who, o->ref));
     } else {
-        carry_out(m, l, o);
+        match_carry_out(m, l, o);
     }
-}
-
-struct batch {
-    struct match_order *first, *end;
-    int64_t all, standing; /* cents; standing: not withdrawn */
-    bool open;             /* some order is */
-};
-
-static struct batch batch_at(const struct match *m, struct match_order *first)
-{
-    struct batch b = {.first = first, .end = first};
-    for (; b.end < m->orders + m->order_count && strcmp(b.end->batch, first->batch) == 0; b.end++) {
-        b.all += b.end->cents;
-        b.standing += b.end->state == MATCH_WITHDRAWN ? 0 : b.end->cents;
-        b.open |= b.end->state == MATCH_OPEN;
-    }
-    return b;
-}
-
-/* The share of one order in an entry for its whole batch. */
-static struct line line_of_order(struct match *m, const struct line *l, const struct match_order *o)
-{
-    struct line one = *l;
-    one.ref = match_ref(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
-    one.cents = o->cents;
-    return one;
-}
-
-/* One entry against the direction of a batch. It can only return all orders that are still
- * booked. */
-static void take_batch_return(struct match *m, const struct line *l, struct batch b, bool confirmed)
-{
-    const char *name = b.first->batch;
-    int64_t booked_cents = 0;
-    int64_t undone_cents = 0; /* by an interrupted import of this entry */
-    for (const struct match_order *o = b.first; o < b.end; o++) {
-        const struct match_booking *original = match_booked(m, o->ref);
-        if (match_booked(m, line_of_order(m, l, o).ref) != NULL) {
-            undone_cents += o->cents;
-        } else if (original != NULL && !original->undone) {
-            booked_cents += original->cents;
-        }
-    }
-    if (l->cents + booked_cents + undone_cents != 0) {
-        leave(m, l,
-              arena_printf(&m->arena,
-                           "it refers to the batch %s, but does not return its booked total",
-                           name));
-        return;
-    }
-    if (!confirmed && undone_cents == 0) {
-        const char *why = arena_printf(
-            &m->arena, "it may return the whole batch %s; if so, give --assign '%s=%s'", name,
-            l->ref, name);
-        match_leave(m, l, why)->return_of = name;
-        return;
-    }
-    for (const struct match_order *o = b.first; o < b.end; o++) {
-        const struct line one = line_of_order(m, l, o);
-        struct match_booking *original = match_booked(m, o->ref);
-        if (match_booked(m, one.ref) != NULL) {
-            m->there++;
-        } else if (original != NULL && !original->undone) {
-            undone_cents -= match_undo(m, one, original)->booking.cents;
-        }
-    }
-    require(l->cents + undone_cents == 0);
-}
-
-/* One entry for a whole batch. again: a person says that the bank has carried it out twice, or
- * returned it. */
-static void take_batch(struct match *m, const struct line *l, struct batch b, bool again)
-{
-    char amount[SEPA_AMOUNT_SIZE];
-    const char *name = b.first->batch;
-    if ((l->cents > 0) != (b.all > 0)) {
-        take_batch_return(m, l, b, again);
-        return;
-    }
-    if (l->cents != b.standing && l->cents != b.all) {
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "the batch %s was over %s; withdraw what the bank refused of it "
-                                 "(bank withdraw), and import again",
-                                 name, sepa_amount(b.standing, amount)));
-        return;
-    }
-    for (const struct match_order *o = b.first; o < b.end && !again; o++) {
-        if (o->state == MATCH_BOOKED && !bytes_equal(entry_ref(o->ref), entry_ref(l->ref)) &&
-            match_shown_before(m, l, o) == NULL) {
-            match_leave(m, l,
-                        arena_printf(&m->arena,
-                                     "the batch %s is booked already, as %s; if its file was sent "
-                                     "twice, --assign '%s=%s' books it again",
-                                     name, o->ref, l->ref, name));
-            return;
-        }
-    }
-    for (struct match_order *o = b.first; o < b.end; o++) {
-        const struct line one = line_of_order(m, l, o);
-        if (match_booked(m, one.ref) != NULL) {
-            m->there++;
-        } else if (!again && match_shown_before(m, l, o) != NULL) {
-            match_count_once(m, &one, match_shown_before(m, l, o));
-        } else if (o->state != MATCH_WITHDRAWN || l->cents != b.standing) {
-            carry_out(m, &one, o);
-        }
-    }
-}
-
-/* The one open batch of this sum and about this day; NULL: none, or several. */
-static struct match_order *find_batch(const struct match *m, const struct line *l)
-{
-    struct match_order *found = NULL;
-    for (size_t at = 0; at < m->order_count;) {
-        struct match_order *o = &m->orders[at];
-        struct batch b = batch_at(m, o);
-        if (b.open && b.standing == l->cents && abs(l->day - o->due) <= LATE_DAYS) {
-            if (found != NULL) {
-                return NULL;
-            }
-            found = o;
-        }
-        at += (size_t)(b.end - o);
-    }
-    return found;
 }
 
 /* ---- payments ---- */
@@ -412,15 +308,18 @@ static void take_unnamed(struct match *m, const struct line *l)
     batch = batch != NULL ? batch : match_find_id(&m->by_batch, bytes_text(p->message));
     bool named = p->end_to_end[0] != '\0';
     struct match_order *o = !named && (ordered || l->cents < 0) ? find_open(m, l, NULL) : NULL;
-    struct match_order *like = batch == NULL && p->iban[0] == '\0' ? find_batch(m, l) : NULL;
+    bool certain = false;
+    struct match_order *like =
+        batch == NULL && p->iban[0] == '\0' ? match_batch_find(m, l, &certain) : NULL;
+    batch = certain ? like : batch;
     if (o != NULL) {
-        carry_out(m, l, o);
+        match_carry_out(m, l, o);
     } else if (batch != NULL) {
-        take_batch(m, l, batch_at(m, batch), false);
+        match_batch_take(m, l, batch, false);
     } else if (p->fee && l->cents < 0) {
         take_fee(m, l);
     } else if (like != NULL && p->ordered && !named && p->batch[0] == '\0') {
-        take_batch(m, l, batch_at(m, like), false);
+        match_batch_take(m, l, like, false);
     } else if (like != NULL) {
         match_leave(m, l,
                     arena_printf(&m->arena,
@@ -438,7 +337,7 @@ static void take_unnamed_return(struct match *m, const struct line *l)
 {
     struct match_order *batch = find_named(&m->by_batch, l->payment->batch, l->payment->text);
     if (batch != NULL && (batch->cents > 0) != (l->cents > 0)) {
-        take_batch_return(m, l, batch_at(m, batch), false);
+        match_batch_take(m, l, batch, false);
     } else {
         leave(m, l, "a return of no booked order of this contract");
     }
@@ -452,15 +351,16 @@ static void take_word(struct match *m, const struct line *l, const char *to)
     struct match_order *open = l->cents < 0 || p->ordered ? find_open(m, l, to) : NULL;
     struct match_order *named = map_get(&m->by_id, bytes_text(to));
     if (batch != NULL) {
-        take_batch(m, l, batch_at(m, batch), true);
+        match_batch_take(m, l, batch, true);
     } else if (named != NULL) {
         struct line confirmed = *l;
         confirmed.confirmed = true;
         take_order(m, &confirmed, named);
-    } else if (back != NULL && return_is_proven(p, back->cents)) {
+    } else if (back != NULL && match_booked(m, back->ref) != NULL &&
+               return_is_proven(p, back->cents)) {
         take_return(m, l, back);
-    } else if (open != NULL && !return_is_claimed(p)) {
-        carry_out(m, l, open);
+    } else if (open != NULL && open->state == MATCH_OPEN && !return_is_claimed(p)) {
+        match_carry_out(m, l, open);
     } else {
         match_book(m, l, to);
     }
@@ -475,7 +375,7 @@ static bool is_return_with_fee(const struct line *l, const struct match_booking 
 static bool is_booked_as(struct match *m, const struct line *l, const struct match_order *o)
 {
     const struct match_booking *b = match_current(m, l->ref);
-    b = b != NULL ? b : match_current(m, line_of_order(m, l, o).ref);
+    b = b != NULL ? b : match_current(m, match_batch_share(m, l, o).ref);
     if (b == NULL || o->state == MATCH_OPEN || strcmp(b->who, o->who) != 0) {
         return false;
     }
@@ -558,8 +458,9 @@ static void take_skipped(struct match *m, const struct line *l)
         match_claim_twin(m, l, fee ? m->fees : match_payer_now(m, l->payment).who, !fee);
     struct movement *same = twin != NULL ? duplicates_find(m, twin) : l->movement->doubt;
     if (same == NULL) {
-        m->skipped_cents += l->cents;
+        match_skip(m, l);
     } else {
+        match_decide(m, l, NULL);
         match_count_once(m, l, same);
     }
 }
@@ -584,15 +485,14 @@ static const char *doubt_reason(struct match *m, const struct line *l)
 static void take_line(struct match *m, struct line *l)
 {
     const struct camt_payment *p = l->payment;
-    const struct match_word *w = word_on(m, l->ref);
-    /* A payer may quote an order in her own transfer: search only returns and orders. */
-    struct match_order *o =
-        find_named(&m->by_id, p->end_to_end, return_is_claimed(p) || p->ordered ? p->text : "");
+    const struct match_word *w = match_word_on(m, l);
+    struct match_order *o = order_named(m, l);
     o = o == NULL && return_is_claimed(p) ? find_returned(m, l, NULL) : o;
     const struct movement *doubt = l->movement->doubt;
     l->distinct = w != NULL && w->distinct;
     w = l->distinct && w->to == NULL && w->share_count == 0 ? NULL : w;
-    if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL) {
+    if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL &&
+        (o->state == MATCH_BOOKED || (p->returned && return_is_proven(p, o->cents)))) {
         o->return_code = p->reason; /* also if an earlier import has booked the return */
     }
     if (match_doubles_take(m, l, w, o) || match_take_change(m, l, w)) {
@@ -625,11 +525,12 @@ static size_t add_lines(struct match *m, const struct movement *v, struct line *
     const char *ref = v->ref;
     size_t count = 0;
     int64_t total_cents = 0;
-    *(e->cents > 0 ? &m->in_cents : &m->out_cents) += e->cents;
+    *(e->cents > 0 ? &m->in_cents : &m->out_cents) += v->statement->kept ? 0 : e->cents;
     for (uint32_t i = 0; i < e->count; i++) {
         const struct camt_payment *p = &m->camt->payments[e->first + i];
+        const uint32_t no = p->no != 0 ? p->no : i + 1;
         lines[count] = (struct line){.payment = p,
-                                     .ref = e->count == 1 ? ref : match_ref(m, ref, "", i + 1),
+                                     .ref = e->count == 1 ? ref : match_ref(m, ref, "", no),
                                      .cents = p->cents,
                                      .day = e->day,
                                      .whole = v->booked && v->cents == e->cents,
@@ -637,7 +538,7 @@ static size_t add_lines(struct match *m, const struct movement *v, struct line *
         count += p->cents != 0;
         total_cents += p->cents;
     }
-    require(total_cents == e->cents);
+    require(total_cents == e->cents || v->statement->kept);
     return count;
 }
 
@@ -647,11 +548,52 @@ static bool is_return(const struct match *m, const struct line *l)
     return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 
+/* A share can be cancelled only if its take-back is known, which is matched after it. */
+static void expect_take_back(struct match *m, const struct line *l)
+{
+    const struct match_order *o = order_named(m, l);
+    if (o != NULL && o->state == MATCH_WITHDRAWN && (o->cents > 0) != (l->cents > 0) &&
+        return_is_proven(l->payment, o->cents) && match_booked(m, l->ref) == NULL) {
+        match_rejected_expect(m, o);
+    }
+}
+
+/* The totals are compared with those of the files. */
+static void take_kept_line(struct match *m, struct line *l)
+{
+    const int64_t totals[] = {m->in_cents, m->out_cents, m->skipped_cents};
+    const size_t there = m->there;
+    take_line(m, l);
+    m->in_cents = totals[0];
+    m->out_cents = totals[1];
+    m->skipped_cents = totals[2];
+    m->there = there;
+}
+
+static void take_lines(struct match *m, struct line *lines, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        expect_take_back(m, &lines[i]);
+    }
+    /* Returns come last: a bank may show one before the batch that it is of. */
+    for (int returns = 0; returns < 2; returns++) {
+        for (size_t i = 0; i < count; i++) {
+            if (is_return(m, &lines[i]) == returns) {
+                (line_is_kept(&lines[i]) ? take_kept_line : take_line)(m, &lines[i]);
+            }
+        }
+    }
+    match_rejected_finish(m);
+}
+
+#define MAPS_OF(m)                                                                                 \
+    {&(m)->by_id,      &(m)->by_batch, &(m)->by_ref, &(m)->movements, &(m)->twins,                 \
+     &(m)->by_payment, &(m)->credited, &(m)->reused, &(m)->alike,     &(m)->by_decision}
+
 void match_run(struct match *m)
 {
     const struct camt *c = m->camt;
-    struct map *const maps[] = {&m->by_id,      &m->by_batch, &m->by_ref, &m->movements, &m->twins,
-                                &m->by_payment, &m->credited, &m->reused, &m->alike};
+    struct map *const maps[] = MAPS_OF(m);
     struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
     size_t count = 0;
     arena_init(&m->arena, MATCH_ARENA);
@@ -667,14 +609,7 @@ void match_run(struct match *m)
         }
     }
     require(count <= c->payment_count);
-    /* Returns come last: a bank may show one before the batch that it is of. */
-    for (int returns = 0; returns < 2; returns++) {
-        for (size_t i = 0; i < count; i++) {
-            if (is_return(m, &lines[i]) == returns) {
-                take_line(m, &lines[i]);
-            }
-        }
-    }
+    take_lines(m, lines, count);
     match_doubles_list(m);
     free(lines);
 }
@@ -685,15 +620,24 @@ bool match_explains(const struct match *m, const struct match_booking *b)
     return v != NULL && v->explained;
 }
 
+bool match_was_kept(const struct match_step *s)
+{
+    const struct listing *l = s->movement->listings;
+    while (l != NULL && !l->first->kept) {
+        l = l->next;
+    }
+    return l != NULL;
+}
+
 void match_done(struct match *m)
 {
-    struct map *const maps[] = {&m->by_id,      &m->by_batch, &m->by_ref, &m->movements, &m->twins,
-                                &m->by_payment, &m->credited, &m->reused, &m->alike};
+    struct map *const maps[] = MAPS_OF(m);
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_done(maps[i]);
     }
     match_payer_done(m);
     free(m->steps);
     free(m->left);
+    free(m->decisions);
     arena_done(&m->arena);
 }

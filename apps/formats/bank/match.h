@@ -9,7 +9,9 @@
  * If several contracts share the bank account, every `who` outside a struct match_contract is
  * CONTRACT/WHO. A booking that repeats another contract's is undone under REF#d.
  *
- * What is in doubt makes no step either: it is left, with the remedy. */
+ * What is in doubt makes no step either: it is left, with the remedy. The caller can keep it, and
+ * add it to a later import (kept.h). Kept entries come after those of the files, and count in none
+ * of the totals. */
 #ifndef APPS_FORMATS_BANK_MATCH_H
 #define APPS_FORMATS_BANK_MATCH_H
 
@@ -47,6 +49,8 @@ struct match_booking {
     enum match_account account;
 };
 
+struct movement;
+
 struct match_step {
     struct match_booking booking;
     const char *batch; /* the order that it carries out; NULL: none */
@@ -55,17 +59,22 @@ struct match_step {
     bool with_next;    /* both steps or none */
     bool surplus;      /* `of` repeats the booking of another contract */
     bool removal;      /* the user takes `of` out of the books */
+    bool kept;         /* its entry is on none of the files */
     const struct camt_payment *payment;
+    const struct movement *movement;
 };
 
 struct match_left {
     struct match_booking booking; /* who: NULL */
     const struct camt_payment *payment;
+    const struct movement *movement;
+    bool kept;            /* its entry is on none of the files */
     const char *why;      /* and the remedy */
     const char *cause;    /* `why` without the general remedy, or NULL if it has a specific one */
     const char *debit_of; /* the direct debit order that it may carry out, or NULL */
     const char *duplicate_of; /* the reference that it may repeat, or NULL */
     const char *return_of;    /* the order or batch that it may return, or NULL */
+    const char *waits_for;    /* the rejected order whose other entry will cancel it, or NULL */
     const char *booked_in;    /* a contract outside this import that has it, or NULL */
     const char *choices[2];   /* two that it fits, or NULL */
 };
@@ -95,6 +104,15 @@ struct match_word {
     const char *alias; /* set: the reference that the payment has in another format */
     bool used;         /* set: the statements have this reference */
     bool stays_booked; /* set: it was to be skipped, but is booked */
+    bool remembered;   /* it stands for a struct match_decision */
+};
+
+/* A payment that is settled without a booking, so the ledger does not know it. */
+struct match_decision {
+    const char *ref;
+    const char *order; /* the rejected one whose share or take-back it is; NULL: it was skipped */
+    int64_t cents;
+    int32_t day;
 };
 
 /* An invoice, a bill or another demand for payment. */
@@ -131,6 +149,8 @@ struct match {
     struct match_contract outside; /* only documents, of the other contracts; who: CONTRACT */
     struct match_word *words;
     size_t order_count, booking_count, elsewhere_count, contract_count, word_count;
+    const struct match_decision *decided; /* by earlier imports */
+    size_t decided_count;
     int64_t earlier_cents; /* the sum of older bookings that `bookings` leaves out */
     const char *own_hint;  /* how to book the office's own money; may be NULL */
     const char *fee_hint;  /* the same for fees */
@@ -142,15 +162,19 @@ struct match {
     struct match_left *left;
     const char **assumed; /* references that count once, but may stand for two equal payments */
     struct match_double *doubles;
-    size_t step_count, left_count, assumed_count, double_count;
+    struct match_decision *decisions; /* that are not among `decided` */
+    size_t step_count, left_count, assumed_count, double_count, decision_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */
     int64_t skipped_cents;
+    int64_t cancelled_cents; /* of rejected orders; 0 if the statements have both entries of each */
 
     /* Private. */
     struct arena arena;
     struct map by_id, by_batch, by_ref, movements, twins, by_payment, credited, reused, alike;
-    size_t alike_count; /* bookings and steps in `alike` */
+    struct map by_decision;
+    struct rejected_money *rejected_money; /* for each order */
+    size_t alike_count;                    /* bookings and steps in `alike` */
 };
 
 /* Finds the steps. */
@@ -158,6 +182,9 @@ void match_run(struct match *m);
 
 /* Whether a booking is of an entry of the statements. After match_run. */
 bool match_explains(const struct match *m, const struct match_booking *b);
+
+/* Whether an earlier import has kept the step's entry, which the files may have too. */
+bool match_was_kept(const struct match_step *s);
 
 /* The index of the contract of a `who`, and the name that this contract has for it. */
 size_t match_contract_of(const struct match *m, const char *who);

@@ -1,13 +1,16 @@
 #include "apps/formats/bank/match_steps.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/formats/bank/match_rejected.h"
 #include "base/mem.h"
 #include "base/require.h"
 
 enum {
     GROWTH = 256,
+    KEY_SIZE = 128,
     CORRECTIONS_MAX = 99, /* and shares of one payment; its reference has room for two digits */
 };
 
@@ -32,6 +35,17 @@ const char *match_bare(const struct match *m, const char *who)
 {
     const char *slash = m->contract_count > 1 ? strchr(who, '/') : NULL;
     return slash == NULL ? who : slash + 1;
+}
+
+void match_index_orders(struct match_order *orders, size_t count, struct map *by_id,
+                        struct map *by_batch)
+{
+    for (struct match_order *o = orders; o < orders + count; o++) {
+        map_put(by_id, bytes_text(o->id), o);
+        if (map_get(by_batch, bytes_text(o->batch)) == NULL) {
+            map_put(by_batch, bytes_text(o->batch), o);
+        }
+    }
 }
 
 struct match_order *match_find_id(const struct map *in, struct bytes id)
@@ -64,7 +78,9 @@ struct match_step *match_book(struct match *m, const struct line *l, const char 
     struct match_step *s = &m->steps[m->step_count++];
     *s = (struct match_step){
         .booking = {.ref = l->ref, .who = who, .cents = l->cents, .day = l->day},
-        .payment = l->payment};
+        .kept = line_is_kept(l),
+        .payment = l->payment,
+        .movement = l->movement};
     match_remember(m, &s->booking);
     map_put(&m->credited, bytes_text(who), m);
     return s;
@@ -78,6 +94,8 @@ struct match_left *match_leave(struct match *m, const struct line *l, const char
     m->left[m->left_count++] =
         (struct match_left){.booking = {.ref = l->ref, .cents = l->cents, .day = l->day},
                             .payment = l->payment,
+                            .movement = l->movement,
+                            .kept = line_is_kept(l),
                             .why = why};
     return &m->left[m->left_count - 1];
 }
@@ -103,6 +121,90 @@ struct match_step *match_undo(struct match *m, struct line l, struct match_booki
     match_booked(m, l.ref)->undone = true;
     return s;
 }
+
+/* An order that was withdrawn and carried out all the same is money like any other. */
+void match_carry_out(struct match *m, const struct line *l, struct match_order *o)
+{
+    if (match_rejected_cancels(m, o)) {
+        match_rejected_take(m, l, o);
+        return;
+    }
+    struct match_step *s = match_book(m, l, o->who);
+    if (o->state == MATCH_OPEN) {
+        s->batch = o->batch;
+        s->part = o->part != NULL ? o->part : o->batch;
+        o->state = MATCH_BOOKED;
+        o->ref = l->ref;
+    } else if (o->state == MATCH_WITHDRAWN) {
+        o->ref = l->ref;
+    }
+}
+
+/* ---- decisions ---- */
+
+/* Banks use references again, but hardly on one day. */
+static struct bytes decision_key(const char *ref, int32_t day, char ret[KEY_SIZE])
+{
+    (void)snprintf(ret, KEY_SIZE, "%d %s", day, ref);
+    return bytes_text(ret);
+}
+
+void match_index_decisions(struct match *m)
+{
+    char key[KEY_SIZE];
+    for (size_t i = 0; i < m->decided_count; i++) {
+        struct match_decision *d = arena_new(&m->arena, 1, sizeof *d);
+        *d = m->decided[i];
+        map_put(&m->by_decision, decision_key(d->ref, d->day, key), d);
+        /* Its statement need not be given again when a command is repeated. */
+        for (struct match_word *w = m->words; w != NULL && w < m->words + m->word_count; w++) {
+            w->used |= d->order == NULL && w->to == NULL && w->share_count == 0 && !w->undo &&
+                       !w->distinct && strcmp(w->ref, d->ref) == 0;
+        }
+    }
+}
+
+const struct match_decision *match_decided(const struct match *m, const struct line *l)
+{
+    char key[KEY_SIZE];
+    const struct match_decision *d =
+        m->decided_count == 0 ? NULL : map_get(&m->by_decision, decision_key(l->ref, l->day, key));
+    /* A take-back is cancelled without its fee. */
+    return d != NULL && (d->cents == l->cents || d->order != NULL) ? d : NULL;
+}
+
+void match_decide(struct match *m, const struct line *l, const char *order)
+{
+    if (order == NULL && match_decided(m, l) != NULL) {
+        return;
+    }
+    if (m->decision_count % GROWTH == 0) {
+        m->decisions = mem_resize(m->decisions, m->decision_count + GROWTH, sizeof *m->decisions);
+    }
+    m->decisions[m->decision_count++] = (struct match_decision){l->ref, order, l->cents, l->day};
+}
+
+const struct match_word *match_word_on(const struct match *m, const struct line *l)
+{
+    static const struct match_word SKIPPED = {.ref = "", .remembered = true};
+    const struct match_decision *d = match_decided(m, l);
+    const struct match_word *found = d != NULL && d->order == NULL ? &SKIPPED : NULL;
+    for (size_t i = 0; i < m->word_count; i++) {
+        if (strcmp(m->words[i].alias != NULL ? m->words[i].alias : m->words[i].ref, l->ref) == 0) {
+            m->words[i].used = true;
+            found = &m->words[i];
+        }
+    }
+    return found;
+}
+
+void match_skip(struct match *m, const struct line *l)
+{
+    m->skipped_cents += l->cents;
+    match_decide(m, l, NULL);
+}
+
+/* ---- corrections ---- */
 
 static struct match_booking *last_correction(struct match *m, const char *ref, uint32_t *ret_next)
 {
@@ -277,7 +379,8 @@ bool match_take_change(struct match *m, const struct line *l, const struct match
     find_standing(m, l, &s);
     const bool skips = w != NULL && w->to == NULL && w->share_count == 0 && !w->distinct;
     /* A skipped duplicate from another format also leads here, and its original should stay. */
-    if (skips && !w->undo && s.booked && !s.removed && duplicates_find(m, w->ref) == l->movement) {
+    if (skips && !w->undo && !w->remembered && s.booked && !s.removed &&
+        duplicates_find(m, w->ref) == l->movement) {
         m->words[w - m->words].stays_booked = true;
     }
     if (w != NULL && w->share_count > 0) {

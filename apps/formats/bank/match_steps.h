@@ -16,8 +16,18 @@ struct line {
     bool confirmed; /* the user has named its order */
 };
 
+/* Whether its entry is on none of the files. */
+static inline bool line_is_kept(const struct line *l)
+{
+    return l->movement->statement->kept;
+}
+
 /* REF#<mark><no>, in m's arena; 0 is not printed. */
 const char *match_ref(struct match *m, const char *ref, const char *mark, uint32_t no);
+
+/* by_batch gets the first order of each batch. */
+void match_index_orders(struct match_order *orders, size_t count, struct map *by_id,
+                        struct map *by_batch);
 
 /* Looks in m->by_id or m->by_batch. Banks may give an id back in another letter case. */
 struct match_order *match_find_id(const struct map *in, struct bytes id);
@@ -25,6 +35,22 @@ struct match_order *match_find_id(const struct map *in, struct bytes id);
 /* A booking of the ledger or of an earlier step, or NULL. */
 struct match_booking *match_booked(const struct match *m, const char *ref);
 void match_remember(struct match *m, const struct match_booking *b);
+
+/* What an earlier import has decided on the payment, or NULL; after match_index_decisions. */
+void match_index_decisions(struct match *m);
+const struct match_decision *match_decided(const struct match *m, const struct line *l);
+
+/* Adds to m->decisions. `order` is NULL for a skipped payment. */
+void match_decide(struct match *m, const struct line *l, const char *order);
+
+/* What the user says about the payment, or else that she has skipped it before; or NULL. */
+const struct match_word *match_word_on(const struct match *m, const struct line *l);
+
+/* Leaves the payment out of the books, also in later imports. */
+void match_skip(struct match *m, const struct line *l);
+
+/* Books the payment as the order, unless that is rejected (match_rejected.h). */
+void match_carry_out(struct match *m, const struct line *l, struct match_order *o);
 
 /* The results are valid until the next one is added. */
 struct match_step *match_book(struct match *m, const struct line *l, const char *who);

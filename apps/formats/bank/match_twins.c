@@ -4,10 +4,10 @@
 
 void match_count_once(struct match *m, const struct line *l, struct movement *same)
 {
-    if (same->entry != NULL) {
+    if (same->entry != NULL && !same->statement->kept) {
         *(l->movement->entry->cents > 0 ? &m->in_cents : &m->out_cents) -= l->cents;
     }
-    same->explained = true;
+    same->explained |= !line_is_kept(l);
     m->there++;
 }
 

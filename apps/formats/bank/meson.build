@@ -1,5 +1,5 @@
 # table/ provides the readers of XML, ZIP and tables, rules/ the calendar.
-bank_deps = [table_dep, crypto_dep]
+bank_deps = [table_dep, crypto_dep, jansson_dep]
 bank_lib = static_library(
   'bank',
   files(
@@ -7,6 +7,7 @@ bank_lib = static_library(
     'match_documents.c', 'match_doubles.c',
     'match_payer.c', 'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c',
     'pain_compare.c', 'statement.c',
+    'kept.c', 'match_batch.c', 'match_rejected.c', 'status.c', 'status_match.c',
   ),
   include_directories: root_inc,
   dependencies: bank_deps,

@@ -170,8 +170,24 @@ static void append_subfield(struct subfield_text *to, const char *text, size_t s
     to->text[to->size] = '\0';
 }
 
+/* In a return, the text key extension stands for an ISO 20022 reason. Numbers that stand for
+ * several reasons, or on which the published lists disagree, are left out. */
+static void take_text_key(struct camt_payment *p, struct bytes key)
+{
+    static const char REASONS[][2][5] = {
+        {"901", "AC01"}, {"902", "AC04"}, {"903", "AC06"}, {"904", "AG01"},
+        {"906", "AM04"}, {"907", "AM05"}, {"908", "BE04"}, {"909", "MD01"},
+        {"910", "MD02"}, {"912", "MD06"}, {"913", "MD07"}, {"915", "RC01"},
+    };
+    for (size_t i = 0; i < sizeof REASONS / sizeof *REASONS && p->returned; i++) {
+        if (bytes_equal(statement_trim(key), bytes_text(REASONS[i][0]))) {
+            KEEP(p->reason, bytes_text(REASONS[i][1]));
+        }
+    }
+}
+
 /* The German layout: a transaction code (GVC), then ?20 to ?29 and ?60 to ?63 for the remittance
- * text, ?31 or ?38 for the account, and ?32 and ?33 for the name. */
+ * text, ?31 or ?38 for the account, ?32 and ?33 for the name, and ?34 for a return's reason. */
 static void parse_subfields(struct camt_payment *p, const char *field)
 {
     struct subfield_text remittance = {0};
@@ -203,6 +219,8 @@ static void parse_subfields(struct camt_payment *p, const char *field)
         } else if (number == 31 || number == 38) {
             account.size = 0;
             append_subfield(&account, from, size);
+        } else if (number == 34) {
+            take_text_key(p, bytes_of(from, size));
         }
     }
     if (iban_parse(account.text, p->iban) != NULL) {

@@ -35,10 +35,15 @@ bool return_is_proven(const struct camt_payment *payment, int64_t order_cents)
     return !payment->fee && lost_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
 }
 
+bool return_code_is_valid(const char *code)
+{
+    const size_t length = strspn(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+    return length == RETURN_CODE_LENGTH && code[length] == '\0';
+}
+
 const char *return_code_of(const struct camt_payment *payment)
 {
-    const size_t length = strspn(payment->reason, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
-    return length == RETURN_CODE_LENGTH && payment->reason[length] == '\0' ? payment->reason : NULL;
+    return return_code_is_valid(payment->reason) ? payment->reason : NULL;
 }
 
 const char *return_code_prefer(const char *first, const char *second)

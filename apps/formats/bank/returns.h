@@ -16,6 +16,9 @@ bool return_is_claimed(const struct camt_payment *payment);
 
 enum { RETURN_CODE_LENGTH = 4 };
 
+/* Whether the text has the form of an ISO 20022 reason. */
+bool return_code_is_valid(const char *code);
+
 /* The ISO 20022 reason, such as "MD07"; NULL if the payment has none. */
 const char *return_code_of(const struct camt_payment *payment);
 

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stddef.h>
 
+#include "apps/formats/table/decimal.h"
 #include "base/mem.h"
 
 enum { GROWTH = 1024 };
@@ -42,6 +43,14 @@ void statement_keep(char *to, size_t size, struct bytes text)
     if (!bytes_equal(text, bytes_text("NOTPROVIDED")) && !bytes_equal(text, bytes_text("NONREF"))) {
         statement_append(to, size, text);
     }
+}
+
+bool statement_cents(struct bytes text, int64_t *ret)
+{
+    struct decimal d;
+    bool rounded = false;
+    return decimal_parse(text, &d) && !d.negative && decimal_to_mwh(d, 100, ret, &rounded) &&
+           !rounded && *ret <= STATEMENT_CENTS_MAX;
 }
 
 enum field { TEXT, END_TO_END, BATCH, MANDATE, IBAN, NAME, COUNTERPARTY, REASON, IGNORED };
@@ -221,6 +230,16 @@ bool statement_add_single(struct camt *c, const struct place *at, struct camt_en
     return e.cents == 0 || (statement_add_payment(c, at, p) && statement_add_entry(c, at, &e));
 }
 
+bool statement_add_status(struct camt *c, const struct status_item *item)
+{
+    if (!has_room(c, &(struct place){.file = item->file}, c->status_count)) {
+        return false;
+    }
+    c->statuses = grown(c->statuses, c->status_count, sizeof *c->statuses);
+    c->statuses[c->status_count++] = *item;
+    return true;
+}
+
 void statement_lacks_balance(struct camt *c, const struct camt_statement *s, bool has_opening)
 {
     if (has_opening) {
@@ -239,7 +258,7 @@ bool statement_add(struct camt *c, struct camt_statement s)
     int64_t sum = s.opening;
     char texts[3][SEPA_AMOUNT_SIZE];
     s.count = c->entry_count - s.first;
-    for (size_t i = s.first; i < c->entry_count; i++) {
+    for (size_t i = s.first; i < c->entry_count && !s.kept; i++) {
         const int32_t day = c->entries[i].day;
         sum += c->entries[i].cents;
         if (!s.has_balances || s.format == CAMT_TABLE) {
@@ -247,7 +266,7 @@ bool statement_add(struct camt *c, struct camt_statement s)
             s.closing_day = i == s.first || day > s.closing_day ? day : s.closing_day;
         }
     }
-    if (s.has_balances && sum != s.closing) {
+    if (s.has_balances && !s.kept && sum != s.closing) {
         find_fault(c->findings, &s.at, bytes_text(s.id),
                    "this statement opens with %s and its entries lead to %s, but it closes with "
                    "%s; fetch it from the bank again, without a filter",
@@ -259,5 +278,6 @@ bool statement_add(struct camt *c, struct camt_statement s)
     }
     c->statements = grown(c->statements, c->statement_count, sizeof *c->statements);
     c->statements[c->statement_count++] = s;
+    c->kept_count += s.kept;
     return true;
 }

@@ -15,6 +15,9 @@ void statement_append(char *to, size_t size, struct bytes text);
 void statement_keep(char *to, size_t size, struct bytes text);
 #define KEEP(array, text) statement_keep((array), sizeof(array), (text))
 
+/* Reads an amount of XML, such as 12.5, that is not negative and has no fraction of a cent. */
+bool statement_cents(struct bytes text, int64_t *ret);
+
 /* Sets the remittance text, and the fields that banks tag in it: EREF+... or /EREF/... */
 void statement_remittance(struct camt_payment *p, struct bytes text);
 
@@ -26,8 +29,10 @@ bool statement_add_payment(struct camt *c, const struct place *at, const struct 
 bool statement_add_entry(struct camt *c, const struct place *at, const struct camt_entry *e);
 bool statement_add_single(struct camt *c, const struct place *at, struct camt_entry e,
                           const struct camt_payment *p);
+bool statement_add_status(struct camt *c, const struct status_item *item);
 
-/* Adds a statement with the entries from s.first on, and checks its balances if it has them. */
+/* Adds a statement with the entries from s.first on, and checks its balances if it has them.
+ * A kept one is taken as it is. */
 bool statement_add(struct camt *c, struct camt_statement s);
 
 /* The fault of a statement that must have both balances. */

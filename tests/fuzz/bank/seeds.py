@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""seeds.py camt|mt940|csv FOLDER: statements in each style, and their words."""
+"""seeds.py camt|mt940|csv|pain002 FOLDER: statements or reports in each style, and their words."""
 import datetime
 import importlib
 import os
@@ -13,7 +13,23 @@ play_bank = importlib.import_module("play_bank")
 
 ANN = "DE89370400440532013000"
 OWN = "FR1420041010050500013M02606"
+REASON = "<StsRsnInf><Rsn><Cd>{}</Cd></Rsn><AddtlInf>text</AddtlInf></StsRsnInf>"
+LINE = ("<TxInfAndSts><OrgnlEndToEndId>DD1-{0}</OrgnlEndToEndId><TxSts>{1}</TxSts>{2}<OrgnlTxRef>"
+        '<Amt><InstdAmt Ccy="EUR">{0}.00</InstdAmt></Amt><Cdtr><Pty><Nm>A</Nm></Pty></Cdtr>'
+        "</OrgnlTxRef></TxInfAndSts>")
+TOTALS = "<OrgnlNbOfTxs>2</OrgnlNbOfTxs><OrgnlCtrlSum>3.00</OrgnlCtrlSum>"
+TALLY = "<NbOfTxsPerSts><DtldNbOfTxs>1</DtldNbOfTxs><DtldSts>RJCT</DtldSts></NbOfTxsPerSts>"
 TEXTS = {
+    "pain002": [
+        f"<Document><CstmrPmtStsRpt><OrgnlGrpInfAndSts><OrgnlMsgId>DD1</OrgnlMsgId>{group}"
+        f"</OrgnlGrpInfAndSts><OrgnlPmtInfAndSts><OrgnlPmtInfId>DD1</OrgnlPmtInfId>{batch}"
+        "</OrgnlPmtInfAndSts></CstmrPmtStsRpt></Document>"
+        for group, batch in (
+            (f"<GrpSts>PART</GrpSts>{TALLY}",
+             LINE.format(1, "RJCT", REASON.format("AC04")) + LINE.format(2, "ACCP", "")),
+            (f"{TOTALS}<GrpSts>RJCT</GrpSts>{REASON.format('DU01')}", ""),
+            ("<GrpSts>ACTC</GrpSts>", f"{TOTALS}<PmtInfSts>RJCT</PmtInfSts>{REASON.format('FF01')}"),
+            ("<GrpSts>RVCM</GrpSts>", LINE.format(1, "RVMC", "") + LINE.format(2, "PDNG", "")))],
     "mt940": [
         f":20:S\n:25:{OWN}\n:60F:C260817EUR0,\n:61:2608170817CR3,00NTRFNONREF//REF00001\n"
         f":86:{details}\n:62M:C260817EUR3,\n-\n:20:T\n:25:20041/0500013M026EUR\n"

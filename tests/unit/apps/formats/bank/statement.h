@@ -47,6 +47,16 @@
     "\r\n-"
 #define CSV(rows) "Buchungstag;Betrag;IBAN;Verwendungszweck\n" rows
 
+/* A status report on the file of that name, and one on its only batch. */
+#define REPORT(file, group, batches)                                                               \
+    TAG(Document,                                                                                  \
+        TAG(CstmrPmtStsRpt, TAG(GrpHdr, TAG(MsgId, "R1"))                                          \
+                                TAG(OrgnlGrpInfAndSts, TAG(OrgnlMsgId, file) group) batches))
+#define BLOCK(batch, content) TAG(OrgnlPmtInfAndSts, TAG(OrgnlPmtInfId, batch) content)
+#define ORDER_LINE(id, status, more)                                                               \
+    TAG(TxInfAndSts, TAG(OrgnlEndToEndId, id) TAG(TxSts, status) more)
+#define REASON(code) TAG(StsRsnInf, TAG(Rsn, TAG(Cd, code)))
+
 enum { AUGUST_17 = 20682 };
 
 /* A struct match_order. */

@@ -1,0 +1,191 @@
+#include "apps/formats/bank/match_rejected.h"
+
+#include <stdlib.h>
+
+#include "apps/formats/bank/match_twins.h"
+#include "apps/formats/bank/returns.h"
+#include "base/require.h"
+
+enum side { SHARE, TAKE_BACK, SIDES };
+
+struct rejected_money {
+    const struct match_decision *cancelled[SIDES]; /* by an earlier import */
+    const struct line *lines[SIDES];               /* of this one */
+    bool expects_take_back;
+};
+
+static struct rejected_money *money_of(const struct match *m, const struct match_order *o)
+{
+    require(o >= m->orders && o < m->orders + m->order_count);
+    return &m->rejected_money[o - m->orders];
+}
+
+static enum side side_of(const struct match_order *o, int64_t cents)
+{
+    return (cents > 0) == (o->cents > 0) ? SHARE : TAKE_BACK;
+}
+
+void match_rejected_index(struct match *m)
+{
+    m->rejected_money = arena_new(&m->arena, m->order_count + 1, sizeof *m->rejected_money);
+    for (size_t i = 0; i < m->decided_count; i++) {
+        const struct match_decision *d = &m->decided[i];
+        const struct match_order *o =
+            d->order == NULL ? NULL : map_get(&m->by_id, bytes_text(d->order));
+        if (o != NULL) {
+            money_of(m, o)->cancelled[side_of(o, d->cents)] = d;
+        }
+    }
+}
+
+void match_rejected_expect(struct match *m, const struct match_order *o)
+{
+    money_of(m, o)->expects_take_back = true;
+}
+
+bool match_rejected_has(const struct match *m, const struct match_order *o, int64_t cents)
+{
+    const struct rejected_money *r = money_of(m, o);
+    return r->cancelled[side_of(o, cents)] != NULL || r->lines[side_of(o, cents)] != NULL;
+}
+
+bool match_rejected_is_gross(const struct match *m, const struct match_order *o)
+{
+    return money_of(m, o)->expects_take_back || match_rejected_has(m, o, o->cents) ||
+           match_rejected_has(m, o, -o->cents);
+}
+
+bool match_rejected_cancels(const struct match *m, const struct match_order *o)
+{
+    return o->state == MATCH_WITHDRAWN && (o->rejection != NULL || match_rejected_is_gross(m, o));
+}
+
+struct match_order *match_rejected_order_of(const struct match *m, const struct line *l)
+{
+    const struct match_decision *d = match_decided(m, l);
+    return d == NULL || d->order == NULL ? NULL : map_get(&m->by_id, bytes_text(d->order));
+}
+
+void match_rejected_take(struct match *m, const struct line *l, struct match_order *o)
+{
+    require(o->state == MATCH_WITHDRAWN);
+    require(llabs(l->cents) == llabs(o->cents));
+    struct rejected_money *r = money_of(m, o);
+    const enum side side = side_of(o, l->cents);
+    const struct match_decision *cancelled = r->cancelled[side];
+    const struct line *first = r->lines[side];
+    if (first == NULL && (cancelled == NULL || abs(cancelled->day - l->day) <= VALUE_DAYS)) {
+        struct line *copy = arena_new(&m->arena, 1, sizeof *copy);
+        *copy = *l;
+        r->lines[side] = copy;
+    } else if (first != NULL && first->movement != l->movement &&
+               abs(first->day - l->day) <= VALUE_DAYS &&
+               duplicates_possible(first->movement, l->movement)) {
+        match_count_once(m, l, duplicates_find(m, first->movement->ref));
+    } else {
+        match_ask(m, l,
+                  arena_printf(&m->arena,
+                               "the bank has moved the amount of the rejected order %s of %s twice",
+                               o->id, o->who),
+                  NULL);
+    }
+}
+
+/* ---- a share that is booked already ---- */
+
+static bool is_of_batch(const struct match *m, const struct match_order *o,
+                        const struct match_booking *b)
+{
+    const struct movement *entry = duplicates_find(m, b->ref);
+    const struct match_order *end = m->orders + m->order_count;
+    for (const struct match_order *other = map_get(&m->by_batch, bytes_text(o->batch));
+         other < end && strcmp(other->batch, o->batch) == 0; other++) {
+        if (other->state == MATCH_BOOKED && duplicates_find(m, other->ref) == entry) {
+            return true;
+        }
+    }
+    /* She may well pay the amount of a rejected order herself, and that is not its share. */
+    return b->day == o->due && (o->rejection == NULL || strchr(b->ref, '#') != NULL);
+}
+
+static bool is_of_an_order(const struct match *m, const struct match_booking *b)
+{
+    for (size_t i = 0; i < m->order_count; i++) {
+        if (m->orders[i].state == MATCH_BOOKED && strcmp(m->orders[i].ref, b->ref) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct match_booking *match_rejected_booked_share(struct match *m, const struct match_order *o,
+                                                  bool confirmed)
+{
+    struct match_booking *found = match_booked(m, o->ref);
+    require(o->state == MATCH_WITHDRAWN);
+    if (found != NULL || match_rejected_has(m, o, o->cents)) {
+        return found;
+    }
+    for (size_t i = 0; i < m->booking_count; i++) {
+        if (m->bookings[i].cents != o->cents || strcmp(m->bookings[i].who, o->who) != 0) {
+            continue;
+        }
+        struct match_booking *b = match_booked(m, m->bookings[i].ref);
+        if (b->undone || is_of_an_order(m, b)) {
+            continue;
+        }
+        if (is_of_batch(m, o, b)) {
+            return b;
+        }
+        if (confirmed && b->day >= o->due && b->day <= o->due + LATE_DAYS) {
+            found = found == NULL || b->day < found->day ? b : found;
+        }
+    }
+    return found;
+}
+
+/* ---- pairs ---- */
+
+static void cancel(struct match *m, const struct line *l, const struct match_order *o,
+                   bool is_known)
+{
+    if (!line_is_kept(l)) {
+        m->cancelled_cents += l->cents;
+        m->there += is_known;
+    }
+    if (!is_known) {
+        match_decide(m, l, o->id);
+    }
+}
+
+static void leave_alone(struct match *m, const struct line *l, const struct match_order *o)
+{
+    const char *cause =
+        side_of(o, l->cents) == SHARE
+            ? arena_printf(
+                  &m->arena,
+                  "it is the amount of the rejected order %s of %s, which the bank has yet "
+                  "to take back; import the statement that has that, too",
+                  o->id, o->who)
+            : arena_printf(&m->arena,
+                           "it takes back the withdrawn order %s of %s, which no statement has "
+                           "shown yet; import the one that has it, too",
+                           o->id, o->who);
+    match_leave(m, l, cause)->waits_for = o->id;
+}
+
+void match_rejected_finish(struct match *m)
+{
+    for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+        const struct rejected_money *r = money_of(m, o);
+        const bool is_pair =
+            match_rejected_has(m, o, o->cents) && match_rejected_has(m, o, -o->cents);
+        for (enum side side = SHARE; side < SIDES; side++) {
+            if (r->lines[side] != NULL && is_pair) {
+                cancel(m, r->lines[side], o, r->cancelled[side] != NULL);
+            } else if (r->lines[side] != NULL) {
+                leave_alone(m, r->lines[side], o);
+            }
+        }
+    }
+}

@@ -1,0 +1,388 @@
+#include "apps/formats/bank/status_match.h"
+
+#include <stdlib.h>
+
+#include "apps/formats/bank/match_steps.h"
+#include "apps/formats/bank/returns.h"
+#include "apps/formats/table/words.h"
+#include "base/mem.h"
+#include "base/require.h"
+
+#define STATUS_ARENA ((size_t)1 << 30)
+enum { GROWTH = 64 };
+
+struct matching {
+    struct status_match *result;
+    struct match_order *orders, *end;
+    struct map by_id, by_batch;
+    int64_t rejected_count; /* of orders that the current report has named or covered */
+};
+
+/* What a report says about one batch. */
+struct block {
+    const struct status_item *group;
+    const struct status_item *head;    /* the batch item, or the group if the report has none */
+    const struct status_item *verdict; /* the one of the two whose status applies */
+    const struct status_item *lines, *lines_end;
+    struct match_order *first, *end; /* of the batch; NULL if it is not known */
+};
+
+struct totals {
+    int64_t count, cents;
+};
+
+/* ---- results ---- */
+
+static void note(struct matching *s, enum status_note_kind kind, const struct status_item *item,
+                 const struct match_order *o, const char *why)
+{
+    struct status_match *r = s->result;
+    if (r->note_count % GROWTH == 0) {
+        r->notes = mem_resize(r->notes, r->note_count + GROWTH, sizeof *r->notes);
+    }
+    r->notes[r->note_count++] = (struct status_note){kind, item->file, o, why};
+}
+
+/* " (AC04: closed)", or "" if the bank gives no reason. */
+static const char *reason_text(struct matching *s, const struct status_item *item)
+{
+    const bool both = item->reason[0] != '\0' && item->text[0] != '\0';
+    return item->reason[0] == '\0' && item->text[0] == '\0'
+               ? ""
+               : arena_printf(&s->result->arena, " (%s%s%s)", item->reason, both ? ": " : "",
+                              item->text);
+}
+
+static void ask(struct matching *s, const struct status_item *item, const struct match_order *o,
+                const char *cause)
+{
+    note(s, STATUS_NOTE_UNCLEAR, item, o,
+         arena_printf(&s->result->arena,
+                      "%s; ask the bank, and withdraw what it will not execute (bank withdraw)",
+                      cause));
+}
+
+static void reject(struct matching *s, struct match_order *o, const struct status_item *by,
+                   const char *code)
+{
+    const struct status_item **rejected_by = &s->result->rejected_by[o - s->orders];
+    const bool is_specific =
+        return_code_is_valid(code) && strcmp(code, STATUS_UNSPECIFIED_REASON) != 0;
+    const bool is_first_reason =
+        o->rejection == NULL || strcmp(o->rejection, STATUS_UNSPECIFIED_REASON) == 0;
+    if (is_first_reason) {
+        o->rejection = is_specific ? code : STATUS_UNSPECIFIED_REASON;
+    } else if (is_specific) {
+        o->rejection = return_code_prefer(o->rejection, code);
+    }
+    *rejected_by = *rejected_by == NULL ? by : *rejected_by;
+}
+
+/* A bank rejects the second upload of a file, and executes the first. */
+static bool is_duplicate(const char *code)
+{
+    return code[0] != '\0' && words_have("AM05 DU01 DU02 DU03 DU04 DU05 DUPL", code);
+}
+
+/* ---- lines ---- */
+
+static void take_mismatch(struct matching *s, const struct status_item *line,
+                          const struct match_order *o)
+{
+    const char *result = strcmp(line->status, "RVMC") == 0   ? "nearly matches"
+                         : strcmp(line->status, "RVNA") == 0 ? "could not be compared with"
+                                                             : "does not match";
+    note(s, STATUS_NOTE_PAYEE, line, o,
+         arena_printf(&s->result->arena,
+                      "the payee's name%s%s %s the account holder's%s; check it before you "
+                      "approve the file at the bank",
+                      line->name[0] == '\0' ? "" : " ", line->name, result, reason_text(s, line)));
+}
+
+/* Why the line cannot be applied to its order, or NULL. */
+static const char *contradiction(struct matching *s, const struct block *b,
+                                 const struct status_item *line, const struct match_order *o)
+{
+    char texts[2][SEPA_AMOUNT_SIZE];
+    struct arena *a = &s->result->arena;
+    if (b->first != NULL && (o < b->first || o >= b->end)) {
+        return arena_printf(a, "the report is about %s, but names the order %s", b->first->batch,
+                            o->id);
+    }
+    if (line->cents != STATUS_UNSTATED && line->cents != llabs(o->cents)) {
+        return arena_printf(a, "the order %s was over %s, but the report states %s", o->id,
+                            sepa_amount(llabs(o->cents), texts[0]),
+                            line->cents == STATUS_INVALID ? "no amount in euros"
+                                                          : sepa_amount(line->cents, texts[1]));
+    }
+    return NULL;
+}
+
+static void take_rejected_line(struct matching *s, const struct block *b,
+                               const struct status_item *line, struct match_order *o)
+{
+    const char *reason = line->reason[0] != '\0' ? line->reason : b->verdict->reason;
+    if (!is_duplicate(reason)) {
+        const bool may_inherit = sepa_final_return(reason) == NULL; /* see reject_batch */
+        reject(s, o, line, may_inherit ? reason : line->reason);
+    } else if (o->state == MATCH_OPEN && o->rejection == NULL) {
+        ask(s, line, o,
+            arena_printf(&s->result->arena,
+                         "the order %s is rejected as a duplicate (%s), so the bank may execute an "
+                         "earlier upload",
+                         o->id, reason));
+    }
+}
+
+/* Returns its order, or NULL. */
+static const struct match_order *take_line(struct matching *s, const struct block *b,
+                                           const struct status_item *line)
+{
+    struct arena *a = &s->result->arena;
+    struct match_order *o = match_find_id(&s->by_id, bytes_text(line->id));
+    const bool inherits =
+        line->status[0] == '\0' && status_meaning(b->verdict->status) == STATUS_REJECTED;
+    const enum status_meaning meaning = inherits ? STATUS_REJECTED : status_meaning(line->status);
+    const char *cause = o == NULL ? NULL : contradiction(s, b, line, o);
+    s->rejected_count += meaning == STATUS_REJECTED;
+    if (cause != NULL) {
+        ask(s, line, o, cause);
+    } else if (meaning == STATUS_MISMATCH && (o != NULL || b->first != NULL)) {
+        take_mismatch(s, line, o);
+    } else if (o == NULL) {
+        /* Some banks describe a rejected batch in a line without an id. */
+        if (b->first != NULL &&
+            (line->id[0] != '\0' || (!inherits && meaning != STATUS_ACCEPTED))) {
+            ask(s, line, NULL,
+                arena_printf(a, "%s has no order '%s', which the report calls %s%s",
+                             b->first->batch, line->id,
+                             inherits ? b->verdict->status : line->status, reason_text(s, line)));
+        }
+    } else if (meaning == STATUS_REJECTED) {
+        take_rejected_line(s, b, line, o);
+    } else if (meaning == STATUS_UNKNOWN || meaning == STATUS_PARTIAL ||
+               (meaning == STATUS_NONE && line->reason[0] != '\0')) {
+        ask(s, line, o,
+            arena_printf(a, "the status '%s' of the order %s is not understood%s", line->status,
+                         o->id, reason_text(s, line)));
+    }
+    return o;
+}
+
+/* ---- whole batches ---- */
+
+static bool states(const struct block *b, struct totals t)
+{
+    const struct status_item *v = b->verdict;
+    return (v->count == STATUS_UNSTATED || v->count == t.count) &&
+           (v->cents == STATUS_UNSTATED || v->cents == t.cents);
+}
+
+static bool states_totals(const struct block *b)
+{
+    return b->verdict->count != STATUS_UNSTATED || b->verdict->cents != STATUS_UNSTATED;
+}
+
+static void add_order(struct totals *t, const struct match_order *o)
+{
+    t->count++;
+    t->cents += llabs(o->cents);
+}
+
+/* A code such as AC04 for a whole file is about the sender's account, and must not put everybody
+ * else on hold. */
+static void reject_batch(struct matching *s, const struct block *b, bool also_withdrawn)
+{
+    const char *reason = b->verdict->reason;
+    for (struct match_order *o = b->first; o < b->end; o++) {
+        if (also_withdrawn || o->state != MATCH_WITHDRAWN || o->rejection != NULL) {
+            reject(s, o, b->verdict, sepa_final_return(reason) == NULL ? reason : "");
+        }
+    }
+    note(s, STATUS_NOTE_REJECTED, b->verdict, NULL,
+         arena_printf(&s->result->arena, "the bank has rejected all of %s%s", b->first->batch,
+                      reason_text(s, b->verdict)));
+}
+
+/* After an order is withdrawn, the file is issued again without it, under the same id. */
+static void take_rejected_batch(struct matching *s, const struct block *b, struct totals listed)
+{
+    struct arena *a = &s->result->arena;
+    const char *name = b->first->batch;
+    struct totals all = {0, 0};
+    struct totals remaining = {0, 0};
+    bool reissued = false;
+    bool open = false;
+    for (const struct match_order *o = b->first; o < b->end; o++) {
+        add_order(&all, o);
+        if (o->state != MATCH_WITHDRAWN) {
+            add_order(&remaining, o);
+        }
+        reissued |= o->state == MATCH_WITHDRAWN && o->rejection == NULL;
+        open |= o->state == MATCH_OPEN && o->rejection == NULL;
+    }
+    const bool is_remainder = states_totals(b) && states(b, remaining);
+    if (is_duplicate(b->verdict->reason)) {
+        const char *cause = arena_printf(
+            a, "%s is rejected as a duplicate (%s), so the bank may execute an earlier upload",
+            name, b->verdict->reason);
+        if (open) {
+            ask(s, b->verdict, NULL, cause);
+        } else {
+            note(s, STATUS_NOTE_PROGRESS, b->verdict, NULL, cause);
+        }
+    } else if (is_remainder || remaining.count == 0 || (states(b, all) && !reissued)) {
+        reject_batch(s, b, states(b, all));
+    } else if (states(b, all)) {
+        ask(s, b->verdict, NULL,
+            arena_printf(a,
+                         "the report rejects %s, but that file may have been sent again without "
+                         "its withdrawn orders",
+                         name));
+    } else if (!states(b, listed)) { /* some banks count only the lines that they reject */
+        ask(s, b->verdict, NULL,
+            arena_printf(a, "the report rejects %s, but states another number of orders or sum",
+                         name));
+    }
+}
+
+static void take_known_batch(struct matching *s, const struct block *b, struct totals listed)
+{
+    struct arena *a = &s->result->arena;
+    const char *name = b->first->batch;
+    const enum status_meaning meaning = status_meaning(b->verdict->status);
+    const bool has_lines = b->lines < b->lines_end;
+    bool spares_some = meaning != STATUS_REJECTED;
+    for (const struct status_item *line = b->lines; line < b->lines_end; line++) {
+        spares_some |= line->status[0] != '\0' && status_meaning(line->status) != STATUS_REJECTED;
+    }
+    if (spares_some &&
+        (meaning == STATUS_REJECTED || status_meaning(b->group->status) == STATUS_REJECTED)) {
+        ask(s, b->head, NULL,
+            arena_printf(a, "the report rejects %s, but not all its parts", name));
+    } else if (meaning == STATUS_REJECTED) {
+        s->rejected_count += b->end - b->first;
+        take_rejected_batch(s, b, listed);
+    } else if (meaning == STATUS_UNKNOWN || (meaning == STATUS_NONE && !has_lines)) {
+        ask(s, b->head, NULL,
+            arena_printf(a, "the status '%s' of %s is not understood%s", b->verdict->status, name,
+                         reason_text(s, b->verdict)));
+    } else if (meaning == STATUS_PARTIAL && !has_lines) {
+        ask(s, b->head, NULL,
+            arena_printf(a, "the report accepts only a part of %s, and names no order", name));
+    } else if (meaning == STATUS_MISMATCH && !has_lines) {
+        note(s, STATUS_NOTE_PAYEE, b->head, NULL,
+             arena_printf(a, "not all payees' names in %s match, but the report names none", name));
+    } else if (meaning == STATUS_ACCEPTED || meaning == STATUS_PENDING) {
+        note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
+             arena_printf(a, "%s is %s (%s); a statement will book it", name,
+                          meaning == STATUS_ACCEPTED ? "accepted" : "pending", b->verdict->status));
+    }
+}
+
+/* Some banks replace one of the two ids by their own. False if they name different batches. */
+static bool find_batch(const struct matching *s, struct block *b)
+{
+    struct match_order *of_group = match_find_id(&s->by_batch, bytes_text(b->group->id));
+    struct match_order *of_head = match_find_id(&s->by_batch, bytes_text(b->head->id));
+    b->first = b->end = of_head != NULL ? of_head : of_group;
+    while (b->first != NULL && b->end < s->end && strcmp(b->end->batch, b->first->batch) == 0) {
+        b->end++;
+    }
+    return of_group == NULL || of_group == b->first;
+}
+
+static void take_block(struct matching *s, struct block *b)
+{
+    struct arena *a = &s->result->arena;
+    struct totals listed = {0, 0};
+    const bool explains = b->head->reason[0] != '\0' || b->group->reason[0] == '\0' ||
+                          strcmp(b->head->status, b->group->status) != 0;
+    b->verdict = b->head->status[0] != '\0' && explains ? b->head : b->group;
+    if (!find_batch(s, b)) {
+        ask(s, b->head, NULL,
+            arena_printf(a, "the report is about both %s and %s", b->group->id, b->head->id));
+        return;
+    }
+    for (const struct status_item *line = b->lines; line < b->lines_end; line++) {
+        const struct match_order *o = take_line(s, b, line);
+        if (o != NULL) {
+            add_order(&listed, o);
+        }
+    }
+    if (b->first != NULL) {
+        take_known_batch(s, b, listed);
+    } else if (listed.count == 0 || listed.count < b->lines_end - b->lines) {
+        note(s, STATUS_NOTE_FOREIGN, b->head, NULL,
+             arena_printf(a,
+                          "the report is about the file '%s' or orders that are not known here; "
+                          "if another contract has ordered them, import it there",
+                          b->group->id[0] != '\0' ? b->group->id : b->head->id));
+    } else if (status_meaning(b->verdict->status) == STATUS_REJECTED) {
+        ask(s, b->head, NULL,
+            arena_printf(a, "the report rejects the unknown file '%s', which may have more orders",
+                         b->group->id));
+    }
+}
+
+/* Returns the end of the report. */
+static const struct status_item *take_report(struct matching *s, const struct status_item *group,
+                                             const struct status_item *end)
+{
+    const struct status_item *at = group + 1;
+    int64_t counted = 0;
+    bool known = false;
+    require(group->level == STATUS_GROUP);
+    s->rejected_count = 0;
+    do {
+        struct block b = {.group = group, .head = group};
+        if (at < end && at->level == STATUS_BATCH) {
+            b.head = at++;
+            counted +=
+                b.head->rejected_count < CAMT_ITEMS_MAX ? b.head->rejected_count : CAMT_ITEMS_MAX;
+        }
+        b.lines = at;
+        while (at < end && at->level == STATUS_LINE) {
+            at++;
+        }
+        b.lines_end = at;
+        take_block(s, &b);
+        known |= b.first != NULL;
+    } while (at < end && at->level != STATUS_GROUP);
+    counted = group->rejected_count > counted ? group->rejected_count : counted;
+    if (known && counted > s->rejected_count) {
+        ask(s, group, NULL,
+            arena_printf(&s->result->arena,
+                         "the report counts %lld rejected orders, but names %lld",
+                         (long long)counted, (long long)s->rejected_count));
+    }
+    return at;
+}
+
+void status_match_run(const struct camt *c, struct match_order *orders, size_t count,
+                      struct status_match *ret)
+{
+    struct matching s = {.result = ret, .orders = orders, .end = orders + count};
+    *ret = (struct status_match){0};
+    arena_init(&ret->arena, STATUS_ARENA);
+    ret->rejected_by = arena_new(&ret->arena, count + 1, sizeof(struct status_item *));
+    if (c->status_count == 0) {
+        return;
+    }
+    map_init(&s.by_id, 0, 0);
+    map_init(&s.by_batch, 0, 0);
+    match_index_orders(orders, count, &s.by_id, &s.by_batch);
+    const struct status_item *end = c->statuses + c->status_count;
+    for (const struct status_item *at = c->statuses; at < end; ret->report_count++) {
+        at = take_report(&s, at, end);
+    }
+    map_done(&s.by_id);
+    map_done(&s.by_batch);
+}
+
+void status_match_done(struct status_match *s)
+{
+    free(s->notes);
+    arena_done(&s->arena);
+    *s = (struct status_match){0};
+}

@@ -1,0 +1,455 @@
+/* Reports, batches and take-backs in every order of arrival, one import each, against a ledger and
+ * a directory that keep the results. A seed chooses the orders and the bank's habits.
+ *
+ * By default it tries a sample of each seed's permutations. `bank_life_cycle_test N` tries all
+ * permutations of N seeds. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "apps/formats/bank/kept.h"
+#include "apps/formats/bank/status_match.h"
+#include "tests/unit/apps/formats/bank/statement.h"
+
+enum { ORDERS = 4, FILES_MAX = 5, ITEMS_MAX = 32, SEEDS = 60, SAMPLES = 4, FEE = 300 };
+
+static uint64_t exhaustive_seeds;
+
+static const struct sepa_holder HOLDERS[ORDERS] = {{.party = "ann", .iban = ANN, .mandate = "M-1"},
+                                                   {.party = "bob", .iban = BOB, .mandate = "M-2"},
+                                                   {.party = "cat", .iban = ZOE, .mandate = "M-3"},
+                                                   {.party = "dan", .mandate = "M-4"}};
+static const char *const KNOWN[] = {"ann", "bob", "cat", "dan", "office"};
+
+static struct {
+    struct match_order orders[ORDERS];
+    struct match_booking bookings[ITEMS_MAX];
+    struct match_decision decisions[ITEMS_MAX];
+    size_t booking_count, decision_count;
+    json_t *kept;
+    struct match_word word;
+    size_t left, left_of_files, steps; /* of the last import */
+    struct arena arena;
+} office;
+
+static const char *copy(const char *text)
+{
+    return text == NULL ? NULL : arena_text(&office.arena, bytes_text(text));
+}
+
+static int finish(void **state)
+{
+    json_decref(office.kept);
+    arena_done(&office.arena);
+    memset(&office, 0, sizeof office);
+    return 0;
+}
+
+static void begin(const int64_t cents[ORDERS])
+{
+    finish(NULL);
+    arena_init(&office.arena, 1 << 24);
+    for (uint32_t i = 0; i < ORDERS; i++) {
+        office.orders[i] = (struct match_order){.batch = "B1",
+                                                .id = arena_printf(&office.arena, "B1-%u", i + 1),
+                                                .who = KNOWN[i],
+                                                .holder = KNOWN[i],
+                                                .no = i + 1,
+                                                .cents = cents[i],
+                                                .due = AUGUST_17};
+    }
+}
+
+static void record(const struct match_step *s)
+{
+    for (size_t i = 0; i < office.booking_count; i++) {
+        struct match_booking *b = &office.bookings[i];
+        assert_string_not_equal(b->ref, s->booking.ref);
+        b->undone |= s->of != NULL && strcmp(b->ref, s->of) == 0;
+    }
+    for (const struct match_order *o = office.orders; o < office.orders + ORDERS; o++) {
+        /* Nobody pays, or is paid, by an order that is known to be rejected. */
+        assert_false(o->rejection != NULL && s->of == NULL && office.word.to == NULL &&
+                     strcmp(o->who, s->booking.who) == 0);
+    }
+    assert_true(office.booking_count < ITEMS_MAX);
+    struct match_booking *b = &office.bookings[office.booking_count++];
+    *b = (struct match_booking){.ref = copy(s->booking.ref),
+                                .who = copy(s->booking.who),
+                                .cents = s->booking.cents,
+                                .day = s->booking.day,
+                                .undone = s->of != NULL};
+}
+
+static void record_all(const struct match *m)
+{
+    int64_t cents = m->skipped_cents + m->cancelled_cents;
+    office.left_of_files = 0;
+    for (size_t i = 0; i < m->step_count; i++) {
+        record(&m->steps[i]);
+    }
+    for (size_t i = 0; i < office.booking_count; i++) {
+        cents += match_explains(m, &office.bookings[i]) ? office.bookings[i].cents : 0;
+    }
+    for (size_t i = 0; i < m->left_count; i++) {
+        office.left_of_files += !m->left[i].kept;
+        cents += m->left[i].kept ? 0 : m->left[i].booking.cents;
+    }
+    assert_int_equal(cents, m->in_cents + m->out_cents);
+    for (size_t i = 0; i < m->decision_count; i++) {
+        const struct match_decision *d = &m->decisions[i];
+        assert_true(office.decision_count < ITEMS_MAX);
+        office.decisions[office.decision_count++] =
+            (struct match_decision){copy(d->ref), copy(d->order), d->cents, d->day};
+    }
+    for (struct match_order *o = office.orders; o < office.orders + ORDERS; o++) {
+        o->ref = o->state == MATCH_BOOKED ? copy(o->ref) : NULL;
+        o->rejection = copy(o->rejection);
+        o->return_code = NULL;
+    }
+    json_decref(office.kept);
+    office.kept = kept_statements(m, NULL);
+    office.left = m->left_count;
+    office.steps = m->step_count;
+    office.word = (struct match_word){0};
+}
+
+/* `file` may be NULL. */
+static void import(const char *file)
+{
+    struct findings f = {0};
+    struct camt c;
+    struct status_match reports;
+    struct match_contract contract = {.holders = HOLDERS,
+                                      .holder_count = ORDERS,
+                                      .known = KNOWN,
+                                      .known_count = ORDERS + 1,
+                                      .holders_pay = true};
+    struct match m = {.contracts = &contract,
+                      .contract_count = 1,
+                      .camt = &c,
+                      .orders = office.orders,
+                      .order_count = ORDERS,
+                      .bookings = office.bookings,
+                      .booking_count = office.booking_count,
+                      .decided = office.decisions,
+                      .decided_count = office.decision_count,
+                      .words = &office.word,
+                      .word_count = office.word.ref != NULL,
+                      .fees = "office"};
+    camt_init(&c, OWN, &f);
+    if (file != NULL) {
+        read_bytes(&c, file, strlen(file));
+    }
+    for (size_t i = 0; i < json_array_size(office.kept); i++) {
+        assert_true(kept_add_statement(&c, json_array_get(office.kept, i)));
+    }
+    camt_finish(&c);
+    assert_int_equal(f.fault_count, 0);
+    status_match_run(&c, office.orders, ORDERS, &reports);
+    for (struct match_order *o = office.orders; o < office.orders + ORDERS; o++) {
+        o->state = o->state == MATCH_OPEN && o->rejection != NULL ? MATCH_WITHDRAWN : o->state;
+    }
+    match_run(&m);
+    assert_true(office.word.ref == NULL || office.word.used);
+    record_all(&m);
+    match_done(&m);
+    status_match_done(&reports);
+    camt_done(&c);
+    findings_done(&f);
+}
+
+static int64_t total(const char *who)
+{
+    int64_t cents = 0;
+    for (size_t i = 0; i < office.booking_count; i++) {
+        cents += strcmp(office.bookings[i].who, who) == 0 ? office.bookings[i].cents : 0;
+    }
+    return cents;
+}
+
+/* ---- a bank with random habits ---- */
+
+enum fate { EXECUTED, NET, GROSS };
+
+struct bank {
+    uint64_t random;
+    int64_t cents[ORDERS];
+    enum fate fates[ORDERS];
+    bool itemizes, names_batch, has_references, names_orders;
+    int64_t fee, fees;
+    const char *files[FILES_MAX];
+    size_t file_count;
+    struct arena arena;
+};
+
+static uint32_t draw(struct bank *b, uint32_t below)
+{
+    b->random = b->random * 6364136223846793005U + 1442695040888963407U;
+    return (uint32_t)(b->random >> 33) % below;
+}
+
+static const char *money(struct bank *b, int64_t cents)
+{
+    char text[SEPA_AMOUNT_SIZE];
+    return arena_printf(&b->arena, AMOUNT("%s") TAG(CdtDbtInd, "%s"),
+                        sepa_amount(llabs(cents), text), cents < 0 ? "DBIT" : "CRDT");
+}
+
+static const char *detail(struct bank *b, size_t i, int64_t cents, const char *more)
+{
+    return arena_printf(
+        &b->arena, DETAIL(TAG(Refs, "%s") "%s%s"),
+        arena_printf(&b->arena, b->names_orders ? TAG(EndToEndId, "B1-%zu") : TAG(MndtId, "M-%zu"),
+                     i + 1),
+        money(b, cents), more);
+}
+
+/* One statement a day; its balances are not those of the ledger. */
+static void add_statement(struct bank *b, int day, int64_t cents, const char *details)
+{
+    const char *ref = b->has_references ? arena_printf(&b->arena, "REF000%d", day) : "";
+    b->files[b->file_count++] = arena_printf(
+        &b->arena,
+        DOCUMENT(TAG(Stmt, ACCOUNT(OWN) BALANCE("OPBD", IN("1000"), "%d")
+                               BALANCE("CLBD", "%s", "%d") ENTRY("%s", "%d", "%s", DETAILS("%s")))),
+        day - 1, money(b, 100000 + cents), day, money(b, cents), day, ref, details);
+}
+
+static void write_files(struct bank *b)
+{
+    const char *details = b->names_batch ? BATCH("B1") : TAG(Btch, "");
+    int64_t sum = 0;
+    for (size_t i = 0; i < ORDERS; i++) {
+        if (b->fates[i] != NET) {
+            sum += b->cents[i];
+            details = arena_printf(&b->arena, "%s%s", details,
+                                   b->itemizes ? detail(b, i, b->cents[i], "") : "");
+        }
+        if (b->fates[i] != EXECUTED) {
+            b->files[b->file_count++] = arena_printf(
+                &b->arena,
+                REPORT("B1", "", BLOCK("B1", ORDER_LINE("B1-%zu", "RJCT", REASON("AC04")))), i + 1);
+        }
+        if (b->fates[i] == GROSS) {
+            const int64_t back = -b->cents[i] - b->fee;
+            const char *more =
+                arena_printf(&b->arena, TAG(AmtDtls, TAG(InstdAmt, "%s")) TAG(Chrgs, "%s") RETURNED,
+                             money(b, b->cents[i]), money(b, b->fee));
+            add_statement(b, draw(b, 2) == 0 ? 12 + (int)i : 18 + (int)i, back,
+                          detail(b, i, back, more));
+            b->fees -= b->fee;
+        }
+    }
+    add_statement(b, 17, sum, details);
+}
+
+static void make_bank(uint64_t seed, struct bank *b)
+{
+    *b = (struct bank){.random = seed};
+    arena_init(&b->arena, 1 << 20);
+    const int sign = draw(b, 2) == 0 ? 1 : -1;
+    const bool equal = draw(b, 4) == 0;
+    for (size_t i = 0; i < ORDERS; i++) {
+        b->cents[i] = sign * (equal ? 1200 : 1100 << i);
+    }
+    for (int rejections = 0; rejections < 2; rejections++) {
+        /* With equal amounts, a net sum does not say which order it lacks until all are known. */
+        b->fates[draw(b, ORDERS)] = draw(b, 2) == 0 && !equal ? NET : GROSS;
+    }
+    b->itemizes = draw(b, 2) == 0;
+    b->names_batch = draw(b, 2) == 0;
+    b->has_references = draw(b, 2) == 0;
+    b->names_orders = draw(b, 3) != 0;
+    b->fee = draw(b, 2) * FEE;
+    write_files(b);
+}
+
+/* The permutation with that number. */
+static void arrange(const struct bank *b, size_t number, const char *ret[FILES_MAX])
+{
+    memcpy(ret, b->files, sizeof b->files);
+    for (size_t i = 0; i < b->file_count; i++) {
+        const size_t other = i + number % (b->file_count - i);
+        const char *file = ret[other];
+        number /= b->file_count - i;
+        ret[other] = ret[i];
+        ret[i] = file;
+    }
+}
+
+static const char *fault_in_books(const struct bank *b)
+{
+    for (size_t i = 0; i < ORDERS; i++) {
+        const struct match_order *o = &office.orders[i];
+        if (total(o->who) != (b->fates[i] == EXECUTED ? o->cents : 0)) {
+            return "a party's total is wrong";
+        }
+        if ((o->rejection != NULL) != (b->fates[i] != EXECUTED) || o->state == MATCH_OPEN) {
+            return "an order's state is wrong";
+        }
+    }
+    return total("office") != b->fees ? "the fees are wrong"
+           : office.left > 0          ? "an entry is left"
+                                      : NULL;
+}
+
+static void the_order_of_arrival_does_not_matter(void **state)
+{
+    for (uint64_t seed = 1; seed <= (exhaustive_seeds > 0 ? exhaustive_seeds : SEEDS); seed++) {
+        struct bank b;
+        const char *files[FILES_MAX];
+        make_bank(seed, &b);
+        size_t permutations = 1;
+        for (size_t i = 2; i <= b.file_count; i++) {
+            permutations *= i;
+        }
+        for (size_t turn = 0; turn < (exhaustive_seeds > 0 ? permutations : SAMPLES); turn++) {
+            const size_t number = exhaustive_seeds > 0 ? turn : draw(&b, (uint32_t)permutations);
+            arrange(&b, number, files);
+            begin(b.cents);
+            for (size_t i = 0; i < b.file_count; i++) {
+                import(files[i]);
+                if (draw(&b, 4) == 0) {
+                    import(files[draw(&b, (uint32_t)i + 1)]);
+                }
+            }
+            const char *fault = fault_in_books(&b);
+            for (size_t i = 0; i < b.file_count && fault == NULL; i++) {
+                import(files[i]);
+                fault = office.steps + office.left > 0 ? "a second import changes something" : NULL;
+            }
+            if (fault != NULL) {
+                fail_msg("seed %llu, permutation %zu: %s", (unsigned long long)seed, number, fault);
+            }
+        }
+        arena_done(&b.arena);
+    }
+}
+
+/* ---- single cases ---- */
+
+static const int64_t DEBITS[ORDERS] = {1200, 2400, 3600, 4800};
+#define ALONE(amount, day, ref, more) DOCUMENT(STATEMENT(amount, ENTRY(amount, day, ref, more)))
+#define WHOLE_BATCH ALONE(IN("120"), "17", "BATCH001", DETAILS(BATCH("B1")))
+#define TAKE_BACK ALONE(OUT("24"), "18", "RETURN01", ONE(ID("B1-2") RETURNED))
+#define REJECTION REPORT("B1", "", BLOCK("B1", ORDER_LINE("B1-2", "RJCT", REASON("AC04"))))
+#define STRANGER(ref) ENTRY(IN("5"), "10", ref, ONE(TEXT("thanks")))
+
+static void an_order_withdrawn_without_a_reason_is_taken_back(void **state)
+{
+    const char *const files[] = {WHOLE_BATCH, TAKE_BACK};
+    for (size_t first = 0; first < 2; first++) {
+        begin(DEBITS);
+        office.orders[1].state = MATCH_WITHDRAWN;
+        import(files[first]);
+        import(files[1 - first]);
+        assert_int_equal(total("bob"), 0);
+        assert_int_equal(office.left, 0);
+    }
+}
+
+static void a_whole_rejected_file_is_taken_back_in_one_entry(void **state)
+{
+    begin(DEBITS);
+    import(REPORT("B1", TAG(GrpSts, "RJCT"), ""));
+    import(WHOLE_BATCH);
+    assert_int_equal(office.left, ORDERS);
+    import(ALONE(OUT("120"), "18", "RETURN01", DETAILS(BATCH("B1"))));
+    assert_int_equal(office.left, 0);
+    assert_int_equal(office.booking_count, 0);
+}
+
+static void a_share_that_is_never_taken_back_can_be_assigned(void **state)
+{
+    begin(DEBITS);
+    import(REJECTION);
+    import(WHOLE_BATCH);
+    office.word = (struct match_word){.ref = "BATCH001#2", .to = "bob"};
+    import(NULL);
+    import(WHOLE_BATCH);
+    assert_int_equal(total("bob"), 2400);
+    assert_int_equal(office.left, 0);
+}
+
+static void her_own_payment_is_not_taken_for_the_share(void **state)
+{
+    begin(DEBITS);
+    import(ALONE(IN("24"), "17", "BYHAND01", ONE(DEBTOR(BOB))));
+    import(REJECTION);
+    import(TAKE_BACK);
+    assert_int_equal(total("bob"), 2400);
+}
+
+static void a_kept_entry_is_no_duplicate_of_its_equal_neighbour(void **state)
+{
+    begin(DEBITS);
+    office.word = (struct match_word){.ref = "STRANGE1", .to = "ann"};
+    import(DOCUMENT(STATEMENT(IN("10"), STRANGER("STRANGE1") STRANGER("STRANGE2"))));
+    import(NULL);
+    import(NULL);
+    assert_int_equal(office.left, 1);
+    office.word = (struct match_word){.ref = "STRANGE2", .to = "bob"};
+    import(NULL);
+    assert_int_equal(total("bob"), 500);
+}
+
+static void a_kept_entry_counts_once_in_another_format(void **state)
+{
+    begin(DEBITS);
+    import(CSV("10.08.2026;5,00;;thanks\n"));
+    office.word = (struct match_word){.ref = "STRANGE1", .to = "ann"};
+    import(DOCUMENT(STATEMENT(IN("5"), STRANGER("STRANGE1"))));
+    assert_int_equal(total("ann"), 500);
+    assert_int_equal(office.left, 0);
+}
+
+static void a_kept_payment_keeps_its_place_in_its_entry(void **state)
+{
+    begin(DEBITS);
+    import(ALONE(IN("12"), "10", "SEVERAL1", DETAILS(DETAIL(IN("7") DEBTOR(ANN)) DETAIL(IN("5")))));
+    import(NULL);
+    office.word = (struct match_word){.ref = "SEVERAL1#2", .to = "dan"};
+    import(NULL);
+    assert_int_equal(total("dan"), 500);
+}
+
+static void a_skip_is_remembered_until_the_entry_is_assigned(void **state)
+{
+    const char *file = DOCUMENT(STATEMENT(IN("5"), STRANGER("STRANGE1")));
+    begin(DEBITS);
+    import(file);
+    import(WHOLE_BATCH);
+    assert_int_equal(office.left, 1);
+    assert_int_equal(office.left_of_files, 0);
+    for (int twice = 0; twice < 2; twice++) {
+        office.word = (struct match_word){.ref = "STRANGE1"};
+        import(NULL);
+    }
+    import(file);
+    assert_int_equal(office.left, 0);
+    office.word = (struct match_word){.ref = "STRANGE1", .to = "office"};
+    import(file);
+    assert_int_equal(total("office"), 500);
+}
+
+int main(int argc, char **argv)
+{
+    exhaustive_seeds = argc > 1 ? strtoull(argv[1], NULL, 10) : 0;
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_order_of_arrival_does_not_matter),
+        cmocka_unit_test(an_order_withdrawn_without_a_reason_is_taken_back),
+        cmocka_unit_test(a_whole_rejected_file_is_taken_back_in_one_entry),
+        cmocka_unit_test(a_share_that_is_never_taken_back_can_be_assigned),
+        cmocka_unit_test(her_own_payment_is_not_taken_for_the_share),
+        cmocka_unit_test(a_kept_entry_is_no_duplicate_of_its_equal_neighbour),
+        cmocka_unit_test(a_kept_entry_counts_once_in_another_format),
+        cmocka_unit_test(a_kept_payment_keeps_its_place_in_its_entry),
+        cmocka_unit_test(a_skip_is_remembered_until_the_entry_is_assigned),
+    };
+    return cmocka_run_group_tests(tests, NULL, finish);
+}
