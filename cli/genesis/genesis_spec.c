@@ -337,15 +337,12 @@ err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr)
     return e;
 }
 
-/* What a contract can read. Below level 3, contracts are deployed in the order of their texts. */
-static void add_readable(const struct genesis *g, uint32_t reader, struct arena *a,
-                         struct fit_target *target)
+static void add_others(const struct genesis *g, uint32_t reader, struct arena *a,
+                       struct fit_target *target)
 {
     for (uint32_t i = 0; i < g->contract_count; i++) {
         struct source_tokens k;
-        if (i != reader &&
-            (g->level >= LEVEL_3 || bytes_compare(g->contracts[i], g->contracts[reader]) < 0) &&
-            !failed(tokens_read(g->contracts[i], a, &k, NULL))) {
+        if (i != reader && !failed(tokens_read(g->contracts[i], a, &k, NULL))) {
             const size_t name = tokens_find(&k, 0, "contract") + 1;
             fit_target_add(target, bytes_text(tokens_join(&k, name, tokens_name_end(&k, name), a)),
                            g->contracts[i], a);
@@ -357,10 +354,11 @@ static err choose_version(struct genesis *g, uint32_t index, const struct rules_
                           struct arena *a, struct errtext *reterr)
 {
     struct template_source file = {.text = g->contracts[index], .policy = g->policies[index]};
-    struct fit_target target = {.registry = registry, .level = g->level};
+    struct fit_target target = {
+        .registry = registry, .level = g->level, .in_text_order = g->level < LEVEL_3};
     struct arena scratch;
     arena_init(&scratch, TEMPLATE_ARENA_MAX);
-    add_readable(g, index, &scratch, &target);
+    add_others(g, index, &scratch, &target);
     const err e = version_choose_file(&target, &file, &scratch, reterr);
     if (!failed(e) && !bytes_equal(file.text, g->contracts[index])) {
         g->contracts[index] = arena_copy(a, file.text);

@@ -152,7 +152,8 @@ static err check_owner(struct checker *k, struct bytes name)
     const struct fit_contract *c = find(k->target, name);
     struct errtext mismatch;
     struct law owner;
-    if (c == NULL) {
+    if (c == NULL || (k->target->in_text_order &&
+                      bytes_compare(c->text, rules_program_facts(k->program)->text) > 0)) {
         if (!k->target->draft || rules_program_facts(k->program)->replaces > 0) {
             note(k, arena_printf(k->arena, "it reads %.*s, which is not deployed", BYTES_ARG(name)),
                  command_to_add(k, name));

@@ -24,6 +24,9 @@ struct fit_target {
     bool draft;
     bool without_vote; /* commands name `contract deploy` rather than a proposal */
     const char *file;  /* commands name the delivered files beside this one; may be NULL */
+    /* A genesis below level 3 deploys in the order of the texts, so each version of a contract has
+     * its own place and can read only the contracts before it. */
+    bool in_text_order;
 };
 
 struct obstacle {
