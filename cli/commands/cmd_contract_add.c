@@ -6,6 +6,7 @@
 
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "cli/common/source_map.h"
 #include "cli/template/fragment.h"
 #include "cli/template/template.h"
 #include "crypto/keyfile.h"
@@ -38,6 +39,10 @@ static int add_to(const struct given *g, const struct law_file *file, struct are
     const char *path = given_has(g, "out") ? given_value(g, "out") : g->arguments[0];
     struct fragment_result added;
     struct errtext why;
+    if (source_is_expanded(law_file_loaded(file), SOURCE_CONTRACT)) { /* it would be overwritten */
+        return complain(EXIT_USAGE, "%s has modules or procedures; write `include bank(...)` in it",
+                        g->arguments[0]);
+    }
     err e = fragment_add_bank(file->program, &request, a, &added, &why);
     if (failed(e)) {
         return complain(EXIT_USAGE, "%s: %s", g->arguments[0], why.text);

@@ -149,6 +149,13 @@ test(
 )
 
 test(
+  'contracts_expansions',
+  python,
+  args: [files('contracts_expansions.py'), concordat, meson.project_source_root() / 'contracts'],
+  suite: 'vectors',
+)
+
+test(
   'contracts_full',
   python,
   args: [files('contracts_full.py'), concordat, meson.project_source_root() / 'contracts'],

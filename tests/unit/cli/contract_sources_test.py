@@ -175,6 +175,9 @@ def test_every_command_expands():
     has(run("schema", "src/a.rules").stdout, "pay")
     has(run("new", "src/a.rules", "--settings", "s.yaml", "--out", "o.rules").stdout, "2.00 EUR")
     equal(run("check", "o.rules").stderr, "")
+    subprocess.run([CONCORDAT, "contract", "new", "src/a.rules", "--add=bank", "--signer=office",
+                    "--account=till"], capture_output=True, check=False)
+    has(read("src/a.rules"), "procedure take")  # not replaced by its expansion
     text = run("expand", "src/a.rules").stdout
     has(run("check", "src/a.rules").stdout, hashlib.sha256(text.encode()).hexdigest())
 
