@@ -19,7 +19,7 @@ rules_lib = static_library(
     'modules/notice.c', 'modules/pieces.c', 'modules/procedure.c', 'modules/read.c',
     'modules/scope.c', 'modules/write.c',
     'syntax/compile.c', 'syntax/confusables.c', 'syntax/diagnostics.c', 'syntax/lex.c',
-    'syntax/remedies.c', 'syntax/tokenize.c', 'tools/contract_zone.c',
+    'syntax/remedies.c', 'syntax/roles.c', 'syntax/tokenize.c', 'tools/contract_zone.c',
     'syntax/parse_decl.c', 'syntax/parse_expr.c', 'syntax/parse_hint.c', 'syntax/parse_stmt.c',
     'syntax/parse_type.c',
     'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',

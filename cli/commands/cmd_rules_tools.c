@@ -12,17 +12,20 @@
 
 #include "base/limits.h"
 #include "cli/authoring/normalize.h"
+#include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
+#include "cli/common/policy_file.h"
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
 #include "cli/common/source_print.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/explain/explain.h"
+#include "rules/model/compile.h"
+#include "rules/modules/notice.h"
 #include "rules/modules/read.h"
 #include "rules/tools/format.h"
 #include "rules/tools/mutate.h"
-#include "rules/tools/test_file.h"
 
 /* ---- fmt ---- */
 
@@ -83,15 +86,36 @@ static void tell_mended(const struct given *g, json_t *mended, bool written)
     }
 }
 
+/* Whether the file is compiled only with others, so that the formatter has no program for it. */
+static bool is_part(const char *path, struct bytes text)
+{
+    return policy_file_named(path) || path_has_extension(path, ".exact") || test_file_named(path) ||
+           read_is_module(text) || read_needs_expansion(text);
+}
+
+/* Another layout would make it look edited. A copy that was edited is its owner's own text. */
+static int fmt_generated(const struct given *g, struct bytes file, const struct notice *notice)
+{
+    if (!given_has(g, "check")) {
+        complain(EXIT_DONE, "note: %s is generated and stays as it is; format its source %.*s",
+                 g->arguments[0], BYTES_ARG(notice->source.name));
+    }
+    return fmt_finish(g, file, file);
+}
+
 /* The mended text is written even if a mistake stays, or `check` would go on naming the first. */
 static int fmt_text(const struct given *g, struct law_file *t, struct bytes file, struct bytes text,
                     json_t *mended)
 {
     const bool write = given_has(g, "write") && !given_has(g, "check");
+    const struct source_file source = {g->arguments[0], text};
     struct rules_diag diag;
     struct errtext why;
     struct buf out;
-    if (t->program == NULL && failed(rules_compile(&t->env, text, &t->program, &diag))) {
+    struct notice notice;
+    const bool compiles =
+        t->program != NULL || !failed(rules_compile(&t->env, text, &t->program, &diag));
+    if (!compiles && !is_part(source.path, text)) {
         /* Any file may have a tab; only a contract is changed before it compiles. */
         const bool keep = write && json_array_size(mended) > 0 && looks_like_contract(text);
         errno = 0;
@@ -100,9 +124,22 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
         rules_program_free(law_text_compile(&t->env, text, g->arguments[0]));
         return code == EXIT_DONE ? EXIT_REFUSED : code;
     }
+    if (notice_read(file, sha256, &notice) && !notice.is_edited) {
+        return fmt_generated(g, file, &notice);
+    }
     buf_init(&out, 2 * CONTRACT_BYTES_MAX);
-    const err e = rules_format(t->program, &out, &why);
-    const int code = failed(e) ? complain_err(e, &why) : fmt_finish(g, file, buf_bytes(&out));
+    const err e =
+        compiles ? rules_format(t->program, &out, &why) : rules_format_text(text, &out, &diag);
+    int code = EXIT_REFUSED;
+    if (!failed(e)) {
+        code = fmt_finish(g, file, buf_bytes(&out));
+    } else if (compiles) {
+        code = complain_err(e, &why);
+    } else {
+        source_print_error(
+            (struct source_place){.file = &source, .line = diag.line, .column = diag.column},
+            diag.message);
+    }
     if (json_array_size(mended) > 0) {
         tell_mended(g, mended, !given_has(g, "check") && code == EXIT_DONE);
     }
@@ -110,78 +147,8 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
     return code;
 }
 
-static bool test_file_compiles(const struct rules_program *contract, struct bytes text,
-                               struct rules_diag *diag)
-{
-    struct rules_test_file compiled = {.program = NULL};
-    const err e = rules_test_file_compile(contract, text, &compiled, diag);
-    rules_program_free(compiled.program);
-    return !failed(e);
-}
-
-static int fmt_tests(const struct given *g, const struct rules_program *contract, struct bytes file,
-                     struct arena *a)
-{
-    struct rules_diag diag;
-    struct errtext why;
-    struct buf normalized;
-    struct buf out;
-    buf_init_in(&normalized, a, 16 * CONTRACT_BYTES_MAX);
-    buf_init_in(&out, a, 2 * CONTRACT_BYTES_MAX);
-    const bool whole = test_file_compiles(contract, file, &diag);
-    json_t *mended = whole ? json_array() : mending_run(file, &normalized);
-    const struct bytes text = whole ? file : buf_bytes(&normalized);
-    int code = EXIT_REFUSED;
-    if (whole || test_file_compiles(contract, text, &diag)) {
-        const err e = rules_test_file_format(contract, text, &out, &why);
-        code = failed(e) ? complain_err(e, &why) : fmt_finish(g, file, buf_bytes(&out));
-    } else {
-        law_print_diag(&diag, g->arguments[0]);
-    }
-    if (json_array_size(mended) > 0) {
-        tell_mended(g, mended, !given_has(g, "check") && code == EXIT_DONE);
-    }
-    json_decref(mended);
-    return code;
-}
-
-static int fmt_test_file(const struct given *g)
-{
-    const char *contract = NULL;
-    struct source_file file = {0};
-    struct errtext why;
-    struct law_file t = {0};
-    struct arena a;
-    arena_init(&a, TEST_FOLDER_ARENA_MAX);
-    err e = source_file_read(g->arguments[0], SOURCE_TESTS, &a, &file, &why);
-    e = failed(e) ? e : test_file_contract(g->arguments[0], &a, &contract, &why);
-    int code = failed(e) ? complain_err(e, &why) : law_file_open_path(g, contract, &t);
-    if (code == EXIT_DONE) {
-        code = law_file_close(&t, fmt_tests(g, t.program, file.text, &a));
-    }
-    arena_done(&a);
-    return code;
-}
-
-/* One with `include` does not compile as it stands, and is formatted like any other source. */
-static bool is_plain_test_file(const char *path)
-{
-    struct source_file file;
-    struct errtext why;
-    struct arena a;
-    arena_init(&a, TEST_FOLDER_ARENA_MAX);
-    const bool plain = test_file_named(path) &&
-                       (failed(source_file_read(path, SOURCE_TESTS, &a, &file, &why)) ||
-                        !read_needs_expansion(file.text));
-    arena_done(&a);
-    return plain;
-}
-
 static int run_fmt(const struct given *g)
 {
-    if (is_plain_test_file(g->arguments[0])) {
-        return fmt_test_file(g);
-    }
     struct law_file t;
     struct errtext why;
     struct rules_diag diag;
@@ -216,7 +183,7 @@ const struct command RULES_FMT = {
     "Keeps line breaks and comments, and makes indentation, spacing and alignment\n"
     "uniform. Also normalizes, and reports, what editors introduce: the encoding,\n"
     "line endings, tabs, non-breaking spaces, typographic quotes and dashes, the euro\n"
-    "sign, ; and #.",
+    "sign, ; and #. FILE may also be a module, a read policy or a test file.",
     FMT_OPTIONS,
     "  concordat contract fmt contracts/community.rules\n"
     "  concordat contract fmt --write contracts/community.rules\n"

@@ -5,6 +5,7 @@
 #include "rules/modules/condition.h"
 #include "rules/modules/needs.h"
 #include "rules/modules/read.h"
+#include "rules/syntax/roles.h"
 
 enum { PARAMETERS_MAX = 60, CLAUSE_NUMBER_MAX = 99999 };
 
@@ -35,6 +36,7 @@ static err read_include(struct expander *x, const struct piece *site, struct inc
         }
         in->end = in->first_clause + 1;
     }
+    TRY(span_check_optional(x, (struct span){site, in->end}));
     size_t depth = 1;
     for (const struct inclusion *o = in->outer; o != NULL; o = o->outer, depth++) {
         if (bytes_equal(o->name->text, in->name->text)) {
@@ -86,13 +88,29 @@ static err read_value(struct expander *x, struct span item, struct span *ret)
     }
     *ret = (struct span){piece_next(colon), item.end};
     for (const struct piece *p = ret->first; p < ret->end; p = piece_after(p)) {
-        const bool is_plain = piece_opens(p) || piece_is(p, "|") || piece_is(p, ".") ||
-                              (piece_is(p, "/") && p->blanks == 0) ||
+        const bool in_unit =
+            piece_is(p, "/") && roles_may_be_unit(p[-1].text) && roles_may_be_unit(p[1].text);
+        const bool is_plain = piece_opens(p) || piece_is(p, "|") || piece_is(p, ".") || in_unit ||
                               (piece_is(p, "-") && p == ret->first);
         if ((p->kind == PIECE_OPERATOR && !is_plain) || piece_is(p, "in")) {
             return expander_fail(x, p,
                                  "a module takes names, values and types; put a formula in "
                                  "parentheses, and a comma between arguments");
+        }
+    }
+    return err_ok();
+}
+
+/* Defaults are inserted as they stand, so such a name would mean the contract's. */
+static err check_defaults(struct expander *x, const struct inclusion *in)
+{
+    for (size_t i = 0; i < in->parameter_count; i++) {
+        const struct span value = in->parameters[i].value;
+        for (const struct piece *p = value.first; p != value.end; p++) {
+            const size_t other = p->use == USE_VALUE ? find_parameter(in, p->text) : i;
+            if (other != i && other < in->parameter_count) {
+                return expander_fail(x, p, "a default cannot name another parameter");
+            }
         }
     }
     return err_ok();
@@ -124,7 +142,7 @@ static err read_heading(struct expander *x, struct inclusion *in, struct span *m
         TRY(item.first + 1 == item.end ? err_ok() : read_value(x, item, &parameter.value));
         in->parameters[in->parameter_count++] = parameter;
     }
-    return err_ok();
+    return check_defaults(x, in);
 }
 
 static const char *parameter_names(struct expander *x, const struct inclusion *in)
@@ -184,11 +202,25 @@ static err add_value(struct expander *x, struct pieces *out, struct span value,
     return err_ok();
 }
 
+/* If p begins an event or a definition, the end of its arguments; otherwise NULL. */
+static const struct piece *end_of_arguments(const struct piece *p)
+{
+    const struct piece *bracket = piece_next(piece_next(p));
+    const bool declares = (piece_is(p, "on") || piece_is(p, "define")) && p[-1].use != USE_NEEDS &&
+                          piece_next(p)->kind == PIECE_NAME && piece_is(bracket, "(");
+    return declares ? piece_after(bracket) : NULL;
+}
+
 static err replace_parameters(struct expander *x, const struct inclusion *in, struct span *module)
 {
     struct pieces out = {0};
+    const struct piece *arguments_end = module->first; /* before it, a label declares a variable */
     for (const struct piece *p = module->first; p < module->end; p++) {
-        const bool may_be = p->kind == PIECE_NAME && p->use != USE_FIXED && p->use != USE_LABEL;
+        if (p->kind == PIECE_NAME && p >= arguments_end && end_of_arguments(p) != NULL) {
+            arguments_end = end_of_arguments(p);
+        }
+        const bool may_be = p->kind == PIECE_NAME && p->use != USE_FIXED &&
+                            (p->use != USE_LABEL || p < arguments_end);
         const size_t i = may_be ? find_parameter(in, p->text) : in->parameter_count;
         if (i == in->parameter_count) {
             TRY(pieces_add(x, &out, *p));
@@ -204,9 +236,10 @@ static err replace_parameters(struct expander *x, const struct inclusion *in, st
 
 /* ---- clause numbers ---- */
 
-static bool is_clause_number(struct span text, const struct piece *p)
+/* The number after the word `clause` at p, in a statement or in a test's `rejected by`; or NULL. */
+static const struct piece *clause_number(const struct piece *p)
 {
-    return p->kind == PIECE_NUMBER && p > text.first && piece_is(p - 1, "clause");
+    return piece_is(p, "clause") && piece_next(p)->kind == PIECE_NUMBER ? piece_next(p) : NULL;
 }
 
 /* The part before the point; -1 if it is too large or not decimal. */
@@ -224,7 +257,35 @@ static long whole_number(const struct piece *p, struct bytes *ret_rest)
     return number;
 }
 
-/* Moves all the module's clauses by the same distance, so that its lowest gets the given number. */
+/* Lists the whole numbers of the clauses that the module itself has, in the arena. */
+static err list_clauses(struct expander *x, struct span module, long **ret, size_t *ret_count)
+{
+    void *room = NULL;
+    TRY(expander_new(x, module.end, (size_t)(module.end - module.first), sizeof **ret, &room));
+    *ret = room;
+    *ret_count = 0;
+    bool follows_by = false;
+    for (const struct piece *p = piece_code(module.first); p < module.end; p = piece_next(p)) {
+        struct bytes rest;
+        const long number = clause_number(p) == NULL ? -1 : whole_number(clause_number(p), &rest);
+        if (number > 0 && !follows_by) {
+            (*ret)[(*ret_count)++] = number;
+        }
+        follows_by = piece_is(p, "by");
+    }
+    return err_ok();
+}
+
+static bool is_listed(const long *numbers, size_t count, long number)
+{
+    while (count > 0 && numbers[count - 1] != number) {
+        count--;
+    }
+    return count > 0;
+}
+
+/* Moves all the module's clauses by the same distance, so that its lowest gets the given number.
+ * Its tests may also name clauses of the ledger or the contract, which stay. */
 static err renumber(struct expander *x, const struct inclusion *in, struct span *module)
 {
     struct bytes rest = {0};
@@ -233,20 +294,24 @@ static err renumber(struct expander *x, const struct inclusion *in, struct span 
         return expander_fail(x, in->first_clause, "expected a whole number from 1 to %d",
                              CLAUSE_NUMBER_MAX);
     }
+    long *own = NULL;
+    size_t count = 0;
+    TRY(list_clauses(x, *module, &own, &count));
     long lowest = CLAUSE_NUMBER_MAX;
-    for (const struct piece *p = module->first; p < module->end; p++) {
-        const long number = is_clause_number(*module, p) ? whole_number(p, &rest) : -1;
-        lowest = number >= 0 && number < lowest ? number : lowest;
+    for (size_t i = 0; i < count; i++) {
+        lowest = own[i] < lowest ? own[i] : lowest;
     }
     struct pieces out = {0};
+    const struct piece *next_number = NULL;
     for (const struct piece *p = module->first; p < module->end; p++) {
-        const long number = is_clause_number(*module, p) ? whole_number(p, &rest) : -1;
+        const long number = p == next_number ? whole_number(p, &rest) : -1;
         struct piece copy = *p;
-        if (number >= 0) {
-            TRY(expander_spend(x, p, p->text.size));
+        TRY(expander_spend(x, p, number > 0 ? p->text.size + count : 0));
+        if (number > 0 && is_listed(own, count, number)) {
             copy.text = bytes_text(
                 arena_printf(x->arena, "%ld%.*s", number - lowest + first, BYTES_ARG(rest)));
         }
+        next_number = piece_is(p, "clause") ? clause_number(p) : next_number;
         TRY(pieces_add(x, &out, copy));
     }
     return pieces_finish(x, &out, module->end, module);

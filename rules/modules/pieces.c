@@ -5,6 +5,7 @@
 
 #include "base/buf.h"
 #include "base/require.h"
+#include "rules/model/compile.h"
 
 enum {
     STEPS_MAX = 100000000, /* under a second; the largest delivered source needs a hundredth */
@@ -122,6 +123,17 @@ bool span_take_item(struct span *list, struct span *ret)
     }
     list->first = p < list->end ? p + 1 : list->end;
     return true;
+}
+
+err span_check_optional(struct expander *x, struct span s)
+{
+    for (const struct piece *p = s.first; p < s.end; p = piece_next(p)) {
+        if (p->is_optional != s.first->is_optional) {
+            return expander_fail(x, p, "either all lines of this `%.*s` begin with //+, or none",
+                                 BYTES_ARG(s.first->text));
+        }
+    }
+    return err_ok();
 }
 
 const char *span_text(struct span s, struct arena *a)

@@ -105,6 +105,9 @@ const struct piece *piece_find_block(const struct piece *p);
 /* Removes the first of the comma-separated items from *list. False: there is none. */
 bool span_take_item(struct span *list, struct span *ret);
 
+/* INVALID if only some of the lines are optional: what is inserted is optional as a whole. */
+err span_check_optional(struct expander *x, struct span s) ERR_MUST_USE;
+
 /* The tokens on one line, for messages. */
 const char *span_text(struct span s, struct arena *a);
 

@@ -282,6 +282,8 @@ static err replace_names(struct inserter *in, const struct call *c, struct piece
             return expander_fail(in->x, p,
                                  "'%.*s' belongs to the caller; make it a parameter of '%.*s'",
                                  BYTES_ARG(p->text), BYTES_ARG(c->procedure->name->text));
+        } else {
+            TRY(scope_reserve(in->x, &in->scope, p));
         }
     }
     return err_ok();
@@ -331,11 +333,32 @@ static err instantiate(struct inserter *in, struct call *c, struct span *ret)
     return pieces_finish(x, &out, c->site, ret);
 }
 
+/* The inserted statements have no braces, so a neighbour could join the first or the last. */
+static err check_is_statement(struct expander *x, const struct piece *before, struct span call)
+{
+    const struct piece *next = piece_code(call.end);
+    const bool joins_before =
+        before != NULL &&
+        (piece_is(before, "else") ||
+         (before->kind == PIECE_OPERATOR && !piece_closes(before) && !piece_is(before, "{")));
+    const bool joins_next = piece_is(next, "else") || piece_is(next, "in") ||
+                            piece_is(next, "from") ||
+                            (next->kind == PIECE_OPERATOR && !piece_is(next, "}"));
+    if (joins_before || joins_next) {
+        return expander_fail(x, call.first,
+                             "`do` is a whole statement and has no value; after `else`, it needs "
+                             "braces");
+    }
+    return span_check_optional(x, call);
+}
+
 static err insert_calls(struct inserter *in, struct span text, const struct call *outer,
                         struct pieces *out)
 {
+    const struct piece *before = NULL; /* the last piece that is no comment */
     for (const struct piece *p = text.first; p < text.end;) {
         if (p->use != USE_DO) {
+            before = p->kind == PIECE_COMMENT ? before : p;
             TRY(pieces_add(in->x, out, *p++));
             continue;
         }
@@ -343,6 +366,7 @@ static err insert_calls(struct inserter *in, struct span text, const struct call
         const struct piece *end = piece_after(piece_next(name));
         struct call c = {.site = p, .outer = outer};
         struct span body = {NULL, NULL};
+        TRY(check_is_statement(in->x, before, (struct span){p, end}));
         TRY(find_procedure(in, name, &c.procedure));
         if (c.procedure == NULL) {
             return expander_fail(in->x, name, "there is no procedure '%.*s'",

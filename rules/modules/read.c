@@ -3,6 +3,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/model/compile.h"
+#include "rules/syntax/roles.h"
 #include "rules/syntax/tokenize.h"
 
 enum { BRACKETS_MAX = 256 }; /* more than the compiler's limits for blocks and expressions */
@@ -41,6 +42,15 @@ static enum name_use keyword_use(const struct token *t, bool in_module)
                                       : USE_FIXED;
 }
 
+/* The `h` of `2 h` or `2 EUR/h`, which a variable may be called too. */
+static bool is_unit_of_number(const struct token *t, const struct token *const before[3])
+{
+    const bool divides = token_is(before[0], "/") && roles_may_be_unit(before[1]->text);
+    const struct token *number = before[divides ? 2 : 0];
+    return (number->kind == TOKEN_INT || number->kind == TOKEN_DECIMAL) &&
+           roles_may_be_unit(t->text) && t->text.data[0] >= 'a';
+}
+
 /* `before` has the three preceding tokens, the nearest first. */
 static enum name_use name_use(const struct token *t, const struct token *const before[3],
                               bool in_round)
@@ -58,7 +68,8 @@ static enum name_use name_use(const struct token *t, const struct token *const b
     }
     const bool is_rounding_mode = in_round && token_is(&t[1], ")");
     const bool is_event = token_is(before[0], "emit") && !token_is(before[1], ".");
-    if (lex_reserved(false, t->text) || token_is(before[0], ".") || is_event || is_rounding_mode) {
+    if (lex_reserved(false, t->text) || token_is(before[0], ".") || is_event || is_rounding_mode ||
+        is_unit_of_number(t, before)) {
         return USE_FIXED;
     }
     if (token_is(&t[1], "(")) {
@@ -74,20 +85,38 @@ static enum name_use name_use(const struct token *t, const struct token *const b
     return binds && !token_is(before[1], ".") ? USE_BINDS : USE_VALUE;
 }
 
-bool read_needs_expansion(struct bytes text)
+static bool tokens_satisfy(struct bytes text, bool (*holds)(const struct token *first))
 {
     struct arena arena;
     struct tokenized tokens;
     struct rules_diag diag;
-    bool found = false;
     arena_init(&arena, RULES_COMPILE_ARENA_MAX);
-    if (!failed(tokenize(text, &arena, &tokens, &diag))) {
-        for (size_t i = 0; i < tokens.count && !found; i++) {
-            found = keyword_use(&tokens.at[i], false) != USE_FIXED;
-        }
-    }
+    const bool found = !failed(tokenize(text, &arena, &tokens, &diag)) && holds(tokens.at);
     arena_done(&arena);
     return found;
+}
+
+static bool has_keyword(const struct token *t)
+{
+    while (t->kind != TOKEN_END && keyword_use(t, false) == USE_FIXED) {
+        t++;
+    }
+    return t->kind != TOKEN_END;
+}
+
+static bool has_heading(const struct token *t)
+{
+    return token_is(t, "module") && is_before_call(t);
+}
+
+bool read_needs_expansion(struct bytes text)
+{
+    return tokens_satisfy(text, has_keyword);
+}
+
+bool read_is_module(struct bytes text)
+{
+    return tokens_satisfy(text, has_heading);
 }
 
 /* ---- pieces ---- */

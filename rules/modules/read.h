@@ -7,6 +7,9 @@
 /* Whether the text includes a module, or declares or calls a procedure. */
 bool read_needs_expansion(struct bytes text);
 
+/* Whether the text begins with `module NAME(`. */
+bool read_is_module(struct bytes text);
+
 /* `via` is the place of the `include`, or NULL for the source. INVALID: a bad token, or brackets
  * that do not match. */
 err read_pieces(struct expander *x, const struct source_file *file, const struct source_place *via,

@@ -34,6 +34,24 @@ err scope_of_header(struct expander *x, struct span text, struct scope *ret)
     return err_ok();
 }
 
+static bool is_taken(const struct scope *s, struct bytes name, bool is_item)
+{
+    for (const struct scope_name *n = s->names; n != NULL; n = n->next) {
+        if (!(is_item && n->is_item) && bytes_equal(n->text, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+err scope_reserve(struct expander *x, struct scope *s, const struct piece *name)
+{
+    TRY(expander_spend(x, name, s->count));
+    return is_taken(s, name->text, false)
+               ? err_ok()
+               : add_name(x, s, name, (struct scope_name){.text = name->text, .is_header = true});
+}
+
 err scope_add_event(struct expander *x, struct scope *s, struct span event)
 {
     const struct piece *arguments_end = piece_after(piece_next(piece_next(event.first)));
@@ -44,17 +62,10 @@ err scope_add_event(struct expander *x, struct scope *s, struct span event)
             TRY(add_name(x, s, p, name));
         }
     }
-    return err_ok();
-}
-
-static bool is_taken(const struct scope *s, struct bytes name, bool is_item)
-{
-    for (const struct scope_name *n = s->names; n != NULL; n = n->next) {
-        if (!(is_item && n->is_item) && bytes_equal(n->text, name)) {
-            return true;
-        }
+    for (const struct piece *p = event.first; p < event.end; p++) {
+        TRY(p->use == USE_VALUE ? scope_reserve(x, s, p) : err_ok());
     }
-    return false;
+    return err_ok();
 }
 
 err scope_add_fresh(struct expander *x, struct scope *s, const struct piece *name, bool is_item,

@@ -2,21 +2,26 @@
 
 #include "base/buf.h"
 #include "base/limits.h"
+#include "base/require.h"
 #include "rules/modules/notice.h"
 #include "rules/syntax/tokenize.h"
+#include "rules/tools/format.h"
 
 struct writer {
     struct buf text;
-    uint32_t line, column;
+    size_t ink; /* the bytes written so far, apart from blanks and line ends */
 };
+
+static bool is_ink(uint8_t c)
+{
+    return c != ' ' && c != '\n';
+}
 
 static void put(struct writer *w, struct bytes text)
 {
     buf_put_bytes(&w->text, text);
     for (size_t i = 0; i < text.size; i++) {
-        const bool continues_character = (text.data[i] & 0xC0) == 0x80;
-        w->line += text.data[i] == '\n';
-        w->column = text.data[i] == '\n' ? 1 : w->column + !continues_character;
+        w->ink += is_ink(text.data[i]);
     }
 }
 
@@ -69,10 +74,46 @@ static void describe_inputs(const struct expander *x, struct notice *ret)
     }
 }
 
+/* Gives the text the common layout, after its empty first line. What the formatter refuses stays
+ * as it is, for the compiler to report. */
+static void lay_out(struct buf *text)
+{
+    struct buf formatted;
+    struct rules_diag diag;
+    buf_init(&formatted, CONTRACT_BYTES_MAX);
+    if (!text->overflow && !failed(rules_format_text(buf_bytes(text), &formatted, &diag))) {
+        buf_clear(text);
+        buf_put_text(text, "\n");
+        buf_put_bytes(text, buf_bytes(&formatted));
+    }
+    buf_done(&formatted);
+}
+
+/* The formatter changes only blanks and line ends, so each piece still has its ink before it. */
+static void place_marks(struct bytes body, uint32_t first_line, struct expansion_mark *marks,
+                        size_t count)
+{
+    struct expansion_mark *m = marks;
+    uint32_t line = first_line;
+    uint32_t column = 1;
+    for (size_t at = 0, ink = 0; at < body.size && m < marks + count; at++) {
+        const uint8_t c = body.data[at];
+        if (is_ink(c) && ink++ == m->ink) {
+            m->line = line;
+            m->column = column;
+            m++;
+        }
+        const bool continues_character = (c & 0xC0) == 0x80;
+        line += c == '\n';
+        column = c == '\n' ? 1 : column + !continues_character;
+    }
+    require(m == marks + count);
+}
+
 err write_expansion(struct expander *x, struct span text, struct expansion *ret)
 {
     const size_t count = (size_t)(text.end - text.first);
-    struct writer w = {.line = 1, .column = 1};
+    struct writer w = {.ink = 0};
     struct notice notice;
     struct buf whole;
     void *room = NULL;
@@ -82,13 +123,15 @@ err write_expansion(struct expander *x, struct span text, struct expansion *ret)
     for (size_t i = 0; i < count; i++) {
         const struct piece *p = &text.first[i];
         put_layout(&w, i > 0 ? p - 1 : NULL, p);
-        marks[i] = (struct expansion_mark){w.line, w.column, p->place};
+        marks[i] = (struct expansion_mark){.ink = w.ink, .origin = p->place};
         put(&w, p->text);
     }
     put(&w, bytes_text("\n"));
+    lay_out(&w.text);
     describe_inputs(x, &notice);
     buf_init_in(&whole, x->arena, CONTRACT_BYTES_MAX);
     const uint32_t lines = notice_write(&notice, buf_bytes(&w.text), x->request->sha256, &whole);
+    const size_t notice_size = whole.size;
     buf_put_bytes(&whole, buf_bytes(&w.text));
     const bool is_too_long = w.text.overflow || whole.overflow;
     buf_done(&w.text);
@@ -99,9 +142,8 @@ err write_expansion(struct expander *x, struct span text, struct expansion *ret)
                         "contract may have",
                         CONTRACT_BYTES_MAX);
     }
-    for (size_t i = 0; i < count; i++) {
-        marks[i].line += lines;
-    }
+    place_marks(bytes_of(whole.data + notice_size, whole.size - notice_size), lines + 1, marks,
+                count);
     ret->text = buf_bytes(&whole);
     ret->marks = marks;
     ret->mark_count = count;

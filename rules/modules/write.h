@@ -1,4 +1,4 @@
-/* Writes pieces as a text, and records where each came from. */
+/* Writes pieces as a text in the common layout, and records where each came from. */
 #ifndef RULES_MODULES_WRITE_H
 #define RULES_MODULES_WRITE_H
 
@@ -7,6 +7,7 @@
 /* In the order of the text. */
 struct expansion_mark {
     uint32_t line, column;
+    size_t ink; /* the bytes of the body before it, apart from blanks and line ends */
     struct source_place origin;
 };
 

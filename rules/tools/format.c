@@ -1,6 +1,7 @@
 /* The common layout of texts; tokens and so the code hash stay (13.4). */
 #include "rules/tools/format.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/limits.h"
@@ -9,6 +10,8 @@
 #include "base/utf8.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/syntax/roles.h"
+#include "rules/syntax/tokenize.h"
 
 enum {
     BLOCK_INDENT = 2,
@@ -30,8 +33,8 @@ struct line {
 };
 
 struct format {
-    const struct rules_program *p;
     const struct token *tokens;
+    size_t token_count; /* with TOKEN_END */
     struct bytes text;
     struct arena arena;
     struct line *lines;
@@ -91,7 +94,7 @@ static void split_gap(struct format *f, size_t at, size_t i)
 static void split_lines(struct format *f)
 {
     size_t at = 0;
-    for (size_t i = 0; i < f->p->token_count; i++) {
+    for (size_t i = 0; i < f->token_count; i++) {
         split_gap(f, at, i);
         at = (size_t)f->tokens[i].offset + f->tokens[i].size;
         if (f->tokens[i].kind != TOKEN_END) {
@@ -173,7 +176,8 @@ struct open {
 struct nesting {
     struct open at[OPEN_MAX];
     size_t depth;
-    size_t base; /* indentation of the present statement */
+    size_t base;  /* indentation of the present statement */
+    bool in_rule; /* the present statement is a read policy's `allow` or the like */
 };
 
 /* Which words begin a statement, a step or a declaration. */
@@ -187,6 +191,9 @@ static bool starts_statement(const struct format *f, size_t i)
     const struct token *t = &f->tokens[i];
     if (token_is(t, "wait")) {
         return t[1].kind == TOKEN_NAME && !token_is(&t[1], "in");
+    }
+    if (token_is(t, "emit") && t[1].kind == TOKEN_NAME && token_is(&t[2], "(")) {
+        return false; /* what somebody reads, in the test of a policy */
     }
     return t->role == ROLE_OPENS || word_in(t, words, sizeof words / sizeof words[0]);
 }
@@ -203,12 +210,33 @@ static bool stands_level(const struct format *f, size_t i, bool outside)
     return title || ((token_is(t, "buyers") || token_is(t, "sellers")) && t[1].role == ROLE_BLOCK);
 }
 
+/* A policy's rule has words that begin statements in a contract, and lasts to an empty line or to
+ * the next declaration. */
+static bool continues_rule(const struct format *f, struct nesting *n, const struct line *l)
+{
+    static const char *const ends[] = {"test", "uses", "}"};
+    const struct token *t = &f->tokens[l->first];
+    if (l->first == l->last) {
+        n->in_rule = n->in_rule && l->comment.size > 0;
+        return false;
+    }
+    if (t->role == ROLE_OPENS || word_in(t, ends, 3)) {
+        n->in_rule = t->role == ROLE_OPENS && t[1].kind == TOKEN_STRING;
+        return false;
+    }
+    return n->in_rule;
+}
+
 static void indent_line(const struct format *f, struct nesting *n, struct line *l)
 {
     const struct open *in = n->depth == 0 ? NULL : &n->at[n->depth - 1];
     size_t inside = in == NULL ? 0 : in->indent + (in->block ? BLOCK_INDENT : CONTINUED_INDENT);
     bool level = in == NULL || in->block;
-    if (l->first == l->last) {
+    static const char *const parts[] = {"on", "to", "from"};
+    if (level && continues_rule(f, n, l)) {
+        l->indent =
+            inside + (word_in(&f->tokens[l->first], parts, 3) ? BLOCK_INDENT : CONTINUED_INDENT);
+    } else if (l->first == l->last) {
         l->indent = inside;
     } else if (token_is(&f->tokens[l->first], "}") && level) {
         l->indent = in == NULL ? 0 : in->indent;
@@ -382,14 +410,10 @@ static void put_lines(struct format *f)
     }
 }
 
-err rules_format(const struct rules_program *program, struct buf *out, struct errtext *reterr)
+static err format_tokens(struct format f, struct errtext *reterr)
 {
-    require(program != NULL);
-    require(out != NULL);
-    struct format f = {
-        .p = program, .tokens = program->tokens, .text = program->facts.text, .out = out};
     struct nesting n = {.depth = 0};
-    size_t before = out->size;
+    size_t before = f.out->size;
     arena_init(&f.arena, RULES_COMPILE_ARENA_MAX);
     split_lines(&f);
     for (size_t i = 0; i < f.count; i++) {
@@ -402,8 +426,74 @@ err rules_format(const struct rules_program *program, struct buf *out, struct er
     }
     put_lines(&f);
     arena_done(&f.arena);
-    return !out->overflow && out->size - before <= CONTRACT_BYTES_MAX
+    return !f.out->overflow && f.out->size - before <= CONTRACT_BYTES_MAX
                ? err_ok()
                : err_fail(reterr, ERR_LIMIT, "the text would be longer than %d bytes",
                           CONTRACT_BYTES_MAX);
+}
+
+err rules_format(const struct rules_program *program, struct buf *out, struct errtext *reterr)
+{
+    require(program != NULL);
+    require(out != NULL);
+    return format_tokens((struct format){.tokens = program->tokens,
+                                         .token_count = program->token_count,
+                                         .text = program->facts.text,
+                                         .out = out},
+                         reterr);
+}
+
+/* ---- texts that do not compile by themselves ---- */
+
+static err fail_at(const struct token *t, const char *message, struct rules_diag *reterr)
+{
+    *reterr = (struct rules_diag){.line = t->line, .column = t->column};
+    (void)snprintf(reterr->message, sizeof reterr->message, "%.200s", message);
+    return (err){ERR_INVALID};
+}
+
+/* No parser has seen the text, so it may have neighbours that join without their blank: 1 . 5 */
+static err check_same_tokens(const struct token *t, struct bytes formatted, struct arena *a,
+                             struct rules_diag *reterr)
+{
+    struct tokenized after;
+    TRY(tokenize(formatted, a, &after, reterr));
+    for (const struct token *u = after.at; t->kind != TOKEN_END; t++, u++) {
+        if (t->kind != u->kind || !bytes_equal(t->text, u->text)) {
+            return fail_at(t, "this cannot be formatted; run `concordat contract check`", reterr);
+        }
+    }
+    return err_ok();
+}
+
+static err format_text(struct bytes text, struct arena *a, struct buf *out,
+                       struct rules_diag *reterr)
+{
+    static_assert((int)ROLES_BRACKETS_MAX < (int)OPEN_MAX, "every bracket has room");
+    struct tokenized read;
+    struct errtext why;
+    TRY(tokenize(text, a, &read, reterr));
+    const size_t count = read.count + 1;
+    struct token *tokens =
+        memcpy(arena_new(a, count, sizeof *tokens), read.at, count * sizeof *tokens);
+    const struct token *unmatched = roles_infer(tokens);
+    if (unmatched != NULL) {
+        return fail_at(unmatched, "this bracket has no counterpart, or is nested too deeply",
+                       reterr);
+    }
+    const struct format f = {.tokens = tokens, .token_count = count, .text = text, .out = out};
+    if (failed(format_tokens(f, &why))) {
+        return fail_at(tokens, why.text, reterr);
+    }
+    return check_same_tokens(tokens, buf_bytes(out), a, reterr);
+}
+
+err rules_format_text(struct bytes text, struct buf *out, struct rules_diag *reterr)
+{
+    require(out->size == 0);
+    struct arena a;
+    arena_init(&a, 3 * (size_t)RULES_COMPILE_ARENA_MAX); /* three lists of tokens */
+    const err e = format_text(text, &a, out, reterr);
+    arena_done(&a);
+    return e;
 }

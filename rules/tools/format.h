@@ -12,4 +12,9 @@
 err rules_format(const struct rules_program *program, struct buf *out,
                  struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for a text that does not compile by itself: a source with modules, a module, a read
+ * policy or a test file. Only its tokens and brackets must be valid. `out` is empty. INVALID or
+ * LIMIT, with a position but no source line. */
+err rules_format_text(struct bytes text, struct buf *out, struct rules_diag *reterr) ERR_MUST_USE;
+
 #endif

@@ -7,7 +7,6 @@
 #include "base/require.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
-#include "rules/tools/format.h"
 
 uint32_t rules_test_file_join(struct bytes contract, struct bytes file, struct buf *out)
 {
@@ -121,47 +120,5 @@ err rules_test_file_compile(const struct rules_program *contract, struct bytes f
         reterr->line = reterr->column = 1;
         reterr->source[0] = '\0';
     }
-    return e;
-}
-
-/* The formatter takes whole contracts, so the file is what follows the formatted contract. */
-static err format_tail(const struct rules_program *contract, const struct rules_program *both,
-                       struct buf *out, struct errtext *reterr)
-{
-    struct buf head;
-    struct buf whole;
-    buf_init(&head, 2 * CONTRACT_BYTES_MAX);
-    buf_init(&whole, 2 * CONTRACT_BYTES_MAX);
-    err e = rules_format(contract, &head, reterr);
-    e = failed(e) ? e : rules_format(both, &whole, reterr);
-    if (!failed(e) && !bytes_has_prefix(buf_bytes(&whole), buf_bytes(&head))) {
-        e = err_fail(reterr, ERR_INVALID, "the file changes the layout of its contract");
-    }
-    if (!failed(e)) {
-        size_t first = head.size;
-        while (first < whole.size && whole.data[first] == '\n') {
-            first++;
-        }
-        buf_put(out, whole.data + first, whole.size - first);
-    }
-    buf_done(&head);
-    buf_done(&whole);
-    return e;
-}
-
-err rules_test_file_format(const struct rules_program *contract, struct bytes file, struct buf *out,
-                           struct errtext *reterr)
-{
-    struct rules_test_file compiled = {.program = NULL};
-    struct rules_diag diag;
-    struct buf apart; /* after an empty line, so that nothing is aligned with the contract */
-    buf_init(&apart, file.size + 1);
-    buf_put_u8(&apart, '\n');
-    buf_put_bytes(&apart, file);
-    err e = rules_test_file_compile(contract, buf_bytes(&apart), &compiled, &diag);
-    e = failed(e) ? err_fail(reterr, e.code, "%s", diag.message)
-                  : format_tail(contract, compiled.program, out, reterr);
-    rules_program_free(compiled.program);
-    buf_done(&apart);
     return e;
 }

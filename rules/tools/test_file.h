@@ -19,8 +19,4 @@ uint32_t rules_test_file_join(struct bytes contract, struct bytes file, struct b
 err rules_test_file_compile(const struct rules_program *contract, struct bytes file,
                             struct rules_test_file *ret, struct rules_diag *reterr) ERR_MUST_USE;
 
-/* Appends a file that compiles in the common layout (format.h). INVALID or LIMIT. */
-err rules_test_file_format(const struct rules_program *contract, struct bytes file, struct buf *out,
-                           struct errtext *reterr) ERR_MUST_USE;
-
 #endif

@@ -33,7 +33,8 @@ USERS_OF_APPS = ("cli/commands/", "cli/doctor/")
 
 # Lowest first; "." is the component's own folder. A folder may use those before it.
 SUBFOLDERS = {
-    "rules": [".", "model", "syntax", "modules", "eval", "typecheck", "access", "explain", "host", "tools"],
+    "rules": [".", "model", "syntax", "eval", "typecheck", "access", "explain", "host", "tools",
+              "modules"],
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "letters"],

@@ -4,6 +4,7 @@ its tests notice at least 90 of 100 small changes to it.
 
 usage: contracts_quality.py CONCORDAT CONTRACT..."""
 import glob
+import os
 import subprocess
 import sys
 
@@ -16,8 +17,11 @@ def main():
     failures = 0
     for path in sys.argv[2:]:
         test_files = sorted(glob.glob(path.removesuffix(".rules") + ".tests/*.test"))
+        folder, name = os.path.split(path)
+        source = os.path.join(folder, "src", name)
+        written = [source, *glob.glob(folder + "/modules/*")] if os.path.exists(source) else [path]
         for words in (("check", path), ("test", path),
-                      *(("fmt", "--check", file) for file in [path, *test_files]),
+                      *(("fmt", "--check", file) for file in [*written, *test_files]),
                       ("mutate", "--least", LEAST, path)):
             done = subprocess.run([sys.argv[1], "rules", *words], capture_output=True,
                                   text=True, timeout=1200, check=False)

@@ -149,6 +149,42 @@ def test_tools_use_the_folder():
     has(run(*new).stdout, 'pay {"x":"5.00 EUR"}')
 
 
+def test_fmt_takes_every_kind_of_file():
+    module = ("module m(\n    signer,  // signs\n    on_off: true)\nneeds procedure? p(a)\n"
+              "needs define f(l: list<int, max 3>): EUR/kWh\nif !on_off {\n  table t { n?: int }\n"
+              "  procedure q(a) {\n    do p(a > 0 ? -a : a - 1)\n    do p(a)\n  }\n}\n")
+    policy = ('access 1 for version 1\ninclude readers(to_whom: office)\nallow "a"\n  on table seen,\n'
+              "    account till\n  to office\n")
+    for path, neat in (("src/a.rules", SOURCE),
+                       ("modules/m.rules", module), ("a.access", policy),
+                       ("a.tests/a.test", "include paying(amount: 2 EUR)\n" + paying("pays"))):
+        write(path, neat.replace(" ", "   ").replace("//   ", "// ").replace("\n", "\r\n"))
+        run("fmt", "--check", path, code=1)
+        run("fmt", "--write", path)
+        equal(read(path), neat)
+        run("fmt", "--check", path)
+    for wrong, said in (("f(1]", "2:2: this bracket has no counterpart"),
+                        ("1 . 5", "2:1: this cannot be formatted")):
+        write("modules/m.rules", f"module m()\n{wrong}\n")
+        has(run("fmt", "--write", "modules/m.rules", code=1).stderr, said)
+        equal(read("modules/m.rules"), f"module m()\n{wrong}\n")
+
+
+def test_fmt_leaves_a_generated_file():
+    write_source()
+    write("modules/payments.rules", MODULE.replace("  do take", "do   take") + "table  more{n:int}\n")
+    run("expand", "--write", "src/a.rules")
+    generated = read("a.rules")
+    equal(run("fmt", "--check", "a.rules").stderr, "")
+    has(run("fmt", "--write", "a.rules").stderr, "format its source a.rules")
+    equal(read("a.rules"), generated)
+    write("copy.rules", generated.replace('"x"', '"y"'))
+    run("fmt", "--check", "copy.rules")
+    write("copy.rules", generated.replace('"x"', ' "y"'))
+    run("fmt", "--write", "copy.rules")
+    equal(read("copy.rules"), generated.replace('"x"', '"y"'))
+
+
 def test_moved_tests_are_no_change():
     write("old.rules", PLAIN + "\n" + paying("pays"))
     write("a.rules", PLAIN.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1"))

@@ -29,14 +29,14 @@ static const struct example EXPANSIONS[] = {
      "procedure p(v) { let n = v.n + n(1)  set t[n] = { n: n } }\n"
      "on a(n: int) signed by x dated d() {\n  do p(n)\n  do p(n)\n}\n",
      NULL,
-     "on a(n: int) signed by x dated d() {\n  let n_2 = n.n + n(1)  set t[n_2] = { n: n_2 }\n"
-     "  let n_3 = n.n + n(1)  set t[n_3] = { n: n_3 }\n}\n"},
+     "on a(n: int) signed by x dated d() {\n  let n_2 = n.n + n(1) set t[n_2] = { n: n_2 }\n"
+     "  let n_3 = n.n + n(1) set t[n_3] = { n: n_3 }\n}\n"},
     {/* So is one that the header has, or that a `map` of the caller has. */
      "table left { n: int }\nprocedure p() { let left = 1  let i = [1].sum(j, j) }\n"
      "on a() signed by x dated d() {\n  do p()\n  require [1].all(i, [2].all(j, j > i))\n}\n",
      NULL,
      "table left { n: int }\non a() signed by x dated d() {\n"
-     "  let left_2 = 1  let i_2 = [1].sum(j, j)\n  require [1].all(i, [2].all(j, j > i))\n}\n"},
+     "  let left_2 = 1 let i_2 = [1].sum(j, j)\n  require [1].all(i, [2].all(j, j > i))\n}\n"},
     {/* Several statements leave the caller's line, and take their comments along. */
      "// Gone with it.\nprocedure p() {\n  remove t[1]  // one\n  remove t[2]\n}\n\n"
      "on a() signed by x dated d() {\n  if y { do p() } else { remove t[3] }\n}\n",
@@ -73,6 +73,25 @@ static const struct example EXPANSIONS[] = {
      "  do tell(due())\n  clause 21.1 \"b\"\n  do book(1)\n}\n",
      "define due(): int = 1\non e() signed by x dated d() {\n  clause 60 \"a\"\n"
      "  clause 61.1 \"b\"\n  add 1 to t.n\n}\n"},
+    {/* Clauses of the ledger and of the contract keep their numbers in a module's tests. */
+     "include m() from clause 60\n",
+     "module m()\non e() signed by x dated d() { clause 20 \"a\" }\ntest \"t\" {\n"
+     "  when e() by \"x\" rejected by clause 0.4\n  when f() by \"x\" rejected by clause 3\n"
+     "  when e() by \"x\" rejected by clause 20\n}\n",
+     "on e() signed by x dated d() { clause 60 \"a\" }\ntest \"t\" {\n"
+     "  when e() by \"x\" rejected by clause 0.4\n  when f() by \"x\" rejected by clause 3\n"
+     "  when e() by \"x\" rejected by clause 60\n}\n"},
+    {/* A caller that uses a name without declaring it does not get a procedure's variable. */
+     "procedure p() { let k = 1 }\nprocedure q() {\n  do r()\n  remove t[l]\n}\n"
+     "procedure r() { let l = 1 }\n"
+     "on a() signed by x dated d() {\n  do p()\n  remove t[k]\n  do q()\n}\n",
+     NULL,
+     "on a() signed by x dated d() {\n  let k_2 = 1\n  remove t[k]\n  let l_2 = 1\n"
+     "  remove t[l]\n}\n"},
+    {/* A unit is not the parameter of the same name. */
+     "procedure p(h) { require h > 2 h && r < 3 EUR/h }\n"
+     "on a(n: h) signed by x dated d() { do p(n) }\n",
+     NULL, "on a(n: h) signed by x dated d() { require n > 2 h && r < 3 EUR/h }\n"},
 };
 
 #define EVENT(statements) "on a(n: int) signed by x dated d() {\n" statements "\n}\n"
@@ -110,6 +129,15 @@ static const struct example MISTAKES[] = {
      "s.rules:2:8: the module needs this definition, so it must stand above"},
     {"include m()\nprocedure p() { }\n", "module m()\nneeds procedure? p(a)\n",
      "s.rules:2:11: the module needs `procedure? p(a)`; this has other parameters"},
+    {"include m(a: b/c)\n", "module m(a)\n", "s.rules:1:15: a module takes names, values"},
+    {"include m(a: 1)\n", "module m(a, b: a)\n", "m.rules:1:16: a default cannot name another"},
+    {"include m(n: 1)\n", "module m(n)\n" EVENT("  remove t[n]"),
+     "m.rules:2:6: 'n' is a parameter"},
+    {"include m(\n//+ a: true\n)\n", "module m(a: false)\n", "s.rules:2:5: either all lines"},
+    {"procedure p(a) { }\n" EVENT("  do p(1\n  //+ + 1\n  )"), NULL,
+     "s.rules:4:7: either all lines"},
+    {"procedure p() { }\n" EVENT("  if y { } else do p()"), NULL, "s.rules:3:17: `do` is a whole"},
+    {"procedure p() { }\n" EVENT("  do p() else \"no\""), NULL, "s.rules:3:3: `do` is a whole"},
     {"include m() from clause 0\n", "module m()\n", "s.rules:1:25: expected a whole number"},
 };
 

@@ -28,6 +28,11 @@ static void check_format(const char *before, const char *after)
     assert_string_equal((const char *)out.data, after);
     format(after, &out);
     assert_string_equal((const char *)out.data, after);
+    struct rules_diag diag; /* the roles that are inferred without a parser give the same */
+    buf_clear(&out);
+    assert_false(failed(rules_format_text(bytes_text(before), &out, &diag)));
+    buf_put_u8(&out, 0);
+    assert_string_equal((const char *)out.data, after);
     struct law a = law_compile(before);
     struct law b = law_compile(after);
     assert_memory_equal(rules_program_facts(a.program)->code_hash,
