@@ -14,11 +14,11 @@ def main():
     concordat, folder = sys.argv[1], Path(sys.argv[2])
     contracts = sorted([*folder.glob("*.rules"), *folder.glob("*.access")])
     sources = sorted([*folder.glob("src/*.rules"), *folder.glob("src/*.access")])
-    generated = [path.name for path in contracts if path.read_text("utf-8").startswith(NOTICE)]
-    assert generated == [path.name for path in sources], (generated, sources)
+    without_source = [path for path in contracts if folder / "src" / path.name not in sources]
+    for path in without_source:
+        assert not path.read_text("utf-8").startswith(NOTICE), f"{path} has lost its source"
     subprocess.run([concordat, "contract", "expand", "--check", *sources], check=True)
-    written = [*sources, *folder.glob("modules/*.rules"),
-               *(path for path in contracts if path.name not in generated)]
+    written = [*sources, *folder.glob("modules/*.rules"), *without_source]
     orderers = {path.stem for path in written
                 if re.search(r"\bon bank_order\b", path.read_text("utf-8"))}
     assert orderers == {"bank", "tax"}, orderers  # tax books by bill, not by party
