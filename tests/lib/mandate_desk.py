@@ -16,21 +16,23 @@ from bank_files import edit, files
 
 COLUMNS = ["party", "name", "iban", "mandate", "signed", "creditor", "street", "postcode", "city",
            "country", "vat", "register"]
+DAYS_AHEAD = itertools.count(60, 100)
 
 
 class MandateDesk(Desk):
     """Its members have mandates of 2020, which no debit of this ledger has used."""
 
-    def __init__(self, bench: Any, contract: str, members: list[str]) -> None:
+    def __init__(self, bench: Any, contract: str, members: list[str],
+                 source: str = "solar.rules") -> None:
         super().__init__(bench, contract, OWN, members)
-        rules = shutil.copy(os.path.join(harness.ROOT, "contracts", "solar.rules"),
-                            self.path("rules"))
+        rules = shutil.copy(os.path.join(harness.ROOT, "contracts", source), self.path("rules"))
         edit(rules, f"contract {SOLAR}", f"contract {contract}")
         bench.run("contract", "deploy", rules)
         self.submit(OWN, *(("admit", {"meter": who}) for who in members))
         with open(self.people, encoding="utf-8") as f:
             self.rows = {row["party"]: row for row in csv.DictReader(f)}
-        self.day += datetime.timedelta(60)  # the bank's references are not those of another desk
+        # The bank numbers its entries by day, and they must not be those of another desk.
+        self.day += datetime.timedelta(next(DAYS_AHEAD))
         self.next_day()
         self.references = (f"cash{n}" for n in itertools.count())
 

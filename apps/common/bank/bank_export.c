@@ -10,9 +10,7 @@
 #include "apps/common/bank/bank_rejections.h"
 #include "apps/common/paused.h"
 #include "apps/common/retention/retention.h"
-#include "base/limits.h"
 #include "base/mem.h"
-#include "base/progress.h"
 #include "cli/common/recent_recovery.h"
 #include "clients/core/state_cache.h"
 #include "crypto/sha256.h"
@@ -72,81 +70,11 @@ static const char *next_name(struct bank_export *x, bool collects)
     return name;
 }
 
-static json_t *order_arguments(struct bank_export *x, const char *name, bool collects, json_t *whom)
+json_t *bank_export_order_arguments(struct bank_export *x, const char *name, bool collects,
+                                    json_t *whom)
 {
     return json_pack("{s:s,s:s,s:s,s:o}", "batch", name, "way", bank_way(collects), "due",
                      bank_tables_day(x->tables, x->options->due), "whom", whom);
-}
-
-static err take_change(struct bank_export *x, const struct rules_row_change *c, struct arena *a)
-{
-    const struct rules_program *p = x->tables->law.programs[0];
-    struct buf key;
-    struct buf row;
-    if (c->removed ||
-        !bytes_equal(rules_program_table(p, c->table)->name, bytes_text("bank_item"))) {
-        return err_ok();
-    }
-    buf_init_in(&key, a, 1 << 16);
-    buf_init_in(&row, a, 1 << 16);
-    TRY(rules_key_print(p, c->key, &key));
-    TRY(rules_row_print(p, c->table, c->row, &row));
-    json_t *keys = json_loadb((const char *)key.data, key.size, 0, NULL);
-    json_t *fields = json_loadb((const char *)row.data, row.size, 0, NULL);
-    err e = x->owed_count == x->tables->known_count
-                ? err_fail(&x->tables->session.why, ERR_INVALID, "bank_order orders for others")
-                : bank_tables_item(x->tables, keys, fields, &x->owed[x->owed_count++]);
-    json_decref(keys);
-    json_decref(fields);
-    return e;
-}
-
-/* The text says what is due: its bank_order is tried here, on the ledger's state. */
-static err try_order(struct bank_export *x, bool collects, const char *const *whom, size_t count)
-{
-    struct bank_tables *b = x->tables;
-    struct law_event typed;
-    struct rules_out out = {0};
-    struct arena a;
-    json_t *list = json_array();
-    for (size_t i = 0; i < count; i++) {
-        json_array_append_new(list, json_string(whom[i]));
-    }
-    json_t *args = order_arguments(x, "trial", collects, list);
-    err e = bank_tables_type(b, "bank_order", args, &typed);
-    json_decref(args);
-    TRY(e);
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
-    e = mirror_prefetch(x->mirror, &b->law, &typed);
-    e = failed(e) ? e : mirror_try(x->mirror, &b->law, &typed, &a, &out);
-    if (!failed(e) && out.end != RULES_ACCEPTED) {
-        e = err_fail(&b->session.why, ERR_DENIED, "%s would refuse the order by clause %s: %s%s",
-                     b->law.name, arena_text(&a, out.clause), arena_text(&a, out.why),
-                     rules_fault_name(out.fault));
-    }
-    for (size_t i = 0; i < out.row_count && !failed(e); i++) {
-        e = take_change(x, &out.rows[i], &a);
-    }
-    arena_done(&a);
-    return e;
-}
-
-static err try_all(struct bank_export *x, bool collects)
-{
-    struct bank_tables *b = x->tables;
-    struct progress progress;
-    size_t done = 0;
-    err e = err_ok();
-    x->owed_count = 0;
-    progress_begin(&progress, "accounts", b->known_count, x->options->json);
-    while (done < b->known_count && !failed(e)) {
-        size_t count = b->known_count - done < x->list_max ? b->known_count - done : x->list_max;
-        e = try_order(x, collects, b->known + done, count);
-        done += count;
-        progress_show(&progress, done, "");
-    }
-    progress_end(&progress, done, "");
-    return e;
 }
 
 /* Who cannot get an order, such as a member without a mandate, needs no history. */
@@ -162,9 +90,8 @@ static err cover_history(struct bank_export *x, const struct bank_tables_batch *
 
 static err find_owed(struct bank_export *x, const struct bank_tables_batch *batch)
 {
-    struct bank_tables *b = x->tables;
     size_t kept = 0;
-    TRY(try_all(x, batch->collects));
+    TRY(bank_export_try_all(x, batch->collects));
     TRY(cover_history(x, batch));
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
@@ -172,12 +99,9 @@ static err find_owed(struct bank_export *x, const struct bank_tables_batch *batc
         TRY(bank_export_find_obstacle(x, batch, o, &obstacle));
         if (obstacle.cause == NULL) {
             x->owed[kept++] = *o;
-            continue;
+        } else {
+            bank_export_leave(x, o->who, batch->collects, o->cents, obstacle);
         }
-        json_t *left = json_pack("{s:s,s:s,s:s}", "who", o->who, "way", bank_way(batch->collects),
-                                 "amount", bank_tables_amount(b, o->cents));
-        json_object_update_new(left, bank_obstacle_json(o->who, obstacle));
-        json_array_append_new(x->report->left, left);
     }
     x->owed_count = kept;
     return err_ok();
@@ -258,7 +182,8 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
             json_array_append_new(whom, json_string(orders[i].who));
         }
         ret[part] = (struct bank_tables_event){
-            .action = "bank_order", .args = order_arguments(x, name, batch->collects, whom)};
+            .action = "bank_order",
+            .args = bank_export_order_arguments(x, name, batch->collects, whom)};
     }
     return part;
 }
@@ -306,11 +231,15 @@ static err make_output_folder(struct bank_tables *b, const char *path)
 static err order_all(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
+    enum { KINDS = 3 }; /* direct debits, transfers, set-offs */
     struct bank_tables_event *events =
-        arena_new(&b->arena, 2 * (b->known_count / x->list_max + 1), sizeof *events);
+        arena_new(&b->arena, KINDS * (b->known_count / x->list_max + 1), sizeof *events);
     size_t count = 0;
     err e = bank_export_wants(x, true) ? plan_way(x, true, events, &count) : err_ok();
     e = failed(e) || !bank_export_wants(x, false) ? e : plan_way(x, false, events, &count);
+    if (!failed(e)) {
+        bank_set_off_plan(x, events, &count);
+    }
     if (!failed(e) && x->options->writes) {
         e = make_output_folder(b, x->options->folder);
     }
@@ -327,7 +256,9 @@ static err order_all(struct bank_export *x)
     for (size_t i = 0; i < count; i++) {
         if (events[i].refusal != NULL) {
             x->report->code =
-                complain(EXIT_REFUSED, "an order was %s; run the command again", events[i].refusal);
+                complain(EXIT_REFUSED, "%s was %s; run the command again",
+                         strcmp(events[i].action, "bank_order") == 0 ? "an order" : "a set-off",
+                         events[i].refusal);
         }
     }
     if (count == 0 || x->options->dry) {
@@ -470,15 +401,19 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                                        .left = json_array(),
                                        .open = json_array(),
                                        .related = json_array(),
+                                       .set_off = json_array(),
                                        .copies = json_array()};
     struct bank_export x = {.tables = tables,
                             .options = options,
                             .report = ret,
                             .fresh = json_object(),
-                            .lost = json_array()};
+                            .lost = json_array(),
+                            .set_offs = json_object()};
     err e = export_all(&x);
     json_decref(x.fresh);
     json_decref(x.lost);
+    json_decref(x.set_offs);
+    json_decref(x.former_parties);
     bank_related_free(x.related);
     bank_plans_done(&x.plans);
     bank_history_done(&x.history);
@@ -493,6 +428,7 @@ void bank_export_report_done(struct bank_export_report *report)
 {
     json_decref(report->batches);
     json_decref(report->left);
+    json_decref(report->set_off);
     json_decref(report->related);
     json_decref(report->copies);
     json_decref(report->open);

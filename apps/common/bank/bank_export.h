@@ -22,13 +22,14 @@ struct bank_export_options {
 };
 
 struct bank_export_report {
-    json_t *batches;              /* written, or planned by a dry run */
-    json_t *left;                 /* due but not ordered, with the reason */
-    json_t *open;                 /* ordered earlier and on no statement yet */
-    json_t *related;              /* names of the contracts whose holds apply too */
-    json_t *copies;               /* paths of reprinted files */
-    json_t *uncovered;            /* NULL unless the transfers exceed the money received */
-    json_t *recovery;             /* NULL unless the ledger was recovered recently */
+    json_t *batches;   /* written, or planned by a dry run */
+    json_t *left;      /* due but not ordered, with the reason */
+    json_t *set_off;   /* credit that is set off against debts: [{who, amount, with_order}] */
+    json_t *open;      /* ordered earlier and on no statement yet */
+    json_t *related;   /* names of the contracts whose holds apply too */
+    json_t *copies;    /* paths of reprinted files */
+    json_t *uncovered; /* NULL unless the transfers exceed the money received */
+    json_t *recovery;  /* NULL unless the ledger was recovered recently */
     const char *previous_account; /* NULL unless the contract's own IBAN has changed */
     int code;                     /* the exit code: an order may be refused, or a file blocked */
 };

@@ -4,6 +4,15 @@
 #include "apps/common/bank/bank_export_run.h"
 #include "apps/formats/text/name_list.h"
 
+void bank_export_leave(struct bank_export *x, const char *who, bool collects, int64_t cents,
+                       struct bank_obstacle obstacle)
+{
+    json_t *left = json_pack("{s:s,s:s,s:s}", "who", who, "way", bank_way(collects), "amount",
+                             bank_tables_amount(x->tables, cents));
+    json_object_update_new(left, bank_obstacle_json(who, obstacle));
+    json_array_append_new(x->report->left, left);
+}
+
 static err describe_order(struct bank_export *x, const struct bank_tables_batch *batch,
                           const struct match_order *o, const struct bank_file *file, json_t *list)
 {

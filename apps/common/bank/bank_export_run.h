@@ -26,8 +26,10 @@ struct bank_export {
     struct name_list old_mandates; /* their holders */
     struct match_order *owed;      /* owned; for the current direction */
     size_t owed_count;
-    json_t *fresh; /* names of the batches of this run */
-    json_t *lost;  /* names of archived batches that the ledger lost in a recovery */
+    json_t *fresh;          /* names of the batches of this run */
+    json_t *lost;           /* names of archived batches that the ledger lost in a recovery */
+    json_t *set_offs;       /* cents by party, as the trials have found them */
+    json_t *former_parties; /* the keys have handed over a role; NULL until needed */
 };
 
 static inline const char *bank_way(bool collects)
@@ -42,6 +44,28 @@ bool bank_export_wants(const struct bank_export *x, bool collects);
 /* Whether an option names the order's party or account holder. */
 bool bank_export_names(const struct option_values *names, const struct match_order *order);
 
+/* New arguments of bank_order; they take the reference to `whom`. */
+json_t *bank_export_order_arguments(struct bank_export *x, const char *name, bool collects,
+                                    json_t *whom);
+
+/* ---- bank_export_trial.c ---- */
+
+/* Fills `owed` for one direction, and notes what the contract lets wait or sets off. */
+err bank_export_try_all(struct bank_export *x, bool collects) ERR_MUST_USE;
+
+/* Sets *ret if the order is for a party that has handed over a role, and the contract, which may
+ * know only its current parties, would refuse to book it. */
+err bank_export_check_booking(struct bank_export *x, bool collects, const struct match_order *order,
+                              struct bank_obstacle *ret) ERR_MUST_USE;
+
+/* ---- bank_set_off.c ---- */
+
+void bank_set_off_note(struct bank_export *x, const char *who, int64_t cents);
+
+/* Reports the set-offs, and appends events for the parties that the first *count, which are
+ * bank_order, leave out. There must be room for one in every `list_max` known parties. */
+void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, size_t *count);
+
 /* ---- bank_export_obstacles.c ---- */
 
 /* What the options, the list and her history say against a new order. She is covered. */
@@ -53,6 +77,10 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
 void bank_export_warn_old_mandates(const struct bank_export *x);
 
 /* ---- bank_export_report.c ---- */
+
+/* Reports an amount that is due and not ordered. */
+void bank_export_leave(struct bank_export *x, const char *who, bool collects, int64_t cents,
+                       struct bank_obstacle obstacle);
 
 /* Appends a batch's open orders to `list`, with the accounts of `file` if that was found.
  * A planned batch has no file. */

@@ -120,6 +120,11 @@ static void print_report(const struct bank_export_report *x, bool dry)
             print_order(order);
         }
     }
+    json_array_foreach(x->set_off, i, one)
+    {
+        printf("set off: %s of the credit of %s, against her debts\n", field(one, "amount"),
+               field(one, "who"));
+    }
     json_array_foreach(x->left, i, one)
     {
         printf("not ordered: %s %s %s: %s\n", field(one, "who"),
@@ -137,9 +142,11 @@ static void print_report(const struct bank_export_report *x, bool dry)
         printf("%s: already executed; do not upload it\n",
                json_string_value(json_array_get(x->copies, i)));
     }
-    if (json_array_size(x->batches) + json_array_size(x->copies) == 0) {
+    const bool has_files = json_array_size(x->batches) + json_array_size(x->copies) > 0;
+    if (!has_files) {
         printf("nothing to order\n");
-    } else if (dry) {
+    }
+    if (dry && (has_files || json_array_size(x->set_off) > 0)) {
         printf("nothing was recorded\n");
     }
 }
@@ -161,12 +168,13 @@ static int run_export(const struct given *g)
     }
     err e = bank_export_run(&tables, &options, &report);
     if (!failed(e) && g->json) {
-        show_json_line(json_pack(
-            "{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*,s:O,s:O}", "due",
-            bank_tables_day(&tables, options.due), "dry_run", options.dry, "batches",
-            report.batches, "left", report.left, "open", report.open, "uncovered", report.uncovered,
-            "recovery", report.recovery, "account", tables.own->iban, "previous_account",
-            report.previous_account, "related", report.related, "copies", report.copies));
+        show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*,s:O,s:O,s:O}", "due",
+                                 bank_tables_day(&tables, options.due), "dry_run", options.dry,
+                                 "batches", report.batches, "left", report.left, "open",
+                                 report.open, "uncovered", report.uncovered, "recovery",
+                                 report.recovery, "account", tables.own->iban, "previous_account",
+                                 report.previous_account, "related", report.related, "copies",
+                                 report.copies, "set_off", report.set_off));
     } else if (!failed(e)) {
         print_report(&report, options.dry);
     }

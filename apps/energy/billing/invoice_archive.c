@@ -111,7 +111,9 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     } else {
         json_object_clear(plan->details.state);
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
-        in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
+        /* One direct debit collects all that she owes. */
+        in->smallest_debit = bank_smallest_debit(run->request.law, run->today) - in->other_debt +
+                             (in->earlier < 0 ? in->earlier : 0);
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);

@@ -76,7 +76,8 @@ struct invoice {
     const char *settled_with; /* optional: the number of the document that asks for payment */
     bool keeps_credit;        /* a remaining credit is carried forward, not paid out */
     int32_t debit_day;        /* optional: of the direct debit; default: the due date */
-    int64_t smallest_debit;   /* optional: a smaller debt waits for a later direct debit */
+    int64_t other_debt;       /* optional: of her other invoices, apart from `earlier` */
+    int64_t smallest_debit;   /* optional: if it requests less, that waits for a later debit */
     const char *reference;    /* for transfers; default: the member's party and the number */
     const struct invoice_usage *usage;
     size_t usage_count;

@@ -222,8 +222,7 @@ static void put_payment(struct document *d, const struct invoice *in)
     if (in->settled_with != NULL) {
         sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, in->settled_with);
     } else if (payable > 0 && payment_has_mandate(d)) {
-        /* An earlier debt is collected with it. */
-        d->smallest_debit = in->smallest_debit + (in->earlier < 0 ? in->earlier : 0);
+        d->smallest_debit = in->smallest_debit;
         payment_put_debit(d, &(struct payment){payable, invoice_debit_day(in), NULL});
     } else if (payable > 0) {
         const char *reference = invoice_reference(d->locale.arena, in);

@@ -39,6 +39,8 @@ interface Report {
   batches: Batch[];
   open: Batch[];
   left: (Obstacle & { way: Batch["way"]; amount: string })[];
+  /** Without an order, it needs the event `bank_set_off`. */
+  set_off?: { who: string; amount: string; with_order: boolean }[];
 }
 
 type Export = Job<Report, { batch: string; way: string; due: string; whom: string[] }>;
@@ -47,7 +49,7 @@ type Asked = { options: Record<string, string>; people: File; released: string[]
 async function exportOf(of: Community, { options, people, released }: Asked): Promise<Export> {
   const run = (related: string[]): Promise<Export> =>
     runJob(
-      { name: "bank-export", actions: ["bank_order"], of, as: visit() },
+      { name: "bank-export", actions: ["bank_order", "bank_set_off"], of, as: visit() },
       {
         options: { ...options, release: released.join("\n"), with: related.join("\n") },
         files: filesOf("people", [people]),
@@ -60,12 +62,16 @@ async function exportOf(of: Community, { options, people, released }: Asked): Pr
     .filter((batch) => batch.new)
     .flatMap(({ batch, way, due, orders }) => orders.map(({ who }) => [batch, way, due, who]));
   // A large batch is recorded in parts: NAME, NAME~0001 and so on.
-  const signed = job.events.flatMap(({ args }) => {
+  const eventsOf = (action: string) => job.events.filter((event) => event.action === action);
+  const signed = eventsOf("bank_order").flatMap(({ args }) => {
     const batch = String(args.batch).replace(/~\d{4}$/, "");
     const whom: unknown[] = Array.isArray(args.whom) && args.whom.length > 0 ? args.whom : [null];
     return whom.map((who) => [batch, args.way, args.due, who]);
   });
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other orders than those shown");
+  const setOff = (job.report?.set_off ?? []).filter((one) => !one.with_order).map(({ who }) => who);
+  const whom = eventsOf("bank_set_off").flatMap(({ args }) => args.whom);
+  insist(JSON.stringify(setOff) === JSON.stringify(whom), "other set-offs than those shown");
   return job;
 }
 
@@ -243,16 +249,19 @@ function Due(props: {
       {fresh.map((batch) => (
         <Orders key={batch.batch} batch={batch} />
       ))}
+      {report.set_off?.map(({ who, amount }) => (
+        <p key={who}>{t("bank.set_off", { name: withName(who), amount: money(amount) })}</p>
+      ))}
       {report.left.length > 0 && <Left left={report.left} onRelease={props.onRelease} />}
-      {fresh.length > 0 && (
+      {job.events.length > 0 && (
         <Recording
           as={visit()}
           requests={job.requests}
-          label={t("community.order")}
+          label={t(fresh.length > 0 ? "community.order" : "bank.set_off.record")}
           onDone={() => setOrdered(true)}
         />
       )}
-      {ordered && <Fresh of={of} asked={asked} batches={fresh} />}
+      {ordered && fresh.length > 0 && <Fresh of={of} asked={asked} batches={fresh} />}
       {before.map((batch) => (
         <Earlier key={batch.batch} of={of} batch={batch} job={job} />
       ))}

@@ -108,6 +108,28 @@ def solar_bill(bench: Any) -> None:
     desk.submit(desk.own, ("cap_credit", {"period": "2026-07-01", "who": "ann", "charge": "18 EUR",
                                           "value": "25 EUR"}), ("claim", {}))
     settle(desk, {"ann": -1800, "supplier.surplus": 1800}, "at_bank")
+    set_off(desk)
+
+
+def set_off(desk: Desk) -> None:
+    """Ann was paid 2 EUR too much, which becomes her debt. Then a payment of 2 EUR comes back."""
+    day = str(desk.day)
+    desk.submit(desk.own, ("cap_credit", {"period": "2026-08-01", "who": "ann", "charge": "3 EUR",
+                                          "value": "3 EUR"}),
+                *(("bank_paid", {"ref": amount, "who": "ann", "amount": amount, "booked": day})
+                  for amount in ("2 EUR", "3 EUR")))
+    [debit] = desk.export("--only", "collect")["batches"]
+    desk.bench.run("bank", "withdraw", desk.contract, debit["batch"])
+    desk.submit(desk.own, ("bank_returned", {"ref": "back", "of": "2 EUR", "booked": day}))
+    equal(desk.export("--except", "ann")["set_off"], [], "--except also leaves out her set-off")
+    equal(desk.export("--dry-run")["set_off"],
+          [{"who": "ann", "amount": "2.00 EUR", "with_order": False}], "a preview shows it")
+    desk.export("--unsigned", desk.path("unsigned"))
+    equal([(e["action"], e["args"]) for e in json.loads(read(desk.path("unsigned")))["events"]],
+          [("bank_set_off", {"whom": ["ann"]})], "the unsigned requests have it")
+    equal(desk.balance("ap[ann]"), 200, "none of these records it")
+    equal((ordered(desk.export()), desk.balance("ap[ann]"), desk.balance("ar[ann]")), ({}, 0, 0),
+          "a credit that only covers her debt is set off without an order")
 
 
 def care(bench: Any) -> None:

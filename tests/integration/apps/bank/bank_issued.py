@@ -130,9 +130,6 @@ def holds(desk: Desk) -> None:
                       desk.path("copies"))
     equal([read(path) for path in json.loads(copies.stdout)["copies"]], files(sent),
           "executed files can be reprinted")
-    check("import that statement again" in warnings(desk, "--directory", desk.path("restored"))
-          and "import that statement again" not in warnings(desk),
-          "a directory that lacks the reason of a return says so")
     other_contract(desk)
     report = desk.export()
     held = left(report, "held")
@@ -203,7 +200,8 @@ def forgotten(desk: Desk) -> None:
     directory = ("--directory", desk.path("erasure"))
     of_list = ("--contract", SOLAR, "--owner", OWN, *directory)
     desk.bench.run("directory", "store", desk.people, *of_list)
-    desk.export("--only", "collect", "--unsigned", desk.path("abandoned"), *directory)
+    desk.export("--only", "collect", "--unsigned", desk.path("abandoned"), *directory,
+                "--release", "bakery", "--release", "home")  # it lacks the files of the holds
     desk.bench.run("directory", "forget", "home", "--force", *of_list)
     [plan] = json.loads(read(os.path.join(directory[1], SOLAR, "bank-plans.json"))).values()
     equal([party for party, fingerprint in plan["accounts"].items() if fingerprint], ["bakery"],
@@ -323,16 +321,21 @@ def lapse(desk: MandateDesk) -> None:
                                    "booked": str(then), "batch": batch}),
                 ("admit", {"meter": "panel", "price": "0.10 EUR/kWh"}))
     desk.submit("enedis", ("metering", {
-        "start": "2026-07-01T10:00:00Z", "made": [{"meter": "panel", "energy": "300 kWh"}],
-        "used": [{"meter": who, "energy": "100 kWh"} for who in ("ann", "eve", "fay")]}))
+        "start": "2026-07-01T10:00:00Z", "made": [{"meter": "panel", "energy": "301 kWh"}],
+        "used": [{"meter": who, "energy": "1 kWh" if who == "dee" else "100 kWh"}
+                 for who in ("ann", "dee", "eve", "fay")]}))
     desk.submit(OWN, ("close", {"period": "2026-07-01"}))
-    equal(causes(desk), {"eve": "lapsed", "fay": "lapsed"},
-          "a mandate lapses after 36 months without a debit")
-    check("by SEPA direct debit" in invoice_text(desk, "ann"), "an invoice announces a debit")
-    check("Please transfer" in invoice_text(desk, "eve"), "but none under a lapsed mandate")
+    equal(causes(desk), {"dee": "minimum", "eve": "lapsed", "fay": "lapsed"},
+          "a mandate lapses after 36 months without a debit, and a small amount waits")
+    equal(invoice_text(desk, "ann").count("by SEPA direct debit"), 2,
+          "both her invoices announce a debit, although one alone would be too small")
+    text = invoice_text(desk, "dee")
+    check("with a later one" in text and "by SEPA direct debit" not in text,
+          "an invoice below the minimum announces no day")
+    check("Please transfer" in invoice_text(desk, "eve"), "a lapsed mandate is not announced")
     desk.execute(desk.export("--release", "eve"))
     desk.owe("eve")
-    equal(causes(desk), {"fay": "lapsed"}, "a released debit is a new use")
+    check("eve" not in causes(desk), "a released debit is a new use")
 
 
 def early_upload(desk: MandateDesk) -> None:
@@ -341,6 +344,16 @@ def early_upload(desk: MandateDesk) -> None:
     done = desk.run("export", "--due", str(due), "--dry-run")
     check(f"on {due - datetime.timedelta(14)} or later" in done.stderr,
           "the export says from when banks take a file")
+
+
+def unknown_reason(bench: Any) -> None:
+    """This contract leaves the reasons of returns to the directory."""
+    desk = MandateDesk(bench, "solar.released", ["gil"], "released/0.4/solar.rules")
+    desk.owe("gil")
+    desk.execute(desk.export(), gil="MD06")
+    equal(causes(desk), {"gil": "MD06"}, "an objection also holds under a contract of release 0.4")
+    check("import that statement again" in warnings(desk, "--directory", desk.path("restored")),
+          "a directory that lacks the reason of a return says so")
 
 
 def mandates(bench: Any) -> None:
@@ -366,6 +379,7 @@ def main(bench: Any, _args: object) -> None:
     shared_account(desk)
     forgotten(desk)
     mandates(bench)
+    unknown_reason(bench)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ each party has only her own key."""
 import base64
 import datetime
 import json
+import re
 import subprocess
 import time
 from pathlib import Path
@@ -12,7 +13,8 @@ from typing import Any
 import guide
 import harness
 import play_bank
-from bank_desk import ordered
+from bank_desk import OWN, Desk, ordered
+from bank_files import left
 from contract_versions import ZONE, deploy, month, register, upgrade, write
 from gateways import Gateway
 from harness import check, equal, wait_for
@@ -233,6 +235,36 @@ def replace_list(c: HostedCommunity, folder: Path) -> None:
     c.run(NEW, "directory", "verify", c.name, "--directory", str(folder.parent))
 
 
+def hand_over_margin(bench: Any, source: str, name: str) -> Desk:
+    """The organiser has earned 12 EUR. Her row stays in the list, and her successor has another."""
+    text = re.sub(r"(?m)^contract \S+", f"contract {name}",
+                  Path(harness.ROOT, "contracts", source).read_text("utf-8"), count=1)
+    bench.run("contract", "deploy", write(bench, "margin.rules", text))
+    desk = Desk(bench, name, "enedis", [OWN])
+    desk.submit(OWN, ("bank_received", {"ref": "margin", "who": OWN, "amount": "12.00 EUR",
+                                        "booked": str(month(-1))}))
+    text = re.sub(r"version (\d+) effective (\S+).*",
+                  lambda m: f"version {int(m[1]) + 1} effective {m[2]} replaces {m[1]}",
+                  text.replace(f'"{OWN}"', '"enedis"'), count=1)
+    bench.run("contract", "deploy", write(bench, "margin.rules", text))
+    return desk
+
+
+def predecessors_margin(bench: Any) -> None:
+    successor = {"profile": bench.role("enedis")}
+    desk = hand_over_margin(bench, "released/0.4/community.rules", "margin.released")
+    report = desk.export(**successor)
+    equal((ordered(report), list(left(report, "unbookable"))), ({}, [OWN]),
+          "a community of release 0.4 orders nothing for the predecessor that it cannot book")
+    report = hand_over_margin(bench, "community.rules", "margin.community").export(**successor)
+    equal((ordered(report), report["left"]), ({}, []), "today's community keeps its margin")
+    desk = hand_over_margin(bench, "solar.rules", "margin.solar")
+    desk.send(desk.export(**successor))
+    booked = desk.book(desk.statement(), **successor)["booked"]
+    equal([(one["who"], one["amount"]) for one in booked],
+          [(OWN, "-12.00 EUR")], "the predecessor's fees in `solar` are paid and booked")
+
+
 def name_kept_roles(bench: Any) -> None:
     for name in "first", "second":
         deploy(bench, "solar", name=name, effective=str(month(0)),
@@ -257,6 +289,7 @@ move_clock() {{ printf %-20s $(($(date -d "$1" +%s) - $(LD_PRELOAD= date +%s))) 
 def main(bench: Any, _options: Any) -> None:
     clock = Clock(bench.build, bench.folder)
     bench.up()
+    predecessors_margin(bench)
     for party in OLD, NEW:
         register(bench, party)
     bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")

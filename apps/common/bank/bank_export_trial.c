@@ -1,0 +1,198 @@
+/* The contract says what is due: its bank_order is tried here, on the ledger's state. */
+#include "apps/common/bank/bank_export_run.h"
+#include "apps/common/people/counterparties.h"
+#include "base/limits.h"
+#include "base/progress.h"
+#include "clients/core/state_cache.h"
+
+#define TRIAL_BATCH "trial"
+
+/* Takes the reference to `args`. *ret lives in the arena. */
+static err try_event(struct bank_export *x, struct mirror *mirror, struct bank_tables_event event,
+                     struct arena *a, struct rules_out *ret)
+{
+    struct bank_tables *b = x->tables;
+    struct law_event typed;
+    const err e = bank_tables_type(b, event.action, event.args, &typed);
+    json_decref(event.args);
+    TRY(e);
+    TRY(mirror_prefetch(mirror, &b->law, &typed));
+    return mirror_try(mirror, &b->law, &typed, a, ret);
+}
+
+static struct bank_tables_event trial_order(struct bank_export *x, bool collects,
+                                            const char *const *whom, size_t count)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < count; i++) {
+        json_array_append_new(list, json_string(whom[i]));
+    }
+    return (struct bank_tables_event){
+        .action = "bank_order",
+        .args = bank_export_order_arguments(x, TRIAL_BATCH, collects, list)};
+}
+
+/* ---- what is due ---- */
+
+static err take_change(struct bank_export *x, const struct rules_row_change *c, struct arena *a)
+{
+    const struct rules_program *p = x->tables->law.programs[0];
+    struct buf key;
+    struct buf row;
+    if (c->removed ||
+        !bytes_equal(rules_program_table(p, c->table)->name, bytes_text("bank_item"))) {
+        return err_ok();
+    }
+    buf_init_in(&key, a, 1 << 16);
+    buf_init_in(&row, a, 1 << 16);
+    TRY(rules_key_print(p, c->key, &key));
+    TRY(rules_row_print(p, c->table, c->row, &row));
+    json_t *keys = json_loadb((const char *)key.data, key.size, 0, NULL);
+    json_t *fields = json_loadb((const char *)row.data, row.size, 0, NULL);
+    err e = x->owed_count == x->tables->known_count
+                ? err_fail(&x->tables->session.why, ERR_INVALID, "bank_order orders for others")
+                : bank_tables_item(x->tables, keys, fields, &x->owed[x->owed_count++]);
+    json_decref(keys);
+    json_decref(fields);
+    return e;
+}
+
+static struct bank_obstacle reason_to_wait(const char *cause)
+{
+    const char *why = "the contract lets it wait";
+    if (strcmp(cause, "minimum") == 0) {
+        why = "less than the contract's minimum; it is ordered once it has grown";
+    } else if (strcmp(cause, "withheld") == 0) {
+        why = "withheld for a debt that is not final yet, or was written off";
+    }
+    return (struct bank_obstacle){.cause = cause, .why = why};
+}
+
+static err take_emit(struct bank_export *x, bool collects, const struct rules_emit *emit)
+{
+    struct bank_tables *b = x->tables;
+    const bool waits = bytes_equal(emit->name, bytes_text("order_waits"));
+    if (!waits && !bytes_equal(emit->name, bytes_text("set_off_made"))) {
+        return err_ok();
+    }
+    json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
+    const char *who = json_string_value(json_object_get(fields, "who"));
+    const char *cause = json_string_value(json_object_get(fields, "why"));
+    int64_t cents = 0;
+    const bool fits = who != NULL && bank_tables_cents(json_object_get(fields, "amount"), &cents) &&
+                      (!waits || cause != NULL);
+    if (fits && waits) {
+        bank_export_leave(x, who, collects, cents, reason_to_wait(cause));
+    } else if (fits) {
+        bank_set_off_note(x, who, cents);
+    }
+    json_decref(fields);
+    return fits ? err_ok()
+                : err_fail(&b->session.why, ERR_INVALID,
+                           "%s: %s has other fields than docs/reference/bank.md specifies",
+                           b->law.name, arena_text(&b->arena, emit->name));
+}
+
+static err try_order(struct bank_export *x, bool collects, const char *const *whom, size_t count)
+{
+    struct bank_tables *b = x->tables;
+    struct rules_out out = {0};
+    struct arena a;
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    err e = try_event(x, x->mirror, trial_order(x, collects, whom, count), &a, &out);
+    if (!failed(e) && out.end != RULES_ACCEPTED) {
+        e = err_fail(&b->session.why, ERR_DENIED, "%s would refuse the order by clause %s: %s%s",
+                     b->law.name, arena_text(&a, out.clause), arena_text(&a, out.why),
+                     rules_fault_name(out.fault));
+    }
+    for (size_t i = 0; i < out.row_count && !failed(e); i++) {
+        e = take_change(x, &out.rows[i], &a);
+    }
+    for (size_t i = 0; i < out.emit_count && !failed(e); i++) {
+        e = take_emit(x, collects, &out.emits[i]);
+    }
+    arena_done(&a);
+    return e;
+}
+
+err bank_export_try_all(struct bank_export *x, bool collects)
+{
+    struct bank_tables *b = x->tables;
+    struct progress progress;
+    size_t done = 0;
+    err e = err_ok();
+    x->owed_count = 0;
+    progress_begin(&progress, "accounts", b->known_count, x->options->json);
+    while (done < b->known_count && !failed(e)) {
+        size_t count = b->known_count - done < x->list_max ? b->known_count - done : x->list_max;
+        e = try_order(x, collects, b->known + done, count);
+        done += count;
+        progress_show(&progress, done, "");
+    }
+    progress_end(&progress, done, "");
+    return e;
+}
+
+/* ---- whether it could be booked ---- */
+
+static err find_former_parties(struct bank_export *x)
+{
+    struct law *law = &x->tables->law;
+    x->former_parties = json_object();
+    for (size_t i = 0; counterparties_declared(law, i).size > 0; i++) {
+        struct law_parties earlier;
+        TRY(law_predecessors(law, counterparties_declared(law, i), &earlier));
+        for (size_t k = 0; k < earlier.count; k++) {
+            json_object_set_new(x->former_parties, arena_text(&x->tables->arena, earlier.names[k]),
+                                json_true());
+        }
+    }
+    return err_ok();
+}
+
+/* The mirror keeps the order's rows, but not its postings. So the built-in clauses, among them the
+ * overdraft check, say nothing here. */
+static err try_booking(struct bank_export *x, bool collects, const struct match_order *o,
+                       struct mirror *mirror, struct arena *a, struct rules_out *ret)
+{
+    struct bank_tables *b = x->tables;
+    TRY(try_event(x, mirror, trial_order(x, collects, &o->who, 1), a, ret));
+    if (ret->end != RULES_ACCEPTED) {
+        return err_ok();
+    }
+    mirror_assume(mirror, ret);
+    arena_reset(a);
+    const struct bank_tables_event booking = {
+        .action = collects ? "bank_received" : "bank_paid",
+        .args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", TRIAL_BATCH, "who", o->who, "amount",
+                          bank_tables_amount(b, o->cents), "booked",
+                          bank_tables_day(b, x->options->today), "batch", TRIAL_BATCH)};
+    return try_event(x, mirror, booking, a, ret);
+}
+
+err bank_export_check_booking(struct bank_export *x, bool collects, const struct match_order *o,
+                              struct bank_obstacle *ret)
+{
+    struct bank_tables *b = x->tables;
+    TRY(x->former_parties == NULL ? find_former_parties(x) : err_ok());
+    if (json_object_get(x->former_parties, o->who) == NULL) {
+        return err_ok();
+    }
+    struct mirror *mirror = mirror_new(&b->session, b->law.programs[0]);
+    struct rules_out out = {0};
+    struct arena a;
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    const err e = try_booking(x, collects, o, mirror, &a, &out);
+    if (!failed(e) && out.end == RULES_REJECTED &&
+        !bytes_has_prefix(out.clause, bytes_text("0."))) {
+        *ret = (struct bank_obstacle){
+            .cause = "unbookable",
+            .why = arena_printf(&b->arena,
+                                "she has handed over her role, and clause %s would refuse to book "
+                                "the payment: %s. Upgrade the contract first",
+                                arena_text(&a, out.clause), arena_text(&a, out.why))};
+    }
+    arena_done(&a);
+    mirror_free(mirror);
+    return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
+}
