@@ -2,10 +2,8 @@
 import csv
 import datetime
 import itertools
-import json
 import os
 import shutil
-from pathlib import Path
 from typing import Any
 
 import harness
@@ -66,11 +64,9 @@ class MandateDesk(Desk):
     def withdraw(self, report: Any, **reasons: str) -> None:
         """The bank has rejected the orders of these parties, and never got the others."""
         [batch] = report["batches"]
-        path = Path(self.bench.lab.path("directory"), self.contract, "bank-rejections.json")
-        stored = json.loads(path.read_bytes()) if path.exists() else {"version": 1, "orders": {}}
-        stored["orders"] |= {o["id"]: reasons[o["who"]] for o in batch["orders"]
-                             if o["who"] in reasons}
-        path.write_text(json.dumps(stored), "utf-8")
+        for party, reason in reasons.items():
+            self.bench.run("bank", "withdraw", self.contract, batch["batch"], party,
+                           "--reason", reason)
         self.bench.run("bank", "withdraw", self.contract, batch["batch"])
         self.next_day()
 

@@ -6,17 +6,26 @@ static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_or
                                     const char *holder)
 {
     const char *code = hold->return_code;
-    const bool objected = sepa_hold_of(code) == SEPA_HOLD_MANDATE;
-    return (struct bank_obstacle){
-        .cause = "held",
-        .why =
+    const char *meaning = sepa_final_return(code);
+    struct bank_obstacle held = {.cause = "held", .return_code = code};
+    if (sepa_hold_of(code) == SEPA_HOLD_MANDATE) {
+        held.why =
             arena_printf(&b->arena,
-                         "on hold, because the bank %s %s: %s (%s). Enter a new %s, or %sadd "
-                         "--release %s",
-                         bank_order_is_accepted(hold) ? "returned" : "rejected", hold->id,
-                         sepa_final_return(code), code, objected ? "mandate" : "account or mandate",
-                         objected ? "get her consent and " : "", holder),
-        .return_code = code};
+                         "on hold after an objection to %s: %s (%s). Enter a new mandate, or "
+                         "get her consent and add --release %s",
+                         hold->id, meaning, code, holder);
+    } else if (bank_order_is_accepted(hold)) {
+        held.why = arena_printf(&b->arena,
+                                "on hold, because the bank returned %s: %s (%s). Enter a new "
+                                "account or mandate, or add --release %s",
+                                hold->id, meaning, code, holder);
+    } else {
+        held.why = arena_printf(&b->arena,
+                                "on hold, because the bank rejected %s: %s (%s). Enter a new "
+                                "account or mandate, or add --release %s",
+                                hold->id, meaning, code, holder);
+    }
+    return held;
 }
 
 static err check_hold(struct bank_export *x, const struct bank_tables_batch *batch,
