@@ -307,7 +307,8 @@ class Office:
             if payers.has_died(self.world, party, self.today):
                 debt = account["closing_cents"] - account["being_collected_cents"]
                 if cents := max(debt, -self.written_off[party]):
-                    self.adjust(party, "write_off", cents, "Deceased")
+                    # Her invoices may have several rates, and then one has to be given.
+                    self.adjust(party, "write_off", cents, "Deceased", vat_rate="20 pct")
                     self.written_off[party] += cents
             elif account["overdue_cents"] > 0 and party in (model.SUPPLIER, *facts.PAY_BY_TRANSFER):
                 self.payers.transfer(party, self.today + days(5), account["overdue_cents"],
