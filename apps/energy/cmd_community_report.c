@@ -137,11 +137,12 @@ static err write_files(struct bookkeeping *k, const struct books_report *r)
 
 /* ---- the command ---- */
 
-static void print_report(struct bookkeeping *k, const struct books_report *r, int32_t today)
+static void print_report(struct bookkeeping *k, const struct books_report *r, const struct books *b)
 {
     if (k->given->json) {
-        json_t *all = json_pack("{ss so sO}", "contract", k->law.name, "today",
-                                books_json_day(today), "files", k->files);
+        json_t *all =
+            json_pack("{ss so so sO}", "contract", k->law.name, "today", books_json_day(b->today),
+                      "closed_through", books_json_day(b->closed_through), "files", k->files);
         json_object_update_new(all, books_json_summary(r, &k->chart, &k->locale));
         if (!given_has(k->given, "summary")) {
             json_object_set_new(all, "entries", books_json_entries(r, &k->chart, &k->locale));
@@ -153,6 +154,12 @@ static void print_report(struct bookkeeping *k, const struct books_report *r, in
     printf("%s, from %s to %s: %zu entr%s, in EUR\n", k->law.name,
            r->range.first == NO_DAY ? "the beginning" : day_text(k, r->range.first),
            day_text(k, r->range.last), r->entries.count, r->entries.count == 1 ? "y" : "ies");
+    if (b->closed_through == NO_DAY) {
+        printf("no day is closed, so these figures can still change\n");
+    } else {
+        printf("closed through %s%s\n", day_text(k, b->closed_through),
+               r->range.last > b->closed_through ? "; later days can still change" : "");
+    }
     books_tables_print(r, &k->chart, k->locale.arena);
     printf("\nthe books agree with the ledger's accounts\n");
     for (size_t i = 0; i < json_array_size(k->files); i++) {
@@ -176,7 +183,7 @@ static err report(struct bookkeeping *k)
     TRY(books_check_range(&k->law, &books, &k->range));
     const struct books_report r = books_report(&books, k->range, k->locale.arena);
     TRY(write_files(k, &r));
-    print_report(k, &r, books.today);
+    print_report(k, &r, &books);
     return err_ok();
 }
 
@@ -236,7 +243,9 @@ const struct command COMMUNITY_REPORT = {
     "Report a community's journal, VAT and open amounts\n\n"
     "PERIOD is a month (2026-07), a quarter (2026-Q3) or a year (2026). A document\n"
     "counts on its date of issue, a payment on its booking date, and an adjustment on\n"
-    "its day. Direct debits and transfers count once a statement has shown them.\n\n"
+    "its day. Direct debits and transfers count once a statement has shown them.\n"
+    "A payment that was imported after `close_books` had closed its booking date\n"
+    "counts on the first day that was open.\n\n"
     "It needs a profile that reads the whole contract, and exits with 1 if the books\n"
     "do not agree with the ledger's accounts.",
     OPTIONS,

@@ -217,6 +217,26 @@ async function cancel(stage, page) {
   stage.ok("an adjustment is cancelled; the member sees each reason, and saves her statement");
 }
 
+async function closeBooks(stage, page) {
+  await page.press("community:event.set_deposit");
+  await page.choose("community:arg.set_deposit.who", ANNA);
+  await page.enter("community:arg.set_deposit.amount", "100");
+  await sign(page, () => page.sees("Now: owes €40.80. Afterwards: owes €140.80."));
+  await page.press("community.tab.books");
+  await page.choose("community.books.period", "days");
+  await page.enter("community.first_day", "2022-01-01");
+  await page.enter("arg.last_day", "2022-12-31");
+  await page.press("community.books.show");
+  await shows(page, "community.books.debts", "€31.20");
+  await page.sees("community.books.not_closed");
+  await page.press("bank:event.close_books");
+  await page.press("forms.check");
+  await page.press("confirm");
+  await page.sees("community.books.closed", { day: "31 Dec 2022" });
+  await step(stage, page, "books-closed");
+  stage.ok("a deposit is charged, and the books are closed through the end of the range shown");
+}
+
 async function firstVersion(stage) {
   await stage.party("pmo.roquefort");
   await stage.run("contract", "deploy", join(stage.root, "contracts/released/0.3/community.rules"));
@@ -237,7 +257,8 @@ async function firstVersion(stage) {
 
 await play(async (stage) => {
   const page = await setUp(stage);
-  for (const task of [moveIn, close, writeOff, readBooks, takeOut, correctPrices, cancel]) {
+  const tasks = [moveIn, close, writeOff, readBooks, takeOut, correctPrices, cancel, closeBooks];
+  for (const task of tasks) {
     await task(stage, page);
   }
   await firstVersion(stage);

@@ -137,6 +137,7 @@ enum bill_cause {
     BILL_PAID_OUT,
     BILL_RETURNED,
     BILL_SET_OFF,
+    BILL_WRITTEN_OFF, /* also taken back, or borne by the organiser */
     BILL_OTHER,
     BILL_THIS_MONTH, /* of BILL_BILLED, what bill_compose finds to be this month's documents */
 };

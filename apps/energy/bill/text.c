@@ -131,10 +131,10 @@ const char *bill_text_move(const struct locale *locale, const struct bill_month 
                            const struct bill_move *move)
 {
     static const struct translation *const CAUSES[] = {
-        [BILL_BILLED] = SAY_BILLED,        [BILL_RECEIVED] = SAY_RECEIVED,
-        [BILL_PAID_OUT] = SAY_PAID_OUT,    [BILL_RETURNED] = SAY_RETURNED,
-        [BILL_SET_OFF] = SAY_SET_OFF,      [BILL_OTHER] = SAY_OTHER,
-        [BILL_THIS_MONTH] = SAY_THIS_MONTH};
+        [BILL_BILLED] = SAY_BILLED,         [BILL_RECEIVED] = SAY_RECEIVED,
+        [BILL_PAID_OUT] = SAY_PAID_OUT,     [BILL_RETURNED] = SAY_RETURNED,
+        [BILL_SET_OFF] = SAY_SET_OFF,       [BILL_OTHER] = SAY_OTHER,
+        [BILL_WRITTEN_OFF] = SAY_WRITE_OFF, [BILL_THIS_MONTH] = SAY_THIS_MONTH};
     if (move->cause == BILL_OTHER && move->clause != NULL) {
         return SAID(locale, LABEL_PAIR, SAID(locale, SAY_CLAUSE, move->clause->number),
                     SAID(locale, SAY_QUOTED, move->clause->title));

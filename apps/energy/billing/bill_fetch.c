@@ -80,7 +80,8 @@ static enum bill_cause cause_of(struct fetch *f, const struct posting *p)
         enum bill_cause cause;
     } events[] = {{f->books->event, BILL_BILLED},   {"bank_received", BILL_RECEIVED},
                   {"bank_order", BILL_PAID_OUT},    {"bank_paid", BILL_PAID_OUT},
-                  {"bank_returned", BILL_RETURNED}, {"bank_withdraw", BILL_RETURNED}};
+                  {"bank_returned", BILL_RETURNED}, {"bank_withdraw", BILL_RETURNED},
+                  {"bank_set_off", BILL_SET_OFF},   {"write_off", BILL_WRITTEN_OFF}};
     enum bill_cause *cause = map_get(&f->causes, p->clause);
     if (cause == NULL) {
         const struct bytes event = source_event(f->source.newest, p->clause);

@@ -124,9 +124,10 @@ static json_t *energy_json(const struct bill_month *m, const struct bill_energy 
 static json_t *account_json(const struct bill_account *a)
 {
     static const char *const CAUSES[] = {
-        [BILL_BILLED] = "billed",        [BILL_RECEIVED] = "received", [BILL_PAID_OUT] = "paid_out",
-        [BILL_RETURNED] = "returned",    [BILL_SET_OFF] = "set_off",   [BILL_OTHER] = "other",
-        [BILL_THIS_MONTH] = "this_month"};
+        [BILL_BILLED] = "billed",           [BILL_RECEIVED] = "received",
+        [BILL_PAID_OUT] = "paid_out",       [BILL_RETURNED] = "returned",
+        [BILL_SET_OFF] = "set_off",         [BILL_OTHER] = "other",
+        [BILL_WRITTEN_OFF] = "written_off", [BILL_THIS_MONTH] = "this_month"};
     json_t *moves = json_array();
     for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
         json_array_append_new(moves, json_pack("{s:o,s:s,s:o,s:o,s:I}", "day", date(move->day),

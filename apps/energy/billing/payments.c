@@ -12,6 +12,7 @@ struct reader {
     struct arena *arena;
     struct payment_roles roles;
     struct map ordered; /* the references of booked orders */
+    struct map late;    /* by reference, the day on which an entry counts: int32_t */
     struct payments found;
 };
 
@@ -63,7 +64,33 @@ static int by_party_and_day(const void *left, const void *right)
     if (a->day != b->day) {
         return a->day < b->day ? -1 : 1;
     }
+    if (a->days_late != b->days_late) {
+        return a->days_late > b->days_late ? -1 : 1;
+    }
     return a->ordered != b->ordered ? b->ordered - a->ordered : strcmp(a->reference, b->reference);
+}
+
+static void mark_linked_reversals(struct payments all)
+{
+    struct map originals = {0};
+    for (struct journal_payment *p = all.list; p < all.list + all.count; p++) {
+        if (p->undone_by != NULL) {
+            (void)map_put(&originals, bytes_text(p->undone_by), p);
+        }
+    }
+    for (struct journal_payment *q = all.list; q < all.list + all.count; q++) {
+        const struct journal_payment *p = map_get(&originals, bytes_text(q->reference));
+        if (p != NULL) {
+            q->reversal = true;
+            q->ordered = p->ordered;
+        }
+    }
+    map_done(&originals);
+}
+
+static bool is_unlinked(const struct journal_payment *p)
+{
+    return p->undone && !p->reversal && p->undone_by == NULL;
 }
 
 void payments_find_reversals(struct payments all)
@@ -72,13 +99,14 @@ void payments_find_reversals(struct payments all)
         return;
     }
     qsort(all.list, all.count, sizeof *all.list, by_party_and_day);
+    mark_linked_reversals(all);
     const struct journal_payment *end = all.list + all.count;
     for (struct journal_payment *p = all.list; p < end; p++) {
-        if (!p->undone || p->reversal) {
+        if (!is_unlinked(p)) {
             continue;
         }
         for (struct journal_payment *q = p + 1; q < end && strcmp(q->party, p->party) == 0; q++) {
-            if (q->undone && !q->reversal && !q->ordered && q->cents == -p->cents) {
+            if (is_unlinked(q) && !q->ordered && q->cents == -p->cents) {
                 q->reversal = true;
                 q->ordered = p->ordered;
                 break;
@@ -97,6 +125,14 @@ static void on_item(void *ctx, struct table_row *row)
     }
 }
 
+static void on_late(void *ctx, struct table_row *row)
+{
+    struct reader *r = ctx;
+    int32_t *day = arena_new(r->arena, 1, sizeof *day);
+    *day = field_day(row, "counts_on");
+    (void)map_put(&r->late, bytes_text(field_text(row, "ref")), day);
+}
+
 static void on_entry(void *ctx, struct table_row *row)
 {
     struct reader *r = ctx;
@@ -105,13 +141,21 @@ static void on_entry(void *ctx, struct table_row *row)
     }
     const char *party = arena_text(r->arena, bytes_text(field_text(row, "who")));
     const struct bytes reference = bytes_text(field_text(row, "ref"));
+    const int32_t booked = field_day(row, "booked");
+    const int32_t *counts_on = map_get(&r->late, reference);
+    const int32_t day = counts_on != NULL && *counts_on > booked ? *counts_on : booked;
+    const char *undone_by = field_has(row, "undone_by")
+                                ? arena_text(r->arena, bytes_text(field_text(row, "undone_by")))
+                                : NULL;
     r->found.list = source_grow(r->arena, r->found.list, r->found.count, sizeof *r->found.list);
     r->found.list[r->found.count++] =
         (struct journal_payment){.party = party,
                                  .name = contacts_find(r->query->people, party, r->arena).name,
                                  .reference = arena_text(r->arena, reference),
                                  .role = payments_role(&r->roles, party),
-                                 .day = field_day(row, "booked"),
+                                 .undone_by = undone_by,
+                                 .day = day,
+                                 .days_late = day - booked,
                                  .cents = field_money(row, "amount"),
                                  .ordered = map_get(&r->ordered, reference) != NULL,
                                  .undone = field_true(row, "undone")};
@@ -128,6 +172,10 @@ static err read_tables(struct law *law, struct reader *r, struct bill_month *mon
     const struct table_scan entries = {program, "bank_entry", NULL, ROWS_OPTIONAL, on_entry, r};
     TRY(payments_read_roles(law, &r->roles));
     TRY(source_read(&source, &items));
+    if (program_has_field(program, "bank_late", "counts_on")) {
+        TRY(source_read(
+            &source, &(struct table_scan){program, "bank_late", NULL, ROWS_OPTIONAL, on_late, r}));
+    }
     return source_read(&source, &entries);
 }
 
@@ -138,6 +186,7 @@ err payments_read(struct law *law, const struct payment_query *query, struct bil
     struct reader r = {.query = query, .arena = &month->arena};
     const err e = read_tables(law, &r, month);
     map_done(&r.ordered);
+    map_done(&r.late);
     TRY(e);
     payments_find_reversals(r.found);
     *ret = (struct payments){.list = r.found.list};

@@ -8,7 +8,7 @@
 #include "cli/common/law.h"
 
 struct payment_query {
-    int32_t first, end; /* booking days; `end` is excluded */
+    int32_t first, end; /* days on which they count; `end` is excluded */
     const struct bill_options *options;
     const struct people *people; /* for their names */
 };
@@ -27,8 +27,9 @@ struct payment_roles {
 err payments_read_roles(struct law *law, struct payment_roles *ret) ERR_MUST_USE;
 enum journal_role payments_role(const struct payment_roles *roles, const char *party);
 
-/* The ledger marks a payment and its return alike. Of two such payments of one party with opposite
- * amounts, this takes the later one for the return. It reorders the list. */
+/* The ledger marks a payment and its return alike, and only newer contracts link them. Of two
+ * unlinked ones of one party with opposite amounts, this takes the later one for the return. It
+ * reorders the list. */
 void payments_find_reversals(struct payments all);
 
 /* Reads those that the profile may see into the month's arena. INVALID, DENIED, TIMEOUT. */

@@ -41,6 +41,17 @@ struct books_amount books_amount(struct journal_entries hers, int32_t day, int32
     return amount_with(hers, day, today, 0);
 }
 
+int64_t books_deposit(struct journal_entries hers, int32_t day)
+{
+    int64_t held = 0;
+    for (size_t i = 0; i < hers.count && hers.list[i].day <= day; i++) {
+        if (hers.list[i].kind == ENTRY_DEPOSIT) {
+            held = hers.list[i].adjustment->held;
+        }
+    }
+    return held;
+}
+
 struct books_request books_request(const struct books_party *p, int32_t today)
 {
     const struct books_amount amount =
@@ -69,12 +80,15 @@ static void add_balances(struct books_report *r, const struct books *b, struct a
 {
     r->balances = arena_new(a, b->party_count + 1, sizeof *r->balances);
     for (const struct books_party *p = b->parties; p < b->parties + b->party_count; p++) {
-        struct books_balance balance = {
-            .party = p, .closing = books_amount(p->entries, r->range.last, b->today)};
+        struct books_balance balance = {.party = p,
+                                        .closing =
+                                            books_amount(p->entries, r->range.last, b->today),
+                                        .deposit = books_deposit(p->entries, r->range.last)};
         if (r->range.first != NO_DAY) {
             balance.opening = books_amount(p->entries, r->range.first - 1, b->today);
         }
-        if (balance.opening.owed != 0 || books_select(p->entries, r->range).count > 0) {
+        if (balance.opening.owed != 0 || balance.deposit != 0 ||
+            books_select(p->entries, r->range).count > 0) {
             r->balances[r->balance_count++] = balance;
         }
     }

@@ -28,8 +28,9 @@ struct books_party {
 
 struct books {
     int32_t today;
-    int32_t floor; /* earlier entries may be forgotten; NO_DAY: none is */
-    bool partial;  /* the reader does not see all parties */
+    int32_t floor;          /* earlier entries may be forgotten; NO_DAY: none is */
+    int32_t closed_through; /* NO_DAY: no day is, or only some parties were read */
+    bool partial;           /* the reader does not see all parties */
     struct journal_entries entries;
     struct books_party *parties; /* ordered by party */
     size_t party_count;
@@ -56,6 +57,7 @@ struct books_flow {
 struct books_balance {
     const struct books_party *party;
     struct books_amount opening, closing;
+    int64_t deposit; /* at the end */
 };
 
 struct books_report {
@@ -75,6 +77,9 @@ struct journal_entries books_select(struct journal_entries all, struct books_ran
 /* A party's entries up to that day. Payments and credits cover her oldest debts first, and a debt
  * is overdue from the day after its due date. A day after `today` makes nothing more overdue. */
 struct books_amount books_amount(struct journal_entries hers, int32_t day, int32_t today);
+
+/* Her deposit at the end of that day. */
+int64_t books_deposit(struct journal_entries hers, int32_t day);
 
 /* Like the contract's reminders, it counts orders that are under way as carried out. */
 struct books_request books_request(const struct books_party *p, int32_t today);

@@ -160,7 +160,8 @@ static void on_line(void *ctx, struct table_row *row)
     r->lines[r->line_count++] = line;
 }
 
-/* A late correction has the time of an invoice, and a weekend moves it to Monday. */
+/* A late correction has the time of an invoice, and a weekend moves it to Monday. Version 2 did
+ * not record that day. */
 static int32_t adjustment_due(const struct fetch *f, enum journal_kind kind, int32_t day)
 {
     const int64_t due =
@@ -170,6 +171,16 @@ static int32_t adjustment_due(const struct fetch *f, enum journal_kind kind, int
     }
     const int32_t weekday = civil_day_weekday((int32_t)due);
     return (int32_t)due + (weekday > FRIDAY ? WEEK_DAYS + 1 - weekday : 0);
+}
+
+static void add_adjustment(struct fetch *f, const struct books_party *p,
+                           struct journal_adjustment x)
+{
+    const size_t at = f->journal.adjustment_count++;
+    x.party = p->party;
+    x.name = p->name;
+    f->adjustments = source_grow(f->arena, f->adjustments, at, sizeof *f->adjustments);
+    f->adjustments[at] = x;
 }
 
 static void on_adjustment(void *ctx, struct table_row *row)
@@ -183,22 +194,49 @@ static void on_adjustment(void *ctx, struct table_row *row)
     if (kind == ENTRY_KINDS) {
         field_reject(row, "kind");
     } else if (p != NULL) {
-        const size_t at = f->journal.adjustment_count++;
-        f->adjustments = source_grow(f->arena, f->adjustments, at, sizeof *f->adjustments);
-        f->adjustments[at] =
-            (struct journal_adjustment){.party = p->party,
-                                        .name = p->name,
-                                        .reason = copy_field(f, row, "reason"),
-                                        .kind = kind,
-                                        .day = field_day(row, "day"),
-                                        .due = adjustment_due(f, kind, field_day(row, "day")),
-                                        .owed = field_money(row, "owed"),
-                                        .tax = field_money(row, "tax"),
-                                        .rate = field_rate(row, "rate")};
+        const int32_t day = field_day(row, "day");
+        const int32_t due =
+            field_has(row, "due") ? field_day(row, "due") : adjustment_due(f, kind, day);
+        add_adjustment(f, p,
+                       (struct journal_adjustment){.reason = copy_field(f, row, "reason"),
+                                                   .kind = kind,
+                                                   .day = day,
+                                                   .due = due,
+                                                   .owed = field_money(row, "owed"),
+                                                   .tax = field_money(row, "tax"),
+                                                   .rate = field_rate(row, "rate"),
+                                                   .reverse = field_has(row, "reverse") &&
+                                                              field_true(row, "reverse"),
+                                                   .reverse_recorded = field_has(row, "reverse")});
     }
 }
 
-/* An adjustment records only its rate. A party's rows come by date, so her last one decides. */
+static void on_deposit(void *ctx, struct table_row *row)
+{
+    const struct books_party *p = party_of(ctx, row);
+    if (p != NULL) {
+        const int64_t change = field_money(row, "change");
+        add_adjustment(
+            ctx, p,
+            (struct journal_adjustment){.reason = "",
+                                        .kind = ENTRY_DEPOSIT,
+                                        .day = field_day(row, "day"),
+                                        .due = change > 0 ? field_day(row, "due") : NO_DAY,
+                                        .owed = change,
+                                        .held = field_money(row, "held")});
+    }
+}
+
+static void on_closing(void *ctx, struct table_row *row)
+{
+    struct fetch *f = ctx;
+    if (field_has(row, "closed_through")) {
+        f->books.closed_through = field_day(row, "closed_through");
+    }
+}
+
+/* Version 2 recorded only an adjustment's rate. A party's rows come by date, so her last one
+ * decides. */
 static void on_taxation(void *ctx, struct table_row *row)
 {
     const struct fetch *f = ctx;
@@ -206,7 +244,7 @@ static void on_taxation(void *ctx, struct table_row *row)
     for (size_t i = 0; i < f->journal.adjustment_count; i++) {
         struct journal_adjustment *x = &f->adjustments[i];
         const bool taxed = x->kind != ENTRY_OPENING && x->kind != ENTRY_DONATION;
-        if (taxed && (x->kind == ENTRY_PURCHASE) == of_purchases &&
+        if (taxed && !x->reverse_recorded && (x->kind == ENTRY_PURCHASE) == of_purchases &&
             strcmp(x->party, field_text(row, "who")) == 0 && x->day >= field_day(row, "since")) {
             x->reverse = x->rate == 0 && field_true(row, "reverse");
         }
@@ -334,6 +372,14 @@ static err read_tables(struct fetch *f)
     if (program_has_field(f->source.newest, "adjustment", "owed")) { /* since version 2 */
         TRY(read_rows(f, "adjustment", NULL, on_adjustment));
         TRY(read_rows(f, "taxation", NULL, on_taxation));
+    }
+    f->books.closed_through = NO_DAY;
+    if (program_has_field(f->source.newest, "bank_books", "closed_through") &&
+        f->query->whole != NULL) {
+        TRY(read_rows(f, "bank_books", NULL, on_closing));
+    }
+    if (program_has_field(f->source.newest, "deposit", "held")) {
+        TRY(read_rows(f, "deposit", NULL, on_deposit));
     }
     TRY(read_rows(f, "bank_item", NULL, on_order));
     TRY(read_rows(f, "bank_asked", NULL, on_pending_debit));
@@ -488,6 +534,10 @@ static err fetch_once(struct fetch *f)
     list_parties(f);
     for (const struct books_party *p = b->parties; p < b->parties + b->party_count; p++) {
         TRY(check_account(f, wallet_of(f, p->party), expected_wallet(p)));
+        const int64_t deposit = books_deposit(p->entries, INT32_MAX);
+        if (deposit != 0) {
+            TRY(check_account(f, arena_printf(f->arena, "deposits[\"%s\"]", p->party), deposit));
+        }
     }
     return f->query->whole == NULL ? err_ok() : check_totals(f);
 }

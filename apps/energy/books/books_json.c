@@ -39,11 +39,12 @@ static json_t *entry_json(const struct journal_entry *entry, const struct journa
         json_object_set_new(posting, "vat_pct", rate_json(locale->arena, p->rate));
         json_array_append_new(postings, posting);
     }
-    return json_pack("{so ss ss so so so so so so so sI sI sI sI so}", "date",
-                     books_json_day(entry->day), "kind", journal_kind_key(entry->kind), "party",
-                     entry->party, "name", text_json(entry->name), "text",
-                     text_json(journal_entry_text(locale, entry)), "number",
-                     text_json(in == NULL ? NULL : in->number), "cites",
+    return json_pack("{so so ss ss so so so so so so so sI sI sI sI so}", "date",
+                     books_json_day(entry->day), "bank_date",
+                     books_json_day(payment == NULL ? NO_DAY : payment->day - payment->days_late),
+                     "kind", journal_kind_key(entry->kind), "party", entry->party, "name",
+                     text_json(entry->name), "text", text_json(journal_entry_text(locale, entry)),
+                     "number", text_json(in == NULL ? NULL : in->number), "cites",
                      text_json(in == NULL ? NULL : in->corrects), "due", books_json_day(entry->due),
                      "reference", text_json(payment == NULL ? NULL : payment->reference), "reason",
                      text_json(entry->adjustment == NULL ? NULL : entry->adjustment->reason),
@@ -55,11 +56,12 @@ static json_t *entry_json(const struct journal_entry *entry, const struct journa
 static json_t *balance_json(const struct books_balance *b)
 {
     const struct books_party *p = b->party;
-    return json_pack("{ss so sI sI sI sI sI sI}", "party", p->party, "name", text_json(p->name),
+    return json_pack("{ss so sI sI sI sI sI sI sI}", "party", p->party, "name", text_json(p->name),
                      "opening_cents", (json_int_t)b->opening.owed, "opening_overdue_cents",
                      (json_int_t)b->opening.overdue, "closing_cents", (json_int_t)b->closing.owed,
                      "overdue_cents", (json_int_t)b->closing.overdue, "being_collected_cents",
-                     (json_int_t)p->being_collected, "being_paid_cents", (json_int_t)p->being_paid);
+                     (json_int_t)p->being_collected, "being_paid_cents", (json_int_t)p->being_paid,
+                     "deposit_cents", (json_int_t)b->deposit);
 }
 
 static json_t *vat_json(struct arena *a, const struct books_vat *v)

@@ -127,9 +127,13 @@ static void print_balances(const struct books_report *r, struct arena *a)
         total.opening.owed += b->opening.owed;
         total.closing.owed += b->closing.owed;
         total.closing.overdue += b->closing.overdue;
+        total.deposit += b->deposit;
     }
     printf("%-*s %12s %12s %12s\n", width, "total", eur(a, total.opening.owed),
            eur(a, total.closing.owed), eur(a, total.closing.overdue));
+    if (total.deposit != 0) {
+        printf("%-*s %12s %12s\n", width, "deposits, held apart", "", eur(a, -total.deposit));
+    }
 }
 
 void books_tables_print(const struct books_report *r, const struct journal_chart *chart,

@@ -12,6 +12,7 @@ struct statement {
     struct journal_entries entries;
     int64_t opening, closing;
     int64_t balance;     /* with all entries */
+    int64_t deposit;     /* today */
     int32_t balance_day; /* today, unless an entry is dated later */
     struct books_request request;
     bool is_reminder;
@@ -79,6 +80,7 @@ static struct statement statement_of(const struct books_party *p, const struct b
     st.balance = books_amount(p->entries, INT32_MAX, today).owed;
     const int32_t latest = p->entries.count > 0 ? p->entries.list[p->entries.count - 1].day : today;
     st.balance_day = latest > today ? latest : today;
+    st.deposit = books_deposit(p->entries, today);
     st.request = books_request(p, today);
     return st;
 }
@@ -95,7 +97,8 @@ static const char *entry_text(const struct document *d, const struct journal_ent
     const struct locale *locale = &d->locale;
     if (entry->payment != NULL) {
         const struct translation *own = entry->kind == ENTRY_RECEIPT ? SAY_RECEIVED : SAY_PAID_OUT;
-        return word(d, entry->kind == ENTRY_RETURN ? SAY_RETURNED : own);
+        return journal_payment_text(locale, entry->payment,
+                                    entry->kind == ENTRY_RETURN ? SAY_RETURNED : own);
     }
     const char *text = journal_entry_text(locale, entry);
     if (entry->invoice != NULL) {
@@ -168,6 +171,8 @@ static void put_payment(struct document *d, const struct statement *st)
     }
     put_amount(d, SAY_NOT_DUE, request->not_due);
     if (requested(st) > 0 && payment_has_mandate(d)) {
+        /* One direct debit collects all that she owes. */
+        d->smallest_debit -= request->overdue + request->not_due - requested(st);
         payment_put_debit(d, &(struct payment){requested(st), NO_DAY, NULL});
     } else if (requested(st) > 0) {
         const int32_t due = request->pay_by >= st->today ? request->pay_by : NO_DAY;
@@ -192,6 +197,7 @@ static void compose(struct document *d, const struct statement *st)
                   SAID(locale, SAY_STATEMENT_LEAD, locale_day(locale, st->range.first),
                        locale_day(locale, st->range.last)));
     put_entries(d, st);
+    put_amount(d, SAY_DEPOSIT_HELD, st->deposit);
     put_payment(d, st);
 }
 
@@ -211,7 +217,8 @@ static const char *state_of(struct arena *a, const struct statement *st)
                              journal_kind_key(entry->kind), (long long)entry->owed,
                              entry->adjustment == NULL ? "" : entry->adjustment->reason);
     }
-    return state;
+    return st->deposit == 0 ? state
+                            : arena_printf(a, "%s; held %lld", state, (long long)st->deposit);
 }
 
 /* Each day's letter is a document of its own, since a later one does not replace it. */
@@ -275,7 +282,7 @@ static err write_selected(struct letters *l, struct bill_month *month)
         st.entries = without_mistakes(st.entries, &month->arena);
         st.is_reminder = l->overdue;
         const bool pursued = st.request.overdue > 0 && st.request.overdue >= smallest_debt;
-        if (l->overdue ? pursued : st.opening != 0 || st.entries.count > 0) {
+        if (l->overdue ? pursued : st.opening != 0 || st.deposit != 0 || st.entries.count > 0) {
             TRY(write_statement(l, &st, period_name));
         }
     }

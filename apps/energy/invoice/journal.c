@@ -24,6 +24,7 @@ static const struct {
     [JOURNAL_OPENING] = {"opening", SAY_OPENING_BALANCES},
     [JOURNAL_BAD_DEBTS] = {"bad-debts", SAY_BAD_DEBTS},
     [JOURNAL_DONATIONS] = {"donations", SAY_DONATIONS},
+    [JOURNAL_DEPOSITS] = {"deposits", SAY_DEPOSITS},
 };
 
 /* Only adjustments have a name and an account. */
@@ -43,6 +44,7 @@ static const struct {
     [ENTRY_DONATION] = {"donation", SAY_DONATION, JOURNAL_DONATIONS},
     [ENTRY_SALE] = {"sale", SAY_LATE_SALE, JOURNAL_SALES},
     [ENTRY_PURCHASE] = {"purchase", SAY_LATE_PURCHASE, JOURNAL_PURCHASES},
+    [ENTRY_DEPOSIT] = {"deposit", SAY_DEPOSIT, JOURNAL_DEPOSITS},
 };
 
 static const struct sheet_column COLUMNS[] = {
@@ -99,13 +101,28 @@ err journal_chart_set(struct journal_chart *chart, const char *given, struct are
                     given, keys);
 }
 
+const char *journal_payment_text(const struct locale *locale, const struct journal_payment *p,
+                                 const struct translation *text)
+{
+    require(p->days_late >= 0);
+    if (p->days_late == 0) {
+        return locale_word(locale, text);
+    }
+    return SAID(locale, SAY_BANK_DATE, locale_word(locale, text),
+                locale_date(locale, p->day - p->days_late));
+}
+
 const char *journal_entry_text(const struct locale *locale, const struct journal_entry *entry)
 {
     if (entry->invoice != NULL) {
         return invoice_kind(locale, entry->invoice);
     }
     if (entry->payment != NULL) {
-        return locale_word(locale, entry->payment->cents > 0 ? SAY_MONEY_IN : SAY_MONEY_OUT);
+        return journal_payment_text(locale, entry->payment,
+                                    entry->payment->cents > 0 ? SAY_MONEY_IN : SAY_MONEY_OUT);
+    }
+    if (entry->kind == ENTRY_DEPOSIT) {
+        return locale_word(locale, entry->owed < 0 ? SAY_DEPOSIT_REFUND : SAY_DEPOSIT);
     }
     if (strcmp(entry->adjustment->reason, MEMBER_LIST_REASON) == 0) {
         return locale_word(locale, KINDS[entry->kind].name);

@@ -24,6 +24,7 @@ enum journal_account {
     JOURNAL_OPENING,
     JOURNAL_BAD_DEBTS,
     JOURNAL_DONATIONS,
+    JOURNAL_DEPOSITS, /* owed to members when they leave */
     JOURNAL_ACCOUNTS,
 };
 
@@ -39,6 +40,7 @@ enum journal_kind {
     ENTRY_DONATION,
     ENTRY_SALE,
     ENTRY_PURCHASE,
+    ENTRY_DEPOSIT,
     ENTRY_KINDS,
 };
 
@@ -48,11 +50,13 @@ enum journal_role { ROLE_MEMBER, ROLE_TAX_OFFICE, ROLE_COMMUNITY };
 struct journal_payment {
     const char *party, *name, *reference;
     enum journal_role role;
-    int32_t day;
-    int64_t cents; /* positive: received */
-    bool ordered;  /* it carries out an order of the contract, or returns such a payment */
-    bool undone;   /* it was returned, or is a return */
-    bool reversal; /* it is a return */
+    const char *undone_by; /* optional: the reference of its return */
+    int32_t day;           /* on which it counts */
+    int32_t days_late;     /* since the bank's date, which lay in closed books */
+    int64_t cents;         /* positive: received */
+    bool ordered;          /* it carries out an order of the contract, or returns such a payment */
+    bool undone;           /* it was returned, or is a return */
+    bool reversal;         /* it is a return */
 };
 
 /* The reason of the events that a member list causes. An opening balance is found again by it, so
@@ -65,7 +69,9 @@ struct journal_adjustment {
     int32_t day, due;  /* due: NO_DAY if at once */
     int64_t owed, tax; /* changes of what the party owes, and of the VAT that is due */
     int64_t rate;
-    bool reverse; /* the buyer owes the VAT */
+    bool reverse;          /* the buyer owes the VAT */
+    bool reverse_recorded; /* in its row; otherwise it follows from her VAT on that day */
+    int64_t held;          /* ENTRY_DEPOSIT: her deposit afterwards */
 };
 
 /* The sum of entries that the contract has forgotten. It precedes every range that is reported. */
@@ -136,6 +142,10 @@ bool journal_is_taxable(const struct journal_adjustment *x);
 
 /* Ordered by date, then documents, payments and adjustments; in the arena. */
 struct journal_entries journal_entries(const struct journal *j, struct arena *a);
+
+/* The text, and the bank's date if the payment counts on another day. */
+const char *journal_payment_text(const struct locale *locale, const struct journal_payment *p,
+                                 const struct translation *text);
 
 /* "Invoice"; "Write-off: moved abroad". */
 const char *journal_entry_text(const struct locale *locale, const struct journal_entry *entry);

@@ -1,4 +1,4 @@
-/** Opening balances, write-offs, donations and late corrections; the first invoice number. */
+/** Opening balances, write-offs, donations and late corrections; deposits; the first invoice number. */
 import { Amount } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/form";
@@ -62,9 +62,9 @@ type AdjustProps = Partial<FormProps> & { of: Community; parties: string[] };
 function AdjustForm({ of, parties, ...form }: AdjustProps) {
   return (
     <Form
+      event="adjust"
       {...form}
       contract={of.name}
-      event="adjust"
       options={{ who: parties.map((value) => ({ value, label: withName(value) })) }}
       tell={(told) => told.end === "accepted" && <BalanceChange of={of} told={told} />}
     />
@@ -80,8 +80,8 @@ function Editing(props: { of: Community; edit: Edit; onDone(): void; onClose(): 
   useEffect(() => heading.current?.focus(), []);
   const form =
     edit.action === "change"
-      ? { fixed: keys, given: { amount, vat_rate: rate } }
-      : { fixed: { ...keys, amount: new Amount("0.00 EUR") }, without: ["vat_rate", "may_owe"] };
+      ? { fixed: keys, given: { amount, vat_rate: rate }, without: ["additional"] }
+      : { fixed: { ...keys, amount: new Amount("0.00 EUR") }, without: ["vat_rate", "may_owe", "additional"] };
   return (
     <>
       <h3 ref={heading} tabIndex={-1}>
@@ -167,6 +167,14 @@ function Adjusting({ of }: { of: Community }) {
             )}
           </Loaded>
         </Fold>
+        {of.hasDeposits && (
+          <Fold title={titleOf({ contract: of.name, event: "set_deposit" })}>
+            <p>{t("community.deposit.help")}</p>
+            <Loaded load={parties}>
+              {(all) => <AdjustForm of={of} parties={all} event="set_deposit" />}
+            </Loaded>
+          </Fold>
+        )}
         <Fold title={titleOf({ contract: of.name, event: "set_first_number" })}>
           <p>{t("community.numbers.help")}</p>
           <Form contract={of.name} event="set_first_number" options={{ side: sides }} />

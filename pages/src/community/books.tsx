@@ -1,5 +1,6 @@
 /** The treasurer's view of a range of days: VAT, open amounts, the bank, and the files. */
 import { useState } from "preact/hooks";
+import { Form } from "../forms/form";
 import { euros } from "../my/bills";
 import { save } from "../shell/controls";
 import type { Work } from "../shell/desk";
@@ -7,12 +8,13 @@ import { Card, Facts, Figure, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t, type Word } from "../shell/words";
+import { titleOf } from "../values/labels";
 import { AccountNumbers, useAccountNumbers } from "./account-numbers";
 import { earlier, todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Letters } from "./letters";
-import { Person, Said, shortDay, useList } from "./parts";
+import { Fold, Person, Said, shortDay, useList } from "./parts";
 import { type Range, RangeForm, rangeText } from "./range";
 import { Vat, type VatTotal } from "./vat";
 
@@ -22,6 +24,7 @@ interface OpenAmount {
   closing_cents: number;
   overdue_cents: number;
   being_collected_cents: number;
+  deposit_cents: number;
 }
 
 /** docs/reference/books.md. */
@@ -29,6 +32,7 @@ interface Report {
   today: string;
   from: string;
   to: string;
+  closed_through: string | null;
   parties: OpenAmount[];
   vat: VatTotal[];
   account_names: Record<string, string>;
@@ -59,10 +63,12 @@ function Downloads({ files }: { files: Work["files"] }) {
 
 function OpenAmounts({ report }: { report: Report }) {
   const title = t("community.books.open", { day: shortDay(earlier(report.to, report.today)) });
-  const rows = report.parties.filter((one) => one.closing_cents !== 0);
+  const rows = report.parties.filter((one) => one.closing_cents !== 0 || one.deposit_cents !== 0);
   const debt = (one: OpenAmount) => Math.max(one.closing_cents, 0);
   const credit = (one: OpenAmount) => Math.max(-one.closing_cents, 0);
   const overdue = (one: OpenAmount) => one.overdue_cents;
+  const deposit = (one: OpenAmount) => one.deposit_cents;
+  const hasDeposits = rows.some(deposit);
   const sum = (cents: typeof debt) => euros(rows.reduce((all, one) => all + cents(one), 0));
   const column = (head: Word, cents: typeof debt) => ({
     head: t(head),
@@ -82,6 +88,7 @@ function OpenAmounts({ report }: { report: Report }) {
         <Figure label={t("community.books.debts")} value={sum(debt)} />
         <Figure label={t("community.books.overdue")} value={sum(overdue)} />
         <Figure label={t("community.books.credits")} value={sum(credit)} />
+        {hasDeposits && <Figure label={t("community.books.deposits")} value={sum(deposit)} />}
       </div>
       <Table
         caption={title}
@@ -92,6 +99,7 @@ function OpenAmounts({ report }: { report: Report }) {
           column("community.books.overdue", overdue),
           column("community.books.collecting", (one) => one.being_collected_cents),
           column("community.books.credit", credit),
+          ...(hasDeposits ? [column("community.books.deposits", deposit)] : []),
         ]}
       />
     </Card>
@@ -111,6 +119,30 @@ function BankMovement({ bank }: Pick<Report, "bank">) {
       />
       <p class="hint">{t("community.books.bank.hint")}</p>
     </Card>
+  );
+}
+
+function Closing({ of, report, onDone }: { of: Community; report: Report; onDone(): void }) {
+  const { closed_through: closed, to, today } = report;
+  const title = titleOf({ contract: of.name, event: "close_books" });
+  const canClose = to < today && to > (closed ?? "");
+  return (
+    <>
+      <p>
+        {closed
+          ? t("community.books.closed", { day: shortDay(closed) })
+          : t("community.books.not_closed")}
+      </p>
+      <Fold title={title}>
+        <Form
+          contract={of.name}
+          event="close_books"
+          name={to}
+          given={canClose ? { through: to } : undefined}
+          onDone={onDone}
+        />
+      </Fold>
+    </>
   );
 }
 
@@ -151,6 +183,7 @@ export function Books({ of }: { of: Community }) {
                   numbers={numbers}
                   onSave={setNumbers}
                 />
+                {of.closesBooks && <Closing of={of} report={report} onDone={load.again} />}
               </Card>
               <Vat of={of} totals={report.vat} from={report.from} to={report.to} />
               <OpenAmounts report={report} />

@@ -19,6 +19,8 @@ export interface Community {
   isSeller?: boolean;
   /** Version 2 of the template: also meter prices, correctable VAT rates and VAT refunds. */
   hasAdjustments?: boolean;
+  hasDeposits?: boolean;
+  closesBooks?: boolean;
 }
 
 const EVENTS = ["admit", "leave", "metering", "correct", "close"];
@@ -47,6 +49,8 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
         organiser: signerOf(schema, "admit"),
         isSeller: isSeller(schema),
         hasAdjustments: declares(schema.events, ["adjust"]),
+        hasDeposits: declares(schema.events, ["set_deposit"]),
+        closesBooks: declares(schema.events, ["close_books"]),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
       };

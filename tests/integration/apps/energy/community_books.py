@@ -4,6 +4,7 @@ import collections
 import csv
 import datetime
 import json
+import random
 import re
 import shutil
 from pathlib import Path
@@ -181,6 +182,65 @@ def future_payment(c):
           "the balance after a future entry is that of the entry's day")
 
 
+def closed_books(c):
+    """Whatever is submitted afterwards, in any order, the report of closed days stays the same."""
+    def closed_report():
+        report = books(c, "--to=2023-12-31")
+        for party in report["parties"]:
+            del party["being_collected_cents"], party["being_paid_cents"]
+        return {**report, "today": None}
+
+    def rejected(event, **args):
+        done = c.run("submit", c.contract, event, "--as", c.manager,
+                     *(f"--arg={name}={value}" for name, value in args.items()), code=1)
+        check("the books of this day are closed" in done.stdout + done.stderr, f"{event} is told")
+
+    who, late, in_year = c.party(1), c.party(5), "2023-12-30"
+    c.submit("bank_received", who=who, ref="in", amount="7 EUR", booked="2023-06-01")
+    c.submit("bank_paid", who=who, ref="out", amount="7 EUR", booked="2023-06-02")
+    sale = {"who": who, "day": "2023-06-03", "kind": "sale", "reason": "Old", "vat_rate": "0 pct"}
+    c.submit("adjust", **sale, amount="2 EUR")
+    equal(books(c)["closed_through"], None, "no day is closed at first")
+    c.submit("close_books", through="2023-12-31")
+    before = closed_report()
+    equal(before["closed_through"], "2023-12-31", "the report has the last closed day")
+    old_euro = {"amount": "1 EUR", "booked": in_year}
+    steps = [
+        (rejected, "adjust", {**sale, "amount": "3 EUR"}),
+        (rejected, "adjust", {**sale, "amount": "0 EUR"}),
+        (rejected, "adjust", {**sale, "day": "2023-12-31", "amount": "1 EUR"}),
+        (rejected, "set_deposit", {"who": who, "day": in_year, "amount": "1 EUR"}),
+        (c.submit, "adjust", {**sale, "day": "2024-01-01", "amount": "-2 EUR"}),
+        (c.submit, "bank_received", {"who": late, "ref": "x", **old_euro}),
+        (c.submit, "bank_paid", {"who": c.manager, "ref": "y", **old_euro}),
+        (c.submit, "bank_returned", {"ref": "in back", "of": "in", "booked": "2023-06-01"}),
+        (c.submit, "bank_returned", {"ref": "out back", "of": "out", "booked": "2024-01-05"}),
+        (c.submit, "set_vat", {"who": who, "side": "used", "since": "2022-11-01",
+                               "reverse": "true"}),
+        (c.submit, "close_part", {"who": who, "period": "2022-10-01", "months": 3}),
+        (c.submit, "pay_vat", {"period": "2023-12-01", "amount": "1 EUR", "reason": "Year"})]
+    random.Random(1).shuffle(steps)
+    for send, event, args in steps:
+        send(event, **args)
+        equal(closed_report(), before, f"closed books are the same after {event}")
+    equal([(e["date"], e["bank_date"]) for e in books(c, "2024")["entries"]
+           if e["reference"] == "x"], [("2024-01-01", in_year)],
+          "a late entry counts on the first open day, and keeps the bank's date")
+
+
+def deposit(c):
+    who, before = c.party(1), books(c)
+    c.submit("set_deposit", who=who, amount="100 EUR", day="2024-02-01")
+    after = books(c)
+    equal(accounts(after)["deposits"], -10000, "a deposit has an account of its own")
+    equal((after["vat"], after["vat_due"]), (before["vat"], before["vat_due"]), "and no VAT")
+    equal([(p["party"], p["deposit_cents"]) for p in books(c, "2025")["parties"]
+           if p["deposit_cents"]], [(who, 10000)], "later years show it as held")
+    text = text_of(letters(c, "2024", "--member", who)[who])
+    check("Refundable deposit" in text, "her statement has the charge")
+    check("hold your deposit of €100.00" in text, "and what is held")
+
+
 def at_the_gateway(c, gateway):
     def job(name, caller, **options):
         body = {"options": {"contract": c.contract, "lang": "en", **options}}
@@ -198,6 +258,9 @@ def at_the_gateway(c, gateway):
                                                      overdue="true"))), "and the reminders")
     own = only_pdf(job("statement", member, selection="2023", **{"list-of": c.manager}))
     check(own == letters(c, "2023", "--member", late)[late], "a member downloads her statement")
+    own = only_pdf(job("statement", member, selection="2024", **{"list-of": c.manager}))
+    check("01/01/2024 Your payment (bank date: 30/12/2023)" in text_of(own),
+          "it has both dates of a late entry")
     home = c.home / "member"
     c.bench.run("party", "write-profile", late, "--dir", str(home))
     shutil.copy(c.home / f"{late}.key", home)
@@ -236,6 +299,8 @@ def main(bench, _args):
     ranges_and_files(c)
     statements(c)
     future_payment(c)
+    closed_books(c)
+    deposit(c)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.home / "directory"), managers=[c.manager]) as gateway:
         at_the_gateway(c, gateway)
