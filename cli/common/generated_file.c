@@ -15,7 +15,6 @@ struct generated {
     struct arena *arena;
     struct notice notice;
     const char *source_path; /* NULL if the source is not at hand */
-    bool is_rendered;        /* from a template, which is an expansion */
     const char *remedy;
 };
 
@@ -53,14 +52,16 @@ static void check_module(const struct generated *g, const struct notice_entry *r
 static bool read_origin(struct generated *g)
 {
     struct template_header *header = arena_new(g->arena, 1, sizeof *header);
+    if (template_header_read(g->file.text, g->arena, header)) {
+        notice_read_reduced(g->file.text, &g->notice);
+        g->remedy = "`concordat proposal new upgrades` renders it from the current template";
+        return true;
+    }
     if (!notice_read(g->file.text, sha256, &g->notice)) {
         return false;
     }
-    g->is_rendered = template_header_read(g->file.text, g->arena, header);
-    g->source_path = g->is_rendered ? NULL : contract_source_path(g->file.path, g->arena);
-    if (g->is_rendered) {
-        g->remedy = "`concordat proposal new upgrades` renders it from the current template";
-    } else if (g->source_path == NULL) {
+    g->source_path = contract_source_path(g->file.path, g->arena);
+    if (g->source_path == NULL) {
         g->remedy = "expand its source again";
     } else {
         g->remedy =
@@ -75,7 +76,7 @@ static void check_all(const struct generated *g)
     for (size_t i = 0; i < g->notice.module_count; i++) {
         check_module(g, &g->notice.modules[i]);
     }
-    if (g->notice.is_edited && !g->is_rendered) {
+    if (g->notice.is_edited) {
         complain(EXIT_DONE,
                  "warning: %s was generated and then edited; make the change in its source %.*s, "
                  "or the next expansion loses it",

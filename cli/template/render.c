@@ -7,6 +7,7 @@
 #include "cli/template/values.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/modules/notice.h"
 
 struct renderer {
     const struct contract_template *from;
@@ -252,7 +253,7 @@ static err render_policy(struct renderer *r, struct bytes *ret, struct errtext *
     if (exact != NULL && strcmp(exact, "true") == 0) {
         TRY(template_exact_policy(&r->from->source, r->arena, &source, reterr));
     }
-    TRY(begin(r, source, reterr));
+    TRY(begin(r, notice_reduce(source, r->arena), reterr));
     edit_references(r);
     const size_t at = tokens_find(&r->tokens, 0, "version") + 1;
     r->edits[at] =
@@ -293,7 +294,8 @@ err template_render(const struct contract_template *t, const struct template_set
     TRY(check_first_values(&r, reterr));
     TRY(render_contract(&r, &body, reterr));
     ret->merged_signers = r.merged_signers;
-    TRY(template_header_add(t, &ret->settings, body, &ret->source.text, reterr));
+    TRY(template_header_add(t, &ret->settings, notice_reduce(body, t->arena), &ret->source.text,
+                            reterr));
     return t->source.policy.size == 0 ? err_ok() : render_policy(&r, &ret->source.policy, reterr);
 }
 

@@ -5,6 +5,7 @@
 #include "cli/template/header.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+#include "rules/modules/notice.h"
 #include "rules/tools/policy_tests.h"
 
 enum { DATE_TOKENS = 5 }; /* 2026 - 07 - 01 */
@@ -80,7 +81,7 @@ static void pin_tests(const struct restorer *r, struct source *s)
 static err edit_policy(struct restorer *r, struct errtext *reterr)
 {
     struct source *s = &r->policy;
-    TRY(source_file_read(r->request->policy, r->arena, s, reterr));
+    TRY(source_file_read(notice_reduce(r->request->policy, r->arena), r->arena, s, reterr));
     const size_t at = tokens_find(&s->tokens, 0, "version") + 1;
     carry_over_renames(&r->carried, &s->tokens, s->edits);
     s->edits[at] =
@@ -133,6 +134,7 @@ static err write_contract(struct restorer *r, struct bytes *ret, struct errtext 
     TRY(tokens_write(&r->contract.tokens, r->contract.edits, true, a, &body, reterr));
     *ret = bytes_text(arena_printf(a, "%.*s%s", BYTES_ARG(body), r->carried.appended));
     if (!rendered) {
+        *ret = notice_reduce(*ret, a);
         return err_ok();
     }
     TRY(template_settings_put(

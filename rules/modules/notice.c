@@ -69,25 +69,73 @@ static bool take_entry(struct bytes *text, const char *prefix, struct notice_ent
     return true;
 }
 
+/* Moves *text to the first of its leading comments that begins with the prefix. */
+static bool find_comment(struct bytes *text, const char *prefix)
+{
+    while (!bytes_has_prefix(*text, bytes_text(prefix))) {
+        const struct bytes line = take_line(text);
+        if (text->size == 0 || (line.size > 0 && !bytes_has_prefix(line, bytes_text("//")))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void take_modules(struct bytes *text, struct notice *n)
+{
+    while (n->module_count < EXPAND_MODULES_MAX &&
+           take_entry(text, MODULE, &n->modules[n->module_count])) {
+        n->module_count++;
+    }
+}
+
 bool notice_read(struct bytes text, rules_sha256 *sha256, struct notice *ret)
 {
     struct notice n = {.module_count = 0};
     struct notice_entry checksum;
-    for (struct bytes line = take_line(&text); !bytes_equal(line, bytes_text(FIRST_LINE));) {
-        if (text.size == 0 || (line.size > 0 && !bytes_has_prefix(line, bytes_text("//")))) {
-            return false;
-        }
-        line = take_line(&text);
+    if (!find_comment(&text, FIRST_LINE "\n")) {
+        return false;
     }
+    (void)take_line(&text);
     if (!take_entry(&text, SOURCE, &n.source)) {
         return false;
     }
-    while (n.module_count < EXPAND_MODULES_MAX &&
-           take_entry(&text, MODULE, &n.modules[n.module_count])) {
-        n.module_count++;
-    }
+    take_modules(&text, &n);
     n.is_edited = !take_entry(&text, CHECKSUM, &checksum) ||
                   strcmp(checksum.hash, notice_entry_of(checksum.name, text, sha256).hash) != 0;
     *ret = n;
     return true;
+}
+
+struct bytes notice_reduce(struct bytes text, struct arena *a)
+{
+    struct bytes rest = text;
+    struct notice n = {.module_count = 0};
+    struct notice_entry dropped;
+    struct buf out;
+    if (!find_comment(&rest, FIRST_LINE "\n")) {
+        return text;
+    }
+    buf_init_in(&out, a, text.size);
+    buf_put(&out, text.data, text.size - rest.size);
+    (void)take_line(&rest);
+    (void)take_entry(&rest, SOURCE, &dropped);
+    take_modules(&rest, &n);
+    (void)take_entry(&rest, CHECKSUM, &dropped);
+    for (size_t i = 0; i < n.module_count; i++) {
+        write_entry(MODULE, &n.modules[i], &out);
+    }
+    if (n.module_count == 0 && bytes_has_prefix(rest, bytes_text("\n"))) {
+        (void)take_line(&rest);
+    }
+    buf_put_bytes(&out, rest);
+    return buf_bytes(&out);
+}
+
+void notice_read_reduced(struct bytes text, struct notice *ret)
+{
+    *ret = (struct notice){.module_count = 0};
+    if (find_comment(&text, MODULE)) {
+        take_modules(&text, ret);
+    }
 }

@@ -7,6 +7,7 @@
 #ifndef RULES_MODULES_NOTICE_H
 #define RULES_MODULES_NOTICE_H
 
+#include "base/arena.h"
 #include "base/buf.h"
 #include "rules/modules/expand.h"
 
@@ -21,7 +22,7 @@ struct notice {
     struct notice_entry source; /* its name is the file's, without a folder */
     struct notice_entry modules[EXPAND_MODULES_MAX];
     size_t module_count;
-    bool is_edited; /* the text has changed since: by hand, or as a template that was rendered */
+    bool is_edited; /* the text has changed since */
 };
 
 struct notice_entry notice_entry_of(struct bytes name, struct bytes text, rules_sha256 *sha256);
@@ -32,5 +33,12 @@ uint32_t notice_write(const struct notice *n, struct bytes body, rules_sha256 *s
 
 /* Finds it among the comments that begin the text, to which the names then refer. */
 bool notice_read(struct bytes text, rules_sha256 *sha256, struct notice *ret);
+
+/* For a text that is derived from an expansion, and so has no source to edit: removes all of the
+ * notice but its modules. */
+struct bytes notice_reduce(struct bytes text, struct arena *a);
+
+/* Reads what notice_reduce has left: only `modules` is set. */
+void notice_read_reduced(struct bytes text, struct notice *ret);
 
 #endif

@@ -249,6 +249,13 @@ static void the_notice_shows_an_edit(void **state)
     assert_true(notice_read(bytes_of(e.text.data, e.text.size - 2), sha256, &n));
     assert_true(n.is_edited);
     assert_false(notice_read(bytes_text(example.source), sha256, &n));
+    const struct bytes reduced = notice_reduce(e.text, &a);
+    assert_false(notice_read(reduced, sha256, &n));
+    notice_read_reduced(reduced, &n);
+    assert_int_equal(n.module_count, 1);
+    assert_string_equal(
+        arena_text(&a, reduced),
+        arena_printf(&a, "// Module: m %s\n\ntable t { n: int }\n", n.modules[0].hash));
     arena_done(&a);
 }
 
