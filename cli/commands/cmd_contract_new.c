@@ -23,7 +23,7 @@ static const struct option OPTIONS[] = {
     {"effective", "DATE", "first day of the new version; default: from the settings", false},
     DROP_PENDING_OPTION,
     REPAIR_OPTION,
-    {"add", "bank", "append the events for bank files to your own contract", false},
+    {"add", "bank", "include the events for bank files in your own contract", false},
     {"signer", "ROLE", "with --add: the party of the header who signs them", false},
     {"account", "FAMILY", "with --add: the accounts that are collected and paid out", false},
     {"ledger", NULL, "with --add: use the measures and level of the profile's ledger", false},
@@ -312,7 +312,7 @@ static int run(const struct given *g)
     const bool print = given_has(g, "print-settings");
     const bool input = given_has(g, "settings") || given_has(g, "replaces");
     if (given_has(g, "add")) {
-        return contract_add_fragment(g);
+        return contract_add_module(g);
     }
     if (print ? input || out != NULL : !input || out == NULL) {
         return complain(EXIT_USAGE, "give either --print-settings, or --settings and --out");

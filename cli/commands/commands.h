@@ -55,6 +55,6 @@ extern const struct command DIRECTORY_VERIFY;
 extern const struct command ACCOUNT_LIST;
 
 /* `contract new FILE --add bank`. */
-int contract_add_fragment(const struct given *g);
+int contract_add_module(const struct given *g);
 
 #endif

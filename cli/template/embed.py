@@ -42,14 +42,12 @@ def main(folder: Path, output: Path, depfile: Path) -> None:
     modules = sorted(folder.glob("modules/*.rules"))
     module_rows = "".join(f'{{"{path.stem}", {initializer(path)}}},\n' for path in modules)
     output.write_text(
-        '#include "cli/template/fragment.h"\n#include "cli/template/template.h"\n'
-        f"const struct bytes BANK_FRAGMENT = {initializer(folder / 'bank.fragment')};\n"
-        '#include "cli/template/modules.h"\n'
+        '#include "cli/template/modules.h"\n#include "cli/template/template.h"\n'
         f"const struct delivered_module MODULES[] = {{\n{module_rows}{{NULL, {{NULL, 0}}}}}};\n"
         f"const struct template_source TEMPLATES[] = {{\n{rows}}};\n"
         f"const size_t TEMPLATES_CURRENT = {len(current)}, TEMPLATES_COUNT = {len(sources)};\n",
         encoding="ascii")
-    inputs = [folder, folder / "released", folder / "bank.fragment", *sources,
+    inputs = [folder, folder / "released", *sources,
               *sorted(folder.rglob("*.access")), *sorted(folder.rglob("*.tests")),
               *filter(Path.exists, map(example, sources)), *folder.glob("modules"), *modules,
               *sorted(folder.glob("*.conditions")), *sorted(folder.rglob("*.exact"))]

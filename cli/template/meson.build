@@ -2,7 +2,7 @@ template_dep = declare_dependency(
   link_with: static_library(
     'template',
     files(
-      'build.c', 'carry_over.c', 'conditions.c', 'exact.c', 'fragment.c',
+      'build.c', 'carry_over.c', 'conditions.c', 'exact.c',
       'header.c', 'optional.c', 'provenance.c', 'render.c', 'restore.c',
       'review.c', 'settings.c', 'template.c', 'tokens.c', 'upgrade.c', 'values.c',
     ),

@@ -153,8 +153,8 @@ def test_fmt_takes_every_kind_of_file():
     module = ("module m(\n    signer,  // signs\n    on_off: true)\nneeds procedure? p(a)\n"
               "needs define f(l: list<int, max 3>): EUR/kWh\nif !on_off {\n  table t { n?: int }\n"
               "  procedure q(a) {\n    do p(a > 0 ? -a : a - 1)\n    do p(a)\n  }\n}\n")
-    policy = ('access 1 for version 1\ninclude readers(to_whom: office)\nallow "a"\n  on table seen,\n'
-              "    account till\n  to office\n")
+    policy = ('access 1 for version 1\ninclude readers(to_whom: office)\nallow "a"\n'
+              "  on table seen,\n    account till\n  to office\n")
     for path, neat in (("src/a.rules", SOURCE),
                        ("modules/m.rules", module), ("a.access", policy),
                        ("a.tests/a.test", "include paying(amount: 2 EUR)\n" + paying("pays"))):
@@ -172,7 +172,7 @@ def test_fmt_takes_every_kind_of_file():
 
 def test_fmt_leaves_a_generated_file():
     write_source()
-    write("modules/payments.rules", MODULE.replace("  do take", "do   take") + "table  more{n:int}\n")
+    write("modules/payments.rules", MODULE + "table  more{n:int}\n")
     run("expand", "--write", "src/a.rules")
     generated = read("a.rules")
     equal(run("fmt", "--check", "a.rules").stderr, "")
@@ -183,6 +183,58 @@ def test_fmt_leaves_a_generated_file():
     write("copy.rules", generated.replace('"x"', ' "y"'))
     run("fmt", "--write", "copy.rules")
     equal(read("copy.rules"), generated.replace('"x"', '"y"'))
+
+
+WALLETS = PLAIN + "account wallet [who: party]: EUR overdraft unlimited\n"
+ADD_BANK = "new", "a.rules", "--add", "bank", "--signer", "office", "--account", "wallet"
+INCLUDE = 'include bank_wallet(signer: office, wallet: wallet, zone: "UTC") from clause 10\n'
+
+
+def test_add_bank():
+    write("a.rules", WALLETS)
+    said = json.loads(run(*ADD_BANK, "--json").stdout)
+    run("check", "a.rules", "--level", "2")
+    equal(said, {"file": "a.rules", "first_clause": 10, "last_clause": 33})
+    equal(read("a.rules"), f"{WALLETS}\n{INCLUDE}")
+    has(run(*ADD_BANK, code=2).stderr, "line 13 declares 'bank_item', as the bank events do")
+    write("a.rules", WALLETS + "term smallest_order: int = 1\n")
+    has(run(*ADD_BANK, code=2).stderr, "line 12 declares 'smallest_order'")
+    write("a.rules", WALLETS + "term through: int = 1\n")
+    has(run(*ADD_BANK, code=2).stderr, "'through'")
+    write("a.rules", WALLETS + 'on write_off() signed by office dated day(now, "UTC") { }\n')
+    run(*ADD_BANK)
+    write_source()
+    write("src/a.rules", SOURCE + WALLETS.removeprefix(PLAIN))
+    run("new", "src/a.rules", *ADD_BANK[2:])
+    has(read("src/a.rules"), "include payments(")
+
+
+def test_bank_wallet_writes_off():
+    write("a.rules", WALLETS + INCLUDE.replace(
+        ") from clause 10", ", writes_off: true, approver: office, loss: till)"))
+    write("a.tests/bank.test", 'include bank_tests(orderer: "x", booker: "x", credit: wallet, '
+                               "debt: wallet, loss: till)\n")
+    has(tested("a.rules"), "bank: a write-off is limited to the debt, and can be taken back")
+
+
+def test_include_replaces_the_copy_of_release_0_4():
+    old = read(Path(__file__).with_name("bank_added_by_0_4.rules"))
+    own, copy = old.split("// Bank files:")
+    tests = copy[copy.index('test "bank:'):]
+    write("old.rules", old)
+    write("a.rules", own.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1")
+          + INCLUDE + tests)
+    run("check", "a.rules", "--against", "old.rules", "--level", "2")
+    equal(tested("a.rules"), tested("old.rules"))
+
+
+def test_a_rendered_contract_has_no_source_to_edit():
+    write("s.yaml", "name: c.d\n")
+    run("new", "trigger", "--settings", "s.yaml", "--out", "o.rules")
+    assert "Edit the source" not in read("o.rules")
+    equal(run("check", "o.rules").stderr, "")
+    write("modules/bank.rules", "// Newer.\n")
+    has(run("check", "o.rules").stderr, "another version of the module 'bank'")
 
 
 def test_moved_tests_are_no_change():

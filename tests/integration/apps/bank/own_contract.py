@@ -132,11 +132,12 @@ def long_family(bench):
           "the start of a family's name lists nothing")
 
 
-def fragment(bench):
+def added_bank(bench):
     before = Path("heat.rules").read_text(encoding="utf-8")
-    equal(re.findall(r'clause (\d+) "', before)[-6:], ["6", "10", "11", "12", "13", "14"],
+    expanded = bench.run("contract", "expand", "heat.rules", "--ledger").stdout
+    equal(re.findall(r'clause (\d+) "', expanded)[5:11], ["6", "10", "11", "12", "13", "14"],
           "the bank's clauses follow the author's")
-    for signer, account, words in (("manager", "wallet", "declares 'bank_batch'"),
+    for signer, account, words in (("manager", "wallet", "declares 'bank_item'"),
                                    ("clerk", "wallet", "party clerk"),
                                    ("manager", "income", "account income [who: party]")):
         said = bench.run("contract", "new", "heat.rules", "--add=bank", f"--signer={signer}",
@@ -195,7 +196,7 @@ def main(bench, _args):
     guide.run(bench, "tutorials/invoice-and-collect.md", [("deploy/lab up", up)], SETUP)
     bench.lab.load()
     os.chdir(bench.folder)
-    for part in (heating, local_times, long_family, fragment, letters, wrong_invoices):
+    for part in (heating, local_times, long_family, added_bank, letters, wrong_invoices):
         part(bench)
 
 
