@@ -22,7 +22,7 @@ foreach folder, parts : {
     ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],
   ],
   'rules': [
-    ['num', 'civil', 'text', 'lines', 'args', 'pair', 'layout', 'told', 'policy'],
+    ['num', 'civil', 'text', 'lines', 'args', 'pair', 'layout', 'told', 'policy', 'expand'],
     [rules_dep, crypto_dep], [],
   ],
   'server': [['frames', 'heads', 'identity', 'bootstrap', 'manifest'], [server_dep], []],
@@ -35,7 +35,7 @@ foreach folder, parts : {
     seeds = []
     if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'document', 'gateway', 'list', 'meter', 'template', 'verify']
       seeds = [files(folder / 'seeds.py'), target]
-    elif name == 'rules_policy'
+    elif name in ['rules_policy', 'rules_expand']
       seeds = [files('rules/seeds.py'), target]
     endif
     test(

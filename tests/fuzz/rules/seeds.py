@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Where the fuzz targets of the language begin: seeds.py TARGET FOLDER.
 
-TARGET is text, lines, args, pair or policy. From nothing a fuzzer needs days to write a contract that
-compiles; so FOLDER is given the contracts and examples of the project, with their events where the
-target takes them, and FOLDER.dict the words of the language (for -dict=).
+TARGET is text, lines, args, pair, policy or expand. From nothing a fuzzer needs days to write a
+contract that compiles; so FOLDER is given the contracts and examples of the project, with their events
+where the target takes them, and FOLDER.dict the words of the language (for -dict=).
 """
 import glob
 import json
@@ -18,7 +18,8 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.a
 MARK = "  …\n"
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test"}
 EVENTS_OF_PAIR = 12  # a pair is run whole each time: few events, many tries
-SIZE_MAX = {"text": 8192, "lines": 4096, "args": 4096, "pair": 4096, "policy": 16384}
+SIZE_MAX = {"text": 8192, "lines": 4096, "args": 4096, "pair": 4096, "policy": 16384,
+            "expand": 4096}
 
 # Arguments for the event `go` of law.h, one or more of every type: kind and value as Args has them.
 ARGUMENTS = [
@@ -152,7 +153,20 @@ def policies():
            'on e() signed by p dated day(now, "UTC") { set a[1] = {} issue 1 EUR into b }')
 
 
+def expansions():
+    """The sources and modules of the expander's unit test, and the small delivered modules."""
+    literals = r'(?:"(?:[^"\\]|\\.)*"\s*)+'
+    table = re.sub(r"/\*.*?\*/", "", read(ROOT + "/tests/unit/rules/modules/expand_test.c"))
+    for example in re.findall(rf"\{{\s*({literals}),\s*({literals}|NULL),", table):
+        yield "\0".join("".join(map(json.loads, re.findall(r'"(?:[^"\\]|\\.)*"', part)))
+                        for part in example)
+    for path in sorted(glob.glob(ROOT + "/contracts/modules/*.rules")):
+        yield f"include {os.path.basename(path).removesuffix('.rules')}()\n\0{read(path)}"
+
+
 def seeds(target):
+    if target == "expand":
+        return [t.encode() for t in expansions()]
     if target == "policy":
         return [t.encode() for t in policies()]
     if target == "text":
@@ -172,11 +186,12 @@ def words():
     members = ["\\\"event\\\":", "\\\"by\\\":", "\\\"now\\\":", "\\\"args\\\":", "\\\"given\\\":",
                "\\\"tick\\\":", "\\\"legal\\\":"]
     units = [" EUR", " kWh", " Wh", " EUR/kWh", " h", " pct", "list<", ", max ", " <= ", "?: "]
-    return sorted(set(re.findall(r'"(\w+)"', table) + functions)) + members + units
+    modules = ["module m(", "include m(", "needs ", "procedure p(", "do p(", " from clause 7", "//+ "]
+    return sorted(set(re.findall(r'"(\w+)"', table) + functions)) + members + units + modules
 
 
 def main():
-    if len(sys.argv) != 3 or sys.argv[1] not in ("text", "lines", "args", "pair", "policy"):
+    if len(sys.argv) != 3 or sys.argv[1] not in SIZE_MAX:
         raise SystemExit(__doc__)
     target, folder = sys.argv[1:]
     os.makedirs(folder, exist_ok=True)
