@@ -18,13 +18,16 @@ from language_keywords import UNUSED, language_words
 
 # A line, and the group that each of its marked places must have.
 LINE = 'transfer round(max(a, 2 kWh) * 0.13 EUR/kWh, EUR, half_up) from w["b\\n"] to x.size() '
-LINE += 'define f(): int = weekday(l.sort(x, parameter)[0]) only "o" // note'
+LINE += 'define f(): int = weekday(l.sort(x, parameter)[0]) only "o" '
+LINE += 'include m(a: module) needs procedure? p() do q() // note'
 PLACES = {"transfer": "rulesStatement", "round": "rulesFunction", "max(": "rulesFunction",
           "2 ": "rulesNumber", "kWh)": "rulesUnit", "0.13": "rulesNumber", "EUR/": "rulesUnit",
           "EUR,": "rulesMeasure", "half_up": "rulesMode", "from": "rulesStatement",
           "b\\n": "rulesString", "\\n": "rulesEscape", "size": "rulesFunction",
           "note": "rulesComment", "define": "rulesDeclare", "weekday": "rulesFunction",
-          "sort": "rulesFunction", "parameter": "", "only": "rulesDeclare"}
+          "sort": "rulesFunction", "parameter": "", "only": "rulesDeclare",
+          "include": "rulesDeclare", "module": "", "needs": "rulesDeclare",
+          "procedure": "rulesDeclare", "do q": "rulesStatement"}
 
 
 def patterns_of(node):
@@ -88,7 +91,9 @@ def check_vim(editor, contracts, failures):
         for place, group in zip(PLACES, groups + ["nothing"] * len(PLACES)):
             if group != PLACES[place]:
                 failures.append(f"rules.vim: '{place}' is {group}, not {PLACES[place]}")
-        for contract in contracts:
+        beside = os.path.join(editor, "..")
+        for contract in [*contracts, beside + "/modules/bank_wallet.rules",
+                         beside + "/trigger.tests/bank_module.test"]:
             seen = vim(start + ["edit " + os.path.abspath(contract),
                                 "verbose echo 'TYPE ' . &filetype",
                                 "let g:bad = 0",

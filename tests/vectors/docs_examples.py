@@ -10,7 +10,7 @@ Fenced blocks of a page, by the words behind the three backquotes:
                      a block that begins with `rules 1` is a whole text of its own
   rules              must compile, and its tests must pass
   rules error        must fail, with exactly the block `message` that follows it
-  json file=NAME     is written to the file NAME; so is `test file=NAME`
+  json file=NAME     is written to the file NAME; so are `test file=NAME` and `source file=NAME`
   console            `$ COMMAND` lines run in one directory; the other lines are their output
   try                a session of `concordat contract try` on the text: `> LINE` is typed
   sh                 is not run, but each `concordat` command in it must exist
@@ -26,7 +26,7 @@ from language_keywords import language_words
 from language_pages import language_pages
 
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test",
-                "parameter", "define"}
+                "parameter", "define", "include", "procedure"}
 MARK = "  …\n"
 
 
@@ -149,8 +149,9 @@ class Page:
             elif kind == "message":
                 self.message(line, failed, text)
                 failed = None
-            elif kind in ("json", "test"):
+            elif kind in ("json", "test", "source"):
                 self.write(words[1].split("=", 1)[1], text)
+                self.passed += [text] if kind == "source" else []
             elif kind == "console":
                 self.console(line, text)
             elif kind == "try":

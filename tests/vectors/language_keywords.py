@@ -17,6 +17,9 @@ def language_words():
         functions = set(re.findall(r'^    \{"(\w+)", (?:true|false), "', f.read(), re.M))
     with open(os.path.join(ROOT, "rules/typecheck/check_call.c"), encoding="utf-8") as f:
         functions |= set(re.findall(r'\{"(\w+)", \d, MACRO_', f.read()))
-    if len(words) < 40 or len(functions) < 35:
+    with open(os.path.join(ROOT, "rules/modules/read.c"), encoding="utf-8") as f:
+        of_modules = set(re.findall(r'token_is\(t, "(\w+)"\)', f.read()))
+    words |= of_modules
+    if len(of_modules) < 5 or len(words) < 40 or len(functions) < 35:
         raise SystemExit("the words of the language were not found in rules/")
     return words, functions | {"has", "balance"}

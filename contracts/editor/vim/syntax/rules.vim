@@ -24,6 +24,11 @@ syntax keyword rulesMode half_up half_even down up floor ceiling
 " `define` and `parameter` are names except before a declaration.
 syntax match rulesDeclare "\<\%(define\|parameter\)\ze\s\+\h\w*\s*[(:]"
 
+" The words of modules and procedures are names too, except before a call or what is needed.
+syntax match rulesDeclare "\<\%(module\|include\|procedure\)\ze?\=\s\+\h\w*\s*("
+syntax match rulesDeclare "\<needs\ze\s\+\%(define\|procedure\|table\|account\|party\|term\)\>"
+syntax match rulesStatement "\<do\ze\s\+\h\w*\s*("
+
 " Read policies: their statements are names except before a description.
 syntax match rulesDeclare "^access\ze\s\+\d"
 syntax match rulesDeclare "\<\%(allow\|only\|sensitive\|representatives\|without\)\ze\s\+\""
