@@ -192,6 +192,7 @@ test(
 
 # Programs written against the released contracts still fit the delivered ones.
 test('contracts_bank', python, args: [files('contracts_bank.py'), concordat], suite: 'vectors', timeout: 120)
+test('contracts_tax', python, args: [files('contracts_tax.py'), concordat], suite: 'vectors', timeout: 120)
 test('contracts_care_growth', python, args: [files('contracts_care_growth.py'), concordat], suite: 'vectors', timeout: 120)
 test('contracts_clauses', python, args: files('contracts_clauses.py'), suite: 'vectors')
 test('contracts_policies', python, args: [files('contracts_policies.py'), concordat], suite: 'vectors', timeout: 120)
