@@ -46,6 +46,8 @@ def six_recoveries_a_month():
     yield given("officer", ["z"], of=OFFICE, until=END)
     for no, _ in enumerate(every(5)):
         yield given("asked", ["agency", f"R{no}"], matter=f"A/{no}/1")
+        yield given("recovery", [f"R{no}"], debtor="agency", amount="40 EUR", why="error", by="z",
+                    status="decided")
     yield event("propose", ["z"], END, ref="last", debtor="agency", amount="40 EUR", why="error")
 
 
@@ -77,7 +79,8 @@ def is_accepted(path, lines):
 def optional_tests():
     """The other tests propose recoveries that name no claim, which these lines refuse."""
     source = (CONTRACTS / "care-recovery.rules").read_text(encoding="utf-8")
-    source += (CONTRACTS / "care-recovery.tests/overpaid.test").read_text(encoding="utf-8")
+    for name in "overpaid", "set_off":
+        source += (CONTRACTS / f"care-recovery.tests/{name}.test").read_text(encoding="utf-8")
     source = re.sub(r"(?m)^( *)//\+ ", r"\1", source)
     with tempfile.NamedTemporaryFile("w", suffix=".rules", encoding="utf-8") as file:
         print(source, end="", file=file, flush=True)
