@@ -4,6 +4,9 @@
 #include "apps/common/letters/letters.h"
 #include "clients/core/rows.h"
 
+/* With a payout's number, it stands for the batch if nothing was left to transfer. */
+#define SET_OFF_NAME "set-off-%lld"
+
 enum { REMITTANCE_ARENA_MAX = 1 << 30 }; /* a million transfers take under a third */
 
 struct payout {
@@ -14,7 +17,7 @@ struct payout {
 struct transfer {
     struct transfer *next;
     const char *batch, *who;
-    int64_t cents, payout;
+    int64_t cents, payout; /* no cents: all of it was set off */
 };
 
 struct remittance {
@@ -26,10 +29,20 @@ struct remittance {
     struct document *document;
     struct payout *unread;
     int64_t listed_cents;
+    int64_t set_off_cents; /* below zero: an earlier set-off is given back */
     bool listed_any;
     int32_t day;
     bool stands; /* neither withdrawn nor returned */
 };
+
+static void add_transfer(struct remittance *r, struct transfer transfer)
+{
+    struct transfer *t = arena_new(&r->arena, 1, sizeof *t);
+    *t = transfer;
+    t->who = arena_text(&r->arena, bytes_text(transfer.who));
+    *r->end = t;
+    r->end = &t->next;
+}
 
 static void take_transfer(void *ctx, struct table_row *row)
 {
@@ -45,14 +58,32 @@ static void take_transfer(void *ctx, struct table_row *row)
     if (!field_has(row, "payout") || !letters_wanted(r->letters, field_text(row, "who"))) {
         return;
     }
-    struct arena *a = &r->arena;
-    struct transfer *t = arena_new(a, 1, sizeof *t);
-    *t = (struct transfer){.batch = arena_text(a, file),
-                           .who = arena_text(a, bytes_text(field_text(row, "who"))),
-                           .cents = field_money(row, "amount"),
-                           .payout = field_int(row, "payout")};
-    *r->end = t;
-    r->end = &t->next;
+    add_transfer(r, (struct transfer){.batch = arena_text(&r->arena, file),
+                                      .who = field_text(row, "who"),
+                                      .cents = field_money(row, "amount"),
+                                      .payout = field_int(row, "payout")});
+}
+
+static void take_whole_set_off(void *ctx, struct table_row *row)
+{
+    struct remittance *r = ctx;
+    const char *wanted = r->letters->selection;
+    const int64_t payout = field_int(row, "payout");
+    const char *name = arena_printf(&r->arena, SET_OFF_NAME, (long long)payout);
+    if (!field_has(row, "whole") || (wanted != NULL && strcmp(wanted, name) != 0)) {
+        return;
+    }
+    r->found_batch = true;
+    const char *who = field_text(row, "caregiver");
+    if (letters_wanted(r->letters, who)) {
+        add_transfer(r, (struct transfer){.batch = name, .who = who, .payout = payout});
+    }
+}
+
+static void take_deduction(void *ctx, struct table_row *row)
+{
+    struct remittance *r = ctx;
+    r->set_off_cents = field_money(row, "amount");
 }
 
 static void take_progress(void *ctx, struct table_row *row)
@@ -119,6 +150,11 @@ static err fail_hidden(struct letters *l)
                     l->contract);
 }
 
+static bool has_deductions(const struct letters *l)
+{
+    return program_has_field(l->law.programs[0], "deduction", "payout");
+}
+
 /* Includes the claims of failed transfers that this one replaces. */
 static err put_claims(struct remittance *r, const struct transfer *t)
 {
@@ -137,8 +173,18 @@ static err put_claims(struct remittance *r, const struct transfer *t)
         TRY(read_payout(r, "credit", no, take_credit));
         TRY(read_payout(r, "carried", no, take_carried));
     }
-    if (!r->listed_any) {
+    r->set_off_cents = 0;
+    TRY(has_deductions(r->letters) ? read_payout(r, "deduction", t->payout, take_deduction)
+                                   : err_ok());
+    if (!r->listed_any && r->set_off_cents >= 0) {
         return fail_hidden(r->letters);
+    }
+    if (r->set_off_cents != 0) {
+        DOCUMENT_ROW(d, STYLE_NORMAL,
+                     document_phrase(d, r->set_off_cents > 0 ? PHRASE_REMITTANCE_SET_OFF
+                                                             : PHRASE_REMITTANCE_GIVEN_BACK),
+                     locale_money(&d->locale, -r->set_off_cents));
+        r->listed_cents -= r->set_off_cents;
     }
     if (r->listed_cents != t->cents) {
         DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_REMITTANCE_OTHER),
@@ -162,6 +208,13 @@ static err write_advice(struct remittance *r, const struct transfer *t)
     const char *facts = arena_printf(&l->arena, "payout=%lld amount=%lld", (long long)t->payout,
                                      (long long)t->cents);
     const struct letter letter = {.id = {"remittance", name, t->who, facts}};
+    if (t->cents == 0 && l->selection == NULL) { /* it is never open, so it is listed once */
+        bool archived = false;
+        TRY(letters_is_archived(l, &letter.id, &archived));
+        if (archived) {
+            return err_ok();
+        }
+    }
     if (!r->stands) {
         bool archived = false;
         TRY(letters_is_archived(l, &letter.id, &archived));
@@ -175,9 +228,11 @@ static err write_advice(struct remittance *r, const struct transfer *t)
     r->document = d;
     document_title(d, document_phrase(d, PHRASE_REMITTANCE_TITLE));
     document_fact(d, document_phrase(d, PHRASE_REMITTANCE_BATCH), t->batch);
+    const char *day = locale_day(&d->locale, letters_keep_day(l, "paid", r->day));
     document_text(d, STYLE_NORMAL,
-                  PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD, locale_money(&d->locale, t->cents),
-                              locale_day(&d->locale, letters_keep_day(l, "paid", r->day))));
+                  t->cents == 0 ? PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD_SET_OFF, day)
+                                : PHRASE_WITH(d, PHRASE_REMITTANCE_LEAD,
+                                              locale_money(&d->locale, t->cents), day));
     TRY(put_claims(r, t));
     document_text(d, STYLE_SMALL, document_phrase(d, PHRASE_REMITTANCE_NOTE));
     l->total_cents += r->stands ? t->cents : 0;
@@ -194,6 +249,9 @@ static err write_selected(struct remittance *r)
     const struct table_scan rows = {
         .view = ROWS_VISIBLE, .table = "bank_item", .on_row = take_transfer, .ctx = r};
     TRY(letters_read(r->letters, rows));
+    const struct table_scan set_offs = {
+        .view = ROWS_VISIBLE, .table = "deduction", .on_row = take_whole_set_off, .ctx = r};
+    TRY(has_deductions(l) ? letters_read(l, set_offs) : err_ok());
     if (l->selection != NULL && !r->found_batch) {
         return err_fail(&l->session.why, ERR_NOT_FOUND,
                         "%s has no batch '%s' that this profile may read", l->contract,

@@ -51,6 +51,7 @@ struct mirror {
     struct tree balances;
     struct arena assumed_arena;
     struct map assumed;        /* rows by key; see mirror_assume */
+    struct map assumed_quanta; /* by account; see mirror_assume_postings */
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     const char *signer;
     err failure;
@@ -303,9 +304,8 @@ static void prefetch_add(struct mirror *m, struct bytes account, struct bytes pl
 }
 
 /* What was issued in all matters only near the limit of 64 bits. */
-static int64_t balance(void *ctx, struct bytes account)
+static int64_t recorded_balance(struct mirror *m, struct bytes account)
 {
-    struct mirror *m = ctx;
     struct tree *cache = m->prefetch != NULL ? &m->prefetch->seen : &m->balances;
     int64_t *known = tree_get(cache, account);
     struct buf place;
@@ -331,6 +331,13 @@ static int64_t balance(void *ctx, struct bytes account)
     known = tree_add(cache, account, sizeof *known, true)->value;
     *known = quanta;
     return quanta;
+}
+
+static int64_t balance(void *ctx, struct bytes account)
+{
+    struct mirror *m = ctx;
+    const int64_t *assumed = map_get(&m->assumed_quanta, account);
+    return recorded_balance(m, account) + (assumed == NULL ? 0 : *assumed);
 }
 
 /* ---- its life ---- */
@@ -393,6 +400,7 @@ void mirror_free(struct mirror *m)
     buf_done(&m->found_key);
     buf_done(&m->found_row);
     map_done(&m->assumed);
+    map_done(&m->assumed_quanta);
     arena_done(&m->assumed_arena);
     arena_done(&m->balance_arena);
     arena_done(&m->arena);
@@ -467,6 +475,27 @@ void mirror_assume(struct mirror *m, const struct rules_out *out)
             *row = arena_copy(&m->assumed_arena, c->row);
             (void)map_put(&m->assumed, c->key, row);
         }
+    }
+}
+
+static void assume_quanta(struct mirror *m, struct bytes account, int64_t quanta)
+{
+    int64_t *sum = map_get(&m->assumed_quanta, account);
+    if (sum == NULL) {
+        sum = arena_new(&m->assumed_arena, 1, sizeof *sum);
+        *sum = 0;
+        (void)map_put(&m->assumed_quanta, account, sum);
+    }
+    *sum += quanta;
+}
+
+void mirror_assume_postings(struct mirror *m, const struct rules_out *out)
+{
+    require(out->end == RULES_ACCEPTED);
+    for (const struct rules_posting *p = out->postings; p < out->postings + out->posting_count;
+         p++) {
+        assume_quanta(m, p->debit, -p->quanta);
+        assume_quanta(m, p->credit, p->quanta);
     }
 }
 

@@ -39,6 +39,9 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
  * balances stay as the ledger has them. */
 void mirror_assume(struct mirror *m, const struct rules_out *out);
 
+/* From now on, balances include the postings of this accepted event. */
+void mirror_assume_postings(struct mirror *m, const struct rules_out *out);
+
 /* Replaces the cached balances by those that the event is likely to read, many in each call.
  * Whatever this misses, mirror_try reads singly. */
 err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e) ERR_MUST_USE;

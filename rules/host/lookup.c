@@ -84,6 +84,19 @@ struct bytes rules_term_text(const struct rules_program *program, struct bytes n
     return text;
 }
 
+bool rules_term_is_false(const struct rules_program *program, struct bytes name, int32_t day)
+{
+    bool is_false = false;
+    for (size_t i = 0; i < program->term_count; i++) {
+        const struct term *t = program->terms[i];
+        const bool wanted = bytes_equal(t->name, name) && t->type->kind == TYPE_BOOL;
+        for (size_t k = 0; wanted && k < t->count && t->values[k].from <= day; k++) {
+            is_false = !t->values[k].value.as.truth;
+        }
+    }
+    return is_false;
+}
+
 int64_t rules_term_number(const struct rules_program *program, struct bytes name, int32_t day)
 {
     int64_t number = 0;

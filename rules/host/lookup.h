@@ -34,6 +34,9 @@ struct bytes rules_party_in_role(const struct rules_program *program, struct byt
 /* The value of a string term on a day; empty if there is none. */
 struct bytes rules_term_text(const struct rules_program *program, struct bytes name, int32_t day);
 
+/* Whether there is such a Boolean term, and it is false on that day. */
+bool rules_term_is_false(const struct rules_program *program, struct bytes name, int32_t day);
+
 /* The value of an int or amount term on a day, in its measure's quanta; 0 if there is none. */
 int64_t rules_term_number(const struct rules_program *program, struct bytes name, int32_t day);
 

@@ -243,6 +243,9 @@ static err order_all(struct bank_export *x)
     if (!failed(e) && x->options->writes) {
         e = make_output_folder(b, x->options->folder);
     }
+    if (!failed(e) && x->options->writes) {
+        e = bank_recoveries_send(x);
+    }
     if (!failed(e) && x->keeps_plans) {
         e = bank_plans_store(&x->plans, b);
     }
@@ -389,6 +392,7 @@ static err export_all(struct bank_export *x)
     TRY(check_recovery(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);
+    TRY(bank_recoveries_plan(x));
     TRY(order_all(x));
     TRY(bank_export_files(x));
     return finish(x);
@@ -415,6 +419,7 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     json_decref(x.set_offs);
     json_decref(x.former_parties);
     bank_related_free(x.related);
+    bank_recoveries_free(x.recoveries);
     bank_plans_done(&x.plans);
     bank_history_done(&x.history);
     archive_done(&x.archive);

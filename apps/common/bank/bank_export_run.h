@@ -6,6 +6,7 @@
 #include "apps/common/bank/bank_history.h"
 #include "apps/common/bank/bank_invoices.h"
 #include "apps/common/bank/bank_obstacle.h"
+#include "apps/common/bank/bank_recoveries.h"
 #include "apps/common/bank/bank_related.h"
 #include "apps/formats/text/name_list.h"
 
@@ -17,6 +18,7 @@ struct bank_export {
     struct archive archive;
     struct bank_history history;
     struct bank_related *related;
+    struct bank_recoveries *recoveries;
     struct bank_plans plans;
     struct bank_invoices invoices;
     bool keeps_plans; /* the folder is locked for this run */
@@ -49,6 +51,10 @@ json_t *bank_export_order_arguments(struct bank_export *x, const char *name, boo
                                     json_t *whom);
 
 /* ---- bank_export_trial.c ---- */
+
+/* Tries an event of b's contract. Takes the reference to `args`. *ret lives in the arena. */
+err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
+                    struct arena *a, struct rules_out *ret) ERR_MUST_USE;
 
 /* Fills `owed` for one direction, and notes what the contract lets wait or sets off. */
 err bank_export_try_all(struct bank_export *x, bool collects) ERR_MUST_USE;

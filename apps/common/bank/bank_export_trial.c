@@ -7,11 +7,9 @@
 
 #define TRIAL_BATCH "trial"
 
-/* Takes the reference to `args`. *ret lives in the arena. */
-static err try_event(struct bank_export *x, struct mirror *mirror, struct bank_tables_event event,
-                     struct arena *a, struct rules_out *ret)
+err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
+                    struct arena *a, struct rules_out *ret)
 {
-    struct bank_tables *b = x->tables;
     struct law_event typed;
     const err e = bank_tables_type(b, event.action, event.args, &typed);
     json_decref(event.args);
@@ -99,7 +97,7 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     struct rules_out out = {0};
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
-    err e = try_event(x, x->mirror, trial_order(x, collects, whom, count), &a, &out);
+    err e = bank_export_try(b, x->mirror, trial_order(x, collects, whom, count), &a, &out);
     if (!failed(e) && out.end != RULES_ACCEPTED) {
         e = err_fail(&b->session.why, ERR_DENIED, "%s would refuse the order by clause %s: %s%s",
                      b->law.name, arena_text(&a, out.clause), arena_text(&a, out.why),
@@ -156,7 +154,7 @@ static err try_booking(struct bank_export *x, bool collects, const struct match_
                        struct mirror *mirror, struct arena *a, struct rules_out *ret)
 {
     struct bank_tables *b = x->tables;
-    TRY(try_event(x, mirror, trial_order(x, collects, &o->who, 1), a, ret));
+    TRY(bank_export_try(b, mirror, trial_order(x, collects, &o->who, 1), a, ret));
     if (ret->end != RULES_ACCEPTED) {
         return err_ok();
     }
@@ -167,7 +165,7 @@ static err try_booking(struct bank_export *x, bool collects, const struct match_
         .args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", TRIAL_BATCH, "who", o->who, "amount",
                           bank_tables_amount(b, o->cents), "booked",
                           bank_tables_day(b, x->options->today), "batch", TRIAL_BATCH)};
-    return try_event(x, mirror, booking, a, ret);
+    return bank_export_try(b, mirror, booking, a, ret);
 }
 
 err bank_export_check_booking(struct bank_export *x, bool collects, const struct match_order *o,

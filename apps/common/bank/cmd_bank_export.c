@@ -122,8 +122,9 @@ static void print_report(const struct bank_export_report *x, bool dry)
     }
     json_array_foreach(x->set_off, i, one)
     {
-        printf("set off: %s of the credit of %s, against her debts\n", field(one, "amount"),
-               field(one, "who"));
+        printf("set off: %s of the credit of %s, against her debts%s%s\n", field(one, "amount"),
+               field(one, "who"), json_object_get(one, "contract") != NULL ? " in " : "",
+               field(one, "contract"));
     }
     json_array_foreach(x->left, i, one)
     {

@@ -11,17 +11,30 @@ interface Payout {
   next?: bigint;
 }
 
+/** What was set off from a payout. Only its caregiver and the payer read this. */
+export interface Deduction {
+  payout: bigint;
+  caregiver: string;
+  /** Below zero: an earlier set-off is given back. */
+  amount: Amount;
+  /** Nothing was left to transfer. */
+  whole?: boolean;
+}
+
+export const deductions = () => rowsIfDeclared<Deduction>(scheme().care, "deduction");
+
 /** What one transfer pays the caregiver for the claim `id`, or what transfers have paid too much. */
 export interface Payment {
   id: string;
   amount: Amount;
   /** Absent until it is ordered. */
   progress?: Payout;
+  deduction?: Deduction;
   isExcess?: boolean;
 }
 
 /** Follows failed payouts to the one that has taken them over. */
-async function progressOf(no: bigint): Promise<{ last: bigint; progress?: Payout }> {
+export async function progressOf(no: bigint): Promise<{ last: bigint; progress?: Payout }> {
   const [payout] = await rows<Payout>(scheme().care, "payout", [no]);
   if (payout?.next === undefined) return { last: no, progress: payout };
   const { last, progress = payout } = await progressOf(payout.next);
@@ -30,9 +43,10 @@ async function progressOf(no: bigint): Promise<{ last: bigint; progress?: Payout
 
 export async function paymentsOf(claims: { id: string }[]): Promise<Payment[]> {
   const ids = new Set(claims.map(({ id }) => id));
-  const [all, overpaid] = await Promise.all([
+  const [all, overpaid, deducted] = await Promise.all([
     rowsIfDeclared<Payment & { payout: bigint }>(scheme().care, "credit"),
     rowsIfDeclared<Payment>(scheme().care, "overpaid"),
+    deductions(),
   ]);
   const credits = all.filter(({ id }) => ids.has(id));
   // Without the read policy, a payout that is hidden would look like one that is not ordered.
@@ -48,10 +62,25 @@ export async function paymentsOf(claims: { id: string }[]): Promise<Payment[]> {
       id,
       amount: earlier ? earlier.amount.add(amount) : amount,
       progress: progress ?? earlier?.progress,
+      deduction: deducted.find((it) => it.payout === last),
     });
   }
   const excess = overpaid.filter(({ id }) => ids.has(id)).map((it) => ({ ...it, isExcess: true }));
   return [...transfers.values(), ...excess].filter(({ amount }) => amount.count > 0n);
+}
+
+/** Why a transfer differs from the sum of its claims. */
+export function deductionNote(deduction?: Deduction): string {
+  if (deduction === undefined || deduction.whole) return "";
+  const { amount } = deduction;
+  return amount.count > 0n
+    ? ` ${t("care.payout.less", { amount: format.amount(amount) })}`
+    : ` ${t("care.payout.more", { amount: format.amount(amount.negate()) })}`;
+}
+
+function stateOf({ isExcess, deduction, progress }: Payment) {
+  if (isExcess) return "excess";
+  return deduction?.whole ? "set_off" : (progress?.state ?? "due");
 }
 
 export function Progress({ id, payments }: { id: string; payments: Payment[] }) {
@@ -59,12 +88,13 @@ export function Progress({ id, payments }: { id: string; payments: Payment[] }) 
     <>
       {payments
         .filter((payment) => payment.id === id)
-        .map(({ amount, progress, isExcess }, index) => (
+        .map((payment, index) => (
           <p key={index}>
-            {t(`care.payout.${isExcess ? "excess" : (progress?.state ?? "due")}`, {
-              amount: format.amount(amount),
-              day: progress ? format.day(progress.day) : "",
+            {t(`care.payout.${stateOf(payment)}`, {
+              amount: format.amount(payment.amount),
+              day: payment.progress ? format.day(payment.progress.day) : "",
             })}
+            {deductionNote(payment.deduction)}
           </p>
         ))}
     </>

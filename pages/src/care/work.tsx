@@ -14,6 +14,7 @@ import { period } from "./durations";
 import { periodDue } from "./engagement";
 import { useNameOf } from "./names";
 import { Go, Live } from "./parts";
+import { type Deduction, deductionNote, deductions, progressOf } from "./payments";
 import { type Agreement, rowsIfDeclared, type Standing, sum } from "./rows";
 
 type Props = { dossier: Dossier; standing: Standing };
@@ -71,22 +72,41 @@ export function Work(props: Props) {
 
 type Transfer = { who: string; amount: Amount; ref?: string };
 
+/** A transfer that was made, or a payout that was wholly set off. `batch` selects its advice. */
+type Settled = { key: string; amount: Amount; day: string; batch?: string; deduction?: Deduction };
+
 async function loadIncome() {
   const { party, ledger } = visit();
-  const [entries, items, owed] = await Promise.all([
+  const [entries, items, owed, deducted] = await Promise.all([
     rowsIfDeclared<Transfer & { booked: string; undone: boolean }>(scheme().care, "bank_entry"),
     rowsIfDeclared<Transfer & { batch: string; state: string; payout?: bigint }>(
       scheme().care,
       "bank_item",
     ),
     ledger.balance(scheme().care, "payable", party),
+    deductions(),
   ]);
   const open = items.filter(({ who, state }) => who === party && state === "open");
   const paid = entries
     .filter(({ who, amount, undone }) => who === party && amount.count < 0n && !undone)
-    .map((entry) => ({ ...entry, order: items.find((it) => it.ref === entry.ref && it.payout) }))
-    .sort((a, b) => b.booked.localeCompare(a.booked));
-  return { owed, ordered: sum(open.map(({ amount }) => amount)), paid };
+    .map(({ ref, amount, booked }): Settled => {
+      const order = items.find((it) => it.ref === ref && it.payout);
+      const deduction = deducted.find(({ payout }) => payout === order?.payout);
+      return { key: `${ref}`, amount: amount.negate(), day: booked, batch: order?.batch, deduction };
+    });
+  const whole = deducted.filter((it) => it.caregiver === party && it.whole);
+  const setOff = await Promise.all(
+    whole.map(async (deduction): Promise<Settled> => {
+      const { progress } = await progressOf(deduction.payout);
+      const batch = `set-off-${deduction.payout}`;
+      return { key: batch, amount: deduction.amount, day: progress?.day ?? "", batch, deduction };
+    }),
+  );
+  return {
+    owed,
+    ordered: sum(open.map(({ amount }) => amount)),
+    paid: [...paid, ...setOff].sort((a, b) => b.day.localeCompare(a.day)),
+  };
 }
 
 async function saveAdvice(batch: string, payer: string): Promise<void> {
@@ -110,19 +130,17 @@ export function Income({ standing }: { standing: Standing }) {
                 ]}
               />
             </div>
-            {paid.map(({ ref, amount, booked, order }) => (
-              <div class="care-item" key={ref}>
+            {paid.map(({ key, amount, day, batch, deduction }) => (
+              <div class="care-item" key={key}>
                 <p>
-                  {t("care.payout.paid", {
-                    amount: format.amount(amount.negate()),
-                    day: format.day(booked),
+                  {t(deduction?.whole ? "care.payout.set_off" : "care.payout.paid", {
+                    amount: format.amount(amount),
+                    day: format.day(day),
                   })}
+                  {deductionNote(deduction)}
                 </p>
-                {order && (
-                  <Action
-                    label={t("care.advice")}
-                    run={() => saveAdvice(order.batch, standing.payer)}
-                  />
+                {batch && (
+                  <Action label={t("care.advice")} run={() => saveAdvice(batch, standing.payer)} />
                 )}
               </div>
             ))}

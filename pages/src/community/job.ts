@@ -60,20 +60,28 @@ export async function runAndSeal<Args>(name: string, order: Order, as: Actor = v
 
 /** Options without a value are left out. */
 export async function runJob<Report, Args>(
-  job: { name: string; actions: string[]; of: Community; others?: string[]; as: Actor },
+  job: {
+    name: string;
+    actions: string[];
+    of: Community;
+    /** Contracts that it may also change. A function finds them in what the page shows. */
+    others?: string[] | ((report: Report) => string[]);
+    as: Actor;
+  },
   order: Order,
 ): Promise<Job<Report, Args>> {
   const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
   const options = { ...Object.fromEntries(given), contract: job.of.name };
   const { requests, ...work } = await runAndSeal<Args>(job.name, { ...order, options }, job.as);
   const events = requests.flatMap((request) => request.events);
+  const { mapping, ...report } = JSON.parse(work.output.trim() || "{}");
+  const others = typeof job.others === "function" ? job.others(report) : (job.others ?? []);
   for (const { contract, action } of events) {
     insist(
-      [job.of.name, ...(job.others ?? [])].includes(contract) && job.actions.includes(action),
+      [job.of.name, ...others].includes(contract) && job.actions.includes(action),
       `${contract} ${action}`,
     );
   }
-  const { mapping, ...report } = JSON.parse(work.output.trim() || "{}");
   return {
     exit: work.exit,
     report: Object.keys(report).length === 0 ? undefined : report,

@@ -39,17 +39,34 @@ interface Report {
   batches: Batch[];
   open: Batch[];
   left: (Obstacle & { way: Batch["way"]; amount: string })[];
-  /** Without an order, it needs the event `bank_set_off`. */
-  set_off?: { who: string; amount: string; with_order: boolean }[];
+  /** Without an order, it needs the event `bank_set_off`, or two events if it names a contract. */
+  set_off?: { who: string; amount: string; with_order: boolean; contract?: string; no?: number }[];
 }
 
-type Export = Job<Report, { batch: string; way: string; due: string; whom: string[] }>;
+type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most", string>;
+type Export = Job<Report, Arguments & { whom: string[] }>;
 type Asked = { options: Record<string, string>; people: File; released: string[] };
+
+const ACTIONS = ["bank_order", "bank_set_off", "recount", "send_set_off", "take_set_off"];
+const across = (report?: Report) => (report?.set_off ?? []).filter(({ contract }) => contract);
+const others = (report: Report) => across(report).map(({ contract }) => `${contract}`);
+
+/** Another contract only books the set-offs that the page shows. */
+function checkSetOffsAcross(of: Community, job: Export): void {
+  const shown = across(job.report).flatMap(({ who, amount, contract, no }) => [
+    [of.name, "send_set_off", `${no}`, who, amount],
+    [contract, "take_set_off", `${no}`, null, null],
+  ]);
+  const signed = job.events
+    .filter(({ contract, action }) => contract !== of.name || action.match(/^(send|take)_/))
+    .map(({ contract, action, args }) => [contract, action, `${args.no}`, args.who, args.at_most]);
+  insist(JSON.stringify(shown) === JSON.stringify(signed), "other set-offs than those shown");
+}
 
 async function exportOf(of: Community, { options, people, released }: Asked): Promise<Export> {
   const run = (related: string[]): Promise<Export> =>
     runJob(
-      { name: "bank-export", actions: ["bank_order", "bank_set_off"], of, as: visit() },
+      { name: "bank-export", actions: ACTIONS, of, others, as: visit() },
       {
         options: { ...options, release: released.join("\n"), with: related.join("\n") },
         files: filesOf("people", [people]),
@@ -69,9 +86,12 @@ async function exportOf(of: Community, { options, people, released }: Asked): Pr
     return whom.map((who) => [batch, args.way, args.due, who]);
   });
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other orders than those shown");
-  const setOff = (job.report?.set_off ?? []).filter((one) => !one.with_order).map(({ who }) => who);
+  const setOff = (job.report?.set_off ?? [])
+    .filter((one) => !one.with_order && !one.contract)
+    .map(({ who }) => who);
   const whom = eventsOf("bank_set_off").flatMap(({ args }) => args.whom);
   insist(JSON.stringify(setOff) === JSON.stringify(whom), "other set-offs than those shown");
+  checkSetOffsAcross(of, job);
   return job;
 }
 
@@ -249,8 +269,8 @@ function Due(props: {
       {fresh.map((batch) => (
         <Orders key={batch.batch} batch={batch} />
       ))}
-      {report.set_off?.map(({ who, amount }) => (
-        <p key={who}>{t("bank.set_off", { name: withName(who), amount: money(amount) })}</p>
+      {report.set_off?.map(({ who, amount, no }) => (
+        <p key={`${who} ${no}`}>{t("bank.set_off", { name: withName(who), amount: money(amount) })}</p>
       ))}
       {report.left.length > 0 && <Left left={report.left} onRelease={props.onRelease} />}
       {job.events.length > 0 && (

@@ -59,7 +59,47 @@ def file_claims(story):
         claims.append(f"{agreement}/1/1")
     story.submit(DAAN, CARE, "object", id=claims[0])
     story.submit(PAYER, CARE, "paid_out", ref="1", caregiver=ELS, amount="270 EUR")
+    story.submit(OFFICER, RECOVERY, "propose", ref="early", debtor=LINDE, amount="40 EUR",
+                 why="error")
+    story.submit(PAYER, RECOVERY, "bank_received", ref="early", who=LINDE, amount="40 EUR",
+                 booked=story.today())
     return claims[1], line, claims[0]
+
+
+def output(story, party, *words):
+    """Standard output and standard error of a command, whatever its exit code."""
+    home = story.folder / f"as-{party}" if party else story.folder
+    done = subprocess.run([story.cli, *words, "--profile", home / "profile.json"],
+                          capture_output=True, text=True, check=False)
+    return done.stdout, done.stderr
+
+
+def export(story, contract):
+    report, said = output(story, PAYER, "bank", "export", contract, "--json", "--people",
+                          story.files / "people.csv", "--out", story.folder / "bank", "--only=pay",
+                          f"--due={story.today() + care.YEAR / 50}",
+                          *(["--dry-run"] if contract == CARE else []))
+    return json.loads(report), [line for line in said.splitlines() if "set-off" in line]
+
+
+def upgrade(story):
+    command = ("proposal", "new", "upgrades", "--effective", str(story.today()))
+    link = story.write("link.yaml", f"name: {RECOVERY}\nuses: {{care.pgb: {CARE}}}\n")
+    for template in TEMPLATES[:3]:
+        story.run(*command, template)
+    said = output(story, None, *command, "care-recovery", "--settings", link, "--dry-run")[1]
+    check(re.search(r"(?s)upgrades care .*upgrades care-recovery ", said),
+          "an upgrade of the recoveries says that care goes first")
+    story.run(*command, "care")
+    report, said = export(story, CARE)
+    check(len(said) == 1 and f"could not check for a set-off with {RECOVERY}" in said[0],
+          "the export says in one line that it cannot check the old recovery contract")
+    equal([order["who"] for order in report["batches"][0]["orders"]], [LINDE], "and still orders")
+    story.run(*command, "care-recovery", "--settings", link)
+    equal(export(story, CARE)[1], [], "after both upgrades it checks")
+    report = export(story, RECOVERY)[0]
+    equal((report["batches"], [(one["cause"], one["amount"]) for one in report["left"]]),
+          ([], [("withheld", "40.00 EUR")]), "what was repaid early before the upgrade stays")
 
 
 def correct(story, claim, no, line, after, grounds):
@@ -119,10 +159,7 @@ def main(bench, _args):
     story.found("Europe/Amsterdam", managers=[PAYER])
     story.register(OFFICE, CITY, PAYER, OFFICER, CITY_OFFICER, DAAN, ELS, AUDITOR)
     paid, line, objected = file_claims(story)
-    link = story.write("link.yaml", f"name: {RECOVERY}\nuses: {{care.pgb: {CARE}}}\n")
-    for template in TEMPLATES:
-        story.run("proposal", "new", "upgrades", template, "--effective", str(story.today()),
-                  *(["--settings", link] if template == "care-recovery" else []))
+    upgrade(story)
     correct_and_recover(story, paid, line)
     repair(story, objected)
 
