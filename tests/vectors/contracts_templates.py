@@ -121,6 +121,7 @@ def same_results(path):
     # Results contain the version and line numbers.
     padding = "\n" * text[:text.index("rules 1\n")].count("\n")
     first = re.sub(r"version \d+ (effective \S+)( replaces \d+)?", r"version 1 \1", source, count=1)
+    first = first[first.index("rules 1\n"):]
     events = random_events(path.stem, source, roles)
     expected = renamed(results(write("sample.rules", padding + first), events))
     for want, got in zip(expected, results("out.rules", renamed(events)), strict=True):
