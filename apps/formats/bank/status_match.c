@@ -89,14 +89,14 @@ static bool is_duplicate(const char *code)
 static void take_mismatch(struct matching *s, const struct status_item *line,
                           const struct match_order *o)
 {
-    const char *result = strcmp(line->status, "RVMC") == 0   ? "nearly matches"
-                         : strcmp(line->status, "RVNA") == 0 ? "could not be compared with"
-                                                             : "does not match";
+    struct arena *a = &s->result->arena;
+    const char *result = strcmp(line->status, "RVMC") == 0   ? "close match"
+                         : strcmp(line->status, "RVNA") == 0 ? "not compared"
+                                                             : "no match";
+    const char *details = arena_printf(a, "%s%s%s%s%s", line->name, line->name[0] == '\0' ? "" : ": ", result, line->text[0] == '\0' ? "" : ": ", line->text);
     note(s, STATUS_NOTE_PAYEE, line, o,
-         arena_printf(&s->result->arena,
-                      "the payee's name%s%s %s the account holder's%s; check it before you "
-                      "approve the file at the bank",
-                      line->name[0] == '\0' ? "" : " ", line->name, result, reason_text(s, line)));
+         arena_printf(a, "the payee's name is not confirmed (%s); check it before you approve the "
+                      "file at the bank", details));
 }
 
 /* Why the line cannot be applied to its order, or NULL. */
@@ -273,10 +273,12 @@ static void take_known_batch(struct matching *s, const struct block *b, struct t
     } else if (meaning == STATUS_MISMATCH && !has_lines) {
         note(s, STATUS_NOTE_PAYEE, b->head, NULL,
              arena_printf(a, "not all payees' names in %s match, but the report names none", name));
-    } else if (meaning == STATUS_ACCEPTED || meaning == STATUS_PENDING) {
+    } else if (meaning == STATUS_ACCEPTED) {
         note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
-             arena_printf(a, "%s is %s (%s); a statement will book it", name,
-                          meaning == STATUS_ACCEPTED ? "accepted" : "pending", b->verdict->status));
+             arena_printf(a, "%s is accepted (%s); a statement will book it", name, b->verdict->status));
+    } else if (meaning == STATUS_PENDING) {
+        note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
+             arena_printf(a, "%s is pending (%s); a statement will book it", name, b->verdict->status));
     }
 }
 

@@ -24,6 +24,7 @@ import { filesOf, type Job, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
 import { money, Said, shortDay } from "./parts";
 import { Ambiguities } from "./questions";
+import { checkWithdrawals, type Outstanding, Outstandings, type Withdrawal } from "./rejections";
 import { Sharing, useSharing } from "./sharing";
 
 interface Entry {
@@ -37,7 +38,8 @@ type Booked = Entry & {
   what: "collected" | "paid" | "received" | "charged" | "returned" | "undone";
 };
 
-interface Report {
+interface Report extends Outstanding {
+  statements: number;
   there: number;
   booked: Booked[];
   left: Unmatched[];
@@ -47,17 +49,21 @@ interface Report {
   bank: { net: string };
   ledger: { net: string };
   skipped: string;
+  /** Of rejected orders whose other entry is on another statement. */
+  cancelled: string;
+  balance_difference: string;
   equal: boolean;
 }
 
-type Args = { ref: string; booked: string } & Partial<
-  Record<"who" | "amount" | "purpose" | "way", string>
->;
+type Args = Withdrawal & Partial<Record<"ref" | "booked" | "amount" | "purpose" | "way", string>>;
 type Booking = Job<Report, Args>;
 
-const ACTIONS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
+const ACTIONS = ["bank_received", "bank_paid", "bank_returned", "bank_own", "bank_withdraw"];
 
-function checkBookings({ report, events }: Booking, isShared: boolean): void {
+function checkBookings({ report, events: all }: Booking, isShared: boolean): void {
+  const withdrawals = all.filter(({ action }) => action === "bank_withdraw");
+  const events = all.filter(({ action }) => action !== "bank_withdraw");
+  checkWithdrawals(report?.rejections ?? [], withdrawals, isShared);
   const booked = report?.booked ?? [];
   insist(events.length === booked.length, "other bookings than those shown");
   for (const [index, { contract, action, args }] of events.entries()) {
@@ -125,12 +131,18 @@ function Entries(props: { title: string; rows: (Entry & Partial<Booked>)[]; cont
 
 function Sums({ report }: { report: Report }) {
   const { bank, ledger, skipped, equal, there } = report;
+  const { cancelled, balance_difference: difference } = report;
+  const isZero = (amount: string) => new Amount(amount).equals("0 EUR");
   const sums = { bank: money(bank.net), ledger: money(ledger.net), skipped: money(skipped) };
   return (
     <Notice tone={equal ? "good" : "warn"} live="status">
       <p>
         {t(equal ? "community.equal" : "community.unequal")} {t("community.sums", sums)}
       </p>
+      {!isZero(cancelled) && <p>{t("community.cancelled", { amount: money(cancelled) })}</p>}
+      {equal && !isZero(difference) && (
+        <p>{t("community.balances_differ", { amount: money(difference) })}</p>
+      )}
       {there > 0 && <p>{t("community.booked.there", { count: there })}</p>}
     </Notice>
   );
@@ -270,7 +282,8 @@ function Check({ of, people, files, payers, booksOwn, others, onOffer, onDone }:
                 rows={report.ledger_only}
                 contracts={contracts}
               />
-              <Sums report={report} />
+              <Outstandings report={report} contracts={contracts} />
+              {report.statements > 0 && <Sums report={report} />}
               <Correct
                 entries={report.correctable.filter(
                   ({ ref }) => !open.some((one) => one.ref === ref),
