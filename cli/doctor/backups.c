@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "apps/common/directory/backup_age.h"
+#include "apps/common/directory/kept_entries.h"
 #include "base/name.h"
 #include "cli/backup/catalog.h"
 #include "cli/doctor/tool.h"
@@ -176,6 +177,25 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
     }
 }
 
+/* Unbooked entries are the bookkeeper's work, and no problem of the installation. */
+static void report_kept_entries(struct doctor *d, const char *directory, const char *contract)
+{
+    struct folder folder = {.path = ""};
+    struct errtext why;
+    json_t *file = NULL;
+    snprintf(folder.path, sizeof folder.path, "%s/%s", directory, contract);
+    if (failed(kept_entries_load(&folder, &file, &why))) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, "run the doctor as root", "%s",
+                      why.text);
+    } else if (kept_entries_oldest(file) != NULL) {
+        diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_OK, NULL,
+                      "%s keeps bank entries that are not booked, the oldest of %s; `concordat "
+                      "bank import %s` lists them",
+                      contract, kept_entries_oldest(file), contract);
+    }
+    json_decref(file);
+}
+
 static int is_contract_folder(const struct dirent *entry)
 {
     return name_party_valid(bytes_text(entry->d_name));
@@ -194,6 +214,7 @@ void doctor_check_directory(struct doctor *d, const char *directory)
     }
     for (int i = 0; i < count; i++) {
         verify_contract(d, directory, entries[i]->d_name);
+        report_kept_entries(d, directory, entries[i]->d_name);
         free(entries[i]);
     }
     free((void *)entries);

@@ -176,6 +176,10 @@ void bank_status_print(const json_t *report)
 {
     const json_t *rejections = json_object_get(report, "rejections");
     const json_t *notes = json_object_get(report, "notes");
+    if (json_integer_value(json_object_get(report, "reports")) > 0 &&
+        json_array_size(notes) + json_array_size(rejections) == 0) {
+        puts("the status reports reject nothing");
+    }
     for (size_t i = 0; i < json_array_size(notes); i++) {
         const json_t *note = json_array_get(notes, i);
         const char *kind = field(note, "kind");

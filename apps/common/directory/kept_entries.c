@@ -19,7 +19,8 @@ static const char *text_of(const json_t *object, const char *name)
 err kept_entries_damaged(const struct folder *folder, struct errtext *reterr)
 {
     return err_fail(reterr, ERR_CORRUPT,
-                    "%s/" KEPT_ENTRIES_FILE " is damaged or of a later release; restore it, or "
+                    "%s/" KEPT_ENTRIES_FILE
+                    " is unreadable, damaged or of a later release; restore it, or "
                     "delete it and import the statements with unbooked entries again",
                     folder->path);
 }
@@ -60,6 +61,29 @@ void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, voi
             visit(context, entry, json_array_get(payments, k));
         }
     }
+}
+
+static void note_day(void *context, const json_t *entry, json_t *payment)
+{
+    const char **oldest = context;
+    if (*oldest == NULL || strcmp(text_of(entry, "day"), *oldest) < 0) {
+        *oldest = text_of(entry, "day");
+    }
+}
+
+static void visit_all(const json_t *file, kept_entries_visitor *visit, void *context)
+{
+    const json_t *statements = json_object_get(file, "statements");
+    for (size_t i = 0; i < json_array_size(statements); i++) {
+        kept_entries_each(json_array_get(statements, i), visit, context);
+    }
+}
+
+const char *kept_entries_oldest(const json_t *file)
+{
+    const char *oldest = NULL;
+    visit_all(file, note_day, (void *)&oldest);
+    return oldest;
 }
 
 /* ---- one person ---- */
@@ -121,14 +145,6 @@ static void erase(void *context, const json_t *entry, json_t *payment)
         json_object_del(payment, PERSONAL[i]);
     }
     s->changed = true;
-}
-
-static void visit_all(const json_t *file, kept_entries_visitor *visit, struct search *s)
-{
-    const json_t *statements = json_object_get(file, "statements");
-    for (size_t i = 0; i < json_array_size(statements); i++) {
-        kept_entries_each(json_array_get(statements, i), visit, s);
-    }
 }
 
 err kept_entries_of(const struct folder *folder, struct index_versions versions, json_t *ret,

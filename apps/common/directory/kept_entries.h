@@ -29,6 +29,9 @@ void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, voi
 err kept_entries_of(const struct folder *folder, struct index_versions versions, json_t *ret,
                     struct errtext *reterr) ERR_MUST_USE;
 
+/* The day of the oldest entry in the file, which owns the text; NULL if it has none. */
+const char *kept_entries_oldest(const json_t *file);
+
 /* The following need the lock. CORRUPT, IO. */
 
 /* Removes the name, account, mandate and text from the payments that have her account or name. The

@@ -263,7 +263,7 @@ bool match_doubles_take(struct match *m, const struct line *l, const struct matc
     if (all == NULL) {
         return false;
     }
-    all->listed = true;
+    all->listed |= !line_is_kept(l);
     const char *to = w == NULL ? NULL : w->to;
     const char *who = to != NULL ? to : match_payer(m, l->payment).who;
     const struct copy *first = find_full(m, all, NULL, l->cents, who);

@@ -93,10 +93,20 @@ static void take_mismatch(struct matching *s, const struct status_item *line,
     const char *result = strcmp(line->status, "RVMC") == 0   ? "close match"
                          : strcmp(line->status, "RVNA") == 0 ? "not compared"
                                                              : "no match";
-    const char *details = arena_printf(a, "%s%s%s%s%s", line->name, line->name[0] == '\0' ? "" : ": ", result, line->text[0] == '\0' ? "" : ": ", line->text);
+    const char *details =
+        arena_printf(a, "%s%s%s%s%s", line->name, line->name[0] == '\0' ? "" : ": ", result,
+                     line->text[0] == '\0' ? "" : ": ", line->text);
     note(s, STATUS_NOTE_PAYEE, line, o,
-         arena_printf(a, "the payee's name is not confirmed (%s); check it before you approve the "
-                      "file at the bank", details));
+         arena_printf(a,
+                      "the payee's name is not confirmed (%s); check it before you approve the "
+                      "file at the bank",
+                      details));
+}
+
+/* Some banks describe each batch in a line of its own, which says nothing about any order. */
+static bool is_summary(const struct status_item *line)
+{
+    return line->id[0] == '\0' && line->status[0] == '\0' && line->reason[0] == '\0';
 }
 
 /* Why the line cannot be applied to its order, or NULL. */
@@ -150,9 +160,8 @@ static const struct match_order *take_line(struct matching *s, const struct bloc
     } else if (meaning == STATUS_MISMATCH && (o != NULL || b->first != NULL)) {
         take_mismatch(s, line, o);
     } else if (o == NULL) {
-        /* Some banks describe a rejected batch in a line without an id. */
-        if (b->first != NULL &&
-            (line->id[0] != '\0' || (!inherits && meaning != STATUS_ACCEPTED))) {
+        const bool is_harmless = line->id[0] == '\0' && (inherits || meaning == STATUS_ACCEPTED);
+        if (b->first != NULL && !is_harmless && !is_summary(line)) {
             ask(s, line, NULL,
                 arena_printf(a, "%s has no order '%s', which the report calls %s%s",
                              b->first->batch, line->id,
@@ -171,16 +180,22 @@ static const struct match_order *take_line(struct matching *s, const struct bloc
 
 /* ---- whole batches ---- */
 
+/* A bank that could not read a file states 0 for its totals. */
+static bool is_stated(int64_t total)
+{
+    return total != STATUS_UNSTATED && total != 0;
+}
+
 static bool states(const struct block *b, struct totals t)
 {
     const struct status_item *v = b->verdict;
-    return (v->count == STATUS_UNSTATED || v->count == t.count) &&
-           (v->cents == STATUS_UNSTATED || v->cents == t.cents);
+    return (!is_stated(v->count) || v->count == t.count) &&
+           (!is_stated(v->cents) || v->cents == t.cents);
 }
 
 static bool states_totals(const struct block *b)
 {
-    return b->verdict->count != STATUS_UNSTATED || b->verdict->cents != STATUS_UNSTATED;
+    return is_stated(b->verdict->count) || is_stated(b->verdict->cents);
 }
 
 static void add_order(struct totals *t, const struct match_order *o)
@@ -251,9 +266,12 @@ static void take_known_batch(struct matching *s, const struct block *b, struct t
     struct arena *a = &s->result->arena;
     const char *name = b->first->batch;
     const enum status_meaning meaning = status_meaning(b->verdict->status);
-    const bool has_lines = b->lines < b->lines_end;
+    bool has_lines = false;
+    bool has_exception = false; /* a line that is not accepted */
     bool spares_some = meaning != STATUS_REJECTED;
     for (const struct status_item *line = b->lines; line < b->lines_end; line++) {
+        has_lines |= !is_summary(line);
+        has_exception |= !is_summary(line) && status_meaning(line->status) != STATUS_ACCEPTED;
         spares_some |= line->status[0] != '\0' && status_meaning(line->status) != STATUS_REJECTED;
     }
     if (spares_some &&
@@ -267,18 +285,24 @@ static void take_known_batch(struct matching *s, const struct block *b, struct t
         ask(s, b->head, NULL,
             arena_printf(a, "the status '%s' of %s is not understood%s", b->verdict->status, name,
                          reason_text(s, b->verdict)));
-    } else if (meaning == STATUS_PARTIAL && !has_lines) {
+    } else if (meaning == STATUS_PARTIAL && !has_exception) {
         ask(s, b->head, NULL,
-            arena_printf(a, "the report accepts only a part of %s, and names no order", name));
-    } else if (meaning == STATUS_MISMATCH && !has_lines) {
+            arena_printf(a, "the report accepts only a part of %s, but does not name the rest",
+                         name));
+    } else if (meaning == STATUS_MISMATCH && !has_exception) {
         note(s, STATUS_NOTE_PAYEE, b->head, NULL,
              arena_printf(a, "not all payees' names in %s match, but the report names none", name));
+    } else if (strcmp(b->verdict->status, "RCVC") == 0) {
+        note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
+             arena_printf(a, "the payees' names in %s match", name));
     } else if (meaning == STATUS_ACCEPTED) {
         note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
-             arena_printf(a, "%s is accepted (%s); a statement will book it", name, b->verdict->status));
+             arena_printf(a, "%s is accepted (%s); a statement will book it", name,
+                          b->verdict->status));
     } else if (meaning == STATUS_PENDING) {
         note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
-             arena_printf(a, "%s is pending (%s); a statement will book it", name, b->verdict->status));
+             arena_printf(a, "%s is pending (%s); a statement will book it", name,
+                          b->verdict->status));
     }
 }
 

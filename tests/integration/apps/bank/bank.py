@@ -7,6 +7,7 @@ import re
 import zipfile
 from typing import Any
 
+import bank_orders
 import harness
 import pain_rules
 import play_bank
@@ -197,8 +198,10 @@ def solar(bench: Any) -> None:
     unsigned(desk)
     partial_view(desk)
     returns(desk, refused_order(desk, export_twice(desk)))
+    bank_orders.life_cycle(desk)
     transfers(desk)
     foreign_statements(desk)
+    bank_orders.former_account(desk)
 
 
 def main(bench: Any, _args: object) -> None:

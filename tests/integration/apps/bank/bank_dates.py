@@ -7,10 +7,23 @@ import time
 
 import harness
 from bank_desk import HOMES, Desk, ordered, register
+from bank_orders import rejection, states
 from harness import check, equal
 from wall_clock import Clock
 
 TAX = "city.tax"
+
+
+def rejected_by_the_bank(desk, board, bank):
+    """The bank reads the report, but only the board can withdraw the order."""
+    [batch] = desk.export(profile=board)["batches"]
+    report = desk.book(rejection(desk, batch["batch"], reason="FF01"), profile=bank, code=1)
+    equal(states(report), [("ines", "open")], "the party that books keeps a rejection")
+    command = f"bank withdraw {desk.contract} {batch['batch']} ines --reason FF01"
+    check(command in report["rejections"][0]["why"], "and is told who must run what")
+    check(command in desk.run("export", "--due", str(desk.day), "--dry-run", profile=board).stderr,
+          "so is the party that orders")
+    equal(states(desk.book(profile=board)), [("ines", "withdrawn")], "whose import withdraws it")
 
 
 def currency(bench):
@@ -23,6 +36,7 @@ def currency(bench):
     desk.bank.receive(desk.day, 2000, desk.ibans["ines"])
     desk.book(desk.statement(), profile=bank)
     desk.next_day()
+    rejected_by_the_bank(desk, board, bank)
     desk.send(desk.export(profile=board))
     booked = desk.book(desk.statement(), profile=bank)["booked"]
     check([(b["what"], b["amount"]) for b in booked] == [("paid", "-20.00 EUR")],

@@ -93,6 +93,7 @@ static void a_file_is_rejected_as_a_whole(void **state)
     static const char *const CASES[][2] = {
         {REPORT("DD1", GROUP("RJCT") REASON("FF01"), ""), ALL("FF01")},
         {REPORT("DD1", TOTALS("3", "72.00") GROUP("RJCT"), BLOCK("4711", "")), ALL("MS03")},
+        {REPORT("DD1", TOTALS("0", "0.00") GROUP("RJCT"), ""), ALL("MS03")},
         {REPORT("DD1", GROUP("ACCP"), BLOCK("DD1", STATUS("RJCT") REASON("DT01"))), ALL("DT01")},
         {REPORT("DD1", "", BLOCK("DD1", STATUS("RJCT") TAG(TxInfAndSts, ORDERED("EUR", "72")))),
          ALL("MS03")},
@@ -119,6 +120,8 @@ static void other_statuses_reject_nothing(void **state)
     static const char *const CASES[][2] = {
         {REPORT("DD1", GROUP("ACTC"), ""), "progress;"},
         {REPORT("DD1", "", BLOCK("DD1", STATUS("PDNG"))), "progress;"},
+        {REPORT("DD1", "", BLOCK("DD1", STATUS("ACCP") TAG(TxInfAndSts, ORDERED("EUR", "72")))),
+         "progress;"},
         {REPORT("CT1", GROUP("RCVC"), BLOCK("1", ORDER_LINE("NOTPROVIDED", "RCVC", ""))),
          "progress;"},
         {REPORT("CT1", GROUP("RVCM"), BLOCK("CT1", ORDER_LINE("CT1-1", "RVMC", ""))), "payee;"},
@@ -141,6 +144,7 @@ static void what_is_in_doubt_is_reported_and_rejects_nothing(void **state)
         {REPORT("DD1", GROUP("XXXX"), ""), "unclear;"},
         {REPORT("DD1", "", ""), "unclear;"},
         {PARTLY(""), "unclear;"},
+        {PARTLY(ORDER_LINE("DD1-1", "ACCP", "")), "unclear;"},
         {PARTLY(ORDER_LINE("DD1-9", "RJCT", "")), "unclear;"},
         {PARTLY(ORDER_LINE("NOTPROVIDED", "RJCT", "")), "unclear;"},
         {PARTLY(ORDER_LINE("CT1-1", "RJCT", "")), "unclear;"},

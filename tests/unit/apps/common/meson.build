@@ -1,0 +1,5 @@
+test(
+  'kept_entries',
+  executable('kept_entries_test', 'kept_entries_test.c', dependencies: [office_dep, cmocka_dep]),
+  suite: 'unit',
+)
