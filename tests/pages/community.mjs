@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
@@ -336,6 +336,18 @@ async function bank(stage, page, data) {
   assert.equal(`${await stage.books.balance(PAGE, "wallet", "c02")}`, "12.50 EUR");
   assert.deepEqual((await stage.json("bank", "import", PAGE, statement, ...common)).booked, []);
   stage.ok("direct debits are the command's file, and a statement is booked as by the command");
+
+  const [repeated] = (await stage.json("bank", "export", PAGE, ...order)).batches;
+  const report = stage.scratch("status.xml");
+  const group = `<OrgnlMsgId>${repeated.batch}</OrgnlMsgId><GrpSts>RJCT</GrpSts>`;
+  const body = `<CstmrPmtStsRpt><OrgnlGrpInfAndSts>${group}</OrgnlGrpInfAndSts></CstmrPmtStsRpt>`;
+  writeFileSync(report, `<Document>${body}</Document>`);
+  await page.upload("community.statement", report);
+  await page.sees("community.rejected.withdrawn");
+  await page.press("community.book");
+  await page.control("community.book").waitFor({ state: "detached" });
+  await receiptOf(stage, page, "bank_withdraw");
+  stage.ok("a status report withdraws the orders that it rejects");
 }
 
 async function certificates(stage, page) {

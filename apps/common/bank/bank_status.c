@@ -102,8 +102,10 @@ static bool add_rejections(const struct bank_status *s, bool everything, json_t 
     for (size_t i = 0; i < s->match->order_count; i++) {
         const struct match_order *o = &s->match->orders[i];
         const struct status_item *item = s->reports.rejected_by[i];
-        const struct standing standing =
-            o->rejection == NULL ? (struct standing){0} : standing_of(s, i);
+        if (o->rejection == NULL) {
+            continue;
+        }
+        const struct standing standing = standing_of(s, i);
         if (item == NULL && !standing.is_news) {
             continue;
         }

@@ -157,7 +157,7 @@ static void take_return(struct match *m, const struct line *l, struct match_orde
         leave(m, l,
               arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id, o->who,
                            b == NULL ? "withdrawn" : "returned already"));
-    } else if (l->cents > -o->cents) {
+    } else if (l->cents > -(b != NULL ? b->cents : o->cents)) {
         leave(m, l,
               arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
                            o->id, o->who));

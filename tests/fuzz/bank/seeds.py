@@ -28,7 +28,8 @@ TEXTS = {
             (f"<GrpSts>PART</GrpSts>{TALLY}",
              LINE.format(1, "RJCT", REASON.format("AC04")) + LINE.format(2, "ACCP", "")),
             (f"{TOTALS}<GrpSts>RJCT</GrpSts>{REASON.format('DU01')}", ""),
-            ("<GrpSts>ACTC</GrpSts>", f"{TOTALS}<PmtInfSts>RJCT</PmtInfSts>{REASON.format('FF01')}"),
+            ("<GrpSts>ACTC</GrpSts>",
+             f"{TOTALS}<PmtInfSts>RJCT</PmtInfSts>{REASON.format('FF01')}"),
             ("<GrpSts>RVCM</GrpSts>", LINE.format(1, "RVMC", "") + LINE.format(2, "PDNG", "")))],
     "mt940": [
         f":20:S\n:25:{OWN}\n:60F:C260817EUR0,\n:61:2608170817CR3,00NTRFNONREF//REF00001\n"
