@@ -188,7 +188,8 @@ def handover(care: Desk, _recovery: Desk) -> None:
     care.bank.give_back(care.send(care.export())[care.ibans["noa"]], care.day, "MD07")
     source = (CONTRACTS / "care.rules").read_text("utf-8").split("\n")
     at = next(at for at, line in enumerate(source) if line.startswith("contract "))
-    version = int(source[at].split()[3])
+    version = max(one["version"] for one in care.bench.lines("contract", "list")
+                  if one["name"] == CARE)
     source[at] = f"contract {CARE} version {version + 1} effective 2019-01-01 replaces {version}"
     Path(care.path("next.rules")).write_text("\n".join(source).replace(PAYER, SUCCESSOR), "utf-8")
     care.bench.run("contract", "deploy", care.path("next.rules"))
