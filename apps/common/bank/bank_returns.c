@@ -56,10 +56,21 @@ err bank_returns_read(struct bank_tables *b)
     return e;
 }
 
-/* An earlier version of the contract may have booked the return without its code. */
+/* If another party orders, the read policy may hide the bookings from her. */
+static bool orderer_books(const struct rules_program *p)
+{
+    const struct rules_event_facts *order = rules_program_event_find(p, bytes_text("bank_order"));
+    const struct rules_event_facts *back = rules_program_event_find(p, bytes_text("bank_returned"));
+    return order != NULL && back != NULL && order->signer_count == 1 && back->signer_count == 1 &&
+           bytes_equal(order->signers[0], back->signers[0]);
+}
+
+/* Whether an export will find the code there. An earlier version of the contract may have booked
+ * the return without it. */
 static bool is_on_ledger(const struct bank_tables *b, const struct match_order *o)
 {
-    if (o->state != MATCH_BOOKED || !bank_schema_records_returns(law_today(&b->law))) {
+    if (o->state != MATCH_BOOKED || !bank_schema_records_returns(law_today(&b->law)) ||
+        !orderer_books(law_today(&b->law))) {
         return false;
     }
     for (size_t i = 0; i < b->booking_count; i++) {

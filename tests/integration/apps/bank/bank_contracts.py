@@ -101,6 +101,14 @@ def local(bench: Any) -> None:
     pay_in(desk, "mill", 20000)
     desk.submit("mill", ("redeem", {"coins": "100 CIG"}))
     settle(desk, {"mill": -9500}, "outside")
+    desk.submit("mill", ("redeem", {"coins": "20 CIG"}))
+    desk.next_day()
+    [payout] = desk.send(desk.export()).values()
+    desk.bank.give_back(payout, desk.next_day(), "AC04")
+    desk.book(desk.statement())
+    stored = glob.glob(f"{bench.folder}/**/returns/{payout.id}", recursive=True)
+    equal([read(path) for path in stored], [b"AC04"],
+          "the directory has the reason of a return, for a board that may not read the bookings")
 
 
 def solar_bill(bench: Any) -> None:
