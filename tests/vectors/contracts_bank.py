@@ -30,16 +30,18 @@ class Contract:
     debt: str
     member: Line = field(default_factory=dict)  # the row of somebody who may pay and be paid
     booker: str = ""
+    orders_strangers: bool = True  # false: 0.4 ordered what it then refused to book
 
 
 CONTRACTS = {
     "care": Contract("payer", "payable", "arrears"),
     "care-recovery": Contract("payer", "payable", "receivable"),
-    "community": Contract("organiser", "wallet", "wallet", {"meters": 1}),
+    "community": Contract("organiser", "wallet", "wallet", {"meters": 1},
+                          orders_strangers=False),
     "local": Contract("board", "payable", "payable", {"kind": "private", "status": "active"},
                       booker="bank"),
     "market": Contract("operator", "payable", "debt", {"since": DAY}),
-    "solar": Contract("organiser", "wallet", "wallet", {"since": DAY}),
+    "solar": Contract("organiser", "wallet", "wallet", {"since": DAY}, orders_strangers=False),
     "solar-bill": Contract("organiser", "ap", "ar"),
     "trigger": Contract("city", "payable", "payable"),
 }
@@ -80,6 +82,7 @@ class Story:
         self.add({"given": account, "key": [who], "amount": sign + amount}, who)
         self.batches.append((f"b{len(self.lines)}", way, who))
         whom = [who, self.random.choice(PEOPLE)] if self.random.random() < 0.2 else [who]
+        whom = [one for one in whom if self.contract.orders_strangers or one != PEOPLE[0]]
         self.send("bank_order", whom, batch=self.batches[-1][0], way=way, due=DAY, whom=whom)
 
     def step(self) -> None:

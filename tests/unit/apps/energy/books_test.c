@@ -193,7 +193,11 @@ static void a_return_is_told_from_its_payment(void **state)
         {.party = "ann", .reference = "2", .day = 1, .cents = 50, .undone = true, .ordered = true},
         {.party = "office", .reference = "3#u1", .day = 2, .cents = 50, .undone = true},
         {.party = "office", .reference = "3", .day = 2, .cents = -50, .undone = true},
-        {.party = "office", .reference = "4", .day = 2, .cents = 50}};
+        {.party = "office", .reference = "4", .day = 2, .cents = 50},
+        {.party = "zoe", .reference = "5", .undone_by = "7", .day = 1, .cents = 9, .undone = true},
+        {.party = "zoe", .reference = "6", .undone_by = "8", .day = 2, .cents = -9, .undone = true},
+        {.party = "zoe", .reference = "7", .day = 3, .cents = -9, .undone = true},
+        {.party = "zoe", .reference = "8", .day = 4, .cents = 9, .undone = true}};
     const char *reversals = "";
     payments_find_reversals((struct payments){list, COUNT(list)});
     for (size_t i = 0; i < COUNT(list); i++) {
@@ -201,7 +205,7 @@ static void a_return_is_told_from_its_payment(void **state)
             reversals = arena_printf(&arena, "%s%s;", reversals, list[i].reference);
         }
     }
-    assert_string_equal(reversals, "1;3#u1;");
+    assert_string_equal(reversals, "1;3#u1;7;8;");
 }
 
 int main(void)
