@@ -455,6 +455,10 @@ def pair(town: Community, profiles: Json) -> None:
     page = Page(os.path.join(town.path(PAIR), f"{town.month}-{SUPPLIER}.html"))
     check("Autoliquidation" in page.text and "Total TTC 1,30 €" in page.text, "reverse charge")
     check_sight(town, PAIR, bills, profiles)
+    town.enter(PAIR, "write_off", OFFICE,
+               {"ref": "1", "who": "c02", "amount": "0.40 EUR", "grounds": "small"})
+    equal([m["cents"] for a in town.bills(PAIR)["c02"]["accounts"] for m in a["moves"]
+           if m["cause"] == "written_off"], [40], "a write-off is named on her bill")
 
 
 def small_month(town: Community, contract: str, energy: str) -> None:
