@@ -11,7 +11,6 @@ import re
 import sys
 from collections import Counter
 from dataclasses import dataclass, field
-from decimal import Decimal
 from typing import Any
 
 from contracts_play import ROOT, Books, Line, play, released_text

@@ -81,7 +81,10 @@ function Editing(props: { of: Community; edit: Edit; onDone(): void; onClose(): 
   const form =
     edit.action === "change"
       ? { fixed: keys, given: { amount, vat_rate: rate }, without: ["additional"] }
-      : { fixed: { ...keys, amount: new Amount("0.00 EUR") }, without: ["vat_rate", "may_owe", "additional"] };
+      : {
+          fixed: { ...keys, amount: new Amount("0.00 EUR") },
+          without: ["vat_rate", "may_owe", "additional"],
+        };
   return (
     <>
       <h3 ref={heading} tabIndex={-1}>
