@@ -12,7 +12,7 @@ from datetime import date, timedelta
 from pathlib import Path
 
 CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
-OFFICE, CITY = "zorgkantoor.midden", "gemeente.dam"
+OFFICE, CITY, PAYER = "zorgkantoor.midden", "gemeente.dam", "betaalkantoor"
 START, END = date(2027, 1, 4), date(2057, 1, 1)  # both Mondays
 
 
@@ -42,6 +42,28 @@ def weekly_claims():
                 lines=[{"day": END, "minutes": 60, "rate": "25 EUR/h", "care": "care"}])
 
 
+def failed_transfers(count):
+    """A claim is lowered after so many transfers of it have failed."""
+    before = START + timedelta(7)
+
+    def lines(minutes):
+        return [{"day": START, "minutes": minutes, "rate": "25 EUR/h", "care": "care"}]
+
+    yield given("agreement", ["A"], holder="noa", caregiver="els", kind="formal", rate="25 EUR/h",
+                functions=["care"], top_up=False, **{"from": START})
+    for officer, institution in ("z", OFFICE), ("g", CITY):
+        yield given("officer", [officer], of=institution, until=END)
+    yield event("grant", [OFFICE], before, id="B", holder="noa", law="Wlz", since=START, before=END,
+                amount="100 EUR", any_period=True, short="full", late="reject", hours="cut")
+    yield event("submit", ["noa"], before, agreement_id="A", budget_id="B", no=1, attempt=1,
+                since=START, before=before, handed_over=before, lines=lines(240))
+    for batch in map(str, range(count)):
+        yield event("bank_order", [PAYER], before, batch=batch, way="pay", due=before, whom=["els"])
+        yield event("bank_withdraw", [PAYER], before, batch=batch, who="els")
+    yield event("correct_claim", ["z"], before, id="A/1/1", no=1, lines=lines(60), grounds="Less")
+    yield event("confirm_correction", ["g"], before, id="A/1/1", no=1, after="25 EUR")
+
+
 def six_recoveries_a_month():
     yield given("officer", ["z"], of=OFFICE, until=END)
     for no, _ in enumerate(every(5)):
@@ -67,13 +89,25 @@ def monthly_admissions():
         yield event("note", [CITY], day, **period, what="admission")
 
 
-def is_accepted(path, lines):
+def results_of(path, lines):
     done = subprocess.run([sys.argv[1], "contract", "run", path, "-"], capture_output=True,
                           text=True, input="".join(json.dumps(line, default=str) + "\n"
                                                    for line in lines))
-    ends = [json.loads(line)["outcome"]["end"] for line in done.stdout.splitlines()]
-    assert ends, done.stderr
-    return set(ends) == {"accepted"}
+    assert done.stdout, done.stderr
+    return [json.loads(line) for line in done.stdout.splitlines()]
+
+
+def is_accepted(path, lines):
+    return {result["outcome"]["end"] for result in results_of(path, lines)} == {"accepted"}
+
+
+def check_failed_transfers():
+    last = results_of(CONTRACTS / "care.rules", failed_transfers(1727))[-1]
+    assert last["outcome"]["end"] == "accepted" and "recoverable" not in str(last["effects"]), last
+    last = results_of(CONTRACTS / "care.rules", failed_transfers(1728))[-1]
+    assert "too many failed transfers" in last["outcome"]["why"], last
+    last = results_of(CONTRACTS / "released/0.4/care.rules", failed_transfers(2))[-1]
+    assert "recoverable" in str(last["effects"]), last
 
 
 def optional_tests():
@@ -94,6 +128,7 @@ def main():
         assert is_accepted(CONTRACTS / f"{name}.rules", history()), history.__name__
         released = CONTRACTS / f"released/0.3/{name}.rules"
         assert not is_accepted(released, history()), history.__name__
+    check_failed_transfers()
     optional_tests()
 
 

@@ -92,7 +92,13 @@ async function loadIncome() {
     .map(({ ref, amount, booked }): Settled => {
       const order = items.find((it) => it.ref === ref && it.payout);
       const deduction = deducted.find(({ payout }) => payout === order?.payout);
-      return { key: `${ref}`, amount: amount.negate(), day: booked, batch: order?.batch, deduction };
+      return {
+        key: `${ref}`,
+        amount: amount.negate(),
+        day: booked,
+        batch: order?.batch,
+        deduction,
+      };
     });
   const whole = deducted.filter((it) => it.caregiver === party && it.whole);
   const setOff = await Promise.all(

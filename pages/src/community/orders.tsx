@@ -270,7 +270,9 @@ function Due(props: {
         <Orders key={batch.batch} batch={batch} />
       ))}
       {report.set_off?.map(({ who, amount, no }) => (
-        <p key={`${who} ${no}`}>{t("bank.set_off", { name: withName(who), amount: money(amount) })}</p>
+        <p key={`${who} ${no}`}>
+          {t("bank.set_off", { name: withName(who), amount: money(amount) })}
+        </p>
       ))}
       {report.left.length > 0 && <Left left={report.left} onRelease={props.onRelease} />}
       {job.events.length > 0 && (

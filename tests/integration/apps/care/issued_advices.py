@@ -12,7 +12,7 @@ import harness
 from harness import check, equal
 
 from apps.care.story import CARE, ELS, LINDE, PAYER, RECOVERY, set_up
-from apps.common.demo import Story
+from apps.common.demo import Failure, Story
 
 
 def balance(story: Story, account: str) -> Decimal:
@@ -98,6 +98,24 @@ def undo_set_off(story: Story) -> None:
     equal(balance(story, f"{RECOVERY}/receivable[{ELS}]"), -300, "the debt is owed again")
 
 
+def forbid_set_off(story: Story) -> None:
+    story.submit(PAYER, CARE, "pay_in", ref="own", holder=LINDE, amount="20 EUR")
+    story.submit(PAYER, CARE, "refund", holder=LINDE, keep="0 EUR")
+    equal(amounts(export(story, CARE, "--dry-run"))[0], {LINDE: "20.00 EUR"}, "new credit is set off")
+    settings = story.write("forbidden.yaml", "terms: {sets_off: false}\n")
+    upgrade = ("proposal", "new", "upgrades", f"--effective={story.today()}", "--settings", settings)
+    story.run(*upgrade, "care-recovery")
+    equal(amounts(export(story, CARE, "--dry-run")), ({}, {LINDE: "20.00 EUR"}),
+          "unless the recovery contract forbids it")
+    story.run(*upgrade, "care")
+    try:
+        story.submit(PAYER, CARE, "send_set_off", no=9, who=LINDE, at_most="20 EUR")
+        said = "accepted"
+    except Failure as failure:
+        said = str(failure)
+    check("nothing to set off" in said, "the care contract can forbid it too")
+
+
 def main(bench: Any, _args: Any) -> None:
     story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                   Path(bench.build).resolve(), ["--no-pages"])
@@ -123,6 +141,7 @@ def main(bench: Any, _args: Any) -> None:
     set_off(story)
     advise_set_off(story)
     undo_set_off(story)
+    forbid_set_off(story)
 
 
 if __name__ == "__main__":
