@@ -101,9 +101,11 @@ def undo_set_off(story: Story) -> None:
 def forbid_set_off(story: Story) -> None:
     story.submit(PAYER, CARE, "pay_in", ref="own", holder=LINDE, amount="20 EUR")
     story.submit(PAYER, CARE, "refund", holder=LINDE, keep="0 EUR")
-    equal(amounts(export(story, CARE, "--dry-run"))[0], {LINDE: "20.00 EUR"}, "new credit is set off")
+    equal(amounts(export(story, CARE, "--dry-run"))[0], {LINDE: "20.00 EUR"},
+          "new credit is set off")
     settings = story.write("forbidden.yaml", "terms: {sets_off: false}\n")
-    upgrade = ("proposal", "new", "upgrades", f"--effective={story.today()}", "--settings", settings)
+    upgrade = ("proposal", "new", "upgrades", f"--effective={story.today()}",
+               f"--settings={settings}")
     story.run(*upgrade, "care-recovery")
     equal(amounts(export(story, CARE, "--dry-run")), ({}, {LINDE: "20.00 EUR"}),
           "unless the recovery contract forbids it")
