@@ -27,7 +27,9 @@ static const char *state_of(struct arena *a, const struct tax_bill *b)
     for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
         state = arena_printf(a, "%s corrected=%d", state, c->day);
     }
-    return state;
+    return b->written_off == 0
+               ? state
+               : arena_printf(a, "%s written_off=%lld", state, (long long)b->written_off);
 }
 
 /* `reminded` is the last instalment of a reminder, or NULL for a notice. */
@@ -80,6 +82,12 @@ static void put_changes(struct document *d, const struct tax_bill *b)
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PENALTIES, b->penalties);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_DEBITED, -b->being_debited);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_WRITTEN_OFF, -b->written_off);
+}
+
+static int64_t left_to_pay(const struct tax_bill *b)
+{
+    return b->open - b->being_debited - b->written_off;
 }
 
 /* What is unpaid up to this instalment, as in the contract's clause 20; NULL: of the whole bill. */
@@ -90,6 +98,7 @@ static int64_t due_through(const struct tax_bill *b, const struct tax_instalment
          i = i->next) {
         cents -= i->amount;
     }
+    cents = cents < left_to_pay(b) ? cents : left_to_pay(b);
     return cents > 0 ? cents : 0;
 }
 
@@ -131,7 +140,10 @@ static void put_calculation(struct document *d, const struct tax_bill *b)
                      arena_printf(locale->arena, "× %s", locale_rate(locale, b->rate)));
     }
     put_changes(d, b);
-    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, b->open - b->being_debited);
+    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, left_to_pay(b));
+    if (b->written_off > 0) {
+        document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_NOT_COLLECTED));
+    }
 }
 
 static void put_corrections(struct document *d, const struct tax_bill *b)

@@ -68,6 +68,7 @@ static void take_bill(void *ctx, struct table_row *row)
                            .year = field_int(row, "year"),
                            .amount = field_money(row, "amount"),
                            .relieved = money_or_zero(row, "relieved"),
+                           .written_off = money_or_zero(row, "written_off"),
                            .fees = money_or_zero(row, "costs_paid"),
                            .penalties = money_or_zero(row, "penalty_paid")};
     b->issued = b->object_by = b->base_day = b->objected = b->answered = NO_DAY;

@@ -31,6 +31,7 @@ struct tax_bill {
     int64_t fees, penalties; /* charged, whether paid or not */
     int64_t open;            /* with fees and penalties */
     int64_t being_debited;
+    int64_t written_off; /* the part of `open` that is not collected */
     struct tax_instalment *instalments;
     int32_t issued, object_by, base_day;
     int64_t base, allowance, rate; /* only with base_day */

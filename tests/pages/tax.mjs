@@ -153,6 +153,21 @@ async function correctTax(stage, office, page) {
   stage.ok("the taxpayer reports a mistake, and sees the corrected tax with its reason");
 }
 
+async function writeOff(stage, office, page) {
+  await office.go(`${HOME}/bills`);
+  await office.press(link(office, /Léa Martin/));
+  await office.press("bank:event.write_off");
+  await office.enter("bank:arg.write_off.grounds", "Surendettement");
+  await office.press("forms.check");
+  await cosign(stage, office, "annecy.controle", "tax-write-off");
+  await rowsOf(page, "tax:view.write_offs").filter({ hasText: /Surendettement.*454,66/ }).waitFor();
+  await page.locator(".cases-payment").waitFor({ state: "detached" });
+  await step(stage, page, "tax-written-off");
+  await office.go(`${HOME}/bills`);
+  await rowsOf(office, "tax:view.bills").filter({ hasText: /Léa Martin.*non-valeur/ }).waitFor();
+  stage.ok("the office writes off the rest; she is no longer asked to pay, and the list says why");
+}
+
 async function correctList(stage, office) {
   const list = readFileSync(join(ROOT, "apps/tax/demo/people.csv"), "utf8")
     .replace("18 avenue de Genève", "81 avenue de Genève")
@@ -192,6 +207,7 @@ await play(
     await correctList(stage, office);
     await bank(stage, office, page);
     await correctTax(stage, office, page);
+    await writeOff(stage, office, page);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
   },

@@ -39,7 +39,8 @@ class Run(subprocess.Popen[str]):
 
     def send(self, line: Line) -> list[Line]:
         assert self.stdin and self.stdout
-        print(json.dumps(line, default=str), json.dumps(MARK), sep="\n", file=self.stdin, flush=True)
+        print(json.dumps(line, default=str), json.dumps(MARK), sep="\n", file=self.stdin,
+              flush=True)
         results = []
         while (result := json.loads(self.stdout.readline()))["outcome"]["event"] != MARK["event"]:
             results.append(result)
@@ -74,7 +75,8 @@ def invent(draw: random.Random, old: Run, today: date, n: int) -> tuple[str, Lin
     decision = {"id": bill, "reason": f"r{n}"}
 
     def numbered(what: str) -> Line:
-        return {**decision, "no": 1 + sum(key[:2] == (bill, what) for key in old.rows("correction"))}
+        earlier = sum(key[:2] == (bill, what) for key in old.rows("correction"))
+        return {**decision, "no": earlier + 1}
 
     if orders and draw.random() < 0.4:
         (batch, who), order = draw.choice(orders)
@@ -148,8 +150,8 @@ def compare(old: Run, new: Run, seed: int, counts: Counter[str]) -> str | None:
         else:
             differences = [f"{key}: {was.get(key)} in 0.4, now {now.get(key)}"
                            for key in was.keys() | now.keys() if was.get(key) != now.get(key)]
-            return "\n    ".join([f"seed {seed}: {line}", f"{ends(before)} in 0.4, now {ends(after)}",
-                                  *differences])
+            return "\n    ".join([f"seed {seed}: {line}",
+                                  f"{ends(before)} in 0.4, now {ends(after)}", *differences])
     return None
 
 

@@ -113,10 +113,9 @@ static bool is_listed_again(const json_t *batches, const char *name)
 }
 
 /* False if the contract has no such account, or the profile cannot read it. */
-static bool read_debt(struct bank_tables *b, struct mirror *mirror, const char *who, int64_t *ret)
+static bool add_debt(struct bank_tables *b, struct mirror *mirror, const char *place, int64_t *debt)
 {
     const struct rules_store *store = mirror_store(mirror);
-    const char *place = arena_printf(&b->arena, "wallet[\"%s\"]", who);
     struct errtext why;
     struct buf key;
     size_t family = 0;
@@ -124,8 +123,27 @@ static bool read_debt(struct bank_tables *b, struct mirror *mirror, const char *
     if (failed(rules_account_key(b->law.programs[0], bytes_text(place), &key, &family, &why))) {
         return false;
     }
-    *ret = -store->balance(store->ctx, buf_bytes(&key));
+    *debt -= store->balance(store->ctx, buf_bytes(&key));
     return !failed(mirror_failure(mirror));
+}
+
+static bool read_debt(struct bank_tables *b, struct mirror *mirror, const char *who, int64_t *ret)
+{
+    static const char *const BILL_PARTS[] = {"principal", "costs", "penalty"};
+    *ret = 0;
+    if (!bank_schema_has_bills(&b->schema)) {
+        return add_debt(b, mirror, arena_printf(&b->arena, "wallet[\"%s\"]", who), ret);
+    }
+    json_t *id = json_string(who);
+    char *quoted = json_dumps(id, JSON_ENCODE_ANY);
+    bool known = quoted != NULL;
+    for (size_t i = 0; i < sizeof BILL_PARTS / sizeof *BILL_PARTS && known; i++) {
+        const char *place = arena_printf(&b->arena, "owed[%s,\"%s\"]", quoted, BILL_PARTS[i]);
+        known = add_debt(b, mirror, place, ret);
+    }
+    free(quoted);
+    json_decref(id);
+    return known;
 }
 
 void bank_warn_excess(struct bank_tables *b, const json_t *batches)

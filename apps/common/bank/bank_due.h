@@ -14,7 +14,7 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
                         json_t **ret) ERR_MUST_USE;
 
 /* Warns of the open debits of `batches` (bank_export.h) that were ordered earlier and now exceed
- * the debt, in a contract that keeps debts in the account `wallet`. */
+ * the debt, in a contract that keeps debts in the account `wallet`, or by bill in `owed`. */
 void bank_warn_excess(struct bank_tables *b, const json_t *batches);
 
 #endif

@@ -67,14 +67,14 @@ async function linesOf(scope: Scope, section: Section, path: string[], state: Li
   return { ...found, lines: await Promise.all(matches.map((one) => lineOf(section, path, one))) };
 }
 
-/** The columns that the node can filter by one of their words. */
+/** The columns that the node can filter by a stored word, which a `let` may show more precisely. */
 async function filtersOf(scope: Scope, section: Section) {
   const rows = section.columns && (await scope.value(section.rows));
   if (!(rows instanceof Rows)) return [];
   const { contract } = scope.source;
   const matching = rows.matching(section.match)?.range?.where;
   return (section.columns ?? []).flatMap((name) => {
-    const all = section.let?.[name] ? [] : (rows.declared(name)?.type?.words ?? []);
+    const all = rows.declared(name)?.type?.words ?? [];
     const words = all.filter((word) => [matching?.[name] ?? all].flat().includes(word));
     const options = words.map((word) => [word, choiceOf(contract, name, word)] as const);
     return words.length > 1

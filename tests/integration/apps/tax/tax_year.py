@@ -133,6 +133,9 @@ def summer(city, reference):
     says(debited, "-996,81", "À payer 0,00")
     check("RUM-1002" not in debited and debited.count("996,81") == 2,  # the tax, and its debit
           "a notice does not ask again for what is being debited")
+    city.story.submit([OFFICE, CONTROLLER], TAX, "relieve", id="TF-1004", amount="9.05 EUR",
+                      reason="Remise")
+    says(city.guide("bank export"), "collects 79.05 EUR from TF-1004, who now owes 70.00 EUR")
     city.go("06-04")
     day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
     city.bank.receive(day, 10000, account, f"taxe {reference[:4].lower()} tf10 01 merci")
@@ -176,6 +179,13 @@ def corrected_list(city):
     says(*city.letters("tax-reminder", "bill:TF-1001"), "Motif : Surface")
 
 
+def write_off(city):
+    city.story.submit([OFFICE, CONTROLLER], TAX, "write_off", ref="D-1", who="COR100001",
+                      amount="11 EUR", grounds="Faillite")
+    says(*city.letters("tax-notice", "bill:COR100001"), "Admis en non-valeur -11,00",
+         "À payer 20,00", "Nous ne recouvrons plus")
+
+
 def main(bench, _args):
     city = City(bench)
     reference = spring(city)
@@ -184,6 +194,7 @@ def main(bench, _args):
     check(notice(city, "--original") == sent, "the original outlives a reissue and a relief")
     summer(city, reference)
     corrected_list(city)
+    write_off(city)
 
 
 if __name__ == "__main__":
