@@ -255,6 +255,13 @@ static void print_mutant(void *to, const struct rules_mutant *m)
     }
 }
 
+static struct rules_origin origin_of(void *to, uint32_t line, uint32_t column)
+{
+    struct mutant_printer *printer = to;
+    const struct source_place place = source_map_locate(&printer->map, line, column);
+    return (struct rules_origin){place.file, place.line, place.column};
+}
+
 static int mutate(const struct given *g, const struct law_file *t, struct arena *a,
                   struct rules_mutation *ret)
 {
@@ -271,7 +278,7 @@ static int mutate(const struct given *g, const struct law_file *t, struct arena 
         !test_files_run(&files, t->program, NULL, NULL)) {
         return EXIT_REFUSED;
     }
-    const struct rules_mutation_input input = {t->program, files.texts, files.count};
+    const struct rules_mutation_input input = {t->program, files.texts, files.count, origin_of};
     source_map_open(&printer.map, loaded, SOURCE_CONTRACT);
     e = rules_mutate(&input, &printer, print_mutant, ret, &why);
     source_map_close(&printer.map);

@@ -18,6 +18,15 @@ struct suite {
     struct rules_test_file unchanged;
 };
 
+enum { SITES_PER_TOKEN = 2 }; /* it may begin a part of a require, and be swapped itself */
+
+/* A possible change. */
+struct site {
+    struct rules_mutant mutant;
+    struct rules_origin origin;
+    bool is_tried;
+};
+
 /* One walk over the tokens. */
 struct mutation {
     struct suite *suites; /* the one that killed last is first: it often kills the next too */
@@ -25,6 +34,9 @@ struct mutation {
     const struct rules_program *p;
     void *to;
     void (*on_mutant)(void *to, const struct rules_mutant *m);
+    struct rules_origin (*origin_of)(void *to, uint32_t line, uint32_t column);
+    struct site *sites;
+    size_t site_count;
     struct rules_mutation *totals;
     struct buf text, joined; /* the changed contract, alone and with a suite */
     struct bytes clause;
@@ -86,36 +98,69 @@ static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
     return RULES_SURVIVED;
 }
 
-/* Tokens first to last become `now`; line feeds are kept so that lines keep their numbers. */
+/* Notes that the tokens first to last could be `now`. */
 static void change(struct mutation *x, enum rules_change what, size_t first, size_t last,
                    const char *now)
 {
     const struct token *a = &x->p->tokens[first];
     const struct token *b = &x->p->tokens[last];
-    struct bytes text = x->p->facts.text;
-    size_t end = (size_t)b->offset + b->size;
-    struct rules_mutant m = {
-        .change = what,
-        .line = a->line,
-        .column = a->column,
-        .clause = x->clause,
-        .was = bytes_of(text.data + a->offset, end - a->offset),
-        .now = bytes_text(now),
-    };
+    require(x->site_count < SITES_PER_TOKEN * x->p->token_count);
+    x->sites[x->site_count++] = (struct site){
+        .mutant = {.change = what,
+                   .line = a->line,
+                   .column = a->column,
+                   .clause = x->clause,
+                   .was = bytes_of(x->p->facts.text.data + a->offset,
+                                   (size_t)b->offset + b->size - a->offset),
+                   .now = bytes_text(now)},
+        .origin = x->origin_of == NULL ? (struct rules_origin){.line = a->line, .column = a->column}
+                                       : x->origin_of(x->to, a->line, a->column)};
+}
+
+static bool is_copy(const struct site *a, const struct site *b)
+{
+    return a->origin.file == b->origin.file && a->origin.line == b->origin.line &&
+           a->origin.column == b->origin.column && a->mutant.change == b->mutant.change &&
+           bytes_equal(a->mutant.now, b->mutant.now);
+}
+
+/* Changes the site and its later copies. Line feeds are kept so that lines keep their numbers. */
+static void write_mutant(struct mutation *x, struct site *first)
+{
+    const struct bytes text = x->p->facts.text;
+    size_t done = 0;
     buf_clear(&x->text);
-    buf_put(&x->text, text.data, a->offset);
-    buf_put_bytes(&x->text, m.now);
-    for (size_t i = a->offset; i < end; i++) {
-        if (text.data[i] == '\n') {
-            buf_put_u8(&x->text, '\n');
+    for (struct site *s = first; s < x->sites + x->site_count; s++) {
+        const size_t start = (size_t)(s->mutant.was.data - text.data);
+        if (start < done || !is_copy(first, s)) {
+            continue;
         }
+        buf_put(&x->text, text.data + done, start - done);
+        buf_put_bytes(&x->text, s->mutant.now);
+        for (done = start; done < start + s->mutant.was.size; done++) {
+            if (text.data[done] == '\n') {
+                buf_put_u8(&x->text, '\n');
+            }
+        }
+        s->is_tried = true;
     }
-    buf_put(&x->text, text.data + end, text.size - end);
-    m.fate = judge(x, &m.test);
-    x->totals->killed += m.fate == RULES_KILLED;
-    x->totals->survived += m.fate == RULES_SURVIVED;
-    x->totals->guarded += m.fate == RULES_GUARDED;
-    x->on_mutant(x->to, &m);
+    buf_put(&x->text, text.data + done, text.size - done);
+}
+
+static void try_sites(struct mutation *x)
+{
+    for (struct site *s = x->sites; s < x->sites + x->site_count; s++) {
+        if (s->is_tried) {
+            continue;
+        }
+        struct rules_mutant *m = &s->mutant;
+        write_mutant(x, s);
+        m->fate = judge(x, &m->test);
+        x->totals->killed += m->fate == RULES_KILLED;
+        x->totals->survived += m->fate == RULES_SURVIVED;
+        x->totals->guarded += m->fate == RULES_GUARDED;
+        x->on_mutant(x->to, m);
+    }
 }
 
 /* ---- single tokens ---- */
@@ -242,6 +287,8 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
     require(on_mutant != NULL);
     struct mutation x = {.p = program, .to = to, .on_mutant = on_mutant, .totals = ret};
     *ret = (struct rules_mutation){0};
+    x.origin_of = input->origin_of;
+    x.sites = mem_new(SITES_PER_TOKEN * program->token_count, sizeof *x.sites);
     x.suites = mem_new(input->test_file_count + 1, sizeof *x.suites);
     buf_init(&x.text, 2 * CONTRACT_BYTES_MAX);
     buf_init(&x.joined, 3 * CONTRACT_BYTES_MAX);
@@ -258,6 +305,8 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
         }
         change_token(&x, i);
     }
+    try_sites(&x);
+    free(x.sites);
     for (size_t i = 0; i < x.suite_count; i++) {
         rules_program_free(x.suites[i].unchanged.program);
     }

@@ -38,10 +38,19 @@ struct rules_mutation {
 /* Percent of killed and survived that were killed, rounded down; 100 if there are none. */
 uint32_t rules_mutation_percent(const struct rules_mutation *m);
 
+/* Where the author wrote a token. */
+struct rules_origin {
+    const void *file; /* only compared */
+    uint32_t line, column;
+};
+
 struct rules_mutation_input {
     const struct rules_program *program;
     const struct bytes *test_files; /* see test_file.h */
     size_t test_file_count;
+    /* Optional; gets `to`. Places with one origin, such as the copies of a procedure, change
+     * together and count once, as a mistake of the author would. */
+    struct rules_origin (*origin_of)(void *to, uint32_t line, uint32_t column);
 };
 
 /* Tells `on_mutant` of every change in order of the text; the views live during the call.

@@ -9,6 +9,8 @@ import subprocess
 import sys
 
 LEAST = "90"
+# Most of these expansions is copies of procedures, which count once if the source is mutated.
+MUTATED_AS_WRITTEN = {"tax.rules"}
 
 
 def main():
@@ -22,7 +24,7 @@ def main():
         written = [source, *glob.glob(folder + "/modules/*")] if os.path.exists(source) else [path]
         for words in (("check", path), ("test", path),
                       *(("fmt", "--check", file) for file in [*written, *test_files]),
-                      ("mutate", "--least", LEAST, path)):
+                      ("mutate", "--least", LEAST, source if name in MUTATED_AS_WRITTEN else path)):
             done = subprocess.run([sys.argv[1], "rules", *words], capture_output=True,
                                   text=True, timeout=1200, check=False)
             if done.returncode != 0:

@@ -17,8 +17,7 @@ from typing import Any
 
 from contracts_play import MARK, ROOT, Books, Line, released_text
 
-NEW_REJECTIONS = ("a direct debit is already on its way", "a supplement adds to it",
-                  "an objection was upheld with relief")
+NEW_REJECTIONS = ("a direct debit is already on its way", "a supplement adds to it")
 ANNOUNCEMENTS = {"order_waits", "set_off_made"}
 TWO = ["tax.office", "audit.dam"]
 SIGNERS = {"assess": TWO[:1], "grant_instalments": TWO[:1], "reject_objection": TWO[:1],

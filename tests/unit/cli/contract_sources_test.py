@@ -293,6 +293,18 @@ def test_messages_cite_the_author():
         "there is no module 'absent' in src/modules/absent.rules or modules/absent.rules")
 
 
+def test_a_procedure_is_mutated_once():
+    events = "".join(f'on {name}(x: EUR) signed by office dated day(now, "UTC") {{ '
+                     f'clause {n} "Pay"\n  do take(x)\n}}\n'
+                     for n, name in enumerate(["other", "pay"], 1))
+    write("src/a.rules", HEAD + "procedure take(x) {\n  require x >= 1 EUR\n}\n" + events)
+    write("a.tests/a.test", 'test "edge" {\n  when pay(x: 1 EUR) by "x"\n'
+                            '  when pay(x: 0.99 EUR) by "x" rejected by clause 2\n}\n')
+    has(run("mutate", "src/a.rules").stdout, "2 of 2 changes noticed")
+    run("expand", "--write", "src/a.rules")
+    has(run("mutate", "a.rules").stdout, "2 of 4 changes noticed")
+
+
 def test_modules_in_test_files():
     write("a.rules", PLAIN)
     write("modules/paying.rules", "module paying(expected)\n" + paying("shared", "expected"))

@@ -174,7 +174,7 @@ def corrected_list(city):
     check("excédent" not in higher, "only a lowered tax speaks of a refund")
     check("Majorations" not in lower, "the lower tax was paid in time for the first penalty")
     says(higher, "de 489,80 € à 520,80 €", "avis COR100001")
-    says(supplement, "complète l’avis TF-1003. Motif : Garage", "À payer 31,00")
+    says(supplement, "complète l’avis TF-1003. Motif : Garage", "Déjà payé -9,05", "À payer 21,95")
     equal(city.letters("tax-notice", "bill:COR100001"), [supplement], "also if printed alone")
     says(*city.letters("tax-reminder", "bill:TF-1001"), "Motif : Surface")
 
@@ -183,7 +183,7 @@ def write_off(city):
     city.story.submit([OFFICE, CONTROLLER], TAX, "write_off", ref="D-1", who="COR100001",
                       amount="11 EUR", grounds="Faillite")
     says(*city.letters("tax-notice", "bill:COR100001"), "Admis en non-valeur -11,00",
-         "À payer 20,00", "Nous ne recouvrons plus")
+         "À payer 10,95", "Nous ne recouvrons plus")
 
 
 def main(bench, _args):
