@@ -399,7 +399,51 @@ async function sharedAccount({ payer, iban }) {
   assert.match(await balance(`${CARE}/office_money[fees]`), /-7\.00 EUR/);
   assert.match(await balance(`${RECOVERY}/bank`), /-5\.00 EUR/);
   stage.ok("one statement serves care and recoveries; funding is booked and corrected");
+}
+
+/** De Linde owes more than its new claims: the bank has taken back a payment that was refunded. */
+async function setOff({ payer }, linde) {
+  const credit = euros(await balanceOf(`payable[${LINDE}]`, PAYER));
+  const booked = `booked=${new Date().toISOString().slice(0, 10)}`;
+  const book = (event, ...args) =>
+    stage.run("submit", RECOVERY, event, "--as", PAYER, ...[booked, ...args].map((arg) => `--arg=${arg}`), as(PAYER));
+  for (const event of ["bank_received", "bank_paid"]) await book(event, `ref=${event}`, `who=${LINDE}`, "amount=9000 EUR");
+  await book("bank_returned", "ref=back", "of=bank_received");
+  await payer.go(`#/cases/${CARE}`);
+  await payer.press("care:event.bank-export");
+  await payer.press("community.orders.look");
+  await payer.press(payer.control("bank.set_off.record").or(payer.control("community.order")));
+  await payer.sees("community.recorded");
   await payer.context().close();
+  await home(linde);
+  const item = linde.locator(".care-item").filter({ hasText: "met uw schuld verrekend" });
+  const settled = item.filter({ has: linde.getByRole("button", { name: linde.t("care.advice") }) });
+  await expect(settled).toContainText(credit);
+  const advice = await linde.saved(settled.getByRole("button"));
+  assert.match(textOf(advice.path), /Verrekend met uw schuld/);
+  await linde.context().close();
+  stage.ok("the payer's page sets a recovery off, and the caregiver sees it with its advice");
+}
+
+/** Daan's claim falls under another budget from the 15th. */
+async function splitClaim([first, second]) {
+  const change = dayOf(stage.story.months[0], 15);
+  const submit = (event, ...args) =>
+    stage.run("submit", CARE, event, "--as", OFFICE, ...args.map((arg) => `--arg=${arg}`), as(OFFICE));
+  const terms = ["any_period=false", "short=partial", "late=hold", "hours=cut", "amount=5000 EUR"];
+  await submit("amend", "id=B-1042", "amount=9000 EUR", `before=${change}`);
+  await submit("grant", "id=B-1045", `holder=${DAAN}`, "law=Wlz", `since=${change}`, "before=2039-01-01", ...terms);
+  await first.go(`#/cases/${CARE}`);
+  await first.press(linkBeside(first, "Daan Visser", "care:event.split_claim"));
+  await first.enter("care:arg.split_claim.no", "7");
+  await first.enter("care:arg.budget_id", "B-1045");
+  await first.enter("care:arg.grounds", "Nieuw budget vanaf de 15e");
+  await send(first, "45-split");
+  await second.go(`#/cases/${CARE}`);
+  await second.press("care:event.confirm_split");
+  await sign(second, "45-split-confirm");
+  assert.ok((await balanceOf("spent[B-1045]", OFFICE)) > 0);
+  stage.ok("two officers move the later days of a claim to another budget");
 }
 
 async function removeDay(first, second) {
@@ -504,11 +548,11 @@ async function corrections(officers, mother) {
   }
   await mother.sees(euros(now));
   await expect(linde.locator("main")).not.toContainText(euros(now));
-  await linde.context().close();
   await home(mother);
   await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
   await mother.sees("care.report.corrected");
   stage.ok(`paid claims are corrected by +96.00 and -24.00; the parent sees why, and ${now} left`);
+  return linde;
 }
 
 async function recover(first, second) {
@@ -680,9 +724,11 @@ async function test(given) {
   const bank = await pay(bram, mother);
   await removeDay(...officers.toReversed());
   assert.deepEqual(await rowsOf("rijnstad.gemeente", CARE, "claim"), [], "the city reads the office's claims");
-  await corrections(officers, mother);
+  const linde = await corrections(officers, mother);
   await recover(...officers);
   await sharedAccount(bank);
+  await setOff(bank, linde);
+  await splitClaim(officers);
   for (const page of officers) await page.context().close();
   await predictedRefusal(mother, await budgets(office, [mother, father]));
   await twoBudgets(mother);
