@@ -1,4 +1,4 @@
-"""A bank for tests: it takes pain files, keeps one account and writes camt.053.
+"""A bank for tests: it takes pain files, keeps one account, and writes camt.053 and pain.002.
 
     bank = Bank(iban("FR", 1), style="de")
     orders = bank.take("DD260817-1-3FA9C1.xml")   # checks it, and books it on its day
@@ -12,6 +12,7 @@ what banks do differently; none is a copy of one bank's files.
 import csv
 import dataclasses
 import datetime
+import re
 from collections.abc import Container, Iterable
 from xml.sax.saxutils import escape
 
@@ -52,6 +53,18 @@ class Payment:
     batch: str = ""
     reason: str = ""
     fee: int = 0
+
+
+@dataclasses.dataclass
+class Batch:
+    day: Day  # on which it is due
+    payments: list[Payment]
+    message: str = ""  # the id of its file
+    edition: str = ""  # of its file, such as pain.008.001.08
+
+    @property
+    def name(self) -> str:
+        return self.payments[0].batch
 
 
 @dataclasses.dataclass
@@ -103,6 +116,31 @@ def direction(cents: int) -> str:
     return tag("CdtDbtInd", "DBIT" if cents < 0 else "CRDT")
 
 
+def status_report(batch: Batch, version: str, reasons: str | dict[str, str]) -> str:
+    """A pain.002.001.VERSION that rejects the whole file for one reason, or these orders by id."""
+    def rejected(element: str, reason: str) -> str:
+        return tag(element, "RJCT") + tag("StsRsnInf/Rsn/Cd", reason)
+
+    total = sum(abs(p.cents) for p in batch.payments)
+    group = (tag("OrgnlMsgId", batch.message) + tag("OrgnlMsgNmId", batch.edition)
+             + tag("OrgnlNbOfTxs", str(len(batch.payments)))
+             + tag("OrgnlCtrlSum", f"{total // 100}.{total % 100:02d}"))
+    if isinstance(reasons, str):
+        body = tag("OrgnlGrpInfAndSts", group, rejected("GrpSts", reasons))
+    else:
+        status = "PART" if len(reasons) < len(batch.payments) else "RJCT"
+        lines = (tag("TxInfAndSts", tag("OrgnlEndToEndId", p.id), rejected("TxSts", reasons[p.id]),
+                     tag("OrgnlTxRef/Amt", amount(p.cents).replace("Amt", "InstdAmt")))
+                 for p in batch.payments if p.id in reasons)
+        body = tag("OrgnlGrpInfAndSts", group, tag("GrpSts", status)) + tag(
+            "OrgnlPmtInfAndSts", tag("OrgnlPmtInfId", batch.name), tag("PmtInfSts", status), *lines)
+    header = tag("GrpHdr", tag("MsgId", f"R-{batch.message}"),
+                 tag("CreDtTm", f"{batch.day}T06:00:00Z"))
+    return ('<?xml version="1.0" encoding="UTF-8"?>\n'
+            f'<Document xmlns="{pain_rules.NAMESPACE}pain.002.001.{version}">'
+            + tag("CstmrPmtStsRpt", header, body) + "</Document>\n")
+
+
 class Bank:
     def __init__(self, account: str, style: str = "fr", opening: int = 0) -> None:
         self.iban, self.style, self.opening = account, STYLES[style], opening
@@ -116,15 +154,13 @@ class Bank:
         self.entries.append(Entry(day, code, payments, ref, batch, pending))
         return self.entries[-1]
 
-    def take(self, path: str, refuse: Container[str] = (), again: bool = False) -> list[Payment]:
-        """Carries out an order but for the IBANs in refuse; returns its payments.
-        again: though it had this file before."""
+    def read(self, path: str) -> list[Batch]:
+        """Checks a pain file, and does nothing with it yet."""
         with open(path, "rb") as f:
-            _, message = pain_rules.read(f.read())
-        name = message.findtext("GrpHdr/MsgId", "")
-        pain_rules.need(again or name not in self.messages, f"{name} was sent before")
-        self.messages.add(name)
-        done = []
+            text = f.read()
+        _, message = pain_rules.read(text)
+        edition = re.findall(r"pain\.\d{3}\.001\.\d\d", text.decode())[0]
+        batches = []
         for batch in message.iter("PmtInf"):
             debits = batch.findtext("PmtMtd") == "DD"
             own, other = ("Cdtr", "Dbtr") if debits else ("Dbtr", "Cdtr")
@@ -135,14 +171,30 @@ class Bank:
             payments = []
             for t in batch.iter("DrctDbtTxInf" if debits else "CdtTrfTxInf"):
                 cents = int(t.findtext(".//InstdAmt", "").replace(".", ""))
-                account, holder, text, end_to_end, mandate = (t.findtext(f, "") for f in fields)
-                payments.append(Payment(cents if debits else -cents, account, holder, text,
+                account, holder, remittance, end_to_end, mandate = (t.findtext(f, "")
+                                                                    for f in fields)
+                payments.append(Payment(cents if debits else -cents, account, holder, remittance,
                                         end_to_end, mandate, batch.findtext("PmtInfId", "")))
-            payments = [p for p in payments if p.iban not in refuse]
-            if payments:
-                self.book(datetime.date.fromisoformat(day.strip()),
-                          "PMNT IDDT ESDD" if debits else "PMNT ICDT ESCT", payments,
-                          batch=payments[0].batch)
+            batches.append(Batch(Day.fromisoformat(day.strip()), payments,
+                                 message.findtext("GrpHdr/MsgId", ""), edition))
+        return batches
+
+    def book_batch(self, day: Day, payments: list[Payment]) -> None:
+        if payments:
+            self.book(day, "PMNT IDDT ESDD" if payments[0].cents > 0 else "PMNT ICDT ESCT",
+                      payments, batch=payments[0].batch)
+
+    def take(self, path: str, refuse: Container[str] = (), again: bool = False) -> list[Payment]:
+        """Carries out an order but for the IBANs in refuse; returns its payments.
+        again: though it had this file before."""
+        batches = self.read(path)
+        name = batches[0].message
+        pain_rules.need(again or name not in self.messages, f"{name} was sent before")
+        self.messages.add(name)
+        done = []
+        for batch in batches:
+            payments = [p for p in batch.payments if p.iban not in refuse]
+            self.book_batch(batch.day, payments)
             done += payments
         return done
 

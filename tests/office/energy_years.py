@@ -3,6 +3,7 @@
 import releases
 import story
 import town
+from banking import clerk
 from energy import checks, facts, model
 from energy.facts import days, months_after
 from energy.office import Office
@@ -33,20 +34,19 @@ def keep_books(office):
     office.tell_donations()
     office.refresh_adjustments()
     office.chase_debts(checks.books(office, today.replace(month=1, day=1), today))
-    if today.month % 3 == 1:
-        quarter = months_after(today, -3)
+    while (end := months_after(office.declared, 3)) < today:
         office.refresh_adjustments()
-        office.declare_vat(quarter, checks.books(office, quarter, today.replace(day=1) - days(1)))
+        office.declare_vat(office.declared, checks.books(office, office.declared, end - days(1)))
+        office.declared = end
 
 
 def visit(office):
     office.manager.wait_for_today(CONTRACT)
     office.world = model.World(office.setting, office.story.beliefs(office.today))
     office.town.troubled = office.payers.incident("crashes", office.today)
-    office.import_statement()
-    office.withdraw_lost_orders()
+    office.import_bank_files()
     bill(office)
-    if office.current:
+    if office.current and not office.bank.is_behind(office.today):
         keep_books(office)
     office.export_orders()
     if office.payers.incident("repeats", office.today):
@@ -60,6 +60,7 @@ def play(told, args):
     setting = told.setting
     build = releases.released(RELEASE_0_3) if setting.upgrade else town.BUILD
     with town.founded(setting.start, args, build) as place:
+        clerk.plant(place, args.bug)
         office = Office(place, told)
         office.world = model.World(setting, told.beliefs(setting.start))
         office.found()
@@ -72,7 +73,7 @@ def play(told, args):
             if not office.payers.incident("holiday", day):
                 visit(office)
         place.go(months_after(place.today, 1).replace(day=facts.VISIT_DAY))
-        office.import_statement()
+        office.clerk.finish()
         office.records.read_documents()
         office.records.read_adjustments()
         checks.payments_are_booked(office)
@@ -84,11 +85,11 @@ def play(told, args):
             checks.books(office, first, first.replace(month=12, day=31))
         late = sum(a.kind in ("sale", "purchase") for a in office.records.adjustments)
         return (f"{setting.shares} shares, {len(office.records.documents)} documents, "
-                f"{late} late corrections, {place.commands} commands, {place.killed} killed")
+                f"{late} late corrections, {place.cost()}"), office.bank.counts
 
 
 def main():
-    options = story.parser(__doc__)
+    options = story.parser(__doc__, clerk.BUGS)
     options.add_argument("--months", type=int, default=36, choices=range(3, 109, 3), metavar="N",
                          help="months with readings, in whole quarters")
     options.add_argument("--upgrade", action="store_true",
@@ -96,7 +97,7 @@ def main():
     args = options.parse_args()
     if args.upgrade and args.months < 6:
         options.error("--upgrade needs at least 6 months")
-    story.main(facts.invent, play, args)
+    story.main(facts.invent, play, args, clerk.BUGS)
 
 
 if __name__ == "__main__":

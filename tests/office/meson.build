@@ -1,7 +1,11 @@
 # tests/integration/meson.build registers these.
 office_scripts = {
   'office_bank': [files('bank_years.py'), []],
-  'office_energy': [files('energy_years.py'), ['--months', '9', '--seed', '4']],
+  'office_energy': [files('energy_years.py'), ['--months', '6', '--seed', '4']],
+  'office_nodes_care': [files('care_years.py'), ['--nodes', '--months', '6', '--count', '2']],
+  'office_nodes_tax': [
+    files('tax.py'), ['--nodes', '--brief', '--years', '1', '--seed', '2', '--count', '2'],
+  ],
   'office_energy_upgrade': [
     files('energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
   ],
@@ -11,6 +15,36 @@ office_scripts = {
   'office_retention_history': [files('retention_years.py'), []],
   'office_tax': [files('tax.py'), ['--years', '1', '--seed', '1']],
 }
+
+# `concordat` with planted bugs.
+concordat_bugs = executable(
+  'concordat_bugs',
+  files('../../cli/main.c', 'bugs.c'),
+  c_args: cli_args,
+  link_args: [
+    '-Wl,--wrap=kept_statements', '-Wl,--wrap=match_rejected_booked_share',
+    '-Wl,--wrap=match_rejected_cancels',
+  ],
+  dependencies: cli_dep,
+  build_by_default: false,
+)
+
+# Each must be found within these seeds.
+foreach bug, call : {
+  'rejected-order-paid': [files('energy_years.py'), '--months', '6'],
+  'early-entry-forgotten': [files('tax.py'), '--nodes', '--brief', '--years', '1'],
+  'repayment-sent-back': [files('care_years.py'), '--nodes', '--months', '6'],
+}
+  test(
+    'office_bug_' + bug,
+    test_python,
+    args: [call, '--bug', bug, '--count', '10'],
+    suite: 'integration',
+    env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+    depends: [concordat, concordat_bugs, concordatd, wrong_clock],
+    timeout: 1200,
+  )
+endforeach
 
 test(
   'office_care',

@@ -1,10 +1,12 @@
 """Stories: what really happened, and how an office came to hear of it.
 
 An application supplies `invent(draw, args)`, which returns a Story, and `play(story, args)`, which
-tells it to the product and raises Failure if an amount is wrong. Any subset of a story's episodes
-must be a story too: that is how a failing one is shortened.
+tells it to the product and raises Failure if an amount is wrong. Otherwise it returns a summary and
+how often each kind of event occurred. Any subset of a story's episodes must be a story too: that is
+how a failing one is shortened.
 """
 import argparse
+import collections
 import dataclasses
 import datetime
 import random
@@ -106,20 +108,32 @@ def shorten(play, story, failure, args):
 
 
 def run_seed(invent, play, seed, args):
-    """Whether the seed passes, and its report."""
+    """The seed's report, and its counts if it passes."""
     story = invent(random.Random(seed), args)
     if args.show:
-        return True, f"seed {seed}: {story}"
-    summary, failure = outcome(play, story, args)
+        return f"seed {seed}: {story}", {}
+    result, failure = outcome(play, story, args)
     if failure is None:
-        return True, f"seed {seed}: ok, {len(story.episodes)} episodes, {summary}"
+        summary, counts = result
+        return f"seed {seed}: ok, {len(story.episodes)} episodes, {summary}", counts
     print(f"seed {seed} fails ({failure.check}); shortening its story", flush=True)
     short, failure = shorten(play, story, failure, args)
-    return False, (f"FAILED seed {seed}, {failure}\n"
-                   f"with {len(short.episodes)} of {len(story.episodes)} episodes: {short}")
+    return (f"FAILED seed {seed}, {failure}\n"
+            f"with {len(short.episodes)} of {len(story.episodes)} episodes: {short}"), None
 
 
-def parser(description):
+def find_bug(invent, play, args, checks):
+    """Whether one of these checks is the first to fail, with the bug that `play` plants."""
+    for n in range(args.count):
+        _, failure = outcome(play, invent(random.Random(args.seed + n), args), args)
+        if failure:
+            print(f"{args.bug}: seed {args.seed + n} (number {n + 1}) fails {failure}")
+            return failure.check in checks
+    print(f"{args.bug}: not found in {args.count} seeds")
+    return False
+
+
+def parser(description, bugs):
     """The common options; an application adds its own."""
     options = argparse.ArgumentParser(description=description)
     options.add_argument("--seed", type=int, default=1, help="the first seed")
@@ -133,17 +147,25 @@ def parser(description):
     options.add_argument("--prune", action="store_true",
                          help="on real nodes, keep only the last 400 to 600 days of history")
     options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
+    options.add_argument("--bug", choices=bugs,
+                         help="plant this bug, and succeed only if a seed finds it")
     return options
 
 
-def main(invent, play, args):
+def main(invent, play, args, bugs):
+    """`bugs` has the checks that may find each planted bug."""
+    if args.bug:
+        sys.exit(0 if find_bug(invent, play, args, bugs[args.bug]) else 1)
     seeds = range(args.seed, args.seed + args.count)
-    passed = 0
+    passed, totals = 0, collections.Counter()
     with ProcessPoolExecutor(args.jobs) as pool:
         for run in [pool.submit(run_seed, invent, play, seed, args) for seed in seeds]:
-            ok, report = run.result()
-            passed += ok
+            report, counts = run.result()
+            passed += counts is not None
+            totals.update(counts)
             print(report, flush=True)
     if not args.show:
+        for kind, count in totals.items():
+            print(f"{count or 'never':>7}  {kind}")
         print(f"{passed} of {args.count} seeds pass")
     sys.exit(0 if passed == args.count else 1)

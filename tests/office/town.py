@@ -4,6 +4,7 @@ import datetime
 import json
 import os
 import random
+import resource
 import shutil
 import signal
 import subprocess
@@ -25,6 +26,11 @@ HISTORY_DAYS_MIN = 400
 PRUNING = datetime.timedelta(180)  # how often, with --prune
 
 
+def children_seconds():
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 class Role:
     """Somebody with a folder and a profile, who runs the command there."""
 
@@ -32,21 +38,23 @@ class Role:
         self.town, self.name, self.home = town, name, Path(home)
 
     def start(self, words):
-        return subprocess.Popen([self.town.bench.cli, *words, "--profile", "profile.json"],
+        program = self.town.programs.get(tuple(words[:2]), self.town.bench.cli)
+        return subprocess.Popen([program, *words, "--profile", "profile.json"],
                                 cwd=self.home, text=True, stdin=subprocess.DEVNULL,
                                 stdout=subprocess.PIPE, stderr=subprocess.PIPE)
 
     def run(self, *words, codes=(0,)):
         """Returns the finished process. Another exit code than `codes` is a Failure."""
         words = [str(word) for word in words]
-        began = time.monotonic()
+        began, spent = time.monotonic(), children_seconds()
         process = self.start(words)
         out, err = process.communicate(timeout=COMMAND_SECONDS_MAX)
         self.town.commands += 1
         self.town.seconds[words[0], words[1]] = time.monotonic() - began
         report = f"{self.name}$ concordat {' '.join(words)}\n{out[-3000:]}{err[-3000:]}"
         if self.town.verbose:
-            print(f"{report}[{process.returncode}, {time.monotonic() - began:.2f} s]", flush=True)
+            print(f"{report}[{process.returncode}, {children_seconds() - spent:.3f} s of CPU]",
+                  flush=True)
         if process.returncode not in codes:
             raise Failure(f"`{' '.join(words[:2])}` exits with {process.returncode}", report,
                           self.town.today)
@@ -82,8 +90,10 @@ class Town:
         self.folder, self.verbose = Path(folder), verbose
         self.bench = harness.Bench(build, folder)
         self.bench.strict_reads = True
+        self.began = time.process_time() + children_seconds()
         self.today = self.renewed = None
         self.history_days = self.next_pruning = None
+        self.programs = {}  # by the first two words of a command, in place of `concordat`
         self.troubled = False
         self.draw = random.Random(0)
         self.seconds = {}  # how long each command took the last time
@@ -133,6 +143,15 @@ class Town:
         self.council.run("keygen", "client", "lab", "--renew", "--dir", lab.path(home, "client"),
                          "--institution-dir", lab.path(home, "keys"))
         self.renewed = self.today
+
+    def cost(self):
+        """So far. A node counts since its last start."""
+        ticks = sum(int(field) for node in self.bench.nodes for field in Path(
+            f"/proc/{self.bench.lab.pid(node)}/stat").read_text().rpartition(")")[2].split()[11:13])
+        nodes = ticks / os.sysconf("SC_CLK_TCK")
+        seconds = time.process_time() + children_seconds() - self.began + nodes
+        return (f"{self.commands} commands, {self.killed} killed, "
+                f"{seconds:.0f} s of CPU ({nodes:.0f} in nodes)")
 
     def enrol(self, party, institution):
         """A person with a key of her own, which that institution registers."""

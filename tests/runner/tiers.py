@@ -72,6 +72,7 @@ QUICK = [
 
 FULL_ONLY = [
     "product_bug_*", "driver_without_*",      # planted bugs: they test the simulators
+    "office_bug_*",
     "chaos_5", "community_5", "community_7",  # CI runs them with three nodes
     "*_level[12]", "*_level_1", "*_raised",   # CI runs them at the default level
     "clients_open_books", "receipts_unsalted",
@@ -79,6 +80,7 @@ FULL_ONLY = [
     "upgrade", "state_migration",                      # the stored data of all in `compat`
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "rules_matrix",                           # builds with other compilers
+    "office_nodes_*",                         # CI runs the bank files with `office_energy`
     "office_energy_upgrade",                  # CI runs a story on this release
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "catchup", "large_tables", "person_reads_cost",       # costs at size

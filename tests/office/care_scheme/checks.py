@@ -20,7 +20,8 @@ def claims_are_as_recorded(ledger: Ledger, registers: Registers, families: list[
 def payments_equal_the_model(ledger: Ledger, money: Money) -> None:
     received, _ = money.truth.totals()
     for party in PARTIES:
-        ledger.expect("payments equal the model's", money.received[party], received[party], party)
+        ledger.expect("payments equal the model's",
+                      money.received(party) - money.written_off[party], received[party], party)
 
 
 def budgets_equal_the_model(ledger: Ledger, registers: Registers, money: Money) -> None:
@@ -39,6 +40,7 @@ def budgets_equal_the_model(ledger: Ledger, registers: Registers, money: Money) 
 
 def no_money_is_stuck(ledger: Ledger, money: Money) -> None:
     at_bank = 0
+    money.bank.counts["set-offs from care"] = len(ledger.rows(PAYER, CARE, "set_off_sent"))
     families = {CARE: ("payable", "deposit", "arrears"), RECOVERY: ("payable", "receivable")}
     for contract, names in families.items():
         accounts = ["under_way", *(f"{name}[{party}]" for name in names for party in PARTIES)]

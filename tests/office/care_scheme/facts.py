@@ -7,6 +7,7 @@ from datetime import date, timedelta
 from typing import Any
 
 import play_bank
+from banking.facts import Habits, mishaps
 from story import Episode, Story
 
 CHILD, MOTHER, FATHER, OLD_MAN, SON = "p-noor", "p-samira", "p-jeroen", "p-daan", "p-pieter"
@@ -45,7 +46,7 @@ class Setting:
     months: int  # of care
     of_age: date  # the child's 18th birthday
     first_cap: int
-    bank_style: str
+    bank: Habits
     families: tuple[Family, ...]
 
     @property
@@ -134,6 +135,13 @@ class NewAccount:
 
 
 @dataclass(frozen=True)
+class Repayer:
+    """She repays "early", before a recovery is decided, or "never"; the others when asked."""
+    party: str
+    habit: str
+
+
+@dataclass(frozen=True)
 class Incident:
     kind: str
     month: date
@@ -144,8 +152,10 @@ class Inventor:
         self.draw = draw
         self.last = months_after(START, months)  # the day after the last care
         child, old_man = self.family(CHILD, CAREGIVERS[0]), self.family(OLD_MAN, CAREGIVERS[1])
+        bank = Habits(draw.choice(sorted(play_bank.STYLES)), draw.randrange(10**6),
+                      calm=months_after(self.last, 3))
         self.setting = Setting(months, self.day_between(0.3, 0.7), draw.randrange(2100, 2500),
-                               draw.choice(sorted(play_bank.STYLES)), (child, old_man))
+                               bank, (child, old_man))
 
     def chance(self, probability: float) -> bool:
         return self.draw.random() < probability
@@ -178,6 +188,14 @@ class Inventor:
         worked = sorted(self.draw.sample(range(1, length + 1), self.draw.randint(2, 6)))
         return Hours(holder, month, tuple((day, self.draw.randrange(61, 330)) for day in worked))
 
+    def costly_mistake(self, sheet: Hours, too_many: Hours) -> Iterator[Episode]:
+        """It is found after two months, in which the caregiver was paid, or twice was not."""
+        over = months_after(sheet.month, 1)
+        yield Episode(sheet, over, too_many, months_after(over, 2))
+        if self.chance(0.25):
+            yield Episode(Incident("payout returned", over), START)
+            yield Episode(Incident("payout returned", months_after(over, 1)), START)
+
     def hours(self, family: Family, until: date) -> Iterator[Episode]:
         month = START
         while month < until:
@@ -188,7 +206,10 @@ class Inventor:
                         replace(sheet, minutes=((day, minutes // 10), *rest)),
                         replace(sheet, minutes=tuple(rest)), replace(sheet, rate_typo=-100),
                         self.sheet(family.holder, month)]
-            if self.chance(0.015):
+            # Early, so that even a short story pays wages after the debt has become final.
+            if self.chance(0.6 if month == START else 0.02):
+                yield from self.costly_mistake(sheet, mistakes[0])
+            elif self.chance(0.015):
                 yield Episode(None, over, sheet, self.later(over + days(25)))
             else:
                 yield self.tell(sheet, over, *mistakes, late=0.06, wrong=0.12)
@@ -227,7 +248,7 @@ class Inventor:
 
     def caregivers(self, family: Family, until: date) -> Iterator[Episode]:
         caregiver = family.caregiver
-        for early in 0.1, 0.55:
+        for early in (0.1, 0.55) if self.setting.months >= 12 else (0.7,):
             day = START + days(int((until - START).days * self.draw.uniform(early, early + 0.3)))
             caregiver, other = self.draw.sample([c for c in CAREGIVERS if c != caregiver], 2)
             fact = NewCaregiver(family.holder, day, caregiver)
@@ -281,10 +302,14 @@ class Inventor:
         for party in self.draw.sample(CAREGIVERS, 3):
             day = self.day_between(0.1, 0.95)
             yield self.tell(NewAccount(party, day), day, late=0.7)
+        for party in CAREGIVERS:
+            if habit := self.draw.choice(["early", "early", "never", "never", None, None]):
+                yield Episode(Repayer(party, habit), START)
         for n in range(1, self.setting.months + 1):
             for kind in INCIDENTS:
                 if self.chance(0.06 if kind in INCIDENTS[:4] else 0.15):
                     yield Episode(Incident(kind, months_after(START, n)), START)
+        yield from mishaps(self.draw, START, self.last, (self.setting.months + 12) / 24)
 
 
 def thinned(episodes: list[Episode], draw: random.Random) -> list[Episode]:
@@ -298,6 +323,6 @@ def thinned(episodes: list[Episode], draw: random.Random) -> list[Episode]:
 
 
 def invent(draw: random.Random, args: Namespace) -> Story:
-    inventor = Inventor(draw, 12 * args.years - QUIET_MONTHS - 1)
+    inventor = Inventor(draw, args.months or 12 * args.years - QUIET_MONTHS - 1)
     episodes = list(inventor.episodes())
     return Story(inventor.setting, tuple(thinned(episodes, draw) if args.sparse else episodes))

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import play_bank
+from banking.bank import Bank
 from care_scheme.facts import START
 from story import Failure
 
@@ -101,12 +102,14 @@ class Ledger(abc.ABC):
         """Votes that NEW_OFFICE is the office from that day."""
 
     @abc.abstractmethod
-    def export_orders(self, contract: str, due: date, bank: play_bank.Bank,
-                      accounts: dict[str, str]) -> list[play_bank.Payment]:
-        """Orders what is payable, and has the bank carry it out."""
+    def use_bank(self, bank: Bank, senders: dict[tuple[date, int], str]) -> None:
+        """`senders` will have CONTRACT/PARTY of each transfer that comes in, by day and amount."""
 
     @abc.abstractmethod
-    def import_statement(self, bank: play_bank.Bank, accounts: dict[str, str],
-                         senders: dict[tuple[date, int], tuple[str, str]]) -> None:
-        """Books the bank's entries until yesterday. `senders` has the contract and party of each
-        transfer that came in, by day and amount."""
+    def export_orders(self, contract: str, due: date,
+                      accounts: dict[str, str]) -> list[play_bank.Payment]:
+        """Orders what is payable, and sends it to the bank."""
+
+    @abc.abstractmethod
+    def import_files(self, accounts: dict[str, str], last: bool) -> None:
+        """Books what the bank delivers today. `last`: nothing may be left open."""

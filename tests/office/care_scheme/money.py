@@ -1,15 +1,26 @@
 """Recoveries, the bank, and the people behind the accounts, who act on true facts."""
 import collections
 from datetime import date
+from typing import Any
 
 import play_bank
+from banking.bank import Bank, original
+from banking.clerk import check_payee
 from care_scheme import facts
+from care_scheme.claims import Claim
 from care_scheme.facts import days, months_after
 from care_scheme.ledger import CARE, PAYER, RECOVERY, Ledger, Row, cents_of, euros
 from care_scheme.model import World
 from care_scheme.registers import Registers
 
 PARTIES = (PAYER, facts.CHILD, facts.OLD_MAN, *facts.CAREGIVERS)
+NOT_SENT_BACK = "a repayment is not sent back"
+COUNTED = ("transfers checked for debts", "repayments before the decision", "set-offs from care",
+           "corrections after two failed transfers", "write-offs")
+
+
+def party_of(account: str) -> str:
+    return PARTIES[int(account[-2:]) - 1]
 
 
 def account_on(world: World, party: str, day: date) -> str:
@@ -18,11 +29,18 @@ def account_on(world: World, party: str, day: date) -> str:
 
 
 class Money:
-    def __init__(self, ledger: Ledger, registers: Registers, truth: World) -> None:
+    def __init__(self, ledger: Ledger, registers: Registers, truth: World,
+                 known: list[Any]) -> None:
         self.ledger, self.registers, self.truth = ledger, registers, truth
-        self.bank = play_bank.Bank(account_on(truth, PAYER, facts.START), truth.setting.bank_style)
-        self.received: collections.Counter[str] = collections.Counter()  # what really happened
-        self.senders: dict[tuple[date, int], tuple[str, str]] = {}
+        self.bank = Bank(account_on(truth, PAYER, facts.START), truth.setting.bank, facts.START,
+                         known, self.return_reason)
+        self.bank.counts.update(dict.fromkeys(COUNTED, 0))
+        self.senders: dict[tuple[date, int], str] = {}
+        ledger.use_bank(self.bank, self.senders)
+        self.payouts: list[tuple[date, play_bank.Payment]] = []  # of the care contract
+        self.undecided: list[str] = []
+        self.debtors: set[str] = set()
+        self.written_off: collections.Counter[str] = collections.Counter()
         self.recoveries: dict[str, list[str]] = collections.defaultdict(list)  # by claim
         self.asked: collections.Counter[str] = collections.Counter()  # by claim
         self.contested: dict[str, int] = {}  # the amounts of open objections
@@ -38,26 +56,55 @@ class Money:
 
     # ---- bank ----
 
-    def transfer(self, party: str, contract: str, delay: int, cents: int, text: str) -> None:
+    def transfer(self, party: str, contract: str, delay: int, cents: int, text: str) -> date:
         day = self.ledger.today + days(delay)
         while (day, cents) in self.senders:
             day += days(1)
         self.bank.receive(day, cents, account_on(self.truth, party, day), text)
-        self.received[party] -= cents
-        self.senders[day, cents] = contract, party
+        self.senders[day, cents] = f"{contract}/{party}"
+        return day
 
-    def import_statement(self) -> None:
-        self.ledger.import_statement(self.bank, self.accounts(), self.senders)
+    def return_reason(self, payment: play_bank.Payment, day: date) -> str | None:
+        if original(payment.iban) != account_on(self.truth, party_of(payment.iban), day):
+            return "AC04"
+        return "MS03" if self.happens("payout returned") else None
+
+    def received(self, party: str) -> int:
+        """On balance, according to the bank."""
+        return -sum(payment.cents for entry in self.bank.entries for payment in entry.payments
+                    if party_of(payment.iban) == party)
+
+    def import_files(self, last: bool = False) -> None:
+        self.ledger.import_files(self.accounts(), last)
 
     def export_orders(self, contract: str) -> None:
-        due = self.ledger.today + days(3)
-        for payment in self.ledger.export_orders(contract, due, self.bank, self.accounts()):
-            party = PARTIES[int(payment.iban[-2:]) - 1]
-            closed = payment.iban != account_on(self.truth, party, due)
-            if closed or self.happens("payout returned"):
-                self.bank.give_back(payment, due + days(8), "AC04" if closed else "MS03")
-            else:
-                self.received[party] -= payment.cents
+        today, payable = self.ledger.today, [f"payable[{party}]" for party in PARTIES]
+        if not any(self.ledger.balances(PAYER, contract, payable)):
+            return  # an export costs ten times as much
+        payments = self.ledger.export_orders(contract, today + days(3), self.accounts())
+        if contract == CARE:
+            self.payouts += [(today, payment) for payment in payments]
+        to_debtors = [payment for payment in payments if party_of(payment.iban) in self.debtors]
+        if to_debtors:
+            self.check_payees(contract, to_debtors)
+
+    def debts(self, parties: list[str]) -> list[int]:
+        """In the recovery contract, less what she is to get back there."""
+        found = self.ledger.balances(PAYER, RECOVERY, [f"{family}[{party}]" for party in parties
+                                                       for family in ("receivable", "payable")])
+        return [-owed - credit for owed, credit in zip(found[::2], found[1::2], strict=True)]
+
+    def check_payees(self, contract: str, payments: list[play_bank.Payment]) -> None:
+        """Her wages are paid while a debt can be contested. Her own repayments wait for it."""
+        parties = [party_of(payment.iban) for payment in payments]
+        recoveries = self.ledger.rows(self.registers.officers()[1], RECOVERY, "recovery").values()
+        for payment, party, debt in zip(payments, parties, self.debts(parties), strict=True):
+            hers = [row for row in recoveries if row["debtor"] == party]
+            stayed = sum(cents_of(row["amount"]) for row in hers if row.get("stayed"))
+            check_payee(self.bank, payment, debt - stayed, self.ledger.today)
+            if contract == RECOVERY:
+                debt += sum(cents_of(row["amount"]) for row in hers if row["status"] == "proposed")
+                self.ledger.expect(NOT_SENT_BACK, max(debt, 0), 0, f"debt after {payment}")
 
     # ---- recoveries ----
 
@@ -66,8 +113,14 @@ class Money:
         first, second = self.registers.officers()
         self.ledger.tell(first, RECOVERY, "propose", ref=ref, debtor=debtor, amount=euros(cents),
                          why="error", matter=claim)
-        self.ledger.tell(second, RECOVERY, "decide", ref=ref, yes=True)
         self.recoveries[claim].append(ref)
+        self.debtors.add(debtor)
+        if self.truth.all(facts.Repayer, party=debtor, habit="early"):
+            self.bank.counts["repayments before the decision"] += 1
+            self.transfer(debtor, RECOVERY, 5, cents, ref)
+            self.undecided.append(ref)
+            return
+        self.ledger.tell(second, RECOVERY, "decide", ref=ref, yes=True)
         if self.happens("objection on the wrong case"):
             self.ledger.tell(first, RECOVERY, "object", ref=ref, received=self.ledger.today)
             for officer in first, second:
@@ -77,12 +130,33 @@ class Money:
             self.ledger.tell(debtor, RECOVERY, "object", ref=ref)
             self.contested[ref] = cents
             return
+        if self.truth.all(facts.Repayer, party=debtor, habit="never"):
+            return
         later = cents // 3 if self.happens("repays in parts") else 0
         self.transfer(debtor, RECOVERY, 5, cents - later, ref)
         if later:
             self.transfer(debtor, RECOVERY, 12, later, ref)
         if self.happens("repays twice"):
             self.transfer(debtor, RECOVERY, 15, cents, ref)
+
+    def decide_proposals(self) -> None:
+        """Before and after that, the payer orders what is due."""
+        if self.undecided:
+            self.export_orders(RECOVERY)
+            while self.undecided:
+                self.ledger.tell(self.registers.officers()[1], RECOVERY, "decide",
+                                 ref=self.undecided.pop(), yes=True)
+            self.export_orders(RECOVERY)
+
+    def write_off(self) -> None:
+        """The debts that no set-off has covered."""
+        debtors = sorted(self.debtors)
+        for debtor, debt in zip(debtors, self.debts(debtors) if debtors else (), strict=True):
+            if debt > 0:
+                self.bank.counts["write-offs"] += 1
+                self.written_off[debtor] += debt
+                self.ledger.tell(PAYER, RECOVERY, "write_off", ref=str(self.ledger.today),
+                                 who=debtor, amount=euros(debt), grounds="Not collectable")
 
     def uphold_objections(self) -> None:
         """The debtor then pays what was first asked, even if a correction has lowered it."""
@@ -94,9 +168,23 @@ class Money:
                 self.transfer(row["debtor"], RECOVERY, 5, cents, ref)
         self.contested = {}
 
-    def follow_corrections(self) -> None:
+    def check_unpaid(self, claim: Claim, overpaid: dict[str, Row]) -> None:
+        """If every transfer since it was filed is known to have failed, nothing is to recover."""
+        caregiver = claim.part.caregiver
+        since = [payment for day, payment in self.payouts
+                 if day >= claim.filed and party_of(payment.iban) == caregiver]
+        if caregiver not in self.debtors and all(
+                payment.id in self.bank.failed and self.bank.has_told_all_of(payment.batch)
+                for payment in since):
+            self.bank.counts["corrections after two failed transfers"] += len(since) > 1
+            found = cents_of(overpaid[claim.id]["amount"]) if claim.id in overpaid else 0
+            self.ledger.expect("only what was paid is overpaid", found, 0, claim)
+
+    def follow_corrections(self, lowered: list[Claim]) -> None:
         officer = self.registers.officers()[1]
         overpaid: dict[str, Row] = self.ledger.rows(officer, CARE, "overpaid")
+        for one in lowered:
+            self.check_unpaid(one, overpaid)
         for claim, row in overpaid.items():
             more = cents_of(row["amount"]) - self.asked[claim]
             self.asked[claim] += more

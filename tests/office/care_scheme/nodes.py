@@ -4,8 +4,9 @@ from datetime import date
 from pathlib import Path
 
 import play_bank
+from banking.bank import Bank
+from banking.clerk import Clerk
 from care_scheme import ledger
-from care_scheme.facts import START, days
 from care_scheme.ledger import CARE, PAYER, RECOVERY, Row, cents_of
 from town import Role, Town
 
@@ -15,7 +16,6 @@ class Nodes(ledger.Ledger):
         super().__init__()
         self.town, self.templates = town, templates
         self.roles: dict[str, Role] = {}
-        self.uploaded: set[Path] = set()
         for party in ledger.OFFICE, ledger.CITY, ledger.COURT, ledger.AUDITOR, PAYER:
             self.role(party)
         for template in ledger.SETTINGS:
@@ -66,35 +66,26 @@ class Nodes(ledger.Ledger):
                                   self.templates / f"{template}.rules", "--settings", path,
                                   f"--effective={day}")
 
-    def payer(self, accounts: dict[str, str]) -> Role:
+    def use_bank(self, bank: Bank, senders: dict[tuple[date, int], str]) -> None:
         payer = self.role(PAYER)
-        (payer.home / "people.csv").write_text("party,name,iban\n" + "".join(
-            f"{party},Holder {party},{iban}\n" for party, iban in accounts.items()))
+        self.clerk = Clerk(bank, payer, payer, [f"{CARE}/bank", f"{RECOVERY}/bank"], senders, [])
+        self.clerk.options = ["--people=people.csv"]
+
+    def prepare_payer(self, accounts: dict[str, str]) -> None:
+        (self.role(PAYER).home / "people.csv").write_text("party,name,iban\n" + "".join(
+            f"{party},Holder {party},{self.clerk.listed(iban)}\n"
+            for party, iban in accounts.items()))
         self.town.troubled = self.repeating
-        return payer
 
-    def export_orders(self, contract: str, due: date, bank: play_bank.Bank,
+    def export_orders(self, contract: str, due: date,
                       accounts: dict[str, str]) -> list[play_bank.Payment]:
-        payer = self.payer(accounts)
-        payer.do("bank", "export", contract, f"--due={due}", "--only=pay", "--out=bank",
-                 "--people=people.csv", codes=(0, 1))
-        files = sorted(set(payer.home.glob("bank/*.xml")) - self.uploaded)
-        self.uploaded.update(files)
-        return [payment for path in files for payment in bank.take(str(path))]
+        self.prepare_payer(accounts)
+        batches = self.clerk.export(contract, due, "--only=pay", codes=(0, 1))
+        return [payment for batch in batches for payment in batch.payments]
 
-    def import_statement(self, bank: play_bank.Bank, accounts: dict[str, str],
-                         senders: dict[tuple[date, int], tuple[str, str]]) -> None:
-        first = bank.told + days(1) if bank.told else START
-        if not any(first <= entry.day < self.today for entry in bank.entries):
-            return
-        payer = self.payer(accounts)
-        bank.write(str(payer.home / "statement.xml"), first, self.today - days(1))
-        command = ["bank", "import", CARE, "statement.xml", f"--with={RECOVERY}",
-                   "--people=people.csv"]
-        [report] = payer.do(*command, codes=(0, 1))
-        for entry in report["left"]:
-            sender = senders.get((date.fromisoformat(entry["day"]), cents_of(entry["amount"])))
-            self.expect("orders and returns are booked unaided", sender is None, False, entry)
-            command.append(f"--assign={entry['ref']}={'/'.join(sender or ())}")
-        if report["left"] or not report["equal"]:
-            payer.do(*command)
+    def import_files(self, accounts: dict[str, str], last: bool) -> None:
+        self.prepare_payer(accounts)
+        if last:
+            self.clerk.finish()
+        else:
+            self.clerk.import_files(self.clerk.bank.deliver(self.today))

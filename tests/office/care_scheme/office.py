@@ -1,4 +1,6 @@
 """A day at the office: the bank statement, the news, the claims, the recoveries and the payouts."""
+from datetime import date
+
 from care_scheme import checks, facts
 from care_scheme.claims import Claims
 from care_scheme.facts import START
@@ -16,10 +18,10 @@ class Office:
         self.ledger, self.story = ledger, story
         self.truth = World(story.setting, story.facts())
         self.registers = Registers(ledger, World(story.setting, story.beliefs(START)))
-        self.money = Money(ledger, self.registers, self.truth)
+        self.money = Money(ledger, self.registers, self.truth, story.facts())
         self.families = [Claims(ledger, self.registers, family)
                          for family in story.setting.families]
-        self.deposits: dict[Claims, int] = {}  # on no statement yet
+        self.deposits: dict[Claims, tuple[date, int]] = {}  # on no imported statement yet
 
     def found(self) -> None:
         self.registers.found()
@@ -47,9 +49,11 @@ class Office:
     def move_own_money(self, care_is_over: bool) -> None:
         for claims in self.families:
             holder = claims.family.holder
+            if claims in self.deposits:
+                continue
             if claims.lacking:
-                self.deposits[claims] = claims.lacking + RESERVE
-                self.money.transfer(holder, CARE, 4, self.deposits[claims], holder)
+                cents = claims.lacking + RESERVE
+                self.deposits[claims] = self.money.transfer(holder, CARE, 4, cents, holder), cents
             elif care_is_over and claims.own_money > 0:
                 self.ledger.tell(claims.filer, CARE, "refund", holder=holder, keep="0 EUR")
                 claims.own_money = 0
@@ -58,19 +62,26 @@ class Office:
         today, money = self.ledger.today, self.money
         self.registers.world = World(self.story.setting, self.story.beliefs(today))
         self.ledger.repeating = money.happens("repeats")
-        money.import_statement()
-        while self.deposits:
-            claims, cents = self.deposits.popitem()
-            claims.own_money += cents
+        money.import_files()
+        for claims, (day, cents) in list(self.deposits.items()):
+            if money.bank.statement_of(day):
+                claims.own_money += cents
+                del self.deposits[claims]
+        money.decide_proposals()
         corrections = self.corrections()
+        before = [(claim, claim.paid + claim.own) for claims in self.families
+                  for claim in claims.all]
         self.tell_news()
         checks.claims_are_as_recorded(self.ledger, self.registers, self.families)
         money.uphold_objections()
         if self.corrections() > corrections:
-            money.follow_corrections()
+            money.follow_corrections([claim for claim, cents in before
+                                      if claim.paid + claim.own < cents])
         closing = today >= facts.months_after(self.story.setting.end, -4)
         self.move_own_money(closing)
         money.export_orders(CARE)
         if today.month in (1, 7) or closing:
             money.export_orders(RECOVERY)
+        if today >= facts.months_after(self.story.setting.end, -1):
+            money.write_off()
         self.ledger.repeating = False

@@ -8,9 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import play_bank
+from banking.bank import Bank
 from care_scheme import ledger
 from care_scheme.facts import START
-from care_scheme.ledger import PAYER, Row, cents_of, euros
+from care_scheme.ledger import CARE, PAYER, RECOVERY, Row, cents_of, euros
 
 LEVEL = 3
 
@@ -88,27 +89,42 @@ class Offline(ledger.Ledger):
             path.write_text(text.replace(f'"{ledger.OFFICE}"', f'"{ledger.NEW_OFFICE}"'), "utf-8")
             self.ask({"deploy": str(path)})
 
-    def export_orders(self, contract: str, due: date, bank: play_bank.Bank,
+    def use_bank(self, bank: Bank, senders: dict[tuple[date, int], str]) -> None:
+        self.bank, self.senders = bank, senders
+        bank.plain = True
+
+    def set_off(self, party: str) -> None:
+        """As `bank export` does before it pays from the care contract."""
+        contested = self.tables[RECOVERY, "contested"].get((party,), {"amount": "0"})
+        debt = -self.amounts[RECOVERY, f"receivable[{party}]"] - cents_of(contested["amount"])
+        if debt > 0 and self.amounts[CARE, f"payable[{party}]"] > 0:
+            no = len(self.tables[CARE, "set_off_sent"]) + 1
+            self.tell(PAYER, CARE, "send_set_off", no=no, who=party, at_most=euros(debt))
+            self.tell(PAYER, RECOVERY, "take_set_off", no=no)
+
+    def export_orders(self, contract: str, due: date,
                       accounts: dict[str, str]) -> list[play_bank.Payment]:
-        batch = str(due)
+        batch = f"{due}/{self.events}"
+        for party in accounts if contract == CARE else ():
+            self.set_off(party)
         whom = [party for party in accounts if self.amounts[contract, f"payable[{party}]"] > 0]
         if not whom:
             return []
         self.tell(PAYER, contract, "bank_order", batch=batch, way="pay", due=due, whom=whom)
         payments = [play_bank.Payment(-cents_of(item["amount"]), accounts[party],
-                                      id=f"{contract} {batch} {party}")
+                                      id=f"{contract} {batch} {party}", batch=batch)
                     for party, item in self.rows(PAYER, contract, "bank_item", batch).items()]
-        bank.book(due, "PMNT ICDT ESCT", payments, batch)
+        self.bank.execute(play_bank.Batch(due, payments), self.today)
         return payments
 
-    def import_statement(self, bank: play_bank.Bank, accounts: dict[str, str],
-                         senders: dict[tuple[date, int], tuple[str, str]]) -> None:
-        new = [e for e in bank.entries if e.day < self.today and e.ref not in self.booked]
+    def import_files(self, accounts: dict[str, str], last: bool) -> None:
+        self.bank.deliver(self.today)
+        new = [e for e in self.bank.entries if e.day < self.today and e.ref not in self.booked]
         for entry in sorted(new, key=lambda entry: entry.day):
             self.booked.add(entry.ref)
             for payment in entry.payments:
                 if not payment.id:
-                    contract, party = senders[entry.day, payment.cents]
+                    contract, party = self.senders[entry.day, payment.cents].split("/")
                     self.tell(PAYER, contract, "bank_received", ref=entry.ref, who=party,
                               amount=euros(payment.cents), booked=entry.day)
                     continue

@@ -5,10 +5,11 @@ from fractions import Fraction
 
 from energy import facts, model, payers
 from energy.facts import days
-from energy.records import CONTRACT, cents_of, ledger_name, party_of
+from energy.records import CONTRACT, cents_of, party_of
 from story import Failure
 
 PARTIES = (*facts.MEMBERS, model.SUPPLIER)
+SMALLEST_DEBT = 100  # less is neither debited nor reminded
 
 
 def expect(office, check, actual, wanted, subject=""):
@@ -120,16 +121,14 @@ def accounts_are_settled(office):
         owed[party] += tax
     for a in office.records.adjustments:
         owed[a.party] -= a.tax * (a.kind == "write_off")  # part of the amount written off
-    for party in PARTIES:
+    for party, wallet in zip(PARTIES, office.records.wallets(PARTIES), strict=True):
         donated = sum(gift.cents for gift in truth.all(facts.Donation, member=party))
         left = (owed[party] + truth.opening(party) + donated - office.written_off[party]
                 - office.payers.paid(party, today))
-        [account] = office.manager.lines("balance", f"{CONTRACT}/wallet[{ledger_name(party)}]")
-        expect(office, "accounts equal the model's", -cents_of(account["amount"]), left, party)
+        expect(office, "accounts equal the model's", -wallet, left, party)
         stays = any(row.member == party and (row.until or date.max) > today
                     for row in truth.holdings())
-        if left > 0 or not (stays and office.setting.carry_credit):
+        if left >= SMALLEST_DEBT or left < 0 and not (stays and office.setting.carry_credit):
             expect(office, "no money is stuck", left, 0, party)
-    for name, wanted in ("at_bank", -office.payers.bank.balance()), ("under_way", 0):
-        [account] = office.manager.lines("balance", f"{CONTRACT}/{name}")
-        expect(office, "bank and ledger agree", cents_of(account["amount"]), wanted, name)
+    expect(office, "bank and ledger agree", office.records.balances(["at_bank", "under_way"]),
+           [-office.payers.bank.balance(), 0], "at the bank, and under way")

@@ -7,6 +7,7 @@ import dataclasses
 import datetime
 from datetime import date
 
+from banking.facts import Habits, mishaps
 from story import Episode, Story
 
 FLATS, ROOFS = (1, 2, 3, 4, 7), (5, 6)
@@ -41,7 +42,7 @@ class Setting:
     carry_credit: bool
     terms: dict
     first_number: int
-    bank_style: str
+    bank: Habits
     weather: int  # the seed of the readings
     upgrade: date | None  # until then the community runs release 0.3.0
 
@@ -151,9 +152,7 @@ INCIDENTS = (
     "pays twice",
     "false return",      # a stranger sends a cent and quotes the id of a payout
     "partial refund",    # a payee sends part of a payout back
-    "lost files",        # the bank never gets them, and the office withdraws their orders
     "wrong payer",       # the office books a transfer for another member at first
-    "mixed statements",  # they overlap, and the later one is imported first
     "holiday",           # the office skips its visit
     "crashes",           # its commands are killed and repeated
     "repeats",           # it does its work twice
@@ -275,7 +274,7 @@ FREQUENCIES = {
     Inventor.move: 8, Inventor.replacement: 2, Inventor.swap: 1, Inventor.term: 5,
     Inventor.wrong_founding: 0.7, Inventor.tariff: 4, Inventor.own_vat: 2, Inventor.charge: 3,
     Inventor.misreading: 3, Inventor.opening: 2, Inventor.donation: 1.5, Inventor.death: 0.7,
-    Inventor.new_account: 1.5, Inventor.incident: 28,
+    Inventor.new_account: 1.5, Inventor.incident: 23,
 }
 
 
@@ -288,7 +287,9 @@ def invent_setting(draw, args):
         carry_credit=draw.random() < 0.7,
         terms={name: draw.choice(values) for name, values in TERMS.items()},
         first_number=1 if args.upgrade else draw.choice([1, 214, 9990]),
-        bank_style=draw.choice(["fr", "nl", "de", "at", "bare"]), weather=draw.randrange(10**6),
+        bank=Habits(draw.choice(["fr", "nl", "de", "at", "bare"]), draw.randrange(10**6),
+                    calm=months_after(start, args.months + 1)),
+        weather=draw.randrange(10**6),
         upgrade=date(2027, 7, VISIT_DAY + 1) if args.upgrade else None)
 
 
@@ -311,4 +312,6 @@ def invent(draw, args):
             episodes += occurrence(inventor)
     if setting.upgrade:
         episodes = [before_upgrade(episode, setting.upgrade) for episode in episodes]
+    episodes += mishaps(draw, setting.start, months_after(setting.start, args.months - 1),
+                        (args.months + 6) / 14)
     return Story(setting, tuple(episodes))

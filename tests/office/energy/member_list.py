@@ -29,22 +29,24 @@ def value_on(history, month):
     return history[max(since for since in history if since <= month)]
 
 
-def person(world, party, today):
+def person(world, party, today, listed):
+    """`listed` replaces an account or mandate that the bank has barred."""
     dead = payers.has_died(world, party, today)
     row = {"Member number": party, "Name": f"Name {party}", "Postcode": 4999, "City": "Au",
            "Street": f"Feldweg {1 + len(world.all(facts.NewAccount, member=party))}",
            "Country": "AT", "VAT number": "ATU12345675", "Note": "Steuerfrei",
-           "IBAN": payers.iban(party, payers.HEIRS) if dead else
-           payers.account_on(world, party, today)}
+           "IBAN": listed(payers.iban(party, payers.HEIRS) if dead else
+                          payers.account_on(world, party, today))}
     if party == payers.ORGANISER:
         row["Creditor ID"] = play_bank.CREDITOR
     elif party not in (*payers.ROLES, *facts.PAY_BY_TRANSFER) and not dead:
-        row |= {"Mandate": f"M-{party}", "Mandate date": "2026-12-01"}
+        row |= {"Mandate": listed(f"M-{party}"), "Mandate date": "2026-12-01"}
     return row
 
 
 class MemberList:
-    def __init__(self):
+    def __init__(self, listed):
+        self.listed = listed
         self.prices = {}       # by (member, number): the listed prices by their first day
         self.last_listed = {}  # by member: one of her rows
 
@@ -88,10 +90,10 @@ class MemberList:
                                extrasaction="ignore")
         table.writeheader()
         for role in payers.ORGANISER, SUPPLIER, payers.TAX_OFFICE:
-            table.writerow(person(world, role, today))
+            table.writerow(person(world, role, today, self.listed))
         for row in rows:
             since, price = max(self.prices[row[:2]].items())
-            table.writerow(person(world, row.member, today) | {
+            table.writerow(person(world, row.member, today, self.listed) | {
                 "Meter": meter_id(row.number), "Since": row.since,
                 "Last day": row.until and row.until - days(1),
                 "Price" if row.site in ROOFS else "Consumer price": price and per_kwh(price),

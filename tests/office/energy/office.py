@@ -8,11 +8,11 @@ import zoneinfo
 from fractions import Fraction
 
 import harness
+from banking.clerk import Clerk, check_payee
 from energy import facts, model, payers
 from energy.facts import ROOFS, days, months_after
 from energy.member_list import MemberList, euros, meter_id, per_kwh, value_on
-from energy.records import CONTRACT, MANAGER, Records, cents_of, ledger_name, party_of
-from story import Failure
+from energy.records import CONTRACT, MANAGER, Records, ledger_name, party_of
 
 ZONE = zoneinfo.ZoneInfo("Europe/Vienna")
 READING_OPTIONS = [f"--column={name}={name}" for name in ("time", "meter", "consumption",
@@ -33,12 +33,16 @@ class Office:
         self.town, self.story, self.setting = town, story, story.setting
         self.truth = model.World(self.setting, story.facts())
         self.world = model.World(self.setting, [])  # as the office believes it to be
-        self.payers = payers.Payers(self.truth)
+        self.payers = payers.Payers(self.truth, story.facts(), ledger_name)
         self.manager = town.enrol(MANAGER, "ville")
         self.grid = town.enrol("au.grid", "energie")
         self.records = Records(self.manager)
-        self.members = MemberList()
-        self.current = self.setting.upgrade is None  # whether it runs this release
+        self.bank = self.payers.bank
+        self.bank.counts["write-offs"] = 0
+        self.clerk = Clerk(self.bank, self.manager, self.manager, [f"{CONTRACT}/at_bank"],
+                           self.payers.senders, [f"--fees={MANAGER}"])
+        self.members = MemberList(self.clerk.listed)
+        self.use_release(current=self.setting.upgrade is None)
         # What it has told the product so far.
         self.list_text = None
         self.terms = {name: {self.setting.start: value}
@@ -46,13 +50,17 @@ class Office:
         self.own_vat = collections.defaultdict(lambda: {self.setting.start: None})
         self.charges, self.donations, self.imported, self.settled = {}, {}, {}, {}
         self.written_off = collections.Counter()
-        self.uploaded, self.lost = set(), []
-        self.statement_day = self.setting.start  # the first day of the next statement
+        self.declared = self.setting.start  # the first quarter without a VAT return
         self.has_adjusted = False  # since the adjustments were last read
 
     @property
     def today(self):
         return self.town.today
+
+    def use_release(self, current):
+        """Release 0.3.0 has no directory, and reads no status reports."""
+        self.current, self.bank.plain = current, not current
+        self.clerk.options = [] if current else ["--people=members.csv"]
 
     def submit(self, event, **args):
         self.manager.do("submit", CONTRACT, event, "--as", MANAGER,
@@ -95,7 +103,8 @@ class Office:
         self.town.council.run("propose", "upgrades", "community", "--repair",
                               f"--effective={self.setting.start}")
         self.deploy_directory()
-        self.current = True
+        self.use_release(current=True)
+        self.declared = self.today.replace(day=1)
         self.charges = dict.fromkeys(self.charges)  # submitted again, they follow the VAT rate
         self.tell_members()
         for period in self.settled:
@@ -269,35 +278,9 @@ class Office:
 
     # ---- money ----
 
-    def statement_command(self, first, last):
-        self.payers.bank.write(self.manager.home / "statement.xml", first, last)
-        return ["bank", "import", CONTRACT, "statement.xml", f"--fees={MANAGER}",
-                *["--people=members.csv"] * (not self.current)]
-
-    def payer_of(self, entry):
-        """What the manager finds out by asking. None for an order or its return."""
-        return self.payers.unclear.get(
-            (datetime.date.fromisoformat(entry["day"]), cents_of(entry["amount"])))
-
-    def import_statement(self):
-        first, last = self.statement_day, self.today - days(1)
-        if self.current:  # release 0.3.0 keeps no reasons of returns
-            self.payers.closed |= self.payers.closed_accounts(first, last)
-        if self.payers.incident("mixed statements", self.today):
-            self.manager.do(*self.statement_command(last - days(14), last), codes=(0, 1))
-            first = max(first - days(20), self.setting.start)
-        command = self.statement_command(first, last)
-        [report] = self.manager.do(*command, codes=(0, 1))
-        if any(self.payer_of(entry) is None for entry in report["left"]):
-            raise Failure("orders and returns are booked unaided", report["left"], self.today)
-        payer = {entry["ref"]: ledger_name(self.payer_of(entry)) for entry in report["left"]}
-        if self.payers.incident("wrong payer", self.today):
-            payer |= {entry["ref"]: entry["who"] for entry in report["booked"]
-                      if self.payer_of(entry)}
-            self.manager.do(*command, *(f"--assign={ref}={ledger_name(2)}" for ref in payer))
-        if payer or not report["equal"]:
-            self.manager.do(*command, *(f"--assign={ref}={who}" for ref, who in payer.items()))
-        self.statement_day = self.today
+    def import_bank_files(self):
+        mistaken = self.payers.incident("wrong payer", self.today)
+        self.clerk.import_files(self.bank.deliver(self.today), ledger_name(2) if mistaken else None)
 
     def chase_debts(self, books):
         """The debts of the dead are written off, less later credit; others get a reminder."""
@@ -310,6 +293,7 @@ class Office:
                     # Her invoices may have several rates, and then one has to be given.
                     self.adjust(party, "write_off", cents, "Deceased", vat_rate="20 pct")
                     self.written_off[party] += cents
+                    self.bank.counts["write-offs"] += 1
             elif account["overdue_cents"] > 0 and party in (model.SUPPLIER, *facts.PAY_BY_TRANSFER):
                 self.payers.transfer(party, self.today + days(5), account["overdue_cents"],
                                      account["party"])
@@ -327,19 +311,14 @@ class Office:
             self.payers.transfer(payers.TAX_OFFICE, self.today + days(15), -cents, "USt-Gutschrift")
 
     def export_orders(self):
-        folder = self.manager.home / "bank"
-        self.manager.do("bank", "export", CONTRACT, f"--due={self.today + days(14)}",
-                        "--out", folder, *["--people=members.csv"] * (not self.current))
-        for path in sorted(set(folder.glob("*.xml")) - self.uploaded):
-            self.uploaded.add(path)
-            if self.payers.incident("lost files", self.today):
-                self.lost.append(path.stem)
-            else:
-                self.payers.execute(path, self.today)
-
-    def withdraw_lost_orders(self):
-        while self.lost:
-            self.manager.run("bank", "withdraw", CONTRACT, self.lost.pop())
+        batches = self.clerk.export(CONTRACT, self.today + days(14))
+        for batch in batches:
+            self.payers.react(batch, self.today)
+        payouts = [payment for batch in batches for payment in batch.payments if payment.cents < 0]
+        if payouts and self.current:
+            payees = [payers.party_of(payment.iban) for payment in payouts]
+            for payment, party, cents in zip(payouts, payees, self.records.wallets(payees)):
+                check_payee(self.bank, payment, self.written_off[party] - cents, self.today)
 
     def forget_what_was_done(self):
         """Whatever can safely be repeated is then done again."""

@@ -2,15 +2,15 @@
 from datetime import date
 
 import play_bank
+from banking.bank import Bank, original
 from energy import facts
 from energy.facts import days
 from energy.model import SUPPLIER
-from story import Failure
 
 ORGANISER, TAX_OFFICE = "organiser", "tax office"
 ROLES = {ORGANISER: 90, SUPPLIER: 91, TAX_OFFICE: 92}
 HEIRS = date(2000, 1, 1)  # in place of the day on which an account was opened
-RETURN_FEE = 300
+STRANGER = 77
 
 
 def iban(party, opened=date.min):
@@ -18,7 +18,10 @@ def iban(party, opened=date.min):
 
 
 def party_of(account):
-    number = int(account[-2:])
+    """The organiser gets what a stranger sends, and bears the bank's fees."""
+    number = int(account[-2:] or STRANGER)
+    if number == STRANGER:
+        return ORGANISER
     return next((role for role in ROLES if ROLES[role] == number), number)
 
 
@@ -32,12 +35,11 @@ def has_died(world, party, day):
 
 
 class Payers:
-    def __init__(self, truth):
-        self.truth = truth
-        self.bank = play_bank.Bank(iban(ORGANISER), truth.setting.bank_style)
-        self.movements = []  # (day, party, cents that came in): what really happened
-        self.unclear = {}    # the party of each (day, cents) that the office may have to assign
-        self.closed = set()  # accounts that the bank has reported as closed
+    def __init__(self, truth, known, ledger_name):
+        self.truth, self.ledger_name = truth, ledger_name
+        self.bank = Bank(iban(ORGANISER), truth.setting.bank, truth.setting.start, known,
+                         self.return_reason)
+        self.senders = {}  # the party of each (day, cents) that the office may have to assign
         for gift in truth.all(facts.Donation):
             self.transfer(gift.member, gift.day, gift.cents, "Spende")
 
@@ -46,11 +48,10 @@ class Payers:
                    self.truth.all(facts.Incident, kind=kind, month=day.replace(day=1)))
 
     def transfer(self, party, day, cents, text, order=""):
-        account = account_on(self.truth, party, day) if party != ORGANISER else iban(77)
+        account = account_on(self.truth, party, day) if party != ORGANISER else iban(STRANGER)
         self.bank.book(day, "PMNT RCDT ESCT",
                        [play_bank.Payment(cents, account, text=text, id=order)])
-        self.movements.append((day, party, cents))
-        self.unclear[day, cents] = party
+        self.senders[day, cents] = self.ledger_name(party)
 
     def receive_request(self, party, today, cents, reference):
         """An invoice asks for money. Those with a mandate wait for the direct debit."""
@@ -61,39 +62,31 @@ class Payers:
                 self.transfer(party, today + days(12), cents, reference)
 
     def return_reason(self, payment, day):
-        party = party_of(payment.iban)
-        if payment.iban == iban(party, HEIRS):
+        party, account = party_of(payment.iban), original(payment.iban)
+        if account == iban(party, HEIRS):
             return None
         if has_died(self.truth, party, day):
             return "MD07" if payment.cents > 0 else "AC04"
-        if payment.iban != account_on(self.truth, party, day):
+        if account != account_on(self.truth, party, day):
             return "AC04"
         return "AM04" if payment.cents > 0 and self.incident("no funds", day, party) else None
 
-    def execute(self, path, today):
-        payments = self.bank.take(path)
-        day = self.bank.entries[-1].day
-        later = day + days(3)
-        for payment in payments:
-            party, reason = party_of(payment.iban), self.return_reason(payment, day)
-            if payment.iban in self.closed:
-                raise Failure("a closed account is not used again", payment, today)
-            self.movements.append((day, party, payment.cents))
-            if reason:
-                fee = RETURN_FEE if payment.cents > 0 else 0
-                self.bank.give_back(payment, later, reason, fee)
-                self.movements += [(later, party, -payment.cents), (later, ORGANISER, -fee)]
-            elif payment.cents < -200 and self.incident("false return", today):
+    def react(self, batch, today):
+        """To the payouts that arrive."""
+        later = batch.day + days(3)
+        for payment in batch.payments:
+            party = party_of(payment.iban)
+            if payment.cents >= -200 or payment.id in self.bank.failed:
+                continue
+            if self.incident("false return", today):
                 self.transfer(ORGANISER, later, 1, f"EREF+{payment.id}")
                 later += days(1)
-            elif payment.cents < -200 and party not in ROLES and self.incident(
-                    "partial refund", today):
+            elif party not in ROLES and self.incident("partial refund", today):
                 self.transfer(party, later, -payment.cents // 3, "Zu viel", order=payment.id)
 
-    def closed_accounts(self, first, last):
-        """Those that the statement of these days reports."""
-        return {payment.iban for entry in self.bank.entries if first <= entry.day <= last
-                for payment in entry.payments if payment.reason in ("AC04", "MD07")}
-
     def paid(self, party, until):
-        return sum(cents for day, who, cents in self.movements if who == party and day <= until)
+        """On balance, according to the bank."""
+        return sum(payment.cents * (party_of(payment.iban) == party)
+                   - payment.fee * (party == ORGANISER)
+                   for entry in self.bank.entries if entry.day <= until
+                   for payment in entry.payments)

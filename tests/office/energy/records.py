@@ -46,6 +46,13 @@ class Records:
     def rows(self, table):
         return [(line["key"], line["row"]) for line in self.manager.lines("rows", CONTRACT, table)]
 
+    def balances(self, accounts):
+        [reply] = self.manager.lines("account", "compare", *(f"{CONTRACT}/{a}" for a in accounts))
+        return [cents_of(balance["amount"]) for balance in reply["balances"]]
+
+    def wallets(self, parties):
+        return self.balances(f"wallet[{ledger_name(party)}]" for party in parties)
+
     def read_documents(self):
         """Returns the numbers of the new ones."""
         nets = collections.defaultdict(collections.Counter)

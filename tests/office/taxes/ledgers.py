@@ -4,20 +4,23 @@ import csv
 import json
 import subprocess
 from collections import Counter, defaultdict
-from datetime import date, timedelta
+from datetime import timedelta
 from decimal import Decimal
 
 import town
 from story import Failure
 
-import play_bank  # isort: skip
+# isort: split
+import play_bank
+from banking import clerk
+from banking.bank import Bank
 
 CONTRACT = "city.tax"
 CLI = f"{town.BUILD}/cli/concordat"
 ROLES = {"office": "tax.office", "council": "council.dam", "collector": "tax.collector",
          "controller": "audit.dam", "bank": "bank.gateway"}
-TABLES = ("bill", "instalment", "assessment", "objection", "mistake", "correction", "dunning",
-          "bank_item", "bank_entry")
+# What the simulation reads of these changes only when the office or a payer acts.
+DECIDED = ("instalment", "assessment", "objection", "mistake", "correction")
 PARTS = ("principal", "costs", "penalty")
 DAY = timedelta(1)
 
@@ -33,12 +36,13 @@ def eur(amount):
 class Ledger:
     """`rows` and `balances` are current after read(). Signers are roles or payers."""
 
-    def __init__(self, city):
+    def __init__(self, story):
+        city = story.setting
         self.parties = dict(ROLES)
         self.debited = {payer.name for payer in city.payers if payer.habit == "debit"}
         self.accounts = {payer.name: play_bank.iban("NL", n)
                          for n, payer in enumerate(city.payers, 2)}
-        self.bank = play_bank.Bank(play_bank.iban("NL", 1), style="at")
+        self.bank = Bank(play_bank.iban("NL", 1), city.bank, city.first_day, story.facts())
         self.rows, self.balances = defaultdict(dict), Counter()
         self.today = None
 
@@ -48,14 +52,25 @@ class Ledger:
     def party(self, signer):
         return self.parties.get(signer, signer)
 
+    def attempt(self, signers, event, args):
+        """Why it is rejected; nothing if it is accepted."""
+        raise NotImplementedError
+
+    def submit(self, signers, event, repeat=False, **args):
+        if refusal := self.attempt(signers, event, args):
+            raise Failure(f"{event} is accepted", f"{args}: {refusal}", self.today)
+        if repeat and not self.attempt(signers, event, args):
+            raise Failure(f"{event} counts once", args, self.today)
+
 
 class Offline(Ledger):
     """`concordat rules run`, with the events that the bank commands would send."""
 
     MARK = {"event": "-", "now": "0001-01-01T00:00:00Z"}  # its result ends those of a line
 
-    def __init__(self, city, process, verbose):
-        super().__init__(city)
+    def __init__(self, story, process, verbose):
+        super().__init__(story)
+        self.bank.plain = True
         self.process, self.verbose = process, verbose
         self.imported, self.bookings = set(), {}
 
@@ -91,13 +106,18 @@ class Offline(Ledger):
     def read(self):
         """Every result has been applied already."""
 
-    def submit(self, signers, event, repeat=False, **args):
-        line = {"event": event, "by": [self.party(signer) for signer in signers],
-                "now": f"{self.today}T08:00:00Z", "args": args}
-        if (outcome := self.send(line)[-1])["end"] != "accepted":
-            raise Failure(f"{event} is accepted", f"{args}: {outcome}", self.today)
-        if repeat and self.send(line)[-1]["end"] != "rejected":
-            raise Failure(f"{event} counts once", args, self.today)
+    def finish(self):
+        self.import_files()
+
+    def cost(self):
+        return "offline"
+
+    def attempt(self, signers, event, args):
+        outcome = self.send({"event": event, "by": [self.party(signer) for signer in signers],
+                             "now": f"{self.today}T08:00:00Z", "args": args})[-1]
+        if outcome["end"] == "fault":
+            raise Failure("no event ends in a fault", f"{args}: {outcome}", self.today)
+        return "" if outcome["end"] == "accepted" else str(outcome)
 
     def submit_list(self, signers, event, rows):
         for row in rows:
@@ -123,7 +143,14 @@ class Offline(Ledger):
                     self.bank.book(due, "", [orders[-1]])
         return orders
 
-    def import_statement(self):
+    def rebook(self, ref, day, amount, bill):
+        self.submit(["bank"], "bank_returned", repeat=True, ref=f"{ref}/1", of=ref,
+                    booked=self.today)
+        self.submit(["bank"], "bank_received", repeat=True, ref=f"{ref}/2", who=bill,
+                    amount=eur(amount), booked=day)
+
+    def import_files(self):
+        self.bank.deliver(self.today)
         for entry in sorted(self.bank.entries, key=lambda entry: entry.day):
             if entry.day >= self.today or entry.ref in self.imported:
                 continue
@@ -138,30 +165,51 @@ class Offline(Ledger):
                         **({"batch": payment.batch} if payment.batch else {}))
 
 
+class Tables(dict):
+    """Reads a table when it is first needed."""
+
+    def __init__(self, read):
+        super().__init__()
+        self.read = read
+
+    def __missing__(self, table):
+        return self.setdefault(table, self.read(table))
+
+
 class Nodes(Ledger):
     """The commands of the guide. Each role and payer has only its own key."""
 
-    def __init__(self, city, place, template):
-        super().__init__(city)
+    def __init__(self, story, place, template):
+        super().__init__(story)
         self.town, self.template, self.files = place, template, 0
-        self.stale = self.acted = False
+        self.rows = Tables(self.read_table)
+        self.stale = self.acted = self.decided = False
         self.institution = place.bench.nodes[0]
-        self.roles = {party: place.enrol(party, self.institution)
-                      for party in [*ROLES.values(), *self.accounts]}
-        self.people = self.write("csv", [
-            {"party": party, "name": f"Holder {party}", "iban": account,
-             "mandate": f"M-{party}" if party in self.debited else "",
-             "signed": "2020-01-15" if party in self.debited else "",
-             "creditor": play_bank.CREDITOR if account == self.bank.iban else ""}
-            for party, account in {ROLES["collector"]: self.bank.iban, **self.accounts}.items()])
+        self.roles = {party: place.enrol(party, self.institution) for party in ROLES.values()}
+        self.clerk = clerk.Clerk(self.bank, self.roles[ROLES["collector"]],
+                                 self.roles[ROLES["bank"]], [f"{CONTRACT}/bank_in"], {},
+                                 ["--fees=@fees"])
+        self.people = self.write("csv")
+        self.clerk.options = ["--people", self.people, "--own", ROLES["collector"],
+                              "--directory", place.folder / "directory"]
         source = place.folder / "tax.rules"
         place.council.run("contract", "new", template, "--out", source, "--settings",
                           self.write("yaml", {"name": CONTRACT, "parties": ROLES}))
         place.council.run("contract", "deploy", source)
 
-    def write(self, suffix, content=None):
+    def write_people(self):
+        listed = self.clerk.listed
+        self.write("csv", [
+            {"party": party, "name": f"Holder {party}", "iban": listed(account),
+             "mandate": listed(f"M-{party}") if party in self.debited else "",
+             "signed": "2026-01-15" if party in self.debited else "",
+             "creditor": play_bank.CREDITOR if account == self.bank.iban else ""}
+            for party, account in {ROLES["collector"]: self.bank.iban, **self.accounts}.items()],
+            self.people)
+
+    def write(self, suffix, content=None, path=None):
         self.files += 1
-        path = self.town.folder / f"file{self.files}.{suffix}"
+        path = path or self.town.folder / f"file{self.files}.{suffix}"
         if content is not None:
             with open(path, "w", encoding="utf-8", newline="") as file:
                 if suffix == "csv":
@@ -174,10 +222,17 @@ class Nodes(Ledger):
         return path
 
     def role(self, signer):
-        """Somebody who is about to change the ledger."""
+        """Somebody who is about to decide something."""
+        self.act()
+        self.decided = True
+        party = self.party(signer)
+        if party not in self.roles:
+            self.roles[party] = self.town.enrol(party, self.institution)
+        return self.roles[party]
+
+    def act(self):
         self.catch_up()
         self.stale = self.acted = True
-        return self.roles[self.party(signer)]
 
     def forget(self):
         self.stale = True
@@ -198,17 +253,28 @@ class Nodes(Ledger):
             return
         self.stale = False
         self.catch_up()
-        office, bank = (self.roles[self.party(name)] for name in ("office", "bank"))
-        for table in TABLES:
-            reader = bank if table.startswith("bank_") else office
-            self.rows[table] = {tuple(row["key"]): row["row"]
-                                for row in reader.lines("row", "list", CONTRACT, table)}
+        for table in [table for table in self.rows if self.decided or table not in DECIDED]:
+            del self.rows[table]
+        self.decided = False
         bills = self.rows["bill"]
         accounts = [("owed", key[0], part) for key in bills for part in PARTS]
         accounts += {("revenue", bill["kind"], bill["year"]) for bill in bills.values()}
         accounts += [("excess", payer) for payer in self.accounts] + [("costs",), ("penalties",)]
-        self.read_balances(office, accounts)
-        self.read_balances(bank, [("under_way",), ("bank_in",)])
+        self.read_balances(self.roles[self.party("office")], accounts)
+
+    def read_table(self, table):
+        self.catch_up()
+        reader = self.roles[self.party("bank" if table.startswith("bank_") else "office")]
+        return {tuple(row["key"]): row["row"]
+                for row in reader.lines("row", "list", CONTRACT, table)}
+
+    def finish(self):
+        self.act()
+        self.write_people()
+        self.clerk.finish()
+        self.decided = True
+        self.read()
+        self.read_balances(self.roles[ROLES["bank"]], [("under_way",), ("bank_in",)])
 
     def read_balances(self, reader, accounts):
         for start in range(0, len(accounts), 256):
@@ -219,17 +285,16 @@ class Nodes(Ledger):
             for account, balance in zip(some, reply["balances"], strict=True):
                 self.balances[account] = cents(balance["amount"])
 
-    def submit(self, signers, event, repeat=False, **args):
+    def attempt(self, signers, event, args):
         words = ["submit", CONTRACT, event, "--as", self.party(signers[0]),
                  "--args", self.write("json", args)]
-        for code in (0, 1) if repeat else (0,):
-            if len(signers) == 1:
-                self.role(signers[0]).run(*words, codes=(code,))
-                continue
+        if len(signers) > 1:
             request = self.write("request")
             self.role(signers[0]).run(*words, "--save", request, codes=(1,))
             self.role(signers[1]).run("request", "sign", request, "--as", self.party(signers[1]))
-            self.role(signers[1]).run("submit", request, codes=(code,))
+            words = ["submit", request]
+        done = self.role(signers[-1]).run(*words, codes=(0, 1))
+        return f"{done.stdout}{done.stderr}rejected" if done.returncode else ""
 
     def submit_list(self, signers, event, rows):
         words = ["request", "import", self.write("csv", rows), "--contract", CONTRACT,
@@ -253,28 +318,34 @@ class Nodes(Ledger):
         self.parties["office"] = party
 
     def export(self, due):
-        folder = self.write("out")
-        self.role("collector").do("bank", "export", CONTRACT, "--people", self.people,
-                                  "--due", due, "--out", folder)
-        sent = self.bank.messages
-        return [order for path in sorted(folder.glob("*.xml")) if path.stem not in sent
-                for order in self.bank.take(str(path))]
+        self.act()
+        self.write_people()
+        return [order for batch in self.clerk.export(CONTRACT, due) for order in batch.payments]
 
-    def import_statement(self):
-        if any((self.bank.told or date.min) < e.day < self.today for e in self.bank.entries):
-            statement = self.bank.write(str(self.write("xml")), last=self.today - DAY)
-            self.role("bank").do("bank", "import", CONTRACT, statement, "--people", self.people,
-                                 "--own", ROLES["collector"])
+    def rebook(self, ref, day, amount, bill):
+        self.act()
+        self.clerk.reassign(day, ref, bill)
+
+    def import_files(self):
+        files = self.bank.deliver(self.today)
+        if files or self.clerk.lost or self.clerk.asked - self.clerk.answers.keys():
+            self.act()
+            self.write_people()
+            self.clerk.import_files(files)
+
+    def cost(self):
+        return self.town.cost()
 
 
 @contextlib.contextmanager
-def opened(city, args):
+def opened(story, args):
     if args.nodes:
-        with town.founded(city.first_day, args) as place:
-            yield Nodes(city, place, args.contract)
+        with town.founded(story.setting.first_day, args) as place:
+            clerk.plant(place, args.bug)
+            yield Nodes(story, place, args.contract)
             if failed := place.council.lines("timer", "list", "--refused"):
                 raise Failure("no timer fails", failed)
         return
     with subprocess.Popen([CLI, "contract", "run", args.contract, "-"], text=True,
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
-        yield Offline(city, process, args.verbose)
+        yield Offline(story, process, args.verbose)

@@ -3,6 +3,8 @@ from collections import Counter
 from dataclasses import dataclass
 from datetime import date, timedelta
 
+from banking.bank import original
+from banking.clerk import check_payee
 from story import Failure
 from taxes import facts, model
 from taxes.facts import WEEK
@@ -13,6 +15,8 @@ OFFICE, TWO, COUNCIL = ["office"], ["office", "controller"], ["office", "council
 JOINT_ACCOUNT = play_bank.iban("DE", 1)  # on no list, so only the reference identifies a transfer
 CLOSING_WEEKS = 44  # with the last ones, enough for twelve direct debits of a late bill
 LAST_WEEKS = 16  # in which every remaining debt is paid and all credit refunded
+COUNTED = ("corrections after a supplement", "instalments asked during a debit", "write-offs",
+           "bills whose charges were excused")
 
 
 @dataclass
@@ -25,6 +29,7 @@ class Case:
     relief: int = 0
     waived: int = 0
     count: int = 0
+    supplement: tuple[str, int] | None = None  # its bill and amount
 
 
 @dataclass
@@ -43,7 +48,7 @@ class Books:
     """Questions about the ledger's state."""
 
     def __init__(self, ledger):
-        self.ledger = ledger
+        self.ledger, self.counts = ledger, ledger.bank.counts
 
     def row(self, table, *key):
         return self.ledger.rows[table].get(key)
@@ -58,6 +63,10 @@ class Books:
         row = self.row("bill", bill)
         paid = sum(cents(row.get(field, "0")) for field in ("costs_paid", "penalty_paid"))
         return paid + self.owed(bill, ("costs", "penalty"))
+
+    def is_ordered(self, bill):
+        return any(who == bill and item["state"] == "open"
+                   for (_, who), item in self.ledger.rows["bank_item"].items())
 
     def instalments(self, bill):
         rows = (self.row("instalment", bill, no) for no in range(1, 13))
@@ -80,7 +89,7 @@ class Office(Books):
         self.city = city
         self.rates, self.rate_corrections = {}, Counter()
         self.cases, self.objections, self.issued = {}, set(), 0
-        self.excused = 0
+        self.guessed, self.written_off = set(), Counter()
 
     def work(self, beliefs):
         self.set_rates(of_type(facts.Rate, beliefs))
@@ -93,6 +102,8 @@ class Office(Books):
                 for name, case in self.cases.items()]
         self.correct([row for row in rows if row])
         for name, case in self.cases.items():
+            self.supplement(case, [fact for fact in of_type(facts.Supplement, beliefs)
+                                   if fact.property == name])
             self.arrange(case, [fact.count for fact in of_type(facts.Arrangement, beliefs)
                                 if fact.property == name])
             self.waive(case, model.total(facts.Waiver, name, beliefs))
@@ -133,9 +144,31 @@ class Office(Books):
                 self.ledger.submit([fact.payer], "spread", repeat=True, id=bill,
                                    parts=[{"no": n + 1} for n in range(fact.instalments)])
 
+    def supplement(self, case, guesses):
+        if not guesses:
+            self.take_back_supplement(case)
+        for guess in set(guesses) - self.guessed:
+            self.guessed.add(guess)
+            case.supplement = f"S{1000 + len(self.guessed)}", guess.cents
+            self.ledger.submit(TWO, "supplement", id=case.supplement[0], of=case.bill,
+                               amount=eur(guess.cents), reason="Estimated")
+
+    def take_back_supplement(self, case):
+        if case.supplement:
+            bill, amount = case.supplement
+            self.ledger.submit(TWO, "relieve", id=bill, amount=eur(amount), reason="Estimated")
+        case.supplement = None
+
     def correction(self, case, **args):
-        return {"id": case.bill, "no": self.next_number(case.bill, "tax"), "reason": "Checked",
-                **args}
+        """The calculation gives the whole tax, so a supplement must go first."""
+        row = {"id": case.bill, "no": self.next_number(case.bill, "tax"), "reason": "Checked",
+               **args}
+        if case.supplement:
+            self.counts["corrections after a supplement"] += 1
+            if not self.ledger.attempt(TWO, "correct_bill", row):
+                raise Failure("a correction does not add to a supplement", row, self.ledger.today)
+            self.take_back_supplement(case)
+        return row
 
     def correct(self, rows):
         if rows:
@@ -167,7 +200,8 @@ class Office(Books):
             return
         case.count = counts[0]
         self.ledger.read()
-        if self.owed(case.bill, ["principal"]) > 0:
+        if self.owed(case.bill, ["principal"]) > 0 and not (
+                case.property.payer in self.ledger.debited and self.is_ordered(case.bill)):
             due = date.fromisoformat(self.row("bill", case.bill)["due"])
             charged = [no for bill, no in self.ledger.rows["dunning"] if bill == case.bill]
             self.ledger.submit(OFFICE, "grant_instalments", repeat=True, id=case.bill,
@@ -188,11 +222,20 @@ class Office(Books):
         case.waived = wanted
 
     def excuse(self, payers):
-        """A stranger's payment has stood on these payers' bills, and may have misled them."""
+        """The model does not say what a stranger's payment on her bill, or a direct debit that
+        has failed at the bank, costs a payer."""
         for bill in (bill for payer in sorted(payers) for bill in self.bills(payer)):
             if self.charges(bill) > 0:
                 self.ledger.submit(TWO, "waive", id=bill, reason="Our wrong booking")
-                self.excused += 1
+                self.counts["bills whose charges were excused"] += 1
+
+    def write_off(self, payer):
+        for bill in self.bills(payer):
+            if self.owed(bill) > 0 and bill not in self.written_off:
+                self.written_off[bill] = self.owed(bill)
+                self.counts["write-offs"] += 1
+                self.ledger.submit(TWO, "write_off", repeat=True, ref=bill, who=bill,
+                                   amount=eur(self.owed(bill)), grounds="Bankrupt")
 
     def hear(self, bills):
         """Objections come by letter on the day of the notice, and are answered a week later."""
@@ -214,6 +257,10 @@ class Payments(Books):
     def __init__(self, ledger, city):
         super().__init__(ledger)
         self.city, self.transfers, self.happened = city, [], set()
+        self.holders = {iban: payer for payer, iban in ledger.accounts.items()}
+
+    def holder(self, payment):
+        return self.holders.get(original(payment.iban)) if payment.iban else None
 
     def happens(self, candidates):
         """The first of these facts that has not happened yet."""
@@ -225,9 +272,10 @@ class Payments(Books):
         today = self.ledger.today
         if any(today < fact.until for fact in of_type(facts.NoStatements, beliefs)):
             return
-        self.ledger.import_statement()
+        self.ledger.import_files()
         for transfer in self.transfers:
-            if not transfer.arrived and transfer.day < today and transfer.mistake not in beliefs:
+            if (not transfer.arrived and self.ledger.bank.statement_of(transfer.day)
+                    and transfer.mistake not in beliefs):
                 transfer.arrived = True
                 if transfer.mistake:
                     self.rebook(transfer)
@@ -237,11 +285,7 @@ class Payments(Books):
         wanted = (transfer.quoted, eur(transfer.cents), str(transfer.day), False)
         ref = next(key[0] for key, row in self.ledger.rows["bank_entry"].items()
                    if (row["who"], row["amount"], row["booked"], row["undone"]) == wanted)
-        self.ledger.submit(["bank"], "bank_returned", repeat=True, ref=f"{ref}/1", of=ref,
-                           booked=self.ledger.today)
-        self.ledger.submit(["bank"], "bank_received", repeat=True, ref=f"{ref}/2",
-                           who=next(iter(transfer.meant)), amount=eur(transfer.cents),
-                           booked=transfer.day)
+        self.ledger.rebook(ref, transfer.day, transfer.cents, next(iter(transfer.meant)))
 
     def send(self, payer, day, meant, beliefs):
         bill = next(iter(meant))
@@ -271,6 +315,8 @@ class Payments(Books):
             return self.owed(bill) if last_weeks else self.tax_due(bill, by)
 
         amounts = self.to_pay(payer.name, due)
+        if payer.habit == "debit":
+            amounts = {bill: rest for bill, rest in amounts.items() if rest < model.SMALLEST_DEBT}
         if amounts and payer.habit == "lump" and not last_weeks:
             everything = self.to_pay(payer.name, lambda bill: self.tax_due(bill, date.max))
             self.send(payer.name, today, everything, beliefs)
@@ -283,37 +329,67 @@ class Payments(Books):
         """One file for each due date of the coming week, and one for arrears and refunds."""
         today, balances = self.ledger.today, self.ledger.balances
         days = {max(due, today + DAY) for payer in self.ledger.debited for bill in self.bills(payer)
-                if self.owed(bill) > 0 for due, _ in self.instalments(bill) if due <= today + WEEK}
+                if self.owed(bill) >= model.SMALLEST_DEBT
+                for due, _ in self.instalments(bill) if due <= today + WEEK}
         if any(balances["excess", payer.name] for payer in self.city.payers):
             days.add(today + DAY)
         for day in sorted(days):
             for order in self.ledger.export(day):
-                if order.cents > 0:
+                if order.cents < 0:
+                    self.check_refund(order)
+                elif order.id not in self.ledger.bank.failed:
+                    self.ask_for_instalments(order, beliefs)
                     self.debit(order, day, beliefs)
+
+    def check_refund(self, order):
+        self.ledger.read()
+        owed = sum(map(self.owed, self.bills(self.holder(order))))
+        check_payee(self.ledger.bank, order, owed, self.ledger.today)
+
+    def bill_of(self, order):
+        self.ledger.read()
+        return next(who for (batch, who), item in self.ledger.rows["bank_item"].items()
+                    if batch == order.batch and item["holder"] == self.holder(order)
+                    and cents(item["amount"]) == order.cents)
+
+    def ask_for_instalments(self, order, beliefs):
+        """Only the ordered debit stands in her way. The bank would take all of it."""
+        payer, today = self.holder(order), self.ledger.today
+        for fact in set(of_type(facts.LateChoice, beliefs)) - self.happened:
+            if fact.payer != payer or order.cents < 2 * model.SMALLEST_INSTALMENT:
+                continue
+            bill = self.bill_of(order)
+            row = self.row("bill", bill)
+            if (row["status"] == "due" and str(today) <= row["due"]
+                    and not self.row("correction", bill, "instalments", 1)):
+                self.happened.add(fact)
+                self.counts["instalments asked during a debit"] += 1
+                parts = [{"no": 1}, {"no": 2}]
+                if not self.ledger.attempt([payer], "spread", {"id": bill, "parts": parts}):
+                    raise Failure("a payer's terms are those of her ordered debit", order, today)
 
     def debit(self, order, day, beliefs):
         """If it is returned, she transfers the amount herself a few days later."""
         returned = self.happens(fact for fact in of_type(facts.ReturnedDebit, beliefs)
-                                if self.ledger.accounts[fact.payer] == order.iban)
+                                if fact.payer == self.holder(order))
         if returned:
             self.ledger.bank.give_back(order, day + 5 * DAY)
-            bill = next(who for (batch, who), item in self.read_items()
-                        if batch == order.batch and cents(item["amount"]) == order.cents)
-            self.send(returned.payer, day + 9 * DAY, {bill: order.cents}, [])
+            self.send(returned.payer, day + 9 * DAY, {self.bill_of(order): order.cents}, [])
 
-    def read_items(self):
-        self.ledger.read()
-        return self.ledger.rows["bank_item"].items()
+    def wronged(self):
+        failed = {self.holder(order) for order in self.ledger.bank.failed.values()
+                  if order.cents > 0}
+        return failed | {transfer.mistake.other for transfer in self.transfers if transfer.mistake}
 
     def paid(self):
         """What each payer has paid on balance, according to the bank."""
-        paid, holders = Counter(), {iban: payer for payer, iban in self.ledger.accounts.items()}
+        paid = Counter()
         for transfer in self.transfers:
             paid[transfer.payer] += transfer.cents
         for entry in self.ledger.bank.entries:
             for payment in entry.payments:
-                if payment.iban in holders:
-                    paid[holders[payment.iban]] += payment.cents
+                if payer := self.holder(payment):
+                    paid[payer] += payment.cents
         return paid
 
 
@@ -323,19 +399,23 @@ def equal(check, found, wanted):
         raise Failure(check, "\n".join(differences))
 
 
-def check(story, ledger, payments):
+def check(story, ledger, payments, written_off):
     revenue, taxes, charges = model.expected(story, payments.transfers)
     rows, balances = ledger.rows, ledger.balances
     equal("revenue is the model's",
           Counter({key[1:]: value for key, value in balances.items() if key[0] == "revenue"}),
           revenue)
-    equal("each payer has paid her tax and the charges of the model", payments.paid(),
-          taxes + charges)
+    settled = payments.paid()
+    for bill, amount in written_off.items():
+        settled[rows["bill"][bill,]["payer"]] += amount
+    equal("each payer has paid her tax and the charges of the model", settled, taxes + charges)
     equal("the ledger's totals are the bank's and the model's",
           Counter(bank=-balances["bank_in",], charges=balances["costs",] + balances["penalties",]),
           Counter(bank=ledger.bank.balance(), charges=charges.total()))
     stuck = [key for key, value in balances.items()
-             if value and key[0] in ("owed", "excess", "under_way")]
+             if value and key[0] in ("owed", "excess", "under_way")
+             and written_off.keys().isdisjoint(key)]
+    stuck += [bill for bill, amount in written_off.items() if payments.owed(bill) != amount]
     stuck += [key for key, row in rows["bill"].items() if row["status"] != "paid"]
     stuck += [key for table in ("objection", "bank_item") for key, row in rows[table].items()
               if row["state"] == "open"]
@@ -350,7 +430,10 @@ def play(story, args):
     city = story.setting
     told = {day for e in story.episodes for day in (e.heard, e.corrected) if day}
     closing = max(told, default=city.first_day) + CLOSING_WEEKS * WEEK
-    with opened(city, args) as ledger:
+    closing = max(closing, city.bank.calm + 4 * WEEK)
+    bankrupt = {fact.payer for fact in of_type(facts.Bankruptcy, story.facts())}
+    with opened(story, args) as ledger:
+        ledger.bank.counts.update(dict.fromkeys(COUNTED, 0))
         office, payments = Office(ledger, city), Payments(ledger, city)
         for week in range((closing - city.first_day) // WEEK + LAST_WEEKS):
             today = city.first_day + week * WEEK
@@ -364,16 +447,18 @@ def play(story, args):
                 office.work(beliefs)
             ledger.read()
             if today >= closing:
-                office.excuse({t.mistake.other for t in payments.transfers if t.mistake})
+                office.excuse(payments.wronged())
                 ledger.read()
             for payer in city.payers:
-                if payer.habit != "debit":
+                if payer.name in bankrupt and today >= closing:
+                    office.write_off(payer.name)
+                elif payer.habit != "debit" or today >= closing:
                     payments.pay(payer, beliefs, today >= closing)
             payments.export(beliefs)
             for episode in story.episodes:
                 if isinstance(episode.fact, facts.NewOffice) and episode.heard == today:
                     ledger.hand_over(episode.fact.party)
         ledger.go(today + WEEK)
-        ledger.forget()
-        ledger.read()
-        return f"{check(story, ledger, payments)}, {office.excused} excused"
+        ledger.finish()
+        summary = check(story, ledger, payments, office.written_off)
+        return f"{summary}, {ledger.cost()}", ledger.bank.counts

@@ -1,0 +1,39 @@
+/* Planted bugs for `concordat bank import`: $OFFICE_BUG names the fix that is removed. The linker
+ * routes the calls from other files to these wrappers. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "apps/formats/bank/kept.h"
+#include "apps/formats/bank/match_rejected.h"
+
+#define WRAPPED(name) extern __typeof__(name) __real_##name, __wrap_##name
+
+WRAPPED(match_rejected_cancels);
+WRAPPED(match_rejected_booked_share);
+WRAPPED(kept_statements);
+
+static bool is_planted(const char *name)
+{
+    const char *planted = getenv("OFFICE_BUG");
+    return planted != NULL && strcmp(planted, name) == 0;
+}
+
+/* A rejected order that the bank books with its batch counts as a payment, */
+bool __wrap_match_rejected_cancels(const struct match *m, const struct match_order *o)
+{
+    return !is_planted("rejected-order-paid") && __real_match_rejected_cancels(m, o);
+}
+
+/* and its take-back does not undo that. */
+struct match_booking *
+__wrap_match_rejected_booked_share(struct match *m, const struct match_order *o, bool confirmed)
+{
+    return is_planted("rejected-order-paid") ? NULL
+                                             : __real_match_rejected_booked_share(m, o, confirmed);
+}
+
+/* An entry that comes before what it belongs to is reported once, and then forgotten. */
+json_t *__wrap_kept_statements(const struct match *m, const char *const *whys)
+{
+    return is_planted("early-entry-forgotten") ? json_array() : __real_kept_statements(m, whys);
+}
