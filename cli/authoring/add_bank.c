@@ -6,6 +6,7 @@
 #include "cli/common/law.h"
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
+#include "cli/common/source_notes.h"
 #include "cli/common/source_print.h"
 #include "cli/template/tokens.h"
 #include "crypto/keyfile.h"
@@ -33,15 +34,22 @@ static unsigned highest_clause(const struct rules_program *p, struct arena *a)
     return (unsigned)highest;
 }
 
+static const struct party *find_signer(const struct addition *add)
+{
+    const struct rules_program *p = add->file->program;
+    for (size_t i = 0; i < p->party_count; i++) {
+        if (bytes_equal(p->parties[i]->name, bytes_text(add->signer))) {
+            return p->parties[i];
+        }
+    }
+    return NULL;
+}
+
 static err check_arguments(const struct addition *add, struct errtext *reterr)
 {
     const struct rules_program *p = add->file->program;
     const struct family *family = program_family(p, bytes_text(add->account));
-    size_t i = 0;
-    while (i < p->party_count && !bytes_equal(p->parties[i]->name, bytes_text(add->signer))) {
-        i++;
-    }
-    if (i == p->party_count) {
+    if (find_signer(add) == NULL) {
         return err_fail(reterr, ERR_INVALID,
                         "the header has no line 'party %s = ...' for the signer", add->signer);
     }
@@ -62,15 +70,6 @@ static const char *include_line(const struct addition *add)
     return arena_printf(
         add->arena, "include bank_wallet(signer: %s, wallet: %s, zone: \"%.*s\") from clause %u\n",
         add->signer, add->account, BYTES_ARG(zone), add->first_clause);
-}
-
-/* The name that the declaration at t introduces; NULL if t begins none. */
-static const struct token *declared_name(const struct token *t)
-{
-    const bool declares = token_is(t, "table") || token_is(t, "account") || token_is(t, "define") ||
-                          token_is(t, "on") || token_is(t, "term") || token_is(t, "party") ||
-                          token_is(t, "parameter") || token_is(t, "uses");
-    return declares && t[1].kind == TOKEN_NAME ? &t[1] : NULL;
 }
 
 /* The module's tokens, expanded apart from the contract, which may have them already. */
@@ -133,7 +132,7 @@ static bool compiles(struct addition *add, struct bytes source)
         return false;
     }
     if (failed(rules_compile(&add->file->env, expansion.text, &program, &diag))) {
-        source_print_error(expansion_locate(&expansion, diag.line, diag.column), diag.message);
+        source_print_diag(&expansion, &diag);
         const uint32_t level = law_level_needed(&add->file->env, expansion.text);
         if (level > 0) {
             complain(EXIT_USAGE, "the bank events need feature level %u", level);
@@ -156,6 +155,12 @@ static void report(const struct given *g, const struct addition *add)
             "Added the bank events to %s, as clauses %u to %u\nNext: concordat contract test %s\n",
             add->out, add->first_clause, add->last_clause, add->out);
     }
+    const struct bytes party = find_signer(add)->text;
+    complain(EXIT_DONE,
+             "note: to test them, put this line into a file of the contract's test folder: "
+             "include bank_tests(orderer: \"%.*s\", booker: \"%.*s\", credit: %s, debt: %s, "
+             "collects: true, writes_off: false) from clause %u",
+             BYTES_ARG(party), BYTES_ARG(party), add->account, add->account, add->first_clause);
     complain(EXIT_DONE, "note: %s will read every account of %s", add->signer, add->account);
     if (!program_family(add->file->program, bytes_text(add->account))->unlimited) {
         complain(EXIT_DONE,

@@ -11,6 +11,7 @@
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
 #include "cli/common/source_print.h"
+#include "cli/governance/proposal_diff.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
 #include "rules/tools/retention.h"
@@ -132,6 +133,44 @@ static void print_permanent(const struct rules_program *p)
     }
 }
 
+/* A test file's first comments would count as the end of the clause before them. */
+static struct bytes without_leading_comments(struct bytes text)
+{
+    while (bytes_has_prefix(text, bytes_text("//")) || bytes_has_prefix(text, bytes_text("\n"))) {
+        const uint8_t *end = memchr(text.data, '\n', text.size);
+        const size_t size = end == NULL ? text.size : (size_t)(end - text.data) + 1;
+        text = bytes_of(text.data + size, text.size - size);
+    }
+    return text;
+}
+
+static bool has_part(const json_t *diff, const json_t *wanted)
+{
+    size_t i;
+    const json_t *part;
+    json_array_foreach(diff, i, part)
+    {
+        if (json_equal(json_object_get(part, "part"), json_object_get(wanted, "part"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A deployed text comes without its test folder, so what only the new folder has is not new. */
+static void drop_parts_of_folder(json_t *parts, struct bytes old, struct bytes new)
+{
+    json_t *without_folder = proposal_diff_of_texts(old, new);
+    for (size_t i = json_array_size(parts); i-- > 0;) {
+        const json_t *part = json_array_get(parts, i);
+        if (strcmp(json_string_value(json_object_get(part, "change")), "new") == 0 &&
+            !has_part(without_folder, part)) {
+            json_array_remove(parts, i);
+        }
+    }
+    json_decref(without_folder);
+}
+
 /* The contract followed by its test folder, so that a test that has only moved is no change. */
 static err with_tests(const struct law_file *file, struct arena *a, struct compared_version *ret,
                       struct errtext *reterr)
@@ -142,7 +181,8 @@ static err with_tests(const struct law_file *file, struct arena *a, struct compa
     buf_init_in(&text, a, TEST_FOLDER_ARENA_MAX);
     buf_put_bytes(&text, law_file_loaded(file).text);
     for (size_t i = 0; i < files.count; i++) {
-        buf_printf(&text, "\n%.*s", BYTES_ARG(files.texts[i]));
+        const struct bytes tests = without_leading_comments(files.texts[i]);
+        buf_printf(&text, "\n%.*s", BYTES_ARG(tests));
     }
     *ret = (struct compared_version){file->program, buf_bytes(&text)};
     return err_ok();
@@ -156,6 +196,9 @@ static err compare(const struct law_file *old, const struct law_file *new, struc
     TRY(with_tests(old, a, &last, reterr));
     TRY(with_tests(new, a, &next, reterr));
     *ret = version_diff_check(last, next);
+    if (test_folder_find(old->path, a) == NULL) {
+        drop_parts_of_folder(json_object_get(*ret, "parts"), last.text, law_file_loaded(new).text);
+    }
     if (json_is_null(json_object_get(*ret, "refused")) &&
         !test_folder_passes(new->path, new->program)) {
         json_object_set_new(*ret, "refused", json_string("its test folder fails"));
@@ -170,6 +213,12 @@ static int check_against(const struct given *g, const struct law_file *new, stru
     int code = law_file_beside(new, path, true, &old);
     if (code != EXIT_DONE) {
         return code;
+    }
+    if (source_is_expanded(law_file_loaded(&old), SOURCE_CONTRACT)) {
+        complain(EXIT_DONE,
+                 "warning: %s is expanded with today's modules, so their changes are not shown; "
+                 "compare with the deployed text, which `concordat contract get` prints",
+                 path);
     }
     json_t *judged = NULL;
     struct errtext why;
@@ -206,7 +255,7 @@ static int run_check(const struct given *g)
     }
     struct source_map map;
     source_map_open(&map, law_file_loaded(&t), SOURCE_CONTRACT);
-    generated_warn_of_all(map.loaded, SOURCE_CONTRACT);
+    generated_warn(map.loaded, SOURCE_CONTRACT);
     warn_of_timers(t.program, &map);
     if (given_has(g, "against")) {
         code = check_against(g, &t, &map);

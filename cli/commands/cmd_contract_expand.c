@@ -21,6 +21,7 @@ static const struct option OPTIONS[] = {
     {"out", "FILE", "write the expansion of a single source to this file", false},
     {"check", NULL, "write nothing; exit with 1 if a file would change", false},
     {"force", NULL, "let --write replace a file that was written or edited by hand", false},
+    {"module", NULL, "FILE is the name of a delivered module: print it as it is", false},
     FILE_REGISTRY_OPTION,
     LEDGER_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
@@ -173,8 +174,28 @@ static int run_job(struct job *j, const struct law_file *env)
     return code != EXIT_DONE ? code : j->out == NULL ? print_text(j) : update(j);
 }
 
+static int print_module(const struct given *g)
+{
+    if (g->argument_count > 1 || given_has(g, "write") || given_has(g, "check") ||
+        given_has(g, "out")) {
+        return complain(EXIT_USAGE,
+                        "--module prints one module; leave out --write, --check and --out");
+    }
+    struct arena a;
+    struct errtext why;
+    struct job job = {.given = g, .arena = &a};
+    arena_init(&a, EXPAND_ARENA_MAX);
+    const err e = source_delivered_module(g->arguments[0], &a, &job.expanded, &why);
+    const int code = failed(e) ? complain_err(e, &why) : print_text(&job);
+    arena_done(&a);
+    return code;
+}
+
 static int run_expand(const struct given *g)
 {
+    if (given_has(g, "module")) {
+        return print_module(g);
+    }
     const bool to_files = given_has(g, "write") || given_has(g, "check");
     struct law_file env;
     if (g->argument_count > 1 && (given_has(g, "out") || !(to_files || g->json))) {
@@ -208,6 +229,7 @@ const struct command CONTRACT_EXPAND = {
     OPTIONS,
     "  concordat contract expand heat.rules | less\n"
     "  concordat contract expand heat.rules --out voted/heat.rules\n"
+    "  concordat contract expand --module bank | less\n"
     "  concordat contract expand --write contracts/src/*\n"
     "  concordat contract expand --check contracts/src/* || echo 'out of date'\n",
     run_expand};

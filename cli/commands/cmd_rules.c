@@ -40,14 +40,19 @@ static int test_contract(const struct given *g, struct arena *a)
     struct test_files files;
     struct errtext why;
     struct law_file t;
-    err e = one_file ? test_file_read(path, a, &files, &why)
-                     : test_folder_read(path, a, &files, &why);
+    err e =
+        one_file ? test_file_read(path, a, &files, &why) : test_folder_read(path, a, &files, &why);
     e = failed(e) || !one_file ? e : test_file_contract(path, a, &contract, &why);
     const int code = failed(e) ? source_complain(e, &why) : law_file_open_path(g, contract, &t);
     if (code != EXIT_DONE) {
         return code;
     }
-    generated_warn_of_source(law_file_loaded(&t), SOURCE_CONTRACT);
+    generated_warn(law_file_loaded(&t), SOURCE_CONTRACT);
+    if (files.count == 0 && rules_program_facts(t.program)->test_count == 0) {
+        complain(EXIT_DONE,
+                 "note: %s has no tests; those of NAME.rules are in it or in NAME.tests/*.test",
+                 path);
+    }
     const bool passed = (one_file || law_own_tests_run(&t, g, print_passed)) &&
                         test_files_run(&files, t.program, g, print_passed);
     return law_file_close(&t, passed ? EXIT_DONE : EXIT_REFUSED);

@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "cli/authoring/normalize.h"
 #include "cli/common/contract_paths.h"
+#include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
@@ -80,7 +81,10 @@ static int fmt_finish(const struct given *g, struct bytes before, struct bytes a
 static void tell_mended(const struct given *g, json_t *mended, bool written)
 {
     if (g->json && (given_has(g, "write") || given_has(g, "check"))) {
-        show_json_line(json_pack("{s:O}", written ? "mended" : "to_mend", mended));
+        show_json_line(
+            json_pack("{s:o*,s:O}", "file",
+                      g->argument_count > 1 ? show_text(bytes_text(g->arguments[0])) : NULL,
+                      written ? "mended" : "to_mend", mended));
     } else {
         mending_print(mended, g->arguments[0], written ? "mended" : "to mend");
     }
@@ -97,8 +101,11 @@ static bool is_part(const char *path, struct bytes text)
 static int fmt_generated(const struct given *g, struct bytes file, const struct notice *notice)
 {
     if (!given_has(g, "check")) {
-        complain(EXIT_DONE, "note: %s is generated and stays as it is; format its source %.*s",
-                 g->arguments[0], BYTES_ARG(notice->source.name));
+        struct arena a;
+        arena_init(&a, EXPAND_ARENA_MAX);
+        complain(EXIT_DONE, "note: %s is generated and stays as it is; format its source %s",
+                 g->arguments[0], generated_source_name(g->arguments[0], notice, &a));
+        arena_done(&a);
     }
     return fmt_finish(g, file, file);
 }
@@ -147,7 +154,8 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
     return code;
 }
 
-static int run_fmt(const struct given *g)
+/* Formats the first argument. */
+static int fmt_file(const struct given *g)
 {
     struct law_file t;
     struct errtext why;
@@ -174,11 +182,26 @@ static int run_fmt(const struct given *g)
     return law_file_close(&t, code);
 }
 
+static int run_fmt(const struct given *g)
+{
+    if (g->argument_count > 1 && !given_has(g, "write") && !given_has(g, "check")) {
+        return complain(EXIT_USAGE, "several files need --write or --check");
+    }
+    int worst = EXIT_DONE;
+    for (size_t i = 0; i < g->argument_count; i++) {
+        struct given one = *g;
+        one.arguments[0] = g->arguments[i];
+        const int code = fmt_file(&one);
+        worst = code > worst ? code : worst;
+    }
+    return worst;
+}
+
 const struct command RULES_FMT = {
     "contract fmt",
-    "FILE",
+    "FILE...",
     1,
-    1,
+    ARGUMENTS_MAX,
     "Format a contract without changing its code hash\n\n"
     "Keeps line breaks and comments, and makes indentation, spacing and alignment\n"
     "uniform. Also normalizes, and reports, what editors introduce: the encoding,\n"
@@ -187,7 +210,7 @@ const struct command RULES_FMT = {
     FMT_OPTIONS,
     "  concordat contract fmt contracts/community.rules\n"
     "  concordat contract fmt --write contracts/community.rules\n"
-    "  concordat contract fmt --write contracts/community.tests/bank.test\n"
+    "  concordat contract fmt --write contracts/community.tests/*.test\n"
     "  concordat contract fmt --check contracts/community.rules || echo 'not formatted'\n",
     run_fmt};
 

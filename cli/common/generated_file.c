@@ -7,7 +7,6 @@
 #include "cli/template/header.h"
 #include "crypto/sha256.h"
 #include "rules/model/compile.h"
-#include "rules/modules/notice.h"
 
 struct generated {
     struct source_file file;
@@ -70,6 +69,12 @@ static bool read_origin(struct generated *g)
     return true;
 }
 
+const char *generated_source_name(const char *path, const struct notice *notice, struct arena *a)
+{
+    const char *found = contract_source_path(path, a);
+    return found != NULL ? found : arena_text(a, notice->source.name);
+}
+
 static void check_all(const struct generated *g)
 {
     check_source(g);
@@ -78,30 +83,19 @@ static void check_all(const struct generated *g)
     }
     if (g->notice.is_edited) {
         complain(EXIT_DONE,
-                 "warning: %s was generated and then edited; make the change in its source %.*s, "
+                 "warning: %s was generated and then edited; make the change in its source %s, "
                  "or the next expansion loses it",
-                 g->file.path, BYTES_ARG(g->notice.source.name));
+                 g->file.path, generated_source_name(g->file.path, &g->notice, g->arena));
     }
 }
 
-static void warn(struct source_file file, enum source_kind kind,
-                 void (*check)(const struct generated *))
+void generated_warn(struct source_file file, enum source_kind kind)
 {
     struct arena a;
     struct generated g = {.file = file, .kind = kind, .arena = &a};
     arena_init(&a, EXPAND_ARENA_MAX);
     if (read_origin(&g)) {
-        check(&g);
+        check_all(&g);
     }
     arena_done(&a);
-}
-
-void generated_warn_of_source(struct source_file file, enum source_kind kind)
-{
-    warn(file, kind, check_source);
-}
-
-void generated_warn_of_all(struct source_file file, enum source_kind kind)
-{
-    warn(file, kind, check_all);
 }

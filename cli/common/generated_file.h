@@ -4,11 +4,12 @@
 #define CLI_COMMON_GENERATED_FILE_H
 
 #include "cli/common/source.h"
+#include "rules/modules/notice.h"
 
-/* Warns if src/ has a source of this file that has changed since. */
-void generated_warn_of_source(struct source_file file, enum source_kind kind);
+/* Warns if the file was edited, or if its source in src/ or a module has changed since. */
+void generated_warn(struct source_file file, enum source_kind kind);
 
-/* Also warns of modules that have changed, and of edits to the file itself. */
-void generated_warn_of_all(struct source_file file, enum source_kind kind);
+/* For messages: the path of the file's source if src/ has it, or else the name in its notice. */
+const char *generated_source_name(const char *path, const struct notice *notice, struct arena *a);
 
 #endif

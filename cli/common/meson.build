@@ -19,7 +19,8 @@ cli_common_dep = declare_dependency(
     'cli_common',
     files(
       'alias.c', 'command.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
-      'contract_paths.c', 'generated_file.c', 'source.c', 'source_map.c', 'source_print.c',
+      'contract_paths.c', 'generated_file.c', 'source.c', 'source_map.c', 'source_notes.c',
+      'source_print.c',
       'test_folder.c',
       'events.c', 'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',

@@ -122,8 +122,7 @@ static int run_on(const struct law_file *env, const char *path, enum policy_file
     if (code != EXIT_DONE) {
         return code;
     }
-    (action == POLICY_FILE_CHECK ? generated_warn_of_all : generated_warn_of_source)(file,
-                                                                                     SOURCE_POLICY);
+    generated_warn(file, SOURCE_POLICY);
     struct rules_policy *policy = compile(contract.program, file.text, path);
     const bool good =
         policy != NULL && (action == POLICY_FILE_CHECK || run_tests(policy, file, true));

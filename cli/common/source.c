@@ -12,6 +12,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/access/policy.h"
+#include "rules/modules/read.h"
 #include "rules/tools/normalize.h"
 
 /* Those of policies and tests are above the compiler's limits, whose messages say more. */
@@ -50,6 +51,29 @@ err source_file_read(const char *path, enum source_kind kind, struct arena *a,
     return kind == SOURCE_POLICY ? normalize_policy(ret, a, reterr) : err_ok();
 }
 
+static const char *delivered_names(struct arena *a)
+{
+    const char *names = "";
+    for (const struct delivered_module *m = MODULES; m->name != NULL; m++) {
+        names = arena_printf(a, "%s%s%s", names, m == MODULES ? "" : ", ", m->name);
+    }
+    return names;
+}
+
+err source_delivered_module(const char *name, struct arena *a, struct source_file *ret,
+                            struct errtext *reterr)
+{
+    for (const struct delivered_module *m = MODULES; m->name != NULL; m++) {
+        if (strcmp(m->name, name) == 0) {
+            *ret =
+                (struct source_file){arena_printf(a, SOURCE_DELIVERED "%s.rules", name), m->text};
+            return err_ok();
+        }
+    }
+    return err_fail(reterr, ERR_INVALID, "there is no delivered module '%s'; delivered: %s", name,
+                    delivered_names(a));
+}
+
 err source_find_module(const char *source_path, const char *name, struct arena *a,
                        struct source_file *ret, struct errtext *reterr)
 {
@@ -60,16 +84,11 @@ err source_find_module(const char *source_path, const char *name, struct arena *
             return source_file_read(local[i], SOURCE_CONTRACT, a, ret, reterr);
         }
     }
-    const char *names = "";
-    for (const struct delivered_module *m = MODULES; m->name != NULL; m++) {
-        if (strcmp(m->name, name) == 0) {
-            *ret = (struct source_file){arena_printf(a, CONCORDAT_CONTRACTS "/%s", file), m->text};
-            return err_ok();
-        }
-        names = arena_printf(a, "%s%s %s", names, m == MODULES ? "; delivered:" : ",", m->name);
-    }
-    return err_fail(reterr, ERR_INVALID, "there is no module '%s' in %s or %s%s", name, local[0],
-                    local[1], names);
+    struct errtext why;
+    return failed(source_delivered_module(name, a, ret, &why))
+               ? err_fail(reterr, ERR_INVALID, "there is no module '%s' in %s or %s; delivered: %s",
+                          name, local[0], local[1], delivered_names(a))
+               : err_ok();
 }
 
 struct search {
@@ -99,6 +118,12 @@ static err load(const char *path, enum source_kind kind, struct arena *a, struct
     struct source_file file;
     struct expand_error error;
     TRY(source_file_read(path, kind, a, &file, reterr));
+    if (read_is_module(file.text)) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s is a module, which compiles only as part of a contract; give a source "
+                        "that includes it",
+                        path);
+    }
     if (failed(source_expand(file, a, ret, &error))) {
         source_print_error(error.place, error.why.text);
         return err_fail(reterr, ERR_INVALID, REFUSED "%s", path);

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "cli/common/law.h"
+#include "cli/common/source_notes.h"
 #include "cli/common/source_print.h"
 #include "crypto/sha256.h"
 #include "rules/model/compile.h"
@@ -49,7 +50,7 @@ void source_report_diag(struct source_file loaded, enum source_kind kind, struct
     struct source_map map;
     source_map_open(&map, loaded, kind);
     if (map.is_expanded) {
-        source_print_error(source_map_locate(&map, diag->line, diag->column), diag->message);
+        source_print_diag(&map.expansion, diag);
     } else {
         law_print_diag(diag, loaded.path);
     }

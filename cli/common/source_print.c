@@ -51,6 +51,12 @@ static void print_line(struct source_place place, bool with_caret, FILE *out)
     for (const struct source_place *via = place.via; via != NULL; via = via->via) {
         fprintf(out, "      = %s\n", source_via(via, &a));
     }
+    if (bytes_has_prefix(bytes_text(place.file->path), bytes_text(SOURCE_DELIVERED)) &&
+        out == stderr) {
+        const char *name = place.file->path + strlen(SOURCE_DELIVERED);
+        fprintf(out, "      = to read the module: concordat contract expand --module %.*s\n",
+                (int)strcspn(name, "."), name);
+    }
     arena_done(&a);
 }
 
@@ -59,15 +65,25 @@ void source_print_line(struct source_place place, FILE *out)
     print_line(place, false, out);
 }
 
-void source_print_error(struct source_place place, const char *message)
+static void print_message(struct source_place place, const char *kind, const char *message)
 {
     struct arena a;
     arena_init(&a, PRINT_ARENA_MAX);
-    findings_keep_diagnostic(place.file->path, place.line, place.column, message);
     (void)fflush(stdout);
     fprintf(stderr, "%s\n",
-            plain(arena_printf(&a, "%s:%u:%u: %s", place.file->path, place.line, place.column,
-                               message)));
+            plain(arena_printf(&a, "%s:%u:%u: %s%s", place.file->path, place.line, place.column,
+                               kind, message)));
     arena_done(&a);
     print_line(place, true, stderr);
+}
+
+void source_print_error(struct source_place place, const char *message)
+{
+    findings_keep_diagnostic(place.file->path, place.line, place.column, message);
+    print_message(place, "", message);
+}
+
+void source_print_note(struct source_place place, const char *note)
+{
+    print_message(place, "note: ", note);
 }

@@ -7,6 +7,9 @@
 
 #include "rules/modules/expand.h"
 
+/* Begins the path of a delivered module, which is part of the program and not a file. */
+#define SOURCE_DELIVERED "<delivered>/"
+
 /* The line of a place, cut if it is long. */
 const char *source_line(struct source_place place, struct arena *a);
 
@@ -18,5 +21,8 @@ void source_print_line(struct source_place place, FILE *out);
 
 /* Prints an error in the compiler's form on standard error. */
 void source_print_error(struct source_place place, const char *message);
+
+/* Prints a second place that explains an error. */
+void source_print_note(struct source_place place, const char *note);
 
 #endif

@@ -70,6 +70,16 @@ static int by_name(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
+static void warn_if_hiding(const char *contract_path, const char *folder, struct arena *a)
+{
+    const char *above = contract_expansion_path(contract_path, a);
+    const char *other = above == NULL ? NULL : test_folder_find(above, a);
+    if (other != NULL && strcmp(other, folder) != 0) {
+        complain(EXIT_DONE, "warning: %s is not run, because %s exists; keep one of them", other,
+                 folder);
+    }
+}
+
 err test_folder_read(const char *contract_path, struct arena *a, struct test_files *ret,
                      struct errtext *reterr)
 {
@@ -78,6 +88,9 @@ err test_folder_read(const char *contract_path, struct arena *a, struct test_fil
     const int count = folder == NULL ? 0 : scandir(folder, &entries, is_visible, by_name);
     if (count < 0) {
         return err_fail(reterr, ERR_IO, "%s: %s", folder, strerror(errno));
+    }
+    if (folder != NULL) {
+        warn_if_hiding(contract_path, folder, a);
     }
     err e = err_ok();
     *ret = room_for((size_t)count, a);

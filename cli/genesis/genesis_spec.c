@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/source_map.h"
@@ -400,6 +401,7 @@ static err take_contracts(struct spec *s, const json_t *root, struct genesis *g)
         TRY(source_load(loaded.path, SOURCE_CONTRACT, s->a, &loaded.text, s->reterr));
         TRY(check_contract(s, g, loaded));
         TRY(take_policy(s, loaded.path, &g->policies[i]));
+        generated_warn(loaded, SOURCE_CONTRACT);
         source_report_expansion(loaded, SOURCE_CONTRACT);
         g->contracts[i] = loaded.text;
     }

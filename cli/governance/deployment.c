@@ -132,6 +132,7 @@ static err put_policy(struct session *s, const struct rules_program *program,
                                    "run `concordat proposal new action setting_change --arg "
                                    "name=strict_reads --arg value=true`");
     }
+    generated_warn((struct source_file){path, text}, SOURCE_POLICY);
     source_report_expansion((struct source_file){path, text}, SOURCE_POLICY);
     rules_args_put_text(args, "policy", text);
     rules_policy_free(policy);
@@ -261,7 +262,7 @@ static err put_contract(struct session *s, bool without_vote, struct law_file *f
         (!replaced && !test_folder_passes(path, file->program))) {
         return already_printed(s);
     }
-    generated_warn_of_source(loaded, SOURCE_CONTRACT);
+    generated_warn(loaded, SOURCE_CONTRACT);
     source_report_expansion(law_file_loaded(file), SOURCE_CONTRACT);
     hint_skipped_version(s, path, rules_program_facts(file->program));
     rules_args_put_text(args, "text", text);

@@ -16,6 +16,7 @@
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/node_table.h"
+#include "rules/modules/notice.h"
 #include "rules/rules.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
@@ -44,6 +45,7 @@ struct text {
     const struct line *open[BRACES_FOLLOWED_MAX]; /* `inside` at each depth of braces */
     size_t depth;
     const struct line *opening; /* a loop or branch whose brace is yet to come */
+    bool has_code;              /* the leading comments are over */
 };
 
 static struct bytes trimmed(struct bytes b)
@@ -136,9 +138,11 @@ static void follow_braces(struct text *t, struct line *line)
 static void take_line(struct text *t, struct bytes whole)
 {
     const struct bytes line = trimmed(whole);
-    if (line.size == 0) {
+    /* The hashes of a generated text differ in every version, and say nothing to a voter. */
+    if (line.size == 0 || (!t->has_code && notice_has_line(line))) {
         return;
     }
+    t->has_code = t->has_code || !bytes_has_prefix(line, bytes_text("//"));
     if (t->part_count == 0 || begins_part(line, line.data != whole.data)) {
         struct bytes title = line;
         title.size -= title.data[title.size - 1] == '{';

@@ -2,6 +2,7 @@
 
 #include "base/require.h"
 #include "rules/model/compile.h"
+#include "rules/modules/arguments.h"
 #include "rules/modules/condition.h"
 #include "rules/modules/needs.h"
 #include "rules/modules/read.h"
@@ -257,8 +258,9 @@ static long whole_number(const struct piece *p, struct bytes *ret_rest)
     return number;
 }
 
-/* Lists the whole numbers of the clauses that the module itself has, in the arena. */
-static err list_clauses(struct expander *x, struct span module, long **ret, size_t *ret_count)
+/* Lists the whole numbers of the clauses that the module has, or that its tests cite. */
+static err list_clauses(struct expander *x, struct span module, bool cited, long **ret,
+                        size_t *ret_count)
 {
     void *room = NULL;
     TRY(expander_new(x, module.end, (size_t)(module.end - module.first), sizeof **ret, &room));
@@ -268,7 +270,7 @@ static err list_clauses(struct expander *x, struct span module, long **ret, size
     for (const struct piece *p = piece_code(module.first); p < module.end; p = piece_next(p)) {
         struct bytes rest;
         const long number = clause_number(p) == NULL ? -1 : whole_number(clause_number(p), &rest);
-        if (number > 0 && !follows_by) {
+        if (number > 0 && follows_by == cited) {
             (*ret)[(*ret_count)++] = number;
         }
         follows_by = piece_is(p, "by");
@@ -285,7 +287,8 @@ static bool is_listed(const long *numbers, size_t count, long number)
 }
 
 /* Moves all the module's clauses by the same distance, so that its lowest gets the given number.
- * Its tests may also name clauses of the ledger or the contract, which stay. */
+ * Its tests may also name clauses of the ledger or the contract, which stay. A module without
+ * clauses tests another one, so there the clauses that it cites move. */
 static err renumber(struct expander *x, const struct inclusion *in, struct span *module)
 {
     struct bytes rest = {0};
@@ -296,7 +299,8 @@ static err renumber(struct expander *x, const struct inclusion *in, struct span 
     }
     long *own = NULL;
     size_t count = 0;
-    TRY(list_clauses(x, *module, &own, &count));
+    TRY(list_clauses(x, *module, false, &own, &count));
+    TRY(count > 0 ? err_ok() : list_clauses(x, *module, true, &own, &count));
     long lowest = CLAUSE_NUMBER_MAX;
     for (size_t i = 0; i < count; i++) {
         lowest = own[i] < lowest ? own[i] : lowest;
@@ -326,6 +330,7 @@ static err expand_module(struct expander *x, struct inclusion *in, struct span *
     TRY(read_arguments(x, in));
     TRY(replace_parameters(x, in, ret));
     TRY(conditions_resolve(x, *ret, ret));
+    TRY(arguments_check(x, in->site, ret));
     TRY(insert_all(x, *ret, in, ret));
     return in->first_clause == NULL ? err_ok() : renumber(x, in, ret);
 }
@@ -336,8 +341,8 @@ static err insert_all(struct expander *x, struct span text, const struct inclusi
     struct pieces out = {0};
     size_t depth = 0;
     for (const struct piece *p = text.first; p < text.end;) {
-        if (depth > 0 &&
-            (p->use == USE_INCLUDE || p->use == USE_NEEDS || p->use == USE_PROCEDURE)) {
+        if (depth > 0 && (p->use == USE_INCLUDE || p->use == USE_NEEDS ||
+                          p->use == USE_COMPARISON || p->use == USE_PROCEDURE)) {
             return expander_fail(
                 x, p,
                 "`%.*s` is a declaration; it stands outside events and procedures, "

@@ -107,6 +107,13 @@ bool notice_read(struct bytes text, rules_sha256 *sha256, struct notice *ret)
     return true;
 }
 
+bool notice_has_line(struct bytes line)
+{
+    struct notice_entry entry;
+    return bytes_equal(line, bytes_text(FIRST_LINE)) || take_entry(&line, SOURCE, &entry) ||
+           take_entry(&line, MODULE, &entry) || take_entry(&line, CHECKSUM, &entry);
+}
+
 struct bytes notice_reduce(struct bytes text, struct arena *a)
 {
     struct bytes rest = text;

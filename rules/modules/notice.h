@@ -34,6 +34,9 @@ uint32_t notice_write(const struct notice *n, struct bytes body, rules_sha256 *s
 /* Finds it among the comments that begin the text, to which the names then refer. */
 bool notice_read(struct bytes text, rules_sha256 *sha256, struct notice *ret);
 
+/* Whether the line, without its end, has the form of one in a notice. */
+bool notice_has_line(struct bytes line);
+
 /* For a text that is derived from an expansion, and so has no source to edit: removes all of the
  * notice but its modules. */
 struct bytes notice_reduce(struct bytes text, struct arena *a);

@@ -23,6 +23,7 @@ enum name_use {
     USE_BINDS_ITEM, /* declares the variable of `map`, `filter` and the like */
     USE_INCLUDE,    /* the keywords of this folder */
     USE_NEEDS,
+    USE_COMPARISON, /* the `needs` of `needs a == b` */
     USE_PROCEDURE,
     USE_DO,
 };

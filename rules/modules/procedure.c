@@ -140,9 +140,10 @@ static err check_all_wanted(const struct inserter *in)
 {
     for (const struct procedure *p = in->procedures; p != NULL; p = p->next) {
         if (!p->is_wanted && p->name->place.via == NULL) {
-            return expander_fail(in->x, p->name,
-                                 "nothing calls the procedure '%.*s', and no module needs it",
-                                 BYTES_ARG(p->name->text));
+            return expander_fail(
+                in->x, p->name,
+                "nothing calls the procedure '%.*s' with `do`, and no module needs it",
+                BYTES_ARG(p->name->text));
         }
     }
     return err_ok();

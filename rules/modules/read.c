@@ -33,6 +33,9 @@ static enum name_use keyword_use(const struct token *t, bool in_module)
     if (in_module && token_is(t, "needs") && is_one_of(&t[1], NEEDED)) {
         return USE_NEEDS;
     }
+    if (in_module && roles_begins_comparison(t)) {
+        return USE_COMPARISON;
+    }
     if (t->kind != TOKEN_NAME || !is_before_call(t)) {
         return USE_FIXED;
     }

@@ -117,6 +117,12 @@ static enum token_role role_of_operator(struct reader *r, const struct token *t)
     return token_is(t, "!") ? ROLE_SIGN : ROLE_PLAIN;
 }
 
+bool roles_begins_comparison(const struct token *t)
+{
+    return token_is(t, "needs") && t[1].kind == TOKEN_NAME &&
+           (token_is(&t[2], "==") || token_is(&t[2], "!="));
+}
+
 /* These words are keywords only where they begin a declaration or a statement. */
 static bool opens(const struct token *t)
 {
@@ -131,7 +137,7 @@ static bool opens(const struct token *t)
                (token_is(&t[2], "(") || token_is(&t[2], ":"));
     }
     return (is_one_of(t, BEFORE_TITLE) && t[1].kind == TOKEN_STRING) ||
-           (token_is(t, "needs") && is_one_of(&t[1], NEEDED)) ||
+           (token_is(t, "needs") && is_one_of(&t[1], NEEDED)) || roles_begins_comparison(t) ||
            (token_is(t, "access") && t[1].kind == TOKEN_INT);
 }
 

@@ -14,4 +14,7 @@ const struct token *roles_infer(struct token *tokens);
 /* Whether the name is a unit in some registry. Variables begin in lower case, currencies do not. */
 bool roles_may_be_unit(struct bytes name);
 
+/* Whether t is the `needs` of a module's `needs a == b`. */
+bool roles_begins_comparison(const struct token *t);
+
 #endif

@@ -4,6 +4,7 @@ command."""
 import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -11,6 +12,7 @@ from pathlib import Path
 
 CONCORDAT = os.path.abspath(sys.argv[1])
 CONTRACTS = Path(__file__).resolve().parents[3] / "contracts"
+BANK_PAGE = CONTRACTS.parent / "docs/reference/bank.md"
 HEAD = """rules 1
 contract a.b version 1 effective 2026-07-01
 measure EUR to 0.01
@@ -151,6 +153,7 @@ def test_tools_use_the_folder():
 
 def test_fmt_takes_every_kind_of_file():
     module = ("module m(\n    signer,  // signs\n    on_off: true)\nneeds procedure? p(a)\n"
+              'needs signer != nobody else "who"\nneeds on_off == true\n    else "why"\n'
               "needs define f(l: list<int, max 3>): EUR/kWh\nif !on_off {\n  table t { n?: int }\n"
               "  procedure q(a) {\n    do p(a > 0 ? -a : a - 1)\n    do p(a)\n  }\n}\n")
     policy = ('access 1 for version 1\ninclude readers(to_whom: office)\nallow "a"\n'
@@ -176,7 +179,7 @@ def test_fmt_leaves_a_generated_file():
     run("expand", "--write", "src/a.rules")
     generated = read("a.rules")
     equal(run("fmt", "--check", "a.rules").stderr, "")
-    has(run("fmt", "--write", "a.rules").stderr, "format its source a.rules")
+    has(run("fmt", "--write", "a.rules").stderr, "format its source src/a.rules")
     equal(read("a.rules"), generated)
     write("copy.rules", generated.replace('"x"', '"y"'))
     run("fmt", "--check", "copy.rules")
@@ -343,17 +346,105 @@ def test_generated_files():
     equal((tested("src/a.rules"), read("a.rules")), (["one"], generated))
 
     write("modules/payments.rules", "// Newer.\n" + MODULE)
-    has(run("check", "a.rules").stderr, "another version of the module 'payments'")
+    for command in "check", "test":
+        has(run(command, "a.rules").stderr, "another version of the module 'payments'")
     write("modules/payments.rules", MODULE)
     write("src/a.rules", SOURCE + "// Newer.\n")
     for command in "check", "test":
         has(run(command, "a.rules").stderr, "a.rules is older than its source")
     write("src/a.rules", SOURCE)
     write("a.rules", generated + "// Mine.\n")
-    has(run("check", "a.rules").stderr, "a.rules was generated and then edited")
+    for command in "check", "test":
+        has(run(command, "a.rules").stderr, "edited; make the change in its source src/a.rules")
     has(run("expand", "--write", "src/a.rules", code=2).stderr, "edited by hand")
     run("expand", "--write", "--force", "src/a.rules")
     equal(read("a.rules"), generated)
+
+
+def manual_example():
+    return re.search(r"```rules\n(rules 1\ncontract music.*?)```", read(BANK_PAGE), re.S)[1]
+
+
+def test_two_accounts_as_in_the_manual():
+    write("a.rules", manual_example())
+    has(tested("a.rules"), "an overpayment goes back")
+
+
+def test_bank_arguments_must_fit():
+    source = manual_example()
+    line = source[:source.index("include bank(")].count("\n") + 1
+    for old, new, said in (("two_accounts: true, ", "", "`credit` and `debt` differ"),
+                           ("credit: pay", "credit: owed", "`credit` and `debt` are the same"),
+                           ('ways: "collect" | "pay", ', "", "with `collects: true`, give `ways"),
+                           ("collects: true, ", "", "direct debits need `collects: true`"),
+                           ("approver: office and treasurer, ", "", "give `approver`"),
+                           (", loss: school", "", "give `loss`")):
+        write("a.rules", source.replace(old, new, 1))
+        has(run("check", "a.rules", code=1).stderr, f"a.rules:{line}:1: {said}")
+    for more, said in (("writes_off: true, approver: office", "give `loss`"),
+                       ("approver: office", "`approver` has no effect")):
+        write("a.rules", WALLETS + INCLUDE.replace(")", f", {more})"))
+        has(run("check", "a.rules", code=1).stderr, f"a.rules:12:1: {said}")
+
+
+def test_bank_tests_after_add_bank():
+    write("a.rules", WALLETS.replace('"x"', '"heat.example"'))
+    line = re.search(r"include bank_tests.*", run(*ADD_BANK).stderr)[0]
+    has(" ".join(read(BANK_PAGE).split()), line)
+    write("a.tests/bank.test", line + "\n")
+    has(tested("a.rules"), "bank: a direct debit is ordered once it reaches the minimum")
+
+
+def test_notes_lead_to_the_authors_line():
+    for own in "term due: int = 1", "table batch { n: int }", "account under_way: EUR":
+        write("a.rules", f"{WALLETS}{own}\n{INCLUDE}")
+        said = run("check", "a.rules", code=1).stderr
+        has(said, f"; rename it, since the module uses that name\n   12 | {own}\n")
+    has(said, "<delivered>/bank_orders.rules:")
+    has(said, "concordat contract expand --module bank_orders\n")
+    equal(run("expand", "--module", "bank_orders").stdout,
+          read(CONTRACTS / "modules/bank_orders.rules"))
+    has(run("expand", "--module", "absent", code=2).stderr, "no delivered module 'absent'")
+    write("a.rules", WALLETS + INCLUDE.replace("clause 10", "clause 1"))
+    has(run("check", "a.rules", code=1).stderr,
+        "a.rules:7:64: note: this is clause 1 of the expansion too; `include … from clause N`")
+    write_source()
+    has(run("check", "modules/payments.rules", code=2).stderr, "is a module")
+    write("src/a.rules", SOURCE + 'on e() signed by office dated day(now, "UTC") { take(1 EUR) }\n')
+    has(run("check", "src/a.rules", code=1).stderr, "write `do take(…)`")
+
+
+def test_tests_that_are_not_run():
+    write_source()
+    has(run("test", "src/a.rules").stderr, "src/a.rules has no tests")
+    write("a.tests/a.test", paying("hidden"))
+    equal(run("test", "src/a.rules").stderr, "")
+    write("src/a.tests/a.test", paying("nearer"))
+    has(run("test", "src/a.rules").stderr, "a.tests is not run, because src/a.tests exists")
+
+
+def test_against_a_deployed_expansion():
+    write_source()
+    write("deployed.rules", run("expand", "src/a.rules").stdout)
+    write("before.rules", SOURCE)
+    write("src/a.rules",
+          SOURCE.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1"))
+    write("a.tests/a.test", "// Payments.\ndefine two(): EUR = 2 EUR\n" + paying("pays", "two()"))
+    done = run("check", "src/a.rules", "--against", "deployed.rules", "--json")
+    equal([part["part"] for part in json.loads(done.stdout.splitlines()[-1])["parts"]],
+          ["contract a.b version 2 effective 2026-08-01 replaces 1"])
+    equal(done.stderr, "")
+    has(run("check", "src/a.rules", "--against", "before.rules").stderr, "with today's modules")
+
+
+def test_fmt_takes_several_files():
+    paths = "a.rules", "b.rules"
+    for path in paths:
+        write(path, PLAIN.replace("till:", "till  :"))
+    run("fmt", *paths, code=2)
+    has(run("fmt", "--check", *paths, code=1).stderr, "b.rules: not in the common layout")
+    run("fmt", "--write", *paths)
+    run("fmt", "--check", "b.rules")
 
 
 def test_bank_events_are_written_twice():

@@ -27,6 +27,7 @@ syntax match rulesDeclare "\<\%(define\|parameter\)\ze\s\+\h\w*\s*[(:]"
 " The words of modules and procedures are names too, except before a call or what is needed.
 syntax match rulesDeclare "\<\%(module\|include\|procedure\)\ze?\=\s\+\h\w*\s*("
 syntax match rulesDeclare "\<needs\ze\s\+\%(define\|procedure\|table\|account\|party\|term\)\>"
+syntax match rulesDeclare "\<needs\ze\s\+\w\+\s*[=!]="
 syntax match rulesStatement "\<do\ze\s\+\h\w*\s*("
 
 " Read policies: their statements are names except before a description.

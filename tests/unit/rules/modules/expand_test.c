@@ -81,6 +81,17 @@ static const struct example EXPANSIONS[] = {
      "on e() signed by x dated d() { clause 60 \"a\" }\ntest \"t\" {\n"
      "  when e() by \"x\" rejected by clause 0.4\n  when f() by \"x\" rejected by clause 3\n"
      "  when e() by \"x\" rejected by clause 60\n}\n"},
+    {/* A module without clauses moves those that its tests cite, apart from the ledger's. */
+     "include m() from clause 60\n",
+     "module m()\ntest \"t\" {\n  when e() by \"x\" rejected by clause 0.4\n"
+     "  when e() by \"x\" rejected by clause 22\n  when e() by \"x\" rejected by clause 20\n}\n",
+     "test \"t\" {\n  when e() by \"x\" rejected by clause 0.4\n"
+     "  when e() by \"x\" rejected by clause 62\n  when e() by \"x\" rejected by clause 60\n}\n"},
+    {/* Comparisons that hold leave nothing behind. */
+     "include m(a: w[1], b: w[ 1 ])\n",
+     "module m(a, b, c: false)\nneeds a == b else \"no\"\nneeds a != w else \"no\"\n"
+     "if c { needs a != b else \"no\" }\ntable t { n: int }\n",
+     "table t { n: int }\n"},
     {/* A caller that uses a name without declaring it does not get a procedure's variable. */
      "procedure p() { let k = 1 }\nprocedure q() {\n  do r()\n  remove t[l]\n}\n"
      "procedure r() { let l = 1 }\n"
@@ -138,6 +149,16 @@ static const struct example MISTAKES[] = {
      "s.rules:4:7: either all lines"},
     {"procedure p() { }\n" EVENT("  if y { } else do p()"), NULL, "s.rules:3:17: `do` is a whole"},
     {"procedure p() { }\n" EVENT("  do p() else \"no\""), NULL, "s.rules:3:3: `do` is a whole"},
+    {"include m(a: w[1])\n", "module m(a, b: w)\nneeds a == b else \"they differ\"\n",
+     "s.rules:1:1: they differ"},
+    {"include m()\n", "module m(a: x and y)\nneeds a != x and y else \"give a\"\n",
+     "s.rules:1:1: give a"},
+    {"include m(a: 1)\n", "module m(a)\nneeds b != 1 else \"no\"\n",
+     "m.rules:2:7: 'b' is not a parameter"},
+    {"include m(a: 1)\n", "module m(a)\nneeds a == 1\ntable t { n: int }\n",
+     "m.rules:2:1: expected `needs PARAMETER"},
+    {"include m(a: \"no\")\n", "module m(a)\nif !a { table t { n: int } }\n",
+     "s.rules:1:14: expected `true` or `false`"},
     {"include m() from clause 0\n", "module m()\n", "s.rules:1:25: expected a whole number"},
 };
 
