@@ -262,11 +262,15 @@ static bool keep_archived(struct issuing *run, struct issuing_plan *plan, bool m
     return true;
 }
 
+bool issuing_is_unconfirmed(const struct issuing *run, const char *party)
+{
+    return run->list.found && issuer_list_account(&run->list, party).state != ACCOUNT_PAYABLE;
+}
+
 void issuing_decide(struct issuing *run, struct issuing_plan *plan)
 {
     const struct issuer_list *list = &run->list;
-    const bool unconfirmed = plan->payee != NULL && list->found &&
-                             issuer_list_account(list, plan->payee).state != ACCOUNT_PAYABLE;
+    const bool unconfirmed = plan->payee != NULL && issuing_is_unconfirmed(run, plan->payee);
     const bool may_issue = run->archive.request.issuing && may_use_archive(run, &plan->id) &&
                            plan->complete && !plan->undecided && !unconfirmed &&
                            (!is_lost(plan) || run->request.reissue);

@@ -101,6 +101,9 @@ err issuing_find(struct issuing *run, const struct archive_id *id,
 err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_t debit_day,
                           struct contact *recipient) ERR_MUST_USE;
 
+/* Whether the party's changed account is waiting or disputed. */
+bool issuing_is_unconfirmed(const struct issuing *run, const char *party);
+
 void issuing_decide(struct issuing *run, struct issuing_plan *plan);
 
 /* Archives a new document. Sets d->pdf, which lasts until the next call, and today's e-mail

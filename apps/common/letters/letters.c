@@ -77,6 +77,8 @@ static err save_details(struct letters *l, const struct letter *letter)
     }
     if (letter->asks_payment) {
         TRY(issuing_check_mandate(&l->issuing, plan, date, &recipient));
+    } else if (issuing_is_unconfirmed(&l->issuing, l->issuing.issuer)) {
+        sender.iban = sender.bic = ""; /* the footer would state them */
     }
     details_contact(listed, "sender", &sender);
     details_contact(listed, "recipient", &recipient);

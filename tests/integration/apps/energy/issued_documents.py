@@ -197,6 +197,13 @@ def waiting_account(c: Office) -> None:
     c.member = c.party(3)
     check(not c.write(DECEMBER, "--strict", code=1) and "waiting or disputed" in c.messages,
           "no invoice is issued while the issuer's changed account waits")
+    c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
+          "--arg=ref=advance", "--arg=amount=9000 EUR", "--arg=booked=2023-02-01")
+    c.run("letter", "write", "statement", c.contract, "--member", c.member, "--lang=en", "--pdf",
+          c.home / "statement.pdf")
+    text = text_of((c.home / "statement.pdf").read_bytes())
+    check("nothing to pay" in text and OTHER_ACCOUNT not in text.replace(" ", ""),
+          "a letter that requests no money does not state that account")
 
 
 def another_ledger(first: Office) -> None:
