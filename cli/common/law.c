@@ -12,6 +12,7 @@
 #include "cli/common/findings_report.h"
 #include "cli/common/measures.h"
 #include "cli/common/source_map.h"
+#include "cli/template/header.h"
 #include "crypto/sha256.h"
 #include "proto/service.h"
 #include "rules/tools/advice.h"
@@ -187,9 +188,7 @@ int law_file_open_path(const struct given *g, const char *path, struct law_file 
 {
     const int code = law_file_begin(g, ret);
     const bool asked = given_has(g, "level") || !given_has(g, "ledger");
-    return code == EXIT_DONE
-               ? open_text(path, asked ? READ_AS_ASKED : READ_FOR_LEDGER, ret)
-               : code;
+    return code == EXIT_DONE ? open_text(path, asked ? READ_AS_ASKED : READ_FOR_LEDGER, ret) : code;
 }
 
 int law_file_beside(const struct law_file *open, const char *path, bool deployed,
@@ -255,6 +254,22 @@ void law_warn_thousands(const struct law_event *e, const char *file, uint64_t li
     buf_done(&lines);
 }
 
+/* The contract's delivered template, if its current version has the event; otherwise NULL. */
+static const char *template_with_event(const struct law *law, struct bytes action, struct arena *a)
+{
+    struct template_header header;
+    if (!template_header_read(rules_program_facts(law->programs[0])->text, a, &header) ||
+        !header.delivered) {
+        return NULL;
+    }
+    const struct template_source *current = template_by_name(header.name);
+    const char *declaration = arena_printf(a, "\non %s(", arena_text(a, action));
+    return current != NULL && memmem(current->text.data, current->text.size, declaration,
+                                     strlen(declaration)) != NULL
+               ? current->name
+               : NULL;
+}
+
 err law_args_json(struct law *law, struct bytes action, const struct given *g, struct arena *a,
                   struct bytes *ret)
 {
@@ -266,6 +281,13 @@ err law_args_json(struct law *law, struct bytes action, const struct given *g, s
     if (err_is(e, ERR_INVALID) && rules_program_event_find(law->programs[0], action) != NULL) {
         const struct errtext cause = law->session->why;
         return err_fail(&law->session->why, ERR_INVALID, "--arg %s", cause.text);
+    }
+    const char *newer = err_is(e, ERR_INVALID) ? template_with_event(law, action, a) : NULL;
+    if (newer != NULL) {
+        return err_fail(&law->session->why, ERR_INVALID,
+                        "%s has no event '%s', but this release's template has: run `concordat "
+                        "proposal new upgrades %s --contract %s --effective DATE`",
+                        law->name, arena_text(a, action), newer, law->name);
     }
     return e;
 }
