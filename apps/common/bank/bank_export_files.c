@@ -37,8 +37,12 @@ static err add_payment(struct bank_export *x, struct bank_file *file, const stru
     TRY(bank_history_of(&x->history, account, file->batch, &past));
     const bool released = past.hold != NULL && bank_export_names(&x->options->release, o);
     struct pain_amendment amendment = {0};
+    bool uncertain = false;
     if (file->batch->collects) {
-        TRY(bank_mandate_amendment(&x->history, account, file->batch, &amendment));
+        TRY(bank_mandate_amendment(&x->history, account, file->batch, &amendment, &uncertain));
+    }
+    if (uncertain) {
+        name_list_add(&x->untraced_mandates, o->holder, &b->arena);
     }
     char text[SEPA_TEXT_SIZE];
     (void)sepa_text(arena_printf(&b->arena, "%s %s", o->who, file->text), text, sizeof text);

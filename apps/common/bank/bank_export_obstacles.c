@@ -102,6 +102,14 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
 
 void bank_export_warn_old_mandates(const struct bank_export *x)
 {
+    if (x->untraced_mandates.count > 0) {
+        complain(
+            EXIT_DONE,
+            "warning: earlier direct debits of %s may be deleted or missing from this archive, "
+            "so the file cannot announce a change since then; if her IBAN or your creditor "
+            "identifier has changed, get a new mandate",
+            name_list_text(&x->untraced_mandates, &x->tables->arena));
+    }
     if (x->old_mandates.count > 0) {
         complain(EXIT_DONE,
                  "warning: the mandates of %s are older than %d months, and the ledger has no "

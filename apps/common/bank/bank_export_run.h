@@ -25,8 +25,9 @@ struct bank_export {
     size_t list_max;  /* of one bank_order */
     uint32_t serial;  /* of the last batch that was named */
     bool warned_of_address;
-    struct name_list old_mandates; /* their holders */
-    struct match_order *owed;      /* owned; for the current direction */
+    struct name_list old_mandates;      /* their holders */
+    struct name_list untraced_mandates; /* likewise; their amendments may be missing */
+    struct match_order *owed;           /* owned; for the current direction */
     size_t owed_count;
     json_t *fresh;          /* names of the batches of this run */
     json_t *lost;           /* names of archived batches that the ledger lost in a recovery */

@@ -301,6 +301,12 @@ err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
     }
     if (accepted == NULL) {
         ret->previous_iban = holders_replaced_iban(&h->tables->holders, account->party, 0);
+        for (const struct past_order *p = newest; p != NULL && ret->previous_iban == NULL;
+             p = p->older) {
+            struct account_difference d;
+            TRY(bank_history_compare(h, p, account, &d));
+            ret->previous_iban = d.old_iban;
+        }
     } else {
         struct account_difference d;
         TRY(bank_history_compare(h, accepted, account, &d));

@@ -18,6 +18,17 @@ static const struct past_order *first_debit(const struct past_order *past)
     return past;
 }
 
+static err read_floor(struct bank_history *h)
+{
+    if (!h->knows_floor) {
+        struct retention_floors floors;
+        TRY(retention_read_floors(&h->tables->law, NULL, &floors));
+        h->floor = floors.earliest;
+        h->knows_floor = true;
+    }
+    return err_ok();
+}
+
 /* ---- lapse ---- */
 
 /* The day from which the contract has all its direct debits; NO_DAY if it has none. */
@@ -31,12 +42,7 @@ static err find_record_start(struct bank_history *h, int32_t *ret)
         }
     }
     /* A legal hold keeps an old batch, while other people's orders are forgotten. */
-    if (first != NO_DAY && !h->knows_floor) {
-        struct retention_floors floors;
-        TRY(retention_read_floors(&b->law, NULL, &floors));
-        h->floor = floors.earliest;
-        h->knows_floor = true;
-    }
+    TRY(first == NO_DAY ? err_ok() : read_floor(h));
     *ret = first == NO_DAY ? NO_DAY : later_of(first, h->floor);
     return err_ok();
 }
@@ -117,22 +123,39 @@ static err amend_unused(struct bank_history *h, const struct sepa_holder *accoun
     return err_ok();
 }
 
+static err may_be_forgotten(struct bank_history *h, const struct sepa_holder *account, bool *ret)
+{
+    const err e = read_floor(h);
+    *ret = !failed(e) && h->floor > account->signed_day;
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
 err bank_mandate_amendment(struct bank_history *h, const struct sepa_holder *account,
-                           const struct bank_tables_batch *batch, struct pain_amendment *ret)
+                           const struct bank_tables_batch *batch, struct pain_amendment *ret,
+                           bool *ret_uncertain)
 {
     require(batch->collects);
     const struct past_order *debit = first_debit(bank_history_before(h, account->party, batch));
-    while (debit != NULL && !bank_order_is_accepted(debit->order)) {
-        debit = first_debit(debit->older);
-    }
     struct account_difference d = {0};
+    bool rejected_elsewhere = false;
     *ret = (struct pain_amendment){0};
-    TRY(debit == NULL ? err_ok() : bank_history_compare(h, debit, account, &d));
+    *ret_uncertain = false;
+    for (; debit != NULL; debit = first_debit(debit->older)) {
+        TRY(bank_history_compare(h, debit, account, &d));
+        if (bank_order_is_accepted(debit->order)) {
+            break;
+        }
+        rejected_elsewhere |= d.old_iban != NULL && !d.new_mandate;
+    }
     if (debit == NULL || d.new_mandate) {
+        /* The signed mandate names that account, whether or not a bank has executed it. */
+        ret->new_account = rejected_elsewhere;
+        TRY(debit == NULL ? may_be_forgotten(h, account, ret_uncertain) : err_ok());
         return amend_unused(h, account, batch, ret);
     }
     ret->new_account = d.old_iban != NULL;
     if (d.payment == NULL) {
+        *ret_uncertain = true;
         return err_ok();
     }
 
