@@ -136,6 +136,13 @@ def former_account(desk: Desk) -> None:
     edit(desk.people, desk.ibans[OWN], play_bank.iban("DE", 77))
     desk.bench.run(*store)
     desk.bank.told = desk.next_day()
+    desk.bank.pay(desk.next_day(), 200, play_bank.iban("DE", 77), "closing balance")
+    new = play_bank.Bank(play_bank.iban("DE", 77))
+    new.receive(desk.day, 200, desk.bank.iban, "closing balance")
+    for file, amount in (desk.statement(), "-2.00"), (new.write(desk.path("new.xml")), "2.00"):
+        equal([one["amount"] for one in desk.book(file)["own_transfers"]], [f"{amount} EUR"],
+              "money between the contract's own accounts needs no decision")
+    desk.bank.told = desk.next_day()
     gift = desk.bank.pay(desk.next_day(), 100, desk.ibans["home"], "a gift")
     statement = desk.statement()
     for options in (), ("--own", desk.bank.iban):

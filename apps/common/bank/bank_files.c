@@ -86,3 +86,35 @@ bool bank_files_read(struct bank_account *a, const struct given *g, struct colum
     }
     return former != NULL;
 }
+
+/* An office may have begun with the account of one of its members. */
+static bool is_of_another_party(const struct bank_account *a, const char *iban)
+{
+    for (const struct bank_tables *b = a->tables; b < a->tables + a->count; b++) {
+        const struct sepa_holder *own = b->own != NULL ? b->own : a->tables->own;
+        for (size_t i = 0; b->holders.source.found && i < b->holders.source.people.count; i++) {
+            const struct sepa_holder *h = &b->holders.list[i];
+            if (strcmp(h->iban, iban) == 0 && strcmp(h->party, own->party) != 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void bank_files_name_own_accounts(struct bank_account *a, struct match *m)
+{
+    struct bank_tables *b = a->tables;
+    json_t *ibans = former_accounts(b);
+    json_object_set_new(ibans, b->own->iban, json_null());
+    json_object_del(ibans, a->iban);
+    const char **list =
+        (const char **)arena_new(&b->arena, json_object_size(ibans) + 1, sizeof *list);
+    for (void *at = json_object_iter(ibans); at != NULL; at = json_object_iter_next(ibans, at)) {
+        if (!is_of_another_party(a, json_object_iter_key(at))) {
+            list[m->own_iban_count++] = arena_text(&b->arena, bytes_text(json_object_iter_key(at)));
+        }
+    }
+    m->own_ibans = list;
+    json_decref(ibans);
+}

@@ -11,4 +11,7 @@
 bool bank_files_read(struct bank_account *a, const struct given *g, struct columns *columns,
                      struct camt *c);
 
+/* Tells the matcher the contract's accounts other than that of the statements. */
+void bank_files_name_own_accounts(struct bank_account *a, struct match *m);
+
 #endif

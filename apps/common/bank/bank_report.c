@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_repeated.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -94,6 +95,35 @@ static json_t *report_not_skipped(const struct match *m)
     return refs;
 }
 
+static json_t *report_superfluous(const struct match *m)
+{
+    json_t *refs = json_array();
+    for (const struct match_word *w = m->words; w < m->words + m->word_count; w++) {
+        if (w->superfluous) {
+            json_array_append_new(refs, json_string(w->ref));
+            complain(EXIT_DONE,
+                     "warning: %s changes nothing for '%s', because that payment is already booked",
+                     w->to != NULL        ? "--assign"
+                     : w->share_count > 0 ? "--split"
+                                          : "--distinct",
+                     w->ref);
+        }
+    }
+    return refs;
+}
+
+static json_t *report_transfers(struct report *u)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < u->of.match->transfer_count; i++) {
+        const struct match_transfer *t = &u->of.match->transfers[i];
+        json_t *j = booking_json(u->books, &t->booking);
+        json_object_set_new(j, "iban", json_string(t->iban));
+        json_array_append_new(all, j);
+    }
+    return all;
+}
+
 /* Entries of these statements that were booked earlier as one payment, and not as an order. */
 static json_t *report_correctable(struct report *u)
 {
@@ -134,6 +164,9 @@ static void tell_step(struct report *u, const struct match_step *s)
     }
     if (s->batch != NULL) {
         json_object_set_new(j, "batch", json_string(s->batch));
+    }
+    if (s->withdrawn != NULL) {
+        json_object_set_new(j, "withdrawn_order", json_string(s->withdrawn->id));
     }
     if (s->of != NULL && s->payment->reason[0] != '\0') {
         json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
@@ -265,7 +298,7 @@ static void print_unbooked(const json_t *list, const char *label)
     }
 }
 
-static void print_lines(const struct report *u)
+static void print_lines(const struct report *u, const json_t *transfers)
 {
     size_t i;
     json_t *one;
@@ -274,6 +307,11 @@ static void print_lines(const struct report *u)
         printf("%s %16s  %-9s %-20s %s%s%s\n", field(one, "day"), field(one, "amount"),
                field(one, "what"), field(one, "who"), field(one, "ref"),
                field(one, "reason")[0] == '\0' ? "" : ", reason ", field(one, "reason"));
+    }
+    json_array_foreach(transfers, i, one)
+    {
+        printf("%s %16s  skipped   %s, a transfer between this and the contract's account %s\n",
+               field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "iban"));
     }
     print_unbooked(u->left, "NOT BOOKED");
     print_unbooked(u->kept, "STILL NOT BOOKED");
@@ -336,7 +374,7 @@ static void print_report(const struct report *u, const json_t *r)
 {
     json_int_t pending = json_integer_value(json_object_get(r, "pending"));
     bank_status_print(r);
-    print_lines(u);
+    print_lines(u, json_object_get(r, "own_transfers"));
     printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
            u->of.dry ? "would be booked" : "booked", u->of.match->there, json_array_size(u->left));
     if (pending > 0) {
@@ -384,6 +422,10 @@ bool bank_report_print(const struct bank_outcome *outcome)
                   "balance_difference", bank_tables_amount(u.books, balance_difference(&u))));
     json_object_set_new(report, "double_bookings", report_doubles(&u));
     json_object_set_new(report, "not_skipped", report_not_skipped(outcome->match));
+    json_object_set_new(report, "superfluous", report_superfluous(outcome->match));
+    json_object_set_new(report, "own_transfers", report_transfers(&u));
+    json_object_set_new(report, "repeated_orders",
+                        bank_repeated_report(outcome->account, outcome->match, outcome->events));
     json_object_set(report, "other_contracts", outcome->account->others);
     if (outcome->dry) {
         json_object_set_new(report, "correctable", report_correctable(&u));

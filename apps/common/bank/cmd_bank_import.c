@@ -254,6 +254,9 @@ static err book(struct importing *u)
     TRY(take_words(u));
     TRY(bank_account_read(&u->account, m));
     TRY(resolve_names(u));
+    if (u->camt.payment_count > 0) {
+        bank_files_name_own_accounts(&u->account, m);
+    }
     bank_status_apply(&u->account, m, &u->status);
     match_run(m);
     TRY(check_words(u));

@@ -6,6 +6,7 @@
 
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_steps.h"
+#include "apps/formats/bank/namesakes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/mem.h"
 
@@ -54,6 +55,12 @@ static struct movement *add(struct search *s, const char *ref, int32_t day, cons
     return v;
 }
 
+static bool is_numbered(const char *ref)
+{
+    const char *mark = strchr(ref, '#');
+    return mark != NULL && mark[1 + strspn(mark + 1, "0123456789.")] == '\0';
+}
+
 static void add_bookings(struct search *s)
 {
     for (size_t i = 0; i < s->match->booking_count; i++) {
@@ -61,6 +68,7 @@ static void add_bookings(struct search *s)
         struct movement *v = duplicates_find(s->match, b->ref);
         v = v != NULL ? v : add(s, b->ref, b->day, NULL);
         v->who = strchr(b->ref, '#') == NULL ? b->who : v->who;
+        v->part = is_numbered(b->ref) ? b : v->part;
         v->cents += b->cents;
         v->booked = true;
         v->other_account |= b->account == MATCH_OTHER_ACCOUNT;
@@ -78,8 +86,9 @@ static void add_bookings(struct search *s)
     for (size_t i = 0; i < s->match->order_count; i++) {
         const struct match_order *o = &s->match->orders[i];
         struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(s->match, o->ref) : NULL;
-        if (v != NULL && v->cents == o->cents) {
-            v->order = o;
+        if (v != NULL) {
+            v->settled = o;
+            v->order = v->cents == o->cents ? o : v->order;
         }
     }
 }
@@ -185,20 +194,43 @@ static struct movement *find_spare(const struct search *s, const struct camt_ent
     return orders_differ(o, spare) || spare->statement == s->statement ? NULL : spare;
 }
 
-/* Some banks use a reference again; then the spare one counts. */
-static struct movement *identify(struct search *s, const struct camt_entry *e)
+/* Compares the entry with the movement that has its bank reference. */
+static enum namesake compare(struct match *m, const struct camt_entry *e, const struct movement *v,
+                             const struct movement *spare)
+{
+    if (v->entry != NULL) {
+        const struct match_order *o = order_of(m, e);
+        const struct match_order *its = order_of(m, v->entry);
+        return v->entry->day == e->day && v->entry->cents == e->cents &&
+                       (o == NULL || its == NULL || o == its)
+                   ? NAMESAKE_SAME
+                   : NAMESAKE_OTHER;
+    }
+    if (v->day == e->day) {
+        return namesake_compare(m, e, v, spare);
+    }
+    if (v->other_account || v->cents != e->cents || abs(v->day - e->day) > REUSE_DAYS ||
+        namesake_compare(m, e, v, spare) == NAMESAKE_OTHER) {
+        return NAMESAKE_OTHER;
+    }
+    /* A payment that is entered by hand is dated after the bank's day. */
+    return v->day > e->day ? NAMESAKE_SAME : NAMESAKE_EQUAL;
+}
+
+/* Its amount may have been mistyped when it was entered by hand. */
+static bool may_be_mistyped(const struct movement *booked, const struct movement *fresh)
+{
+    return booked->entry == NULL && !booked->other_account && booked->settled == NULL &&
+           booked->day == fresh->day && (booked->cents > 0) == (fresh->cents > 0) &&
+           booked->who != NULL && fresh->who != NULL && strcmp(booked->who, fresh->who) == 0;
+}
+
+/* `v` has the entry's bank reference, and may be NULL. */
+static struct movement *find_or_add(struct search *s, const struct camt_entry *e,
+                                    const struct movement *v, struct movement *spare)
 {
     struct match *m = s->match;
-    struct movement *v = strcmp(e->ref, e->spare) == 0 ? NULL : duplicates_find(m, e->ref);
     const struct match_order *order = order_of(m, e);
-    struct movement *spare = find_spare(s, e, order);
-    const bool near =
-        v != NULL && v->entry == NULL && v->cents == e->cents && abs(v->day - e->day) <= REUSE_DAYS;
-    /* A payment that is entered by hand is dated after the bank's day. */
-    if (v != NULL && (v->entry != NULL ? v->entry->day == e->day && v->entry->cents == e->cents
-                                       : v->day == e->day || (near && v->day > e->day))) {
-        return v;
-    }
     const bool later = s->start == START_AFTER_BOOKINGS && e->day == s->first->opening_day;
     const bool by_spare =
         v != NULL || strcmp(e->ref, e->spare) == 0 || s->statement->format == CAMT_053;
@@ -211,7 +243,6 @@ static struct movement *identify(struct search *s, const struct camt_entry *e)
     ref = e->value_dated ? arena_printf(&m->arena, "%s@", ref) : ref;
     struct movement *fresh = add(s, ref, e->day, payer_of(m, e));
     fresh->cents = e->cents;
-    fresh->doubt = near ? v : NULL;
     fresh->order = order;
     if (other_return) {
         fresh->doubt = spare;
@@ -222,6 +253,32 @@ static struct movement *identify(struct search *s, const struct camt_entry *e)
         fresh->doubt = namesake;
     }
     return fresh;
+}
+
+/* Some banks use a reference again; then the spare one counts. */
+static struct movement *identify(struct search *s, const struct camt_entry *e)
+{
+    struct match *m = s->match;
+    struct movement *v = strcmp(e->ref, e->spare) == 0 ? NULL : duplicates_find(m, e->ref);
+    struct movement *spare = find_spare(s, e, order_of(m, e));
+    if (v == NULL) {
+        return find_or_add(s, e, NULL, spare);
+    }
+    const enum namesake likeness = compare(m, e, v, spare);
+    if (likeness == NAMESAKE_SAME) {
+        return v;
+    }
+    struct movement *own = find_or_add(s, e, v, spare);
+    own->renamed = true;
+    own->unlike = likeness == NAMESAKE_OTHER ? v : NULL;
+    if (own != spare && own->doubt == NULL &&
+        (likeness == NAMESAKE_EQUAL || may_be_mistyped(v, own))) {
+        own->doubt = v;
+    }
+    if (v->day == e->day) {
+        v->namesake = own;
+    }
+    return own;
 }
 
 static size_t detail(const struct camt *c, const struct camt_entry *e)
@@ -305,6 +362,9 @@ static bool has_bank_ref(const struct movement *v)
 
 bool duplicates_possible(const struct movement *a, const struct movement *b)
 {
+    if (a->unlike == b || b->unlike == a) {
+        return false;
+    }
     for (const struct listing *x = a->listings; x != NULL; x = x->next) {
         for (const struct listing *y = b->listings; y != NULL; y = y->next) {
             if (x->first == y->first) {
@@ -559,7 +619,7 @@ struct movement **duplicates_merge(struct match *m)
     for (size_t i = 0; i < m->word_count; i++) {
         const struct movement *v = duplicates_find(m, m->words[i].ref);
         if (v != NULL) {
-            redirect(m, &m->words[i], v);
+            redirect(m, &m->words[i], v->entry == NULL && v->namesake != NULL ? v->namesake : v);
         }
     }
     pair_all(&s);

@@ -35,6 +35,11 @@ struct movement {
     const struct camt_entry *entry;         /* the most detailed one; NULL: only in the ledger */
     const struct camt_statement *statement; /* the first that lists it */
     const struct match_order *order;        /* that it is booked as, or names; may be NULL */
+    const struct match_order *settled;      /* one of the orders that are booked under it */
+    const struct match_booking *part;       /* one of its bookings REF#N */
+    bool renamed;                           /* another movement has its bank reference */
+    const struct movement *unlike;          /* such a one, which it is known not to repeat */
+    struct movement *namesake; /* of a booked one: the entry that has its reference and day */
     struct listing *listings;
     struct movement *doubt; /* of which it may be a duplicate */
 };

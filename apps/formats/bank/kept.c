@@ -137,7 +137,9 @@ static json_t *entry_of(struct keeping *k, const struct movement *v)
         json_t *statement = statement_of(k, v->statement);
         char ref[CAMT_REF_SIZE];
         const bool generated = reported_ref(v, ref);
-        entry = json_pack("{s:s,s:s,s:o,s:b,s:I,s:b,s:[]}", "ref", ref, "spare",
+        /* The next import must ask again about the booking that has its bank reference. */
+        const char *own = generated && v->renamed && v->doubt != NULL ? e->ref : ref;
+        entry = json_pack("{s:s,s:s,s:o,s:b,s:I,s:b,s:[]}", "ref", own, "spare",
                           generated ? ref : e->spare, "day", day_json(e->day), "value_dated",
                           e->value_dated, "cents", (json_int_t)e->cents, "itemized", e->count > 1,
                           "payments");

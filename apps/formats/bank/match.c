@@ -8,6 +8,7 @@
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_rejected.h"
 #include "apps/formats/bank/match_steps.h"
+#include "apps/formats/bank/match_transfers.h"
 #include "apps/formats/bank/match_twins.h"
 #include "apps/formats/bank/returns.h"
 #include "base/mem.h"
@@ -318,6 +319,8 @@ static void take_unnamed(struct match *m, const struct line *l)
         match_batch_take(m, l, batch, false);
     } else if (p->fee && l->cents < 0) {
         take_fee(m, l);
+    } else if (match_is_transfer(m, p)) {
+        match_take_transfer(m, l);
     } else if (like != NULL && p->ordered && !named && p->batch[0] == '\0') {
         match_batch_take(m, l, like, false);
     } else if (like != NULL) {
@@ -474,6 +477,9 @@ static const char *doubt_reason(struct match *m, const struct line *l)
             "the same amount is booked as %s, a few days apart, and one date may be a value date",
             doubt->ref);
     }
+    if (doubt->day == l->day && doubt->cents != l->movement->cents && l->movement->renamed) {
+        return "this reference is booked with another amount; compare with the bank";
+    }
     if (doubt->other_account && doubt->day == l->day) {
         return arena_printf(&m->arena, "%s is an equal entry of another bank account", doubt->ref);
     }
@@ -570,6 +576,18 @@ static void take_kept_line(struct match *m, struct line *l)
     m->there = there;
 }
 
+static void take_any_line(struct match *m, struct line *l)
+{
+    const struct match_word *w = match_word_on(m, l);
+    const size_t results = m->step_count + m->left_count;
+    const size_t there = m->there;
+    (line_is_kept(l) ? take_kept_line : take_line)(m, l);
+    if (w != NULL && (w->to != NULL || w->share_count > 0 || w->distinct)) {
+        m->words[w - m->words].superfluous =
+            m->there > there && m->step_count + m->left_count == results;
+    }
+}
+
 static void take_lines(struct match *m, struct line *lines, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -579,7 +597,7 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
     for (int returns = 0; returns < 2; returns++) {
         for (size_t i = 0; i < count; i++) {
             if (is_return(m, &lines[i]) == returns) {
-                (line_is_kept(&lines[i]) ? take_kept_line : take_line)(m, &lines[i]);
+                take_any_line(m, &lines[i]);
             }
         }
     }
@@ -639,5 +657,6 @@ void match_done(struct match *m)
     free(m->steps);
     free(m->left);
     free(m->decisions);
+    free(m->transfers);
     arena_done(&m->arena);
 }

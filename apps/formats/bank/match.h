@@ -53,13 +53,14 @@ struct movement;
 
 struct match_step {
     struct match_booking booking;
-    const char *batch; /* the order that it carries out; NULL: none */
-    const char *part;  /* with `batch`: the name that the contract has for it */
-    const char *of;    /* the booking that it undoes; NULL: none */
-    bool with_next;    /* both steps or none */
-    bool surplus;      /* `of` repeats the booking of another contract */
-    bool removal;      /* the user takes `of` out of the books */
-    bool kept;         /* its entry is on none of the files */
+    const char *batch;                   /* the order that it carries out; NULL: none */
+    const char *part;                    /* with `batch`: the name that the contract has for it */
+    const char *of;                      /* the booking that it undoes; NULL: none */
+    const struct match_order *withdrawn; /* the bank has executed it all the same; or NULL */
+    bool with_next;                      /* both steps or none */
+    bool surplus;                        /* `of` repeats the booking of another contract */
+    bool removal;                        /* the user takes `of` out of the books */
+    bool kept;                           /* its entry is on none of the files */
     const struct camt_payment *payment;
     const struct movement *movement;
 };
@@ -85,6 +86,12 @@ struct match_double {
     const char *other; /* CONTRACT/WHO */
 };
 
+/* Money that moves between two accounts of the contract, which changes nobody's balance. */
+struct match_transfer {
+    struct match_booking booking; /* who: NULL */
+    const char *iban;             /* of the other account */
+};
+
 enum { MATCH_SHARES_MAX = 20 }; /* of one split, which is one request */
 
 struct match_share {
@@ -104,6 +111,7 @@ struct match_word {
     const char *alias; /* set: the reference that the payment has in another format */
     bool used;         /* set: the statements have this reference */
     bool stays_booked; /* set: it was to be skipped, but is booked */
+    bool superfluous;  /* set: it assigns or distinguishes what is booked, and changes nothing */
     bool remembered;   /* it stands for a struct match_decision */
 };
 
@@ -151,6 +159,8 @@ struct match {
     size_t order_count, booking_count, elsewhere_count, contract_count, word_count;
     const struct match_decision *decided; /* by earlier imports */
     size_t decided_count;
+    const char *const *own_ibans; /* the contract's other accounts, which are nobody else's */
+    size_t own_iban_count;
     int64_t earlier_cents; /* the sum of older bookings that `bookings` leaves out */
     const char *own_hint;  /* how to book the office's own money; may be NULL */
     const char *fee_hint;  /* the same for fees */
@@ -163,6 +173,8 @@ struct match {
     const char **assumed; /* references that count once, but may stand for two equal payments */
     struct match_double *doubles;
     struct match_decision *decisions; /* that are not among `decided` */
+    struct match_transfer *transfers; /* they count as skipped */
+    size_t transfer_count;
     size_t step_count, left_count, assumed_count, double_count, decision_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */

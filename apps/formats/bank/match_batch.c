@@ -174,7 +174,7 @@ static void take_share(struct match *m, const struct line *one, struct match_ord
         match_skip(m, one);
     } else if (w != NULL && w->to != NULL && map_get(&m->by_id, bytes_text(w->to)) == NULL &&
                map_get(&m->by_batch, bytes_text(w->to)) == NULL) {
-        match_book(m, one, w->to);
+        match_book(m, one, w->to)->withdrawn = strcmp(w->to, o->who) == 0 ? o : NULL;
     } else {
         match_carry_out(m, one, o);
     }
@@ -215,9 +215,12 @@ static void take_batch(struct match *m, const struct line *l, struct batch b, bo
     }
     for (struct match_order *o = b.first; o < b.end; o++) {
         const struct line one = match_batch_share(m, l, o);
-        if (match_booked(m, one.ref) != NULL ||
-            (o->state == MATCH_WITHDRAWN &&
-             match_booked(m, match_ref(m, one.ref, "s", 1)) != NULL)) {
+        const struct match_booking *booked = match_booked(m, one.ref);
+        if (booked != NULL && o->state == MATCH_OPEN && booked->cents != o->cents) {
+            match_leave(m, &one,
+                        "this reference is booked with another amount; compare with the bank");
+        } else if (booked != NULL || (o->state == MATCH_WITHDRAWN &&
+                                      match_booked(m, match_ref(m, one.ref, "s", 1)) != NULL)) {
             m->there++;
             take_booked_share(m, &one, o);
         } else if (!again && match_shown_before(m, l, o) != NULL) {

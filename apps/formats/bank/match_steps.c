@@ -136,6 +136,7 @@ void match_carry_out(struct match *m, const struct line *l, struct match_order *
         o->state = MATCH_BOOKED;
         o->ref = l->ref;
     } else if (o->state == MATCH_WITHDRAWN) {
+        s->withdrawn = o;
         o->ref = l->ref;
     }
 }
@@ -169,6 +170,12 @@ const struct match_decision *match_decided(const struct match *m, const struct l
     char key[KEY_SIZE];
     const struct match_decision *d =
         m->decided_count == 0 ? NULL : map_get(&m->by_decision, decision_key(l->ref, l->day, key));
+    if (d == NULL && l->movement->renamed) { /* perhaps only since the decision */
+        char ref[KEY_SIZE / 2];
+        (void)snprintf(ref, sizeof ref, "%s%s", l->movement->entry->ref,
+                       l->ref + strcspn(l->ref, "@#"));
+        d = map_get(&m->by_decision, decision_key(ref, l->day, key));
+    }
     /* A take-back is cancelled without its fee. */
     return d != NULL && (d->cents == l->cents || d->order != NULL) ? d : NULL;
 }

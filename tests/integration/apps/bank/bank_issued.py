@@ -8,6 +8,7 @@ import subprocess
 import time
 from typing import Any
 
+import contract_versions
 import epochs
 import harness
 import pain_rules
@@ -301,6 +302,34 @@ def new_creditor(desk: MandateDesk) -> None:
     desk.execute(report)
 
 
+def never_executed(desk: MandateDesk) -> None:
+    desk.owe("gus")
+    desk.withdraw(desk.export(), gus="AC04")
+    old = desk.ibans["gus"]
+    desk.change("gus", iban=play_bank.iban("DE", 13))
+    report = desk.export()
+    check("SMNDA" in amendments(report)["gus"], "a mandate whose debits all failed is amended")
+    equal(orders(report)["gus"]["previous_iban"], old, "and the report names the change")
+    desk.execute(report)
+    desk.owe("dee")
+    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
+                    "--directory", desk.path("pruned"))
+    check("debits of dee may be deleted" in done.stderr, "a history that is gone causes a warning")
+    desk.withdraw(json.loads(done.stdout))
+
+
+def executed_anyway(desk: MandateDesk) -> None:
+    first = desk.export()
+    desk.send(first)
+    desk.withdraw(first)
+    [second] = desk.export()["batches"]
+    done = desk.run("import", desk.statement(), "--json")
+    equal(json.loads(done.stdout)["repeated_orders"], [order["id"] for order in second["orders"]],
+          "the replacement of a withdrawn order that the bank has executed is named")
+    desk.bench.run(*done.stderr.split("run: concordat ")[1].splitlines()[0].split())
+    equal(desk.export("--dry-run")["open"], [], "the warning's command withdraws it")
+
+
 def invoice_text(desk: MandateDesk, party: str) -> str:
     for who in OWN, "panel", party:
         desk.change(who, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR",
@@ -356,12 +385,22 @@ def unknown_reason(bench: Any) -> None:
           "a directory that lacks the reason of a return says so")
 
 
+def newer_event(bench: Any) -> None:
+    contract_versions.deploy(bench, f"{harness.ROOT}/contracts/released/0.4/solar.rules",
+                             name="solar.rendered")
+    done = bench.run("submit", "solar.rendered", "close_books", "--as", OWN, code=2)
+    check("upgrades solar --contract solar.rendered" in done.stderr,
+          "an event that only the newer template has leads to the upgrade")
+
+
 def mandates(bench: Any) -> None:
-    desk = MandateDesk(bench, "solar.mandates", ["ann", "bob", "cy", "dee", "eve", "fay"])
+    desk = MandateDesk(bench, "solar.mandates", ["ann", "bob", "cy", "dee", "eve", "fay", "gus"])
     objections(desk)
     rejections(desk)
     transfer_abroad(desk)
     new_creditor(desk)
+    never_executed(desk)
+    executed_anyway(desk)
     lapse(desk)
     early_upload(desk)
 
@@ -380,6 +419,7 @@ def main(bench: Any, _args: object) -> None:
     forgotten(desk)
     mandates(bench)
     unknown_reason(bench)
+    newer_event(bench)
 
 
 if __name__ == "__main__":

@@ -505,7 +505,7 @@ static void references_that_are_missing_or_used_again(void **state)
            "left 260806C600-89-1: the bank's reference and this amount are booked on another day");
     import(FILE_OF(IN("6"), ANNS("6", "04", "")), "");
     import(FILE_OF(IN("9"), ANNS("9", "04", "USED0001")),
-           "left USED0001: this reference is booked with another amount");
+           "left 260804C900-89-1: this reference is booked with another amount");
     import(FILE_OF(IN("2"), ANNS("1", "10", "DAILY001") ANNS("1", "11", "DAILY001")),
            "DAILY001 c01 100;260811C100-89-1 c01 100;");
     import(FILE_OF(IN("1"), ANNS("1", "11", "DAILY001")), "");

@@ -1,4 +1,4 @@
-foreach name : ['sepa', 'camt', 'match', 'status', 'life_cycle']
+foreach name : ['sepa', 'camt', 'match', 'status', 'life_cycle', 'accounts']
   test(
     'bank_' + name,
     executable('bank_' + name + '_test', name + '_test.c', dependencies: [bank_dep, cmocka_dep]),
