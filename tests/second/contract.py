@@ -13,6 +13,12 @@ from typesystem import DATE, PARTY, Field, Type
 Fields = list[tuple[str, bool, Node]]
 
 
+def calls(tree: Any, names: set[str]) -> bool:
+    if isinstance(tree, Node) and tree.kind == "call" and tree.parts[0] in names:
+        return True
+    return isinstance(tree, list | tuple) and any(calls(part, names) for part in tree)
+
+
 class Contract:
     def __init__(self, text: str):
         parser = Parser(text)
@@ -25,7 +31,10 @@ class Contract:
         for node in declarations:
             if node.kind == "measure":
                 self.header.measures.declare(*node.parts)
-        for node in declarations:
+        # A definition may read a table, term or account that stands below it.
+        defined = {node.parts[0] for node in declarations if node.kind == "define"}
+        for node in sorted(declarations, key=lambda n: n.kind == "define"
+                           or n.kind in ("term", "parameter") and calls(n, defined)):
             if node.kind not in ("measure", "test"):
                 getattr(self, "declare_" + node.kind)(*node.parts)
         # An event may schedule one that stands below it.

@@ -32,6 +32,7 @@ class Example(Host):
         self.scope = Scope(self.header, first_day=self.effective)
         self.now = self.effective * civil.DAY + 12 * civil.HOUR
         self.lines: list[dict[str, Any]] = []
+        self.results: list[Result] = []  # of the last `when` or `wait`
 
     def machine(self) -> Machine:
         return Machine(self.header, self.state, self.now)
@@ -49,15 +50,27 @@ class Example(Host):
             line = {"key": m.show_key(key, family.keys), "amount": m.show(amount, family.type)}
         self.lines.append({"given": place.name, **line})
 
+    def emitted(self, name: str, fields: Node | None) -> bool:
+        """Without fields: whether nothing of that name was emitted."""
+        found = [effect[4] for result in self.results for effect in result.effects
+                 if effect[0] == "emit" and effect[3] == name]
+        if fields is None:
+            return not found
+        record, m = self.scope.compile(fields), self.machine()
+        return m.show(record.run(m), record.type) in found
+
     def then(self, node: Node) -> None:
-        if not self.scope.compile(node).run(self.machine()):
+        if not (self.emitted(*node.parts) if node.kind == "emitted"
+                else self.scope.compile(node).run(self.machine())):
             raise Failure("does not hold")
 
     def wait(self, node: Node) -> None:
         self.now = self.scope.compile(node).run(self.machine())
         self.lines.append({"tick": civil.time_text(self.now)})
+        self.results = []
         while timer := self.due(self.now):
-            expect(self.fire(timer), None)
+            self.results.append(self.fire(timer))
+            expect(self.results[-1], None)
 
     def when(
         self, name: str, given: list[list[Any]], by: list[str], at: Node | None, clause: str | None
@@ -73,7 +86,8 @@ class Example(Host):
         def admit() -> Row:
             return self.accept(event, shown) | check_signers(event, by)
 
-        expect(self.decide(name, self.now, admit, None), clause)
+        self.results = [self.decide(name, self.now, admit, None)]
+        expect(self.results[0], clause)
 
     def run(self) -> dict[str, Any]:
         """The line of `rules test`."""

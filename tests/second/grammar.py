@@ -34,7 +34,7 @@ STATEMENTS = {
 }
 STEPS = {
     "given": "PLACE = EXPRESSION",
-    "then": "EXPRESSION",
+    "then": "CLAIM",
     "wait": "EXPRESSION",
     "when": "NAME ARGUMENTS by STRINGS [at EXPRESSION] [rejected REJECTION]",
 }
@@ -216,6 +216,14 @@ class Parser:
 
     def steps(self) -> list[Node]:
         return self.enclosed("{}", lambda: self.one_of(STEPS))
+
+    def claim(self) -> Node:
+        """An expression, or whether an event was emitted."""
+        if self.peek().spelling == "not" and self.peek(1).spelling == "emitted":
+            return Node("emitted", [*self.follow("not emitted NAME"), None])
+        if self.peek().spelling == "emitted" and self.peek(1).kind == "name":
+            return Node("emitted", self.follow("emitted NAME EXPRESSION"))
+        return self.expression()
 
     def rejection(self) -> str:
         return str(self.follow("by clause NUMBERING")[0])
