@@ -1,5 +1,7 @@
 """The tests in a text (docs/reference/language/, 14)."""
 
+import re
+from decimal import Decimal
 from typing import Any
 
 import civil
@@ -21,6 +23,12 @@ def expect(result: Result, clause: str | None) -> None:
         raise Failure(outcome)
     if clause and not f"{outcome['clause']}.".startswith(clause + "."):
         raise Failure(outcome)
+
+
+def by_value(shown: dict[str, Any]) -> dict[str, Any]:
+    """Makes the amounts `30 EUR` and `30.00 EUR` equal."""
+    amounts = {name: re.fullmatch(r"(-?[\d.]+) (\S+)", str(value)) for name, value in shown.items()}
+    return shown | {name: (Decimal(found[1]), found[2]) for name, found in amounts.items() if found}
 
 
 class Example(Host):
@@ -52,12 +60,12 @@ class Example(Host):
 
     def emitted(self, name: str, fields: Node | None) -> bool:
         """Without fields: whether nothing of that name was emitted."""
-        found = [effect[4] for result in self.results for effect in result.effects
+        found = [by_value(effect[4]) for result in self.results for effect in result.effects
                  if effect[0] == "emit" and effect[3] == name]
         if fields is None:
             return not found
         record, m = self.scope.compile(fields), self.machine()
-        return m.show(record.run(m), record.type) in found
+        return by_value(m.show(record.run(m), record.type)) in found
 
     def then(self, node: Node) -> None:
         if not (self.emitted(*node.parts) if node.kind == "emitted"
