@@ -5,6 +5,7 @@ Each file of succession/ is a case (contracts_cases.py) with one line {"tick":T,
 Before it the texts of release 0.1 run at level 1; in succession/RELEASE/, those of that release
 at its level. Then every later version is deployed, at level 2 or higher, in the order that the
 manual gives; no row and no balance may change by that.
+With "effective":DAY in that line, the new versions begin then, and earlier timers keep the old one.
 Afterwards the old timers fire and business goes on. Last, all are deployed on an empty ledger.
 """
 import argparse
@@ -12,6 +13,7 @@ import json
 import re
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -79,13 +81,25 @@ def rules_of(path: Path) -> list[str]:
     return re.sub(r"//.*|\bversion \d+ effective.*", "", without_tests(path)).split()
 
 
-def upgrade(ledger: Ledger, contracts: dict[str, Contract], release: str) -> list[str]:
+def deploy(ledger: Ledger, path: Path, effective: str | None) -> None:
+    if effective is None:
+        ledger.ask({"deploy": str(path)})
+        return
+    with tempfile.NamedTemporaryFile("w", suffix=".rules") as dated:
+        dated.write(re.sub(r"(?m)^(contract .* effective )\S+", rf"\g<1>{effective}",
+                           path.read_text(), count=1))
+        dated.flush()
+        ledger.ask({"deploy": dated.name})
+
+
+def upgrade(ledger: Ledger, contracts: dict[str, Contract], release: str,
+            effective: str | None) -> list[str]:
     before = ledger.state(contracts)
     if release == "0.1":
         ledger.ask({"raise": 2})
     for name in in_order(list(contracts)):
         for path in successors(name, release):
-            ledger.ask({"deploy": str(path)})
+            deploy(ledger, path, effective)
     ledger.ask({"restart": True})
     wrong = [f"changed: {item}" for item in sorted(set(before) ^ set(ledger.state(contracts)))]
     return wrong + [f"{name} has no state to take over" for name in contracts
@@ -116,7 +130,7 @@ def live(ledger: Ledger, lines: list[tuple[int, Line]], release: str) -> list[st
                 by_ledger_name[result["contract"]].books.take({}, [result])
             wrong += [f"line {at}: {what}" for what in ends_wrongly(line, results)]
             if "upgrade" in line:
-                wrong += upgrade(ledger, contracts, release)
+                wrong += upgrade(ledger, contracts, release, line.get("effective"))
     return wrong
 
 

@@ -168,6 +168,8 @@ def local(_w, t, h):
     yield "argument pay", to(lambda x: x.to_who)
     yield "table member", anyone(lambda x, who: x.kind == "business" and (who,) in t["member"])
     yield "emit pay_out", to(lambda x: x.who), to(h.board), to(h.bank)
+    yield "table bank_rejection", to(h.bank)
+    yield "table bank_books bank_late", to(h.board), to(h.audit)
     yield "table volume alarm redeemed, emit volume_alarm", to(h.board), to(h.audit)
 
 
@@ -233,9 +235,14 @@ def tax(_w, t, h):
            "argument assess supplement relieve waive correct_bill correct_waiver "
            "correct_objection grant_instalments",
            to(lambda x: t["bill"][x.id, ].payer))
-    yield "table bank_entry bank_asked", to(lambda x: t["bill"][x.who, ].payer)
+    yield ("table bank_entry bank_asked bank_rejection bank_write_off bank_lost, "
+           "emit order_waits set_off_made", to(lambda x: t["bill"][x.who, ].payer))
+    yield "table bank_rejection", to(h.bank)
+    yield "table bank_rejection bank_write_off", to(h.office), to(h.collector)
+    yield "table bank_entry", to(h.collector)
     yield f"table payment dunning deferred, emit {notices}", to(h.office), to(h.collector)
     yield "table bank_asked, account office_money", to(h.office)
+    yield "table bank_books bank_late", to(h.office), to(h.collector), to(h.controller)
     yield "table retention_floor hold_count forgotten", EVERYBODY
     yield "table bank_item bank_entry", to(h.office)
 
