@@ -166,12 +166,17 @@ static err put_claims(struct remittance *r, const struct transfer *t)
                  document_phrase(d, PHRASE_REMITTANCE_AMOUNT));
     r->listed_cents = 0;
     r->listed_any = false;
+    struct payout *oldest = NULL; /* so that a correction follows the line that it corrects */
     add_payout(r, t->payout);
     while (r->unread != NULL) {
-        const int64_t no = r->unread->no;
-        r->unread = r->unread->next;
-        TRY(read_payout(r, "credit", no, take_credit));
-        TRY(read_payout(r, "carried", no, take_carried));
+        struct payout *p = r->unread;
+        r->unread = p->next;
+        p->next = oldest;
+        oldest = p;
+        TRY(read_payout(r, "carried", p->no, take_carried));
+    }
+    for (const struct payout *p = oldest; p != NULL; p = p->next) {
+        TRY(read_payout(r, "credit", p->no, take_credit));
     }
     r->set_off_cents = 0;
     TRY(has_deductions(r->letters) ? read_payout(r, "deduction", t->payout, take_deduction)

@@ -100,6 +100,7 @@ def upgrade(story):
     report = export(story, RECOVERY)[0]
     equal((report["batches"], [(one["cause"], one["amount"]) for one in report["left"]]),
           ([], [("withheld", "40.00 EUR")]), "what was repaid early before the upgrade stays")
+    check("waived=true" in report["left"][0]["why"], "withheld credit comes with the remedy")
 
 
 def correct(story, claim, no, line, after, grounds):
@@ -135,6 +136,13 @@ def correct_and_recover(story, claim, line):
     text = subprocess.check_output(["pdftotext", "-layout", out / f"A-{ELS}.pdf", "-"], text=True)
     check("Correctie 2" in text and "14:00" in text and "45,00" in text,
           "the remittance advice names the correction")
+    story.submit(PAYER, CARE, "bank_withdraw", batch="A", who=ELS)
+    correct(story, claim, 3, line | {"minutes": 780}, "292.50", "13 hours")
+    story.submit(PAYER, CARE, "bank_order", batch="B", way="pay", due=story.today(), whom=[ELS])
+    story.run("letter", "write", "remittance", CARE, "B", "--out", out, party=PAYER)
+    text = subprocess.check_output(["pdftotext", "-layout", out / f"B-{ELS}.pdf", "-"], text=True)
+    check(text.index("Correctie 2") < text.index("Correctie 3"),
+          "a correction of a failed transfer follows the line that it corrects")
 
 
 def repair(story, claim):
@@ -150,7 +158,7 @@ def repair(story, claim):
                   "--repair")
     equal(proposed(), "42.00 EUR", "after a repair, the review uses the corrected rate")
     story.submit(CITY_OFFICER, CARE, "confirm", id=claim, pay="42 EUR")
-    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 637, "and is paid from the budget")
+    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 659.5, "and is paid from the budget")
 
 
 def main(bench, _args):
