@@ -3,7 +3,7 @@
 import { useMemo, useState } from "preact/hooks";
 import { Form as EventForm } from "../forms/form";
 import { Recording } from "../outbox/recording";
-import { insist } from "../outbox/requests";
+import { insist, type Unsigned } from "../outbox/requests";
 import { Action, Choice, Field, Form, save } from "../shell/controls";
 import { Restored, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
@@ -40,14 +40,26 @@ interface Report {
   open: Batch[];
   left: (Obstacle & { way: Batch["way"]; amount: string })[];
   /** Without an order, it needs the event `bank_set_off`, or two events if it names a contract. */
-  set_off?: { who: string; amount: string; with_order: boolean; contract?: string; no?: number }[];
+  set_off?: {
+    who: string;
+    /** Whose credit it is, if `who` is a bill. */
+    payer?: string;
+    amount: string;
+    with_order: boolean;
+    contract?: string;
+    no?: number;
+  }[];
 }
 
 type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most", string>;
 type Export = Job<Report, Arguments & { whom: string[] }>;
 type Asked = { options: Record<string, string>; people: File; released: string[] };
 
-const ACTIONS = ["bank_order", "bank_set_off", "recount", "send_set_off", "take_set_off"];
+/** The amounts that are shown assume that these events were accepted. */
+const PREPARATIONS = ["recount", "send_set_off", "take_set_off"];
+const ACTIONS = ["bank_order", "bank_set_off", ...PREPARATIONS];
+const preparesOrders = ({ events }: Unsigned) =>
+  events.some(({ action }) => PREPARATIONS.includes(action));
 const across = (report?: Report) => (report?.set_off ?? []).filter(({ contract }) => contract);
 const others = (report: Report) => across(report).map(({ contract }) => `${contract}`);
 
@@ -269,9 +281,9 @@ function Due(props: {
       {fresh.map((batch) => (
         <Orders key={batch.batch} batch={batch} />
       ))}
-      {report.set_off?.map(({ who, amount, no }) => (
+      {report.set_off?.map(({ who, payer, amount, no }) => (
         <p key={`${who} ${no}`}>
-          {t("bank.set_off", { name: withName(who), amount: money(amount) })}
+          {t("bank.set_off", { name: withName(payer ?? who), amount: money(amount) })}
         </p>
       ))}
       {report.left.length > 0 && <Left left={report.left} onRelease={props.onRelease} />}
@@ -280,6 +292,7 @@ function Due(props: {
           as={visit()}
           requests={job.requests}
           label={t(fresh.length > 0 ? "community.order" : "bank.set_off.record")}
+          isNeeded={preparesOrders}
           onDone={() => setOrdered(true)}
         />
       )}

@@ -13,7 +13,7 @@ import { t, UserError } from "../shell/words";
 import { isStale } from "./clock";
 import { type Actor, answerOf, prepare, type Unsigned } from "./requests";
 
-function Ended({ as, answers }: { as: Actor; answers: Done[] }) {
+function Ended({ as, answers, stopped }: { as: Actor; answers: Done[]; stopped: boolean }) {
   const outcomes = answers.flatMap((done) => done.outcomes);
   const refused = outcomes.filter(({ end }) => end !== "accepted");
   const reasons = refused.map(rejectionText);
@@ -27,6 +27,7 @@ function Ended({ as, answers }: { as: Actor; answers: Done[] }) {
             {reasons.filter((one) => one === text).length} × {text}
           </p>
         ))}
+        {stopped && <p>{t("community.stopped")}</p>}
       </Notice>
       <Receipt position={answers.at(-1)?.position ?? 0n} ledger={as.ledger} />
     </>
@@ -38,18 +39,21 @@ export function Recording(props: {
   as: Actor;
   requests: Unsigned[];
   label: string;
+  /** The later requests rely on such a one, and are not sent if it is rejected. */
+  isNeeded?(request: Unsigned): boolean;
   onDone?(): void;
 }) {
   const { as, requests } = props;
   const run = useRef({ answers: [] as Done[] }).current;
   const [answered, setAnswered] = useState<number>();
+  const [stopped, setStopped] = useState(false);
   const shown = useRef(true);
   useEffect(() => {
     return () => {
       shown.current = false;
     };
   }, []);
-  const ended = answered === requests.length;
+  const ended = stopped || answered === requests.length;
   useEffect(() => {
     if (answered === undefined || ended) return;
     const warn = (event: Event) => event.preventDefault();
@@ -64,13 +68,17 @@ export function Recording(props: {
       const signed = await prepare(as, request);
       if (!shown.current) return; // its preview is gone, perhaps because an answer was wrong
       if (isStale(began)) throw new UserError(t("community.interrupted"));
-      run.answers.push(await answerOf(as, signed));
+      const answer = await answerOf(as, signed);
+      run.answers.push(answer);
       setAnswered(run.answers.length);
+      if (props.isNeeded?.(request) && answer.outcomes.some(({ end }) => end !== "accepted")) {
+        return setStopped(true);
+      }
     }
     retryUnknownNames();
     props.onDone?.();
   }
-  if (ended) return <Ended as={as} answers={run.answers} />;
+  if (ended) return <Ended as={as} answers={run.answers} stopped={stopped} />;
   return (
     <>
       <p class="hint">{t("community.repeat")}</p>
