@@ -239,6 +239,7 @@ static err order_all(struct bank_export *x)
     e = failed(e) || !bank_export_wants(x, false) ? e : plan_way(x, false, events, &count);
     if (!failed(e)) {
         bank_set_off_plan(x, events, &count);
+        e = bank_set_off_follow_payers(x);
     }
     if (!failed(e) && x->options->writes) {
         e = make_output_folder(b, x->options->folder);

@@ -73,6 +73,10 @@ void bank_set_off_note(struct bank_export *x, const char *who, int64_t cents);
  * bank_order, leave out. There must be room for one in every `list_max` known parties. */
 void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, size_t *count);
 
+/* Where `who` is a bill, it is the debt. Adds the payer to the report's set-offs, and no longer
+ * reports as withheld what they take of her credit. */
+err bank_set_off_follow_payers(struct bank_export *x) ERR_MUST_USE;
+
 /* ---- bank_export_obstacles.c ---- */
 
 /* What the options, the list and her history say against a new order. She is covered. */

@@ -55,13 +55,26 @@ static err take_change(struct bank_export *x, const struct rules_row_change *c, 
     return e;
 }
 
-static struct bank_obstacle reason_to_wait(const char *cause)
+static const char *why_withheld(struct bank_tables *b)
+{
+    if (bank_schema_has_bills(&b->schema)) {
+        return "withheld until it has been set off against the payer's other bills";
+    }
+    if (rules_program_event_find(law_today(&b->law), bytes_text("write_off")) == NULL) {
+        return "withheld for a debt that is not final yet, or was written off";
+    }
+    return "withheld for a debt that is not final yet, or was written off. In that case submit "
+           "write_off: with a negative amount the credit pays the debt, and with waived=true it "
+           "is paid out";
+}
+
+static struct bank_obstacle reason_to_wait(struct bank_tables *b, const char *cause)
 {
     const char *why = "the contract lets it wait";
     if (strcmp(cause, "minimum") == 0) {
         why = "less than the contract's minimum; it is ordered once it has grown";
     } else if (strcmp(cause, "withheld") == 0) {
-        why = "withheld for a debt that is not final yet, or was written off";
+        why = why_withheld(b);
     }
     return (struct bank_obstacle){.cause = cause, .why = why};
 }
@@ -80,7 +93,7 @@ static err take_emit(struct bank_export *x, bool collects, const struct rules_em
     const bool fits = who != NULL && bank_tables_cents(json_object_get(fields, "amount"), &cents) &&
                       (!waits || cause != NULL);
     if (fits && waits) {
-        bank_export_leave(x, who, collects, cents, reason_to_wait(cause));
+        bank_export_leave(x, who, collects, cents, reason_to_wait(b, cause));
     } else if (fits) {
         bank_set_off_note(x, who, cents);
     }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_late.h"
 #include "apps/common/bank/bank_repeated.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
@@ -427,6 +428,8 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_object_set_new(report, "repeated_orders",
                         bank_repeated_report(outcome->account, outcome->match, outcome->events));
     json_object_set(report, "other_contracts", outcome->account->others);
+    json_object_set_new(report, "late",
+                        bank_late_report(outcome->account, outcome->match, outcome->events));
     if (outcome->dry) {
         json_object_set_new(report, "correctable", report_correctable(&u));
     }

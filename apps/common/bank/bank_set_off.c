@@ -1,6 +1,11 @@
 /* Set-off within one contract. bank_order sets a party's credit off against her final debts, but
  * only for those who are ordered. The others get the event bank_set_off. */
+#include <stdlib.h>
+
 #include "apps/common/bank/bank_export_run.h"
+#include "clients/core/state_cache.h"
+
+enum { KEY_BYTES_MAX = 1024 };
 
 void bank_set_off_note(struct bank_export *x, const char *who, int64_t cents)
 {
@@ -51,4 +56,84 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
         json_array_append_new(whom, json_string(who));
     }
     json_decref(ordered);
+}
+
+/* ---- bills: the credit is their payer's ---- */
+
+static const char *place_of(struct bank_tables *b, const char *name, const json_t *key)
+{
+    char *quoted = json_dumps(key, JSON_ENCODE_ANY);
+    const char *place = arena_printf(&b->arena, "%s[%s]", name, quoted);
+    free(quoted);
+    return place;
+}
+
+static err take_payer(struct bank_tables *b, void *entry, const json_t *key, const json_t *row)
+{
+    (void)b;
+    (void)key;
+    json_object_set_new(entry, "payer", json_copy(json_object_get(row, "payer")));
+    return err_ok();
+}
+
+static err add_payer(struct bank_tables *b, json_t *entry)
+{
+    const char *bill = place_of(b, "bill", json_object_get(entry, "who"));
+    return bank_tables_query(b, bank_tables_rows_of(b->law.name, bill), take_payer, entry);
+}
+
+/* Lowers *cents to what the report's set-offs leave of her credit. */
+static err limit_to_rest(struct bank_export *x, const json_t *payer, int64_t *cents)
+{
+    struct bank_tables *b = x->tables;
+    int64_t taken = 0;
+    for (size_t i = 0; i < json_array_size(x->report->set_off); i++) {
+        const json_t *one = json_array_get(x->report->set_off, i);
+        if (json_equal(json_object_get(one, "payer"), payer)) {
+            const char *who = json_string_value(json_object_get(one, "who"));
+            taken += json_integer_value(json_object_get(x->set_offs, who));
+        }
+    }
+    if (taken == 0) {
+        return err_ok();
+    }
+    const struct rules_store *store = mirror_store(x->mirror);
+    struct buf key;
+    size_t family = 0;
+    buf_init_in(&key, &b->arena, KEY_BYTES_MAX);
+    TRY(rules_account_key(b->law.programs[0], bytes_text(place_of(b, "excess", payer)), &key,
+                          &family, &b->session.why));
+    const int64_t rest = store->balance(store->ctx, buf_bytes(&key)) - taken;
+    *cents = rest < *cents ? rest : *cents;
+    return mirror_failure(x->mirror);
+}
+
+err bank_set_off_follow_payers(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    const size_t count = json_array_size(x->report->set_off);
+    if (count == 0 || !bank_schema_has_bills(&b->schema)) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < count; i++) {
+        TRY(add_payer(b, json_array_get(x->report->set_off, i)));
+    }
+    /* Transfers are tried on the state before the direct debits and their set-offs. */
+    for (size_t i = json_array_size(x->report->left); i > 0; i--) {
+        json_t *one = json_array_get(x->report->left, i - 1);
+        int64_t cents = 0;
+        if (strcmp(json_string_value(json_object_get(one, "cause")), "withheld") != 0 ||
+            !bank_tables_cents(json_object_get(one, "amount"), &cents)) {
+            continue;
+        }
+        TRY(add_payer(b, one));
+        TRY(limit_to_rest(x, json_object_get(one, "payer"), &cents));
+        if (cents > 0) {
+            json_object_set_new(one, "amount", json_string(bank_tables_amount(b, cents)));
+            json_object_del(one, "payer");
+        } else {
+            json_array_remove(x->report->left, i - 1);
+        }
+    }
+    return err_ok();
 }

@@ -324,9 +324,8 @@ bool bank_tables_may_sign(struct bank_tables *b, const char *action)
 }
 
 /* The party that signs orders. Another that books the statements may use a list of her own. */
-static const char *find_issuer(struct bank_tables *b)
+static const char *find_issuer(struct bank_tables *b, bool takes_own_list)
 {
-    const bool takes_own_list = !b->settings.for_orders && b->settings.people != NULL;
     const char *issuer = NULL;
     for (size_t i = 0; i < BANK_EVENT_COUNT; i++) {
         const struct rules_event_facts *e =
@@ -380,16 +379,10 @@ static void warn_if_only_others_registered(struct bank_tables *b)
     }
 }
 
-static err load_people(struct bank_tables *b)
+static err load_list(struct bank_tables *b, const char *issuer)
 {
-    struct errtext *why = &b->session.why;
-    b->issuer = find_issuer(b);
-    if (b->issuer == NULL) {
-        return err_fail(why, ERR_INVALID, "no signer: give --as PARTY");
-    }
-    if (b->settings.for_orders && !acts_for(&b->session.profile, b->issuer)) {
-        TRY(warn_if_replaced(b));
-    }
+    holders_done(&b->holders);
+    b->issuer = issuer;
     const struct issuer_list_request request = {
         .law = &b->law,
         .folder = &b->folder,
@@ -400,7 +393,26 @@ static err load_people(struct bank_tables *b)
     const int code = holders_load(&request, &b->holders);
     if (code != EXIT_DONE) {
         const enum err_code refusal = code == EXIT_UNKNOWN ? ERR_TIMEOUT : ERR_DENIED;
-        return err_fail(why, code == EXIT_USAGE ? ERR_INVALID : refusal, "nothing was recorded");
+        return err_fail(&b->session.why, code == EXIT_USAGE ? ERR_INVALID : refusal,
+                        "nothing was recorded");
+    }
+    return err_ok();
+}
+
+static err load_people(struct bank_tables *b)
+{
+    struct errtext *why = &b->session.why;
+    const char *own = find_issuer(b, !b->settings.for_orders);
+    b->issuer = b->settings.people != NULL ? own : find_issuer(b, false);
+    if (b->issuer == NULL) {
+        return err_fail(why, ERR_INVALID, "no signer: give --as PARTY");
+    }
+    if (b->settings.for_orders && !acts_for(&b->session.profile, b->issuer)) {
+        TRY(warn_if_replaced(b));
+    }
+    TRY(load_list(b, b->issuer));
+    if (!b->holders.source.found && strcmp(own, b->issuer) != 0) {
+        TRY(load_list(b, own));
     }
     if (!b->holders.source.found) {
         if (b->settings.shares_account) {

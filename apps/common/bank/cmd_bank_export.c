@@ -122,6 +122,11 @@ static void print_report(const struct bank_export_report *x, bool dry)
     }
     json_array_foreach(x->set_off, i, one)
     {
+        if (json_object_get(one, "payer") != NULL) {
+            printf("set off: %s of the credit of %s, against her bill %s\n", field(one, "amount"),
+                   field(one, "payer"), field(one, "who"));
+            continue;
+        }
         printf("set off: %s of the credit of %s, against her debts%s%s\n", field(one, "amount"),
                field(one, "who"), json_object_get(one, "contract") != NULL ? " in " : "",
                field(one, "contract"));

@@ -154,6 +154,10 @@ static void report(const struct withdrawal *w, bool json)
     }
     printf("%s: %zu withdrawn, which the next export orders again; delete the batch's file\n", name,
            w->withdrawn);
+    if (w->withdrawn > 0) {
+        printf("the bank is not notified: if it has the file and has not rejected these orders, "
+               "have it cancel them, or they are executed twice\n");
+    }
     if (w->booked > 0) {
         printf("%zu booked already: the reason is kept, and a statement will take them back\n",
                w->booked);

@@ -2,6 +2,7 @@
 late payer is charged. Each party has only its own key and a plain client certificate.
 The local currency, whose orders and bookings also have different signers, is run the same way."""
 import datetime
+import json
 import os
 import time
 
@@ -56,12 +57,24 @@ def pause(bench, desk, collector):
     equal(len(os.listdir(desk.path("paused"))), 1, "the same command writes it after the resume")
 
 
+def set_off(desk, collector, submit):
+    """Ines has a new bill of 50 EUR, and a relief of 80 EUR that the clock has yet to set off."""
+    submit("assess", "tax.office", id="W-004", payer="ines", kind="waste", base_day=desk.day,
+           base="500 EUR")
+    desk.day += datetime.timedelta(70)
+    submit("relieve", "tax.office", "audit.dam", id="W-001", amount="80 EUR", reason="Empty")
+    said = desk.run("export", "--due", str(desk.next_day()), "--dry-run", profile=collector).stdout
+    check("50.00 EUR of the credit of ines, against her bill W-004" in said,
+          "a set-off names the payer of the credit, and the bill")
+    check("W-001 is owed 30.00 EUR: withheld" in said, "only the rest is reported as withheld")
+
+
 def main(bench, _args):
     clock = Clock(bench.build, bench.folder)
-    bench.up(3, parties=HOMES)
+    bench.up(3, parties=HOMES | {"audit.dam": "ville"})
     currency(bench)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "tax.rules"))
-    office = register(bench, "tax.office", "council.dam")
+    office = register(bench, "tax.office", "council.dam", "audit.dam")
     collector, gateway = register(bench, "tax.collector"), register(bench, "bank.gateway")
     desk = Desk(bench, TAX, "tax.collector", ["ines", "omar", "piet"])
     today = datetime.date.today()
@@ -81,7 +94,8 @@ def main(bench, _args):
 
     def book(first, last):
         statement = desk.bank.write(desk.path(f"{first}.xml"), day(first), day(last))
-        desk.book(statement, "--own", desk.own, profile=gateway)
+        return bench.run("bank", "import", TAX, statement, "--own", desk.own, "--json",
+                         "--directory", desk.path("gateway"), profile=gateway)
 
     def state():
         bills = bench.lines("row", "list", TAX, "bill", profile=office)
@@ -105,13 +119,21 @@ def main(bench, _args):
     desk.bank.receive(day(2), 30000, desk.ibans["piet"], "W-003")
     go(day(4))
     equal(state(), ["due", "due", "due", 0, 0], "reminders wait for the statement")
-    book(0, 3)
+    bench.run("directory", "store", desk.people, "--contract", TAX, "--directory",
+              desk.path("gateway"), profile=gateway)
+    equal(json.loads(book(0, 3).stdout)["late"], [], "the bank imports with its own stored list")
     go(day(60))
     equal(state(), ["paid", "enforcement", "reminded", 1600, 3000],
           "the direct debit was in time, the transfer after the due date was not")
-    book(-3, -1)
+    bench.run("submit", TAX, "close_books", f"--arg=through={day(-2)}", "--as", desk.own,
+              profile=collector)
+    late = book(-3, -1)
+    equal([one["counts_on"] for one in json.loads(late.stdout)["late"]], [str(day(-1))],
+          "an entry of a closed day counts on the first open one")
+    check(f"closed through {day(-2)}" in late.stderr, "the import says so")
     equal(state(), ["paid", "paid", "reminded", 800, 0],
           "a forgotten statement reverses the fee, the penalty and the enforcement")
+    set_off(desk, collector, submit)
 
 
 if __name__ == "__main__":

@@ -60,7 +60,8 @@ def issued_once(desk: Desk) -> None:
     check(b"pain.008.001.02" in debits and old.encode() in debits and b"Holder roof" in transfers,
           "another edition has the archived details")
 
-    desk.bench.run("bank", "withdraw", SOLAR, first["batches"][1]["batch"], "home")
+    said = desk.bench.run("bank", "withdraw", SOLAR, first["batches"][1]["batch"], "home").stdout
+    check("the bank is not notified" in said, "a withdrawal says that it stops no file")
     [rest] = files(desk.export("--only", "collect", "--except", "home"))
     check(old.encode() in rest and desk.ibans["home"].encode() not in rest,
           "a withdrawn order leaves the file")
