@@ -66,11 +66,15 @@ def care_office(w, _t, _h):
     yield "table retention_floor hold_count", EVERYBODY
 
 
-def care_recovery(w, t, _h):
+def care_recovery(w, t, h):
     yield "table penalty delay free overdrawn, account payable", to(lambda x: x.holder, w.mandated)
     yield "emit no_penalty", to(lambda x: t["penalty"][x.ref, ].holder, w.mandated)
-    yield ("table recovery asked contested, account receivable, emit reminder reminder_withdrawn",
+    yield ("table recovery asked contested undecided set_off_taken, account receivable, "
+           "emit reminder reminder_withdrawn",
            to(lambda x: x.debtor, w.mandated), anyone(w.serves))
+    yield ("table bank_write_off bank_lost, emit set_off_made order_waits",
+           to(lambda x: x.who, w.mandated), anyone(w.serves))
+    yield "table set_off_taken", to(h.payer)
     yield ("table struck, emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated),
            anyone(w.serves))
     yield "table free overdrawn revision", anyone(w.serves)
@@ -104,16 +108,18 @@ def care(w, t, h):
            to(lambda x: x.holder, w.mandated))
     yield "account granted avail held spent", *involved(lambda x: x.budget)
     yield ("table claim filing flagged filed line reason objection review_note report correction "
-           "overpaid, emit decided overdue objected flagged overpaid reported declined corrected, "
-           "argument propose confirm withdraw object report_mistake decline_report "
-           "confirm_correction",
+           "overpaid, emit decided overdue objected flagged overpaid reported declined corrected "
+           "claim_split, argument propose confirm withdraw object report_mistake decline_report "
+           "confirm_correction confirm_split",
            *involved(lambda x: t["claim"][x.id, ].budget))
     yield ("argument submit", to(lambda x: t["budget"][x.budget_id, ].holder, w.mandated),
            anyone(w.serves))
     yield ("table monthly timesheet",
            to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder, w.mandated))
-    yield ("table budget monthly week daily former_claims draft draft_line, argument correct_claim",
-           anyone(w.serves))
+    yield ("table budget monthly week daily former_claims draft draft_line split, "
+           "argument correct_claim split_claim", anyone(w.serves))
+    yield ("table bank_write_off bank_lost, emit set_off_made credit_sent order_waits",
+           to(lambda x: x.who, w.mandated))
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield "account expense", to(h.office), to(h.city)
     yield "table credit", to(h.payer)
