@@ -78,7 +78,8 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
     const char *listed = json_string_value(json_object_get(row->extra, "price_since"));
     if (price != NULL && listed != NULL && strcmp(since, listed) < 0) {
         find_fault(&p->import->findings, &row->at, bytes_text(listed),
-                   "this price would already apply from %s; enter it in the month before it begins",
+                   "this price would already apply from %s; enter it in the month before it "
+                   "begins, on the 2nd or later",
                    since);
     }
     return true;

@@ -127,6 +127,8 @@ def prices(c: Office) -> None:
         c.send(text.format("0.20", since))
         equal(c.close("2023-01", "--dry-run")["credited_cents"], cents, f"price since '{since}'")
     equal(c.send(text.format("0,2", "2023-01-01")), [], "a corrected price is sent once")
+    check("on the 2nd or later" in c.send(text.format("0.40", "2199-01-01"), code=2),
+          "a price that would begin too early is rejected with the day from which to enter it")
 
 
 def consumer_prices(c: Office) -> None:
