@@ -16,9 +16,9 @@ QUIET_MONTHS = 4  # after the last readings: for late news, waiting accounts and
 def bill(office):
     office.tell_members()
     office.tell_terms()
-    office.tell_own_vat()
+    changed = office.tell_own_vat()
     office.tell_charges()
-    periods = office.close_periods(office.tell_readings())
+    periods = office.close_periods(changed.union(office.tell_readings()))
     numbers = office.records.read_documents() if periods else set()
     old = [period for period in periods if not office.is_correctable(period)]
     for period in old:

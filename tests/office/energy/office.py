@@ -70,9 +70,10 @@ class Office:
         return self.today < months_after(month, 1 + self.setting.window_months)
 
     def open_months(self):
-        """Those whose prices it can change, up to the coming one."""
+        """Those whose prices it can change, up to the next first of a month, which may be today."""
+        coming = months_after(self.today - days(1), 1)
         return [month for month in self.setting.month_list()
-                if self.is_correctable(month) and month <= months_after(self.today, 1)]
+                if self.is_correctable(month) and month <= coming]
 
     # ---- founding and upgrade ----
 
@@ -132,6 +133,9 @@ class Office:
                 self.terms[name][month] = value
 
     def tell_own_vat(self):
+        """Returns the months that this may have changed. A change between 0 % and reverse charge
+        alters no amount, but needs a new document too."""
+        changed = set()
         keys = {(fact.member, fact.side) for fact in self.world.all(facts.OwnVat)}
         for member, side in sorted(keys | set(self.own_vat)):
             for month in self.open_months():
@@ -142,6 +146,8 @@ class Office:
                         if rate == facts.REVERSE_CHARGE else {"rate": f"{rate} pct"})
                 self.submit("set_vat", who=ledger_name(member), side=side, since=month, **args)
                 self.own_vat[member, side][month] = rate
+                changed.update(later for later in self.setting.month_list() if later >= month)
+        return changed
 
     def tell_charges(self):
         wanted = {(c.member, c.month, c.text): c.cents for c in self.world.all(facts.Charge)}
@@ -227,14 +233,15 @@ class Office:
         return model.settle(world, {m: model.meter_file(self.truth, misreadings, m)
                                     for m in months})
 
-    def close_periods(self, reread):
-        """Closes what is over and new, or has changed. Returns those periods."""
+    def close_periods(self, months):
+        """Closes what is over and is new, has changed or contains one of `months`. Returns those
+        periods."""
         closed = []
         for period in self.setting.month_list()[::self.setting.period_months]:
             if months_after(period, self.setting.period_months) > self.today:
                 break
             wanted = self.settlement(self.world, period)
-            if wanted != self.settled.get(period) or period in map(self.setting.period_of, reread):
+            if wanted != self.settled.get(period) or period in map(self.setting.period_of, months):
                 self.manager.do("community", "close", CONTRACT, self.period_text(period))
                 self.settled[period] = wanted
                 closed.append(period)
