@@ -16,7 +16,7 @@ from harness import check, equal
 
 PLAIN, REFORMATTED = "solar.plain", "solar.other"
 ROLES = {"organiser": OWN, "grid": "enedis", "supplier": SUPPLIER, "tax_office": "tax.office"}
-EMITTED = ["read_after_leaving", "reminded", "reminder_withdrawn"]
+EMITTED = ["order_waits", "read_after_leaving", "reminded", "reminder_withdrawn"]
 COMMENT = """ // it's "party ghost = "ghost" emit ghost { due: date, max 1\n   """
 PRINT_ROLES = """
 import { Ledger } from "concordat";
@@ -58,7 +58,9 @@ def bank_export(bench, contract):
         text = Path(batch["file"]).read_text().replace(batch["batch"], "").replace(contract, "")
         files.append(re.sub("<CreDtTm>.*?</CreDtTm>", "", text))
     equal(len(files), 2, f"{contract}: a debit file and a transfer file")
-    return files, exported["left"], done.stderr
+    # The second contract finds that the first has used the mandate.
+    warnings = [line for line in done.stderr.splitlines() if "36 months" not in line]
+    return files, exported["left"], warnings
 
 
 def roles(bench, contract):
