@@ -16,7 +16,7 @@ from harness import check, equal
 
 PLAIN, REFORMATTED = "solar.plain", "solar.other"
 ROLES = {"organiser": OWN, "grid": "enedis", "supplier": SUPPLIER, "tax_office": "tax.office"}
-EMITTED = ["order_waits", "read_after_leaving", "reminded", "reminder_withdrawn"]
+EMITTED = ["read_after_leaving", "reminded", "order_waits", "reminder_withdrawn"]
 COMMENT = """ // it's "party ghost = "ghost" emit ghost { due: date, max 1\n   """
 PRINT_ROLES = """
 import { Ledger } from "concordat";
