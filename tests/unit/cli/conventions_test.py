@@ -16,7 +16,7 @@ RELEASED = Path(__file__).with_name("released_commands.txt")
 WITHOUT_NOUN = {"submit", "status", "doctor", "completion"}
 RETIRED_OPTIONS = {"--check", "--save", "--trial", "--no-trial", "--authority"}
 # No preview and not the command's own output: a test ledger, a verdict, and requests beside files.
-EXCEPTIONS = {("contract fmt", "--check"),
+EXCEPTIONS = {("contract fmt", "--check"), ("contract expand", "--check"),
               ("founding keygen", "--trial"), ("invoice write", "--unsigned"),
               ("letter write", "--unsigned"), ("bank export", "--unsigned")}
 PRIVATE_WORDS = re.compile(r"books (are )?closed|\bpace\b|(?<!\")\bsifted\b|\bsight\b|\bmend")
