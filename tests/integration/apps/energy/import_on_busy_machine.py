@@ -37,7 +37,7 @@ class Terminal:
                                                 days * 96 * len(community_data.POINTS) // HELD_S)
         command.remove("--json")
         ours, theirs = pty.openpty()
-        self.began, self.lines, self.screen = time.monotonic(), [], ours
+        self.lines, self.screen = [], ours
         self.process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=theirs)
         os.close(theirs)
 
@@ -68,17 +68,16 @@ class Terminal:
 
 
 def killed_half_way(bench, path, days):
-    """Gives the seconds to the first line of progress. Nodes finish the requests that are under
-    way, up to eight of a day each: the days after the kill must be more."""
+    """Nodes finish the requests that are under way, up to eight of a day each: the days after
+    the kill must be more."""
     terminal = Terminal(bench, path, days)
-    terminal.percent()
-    first_s = time.monotonic() - terminal.began
     at = terminal.reach(40)
     terminal.process.kill()
     terminal.wait()
     check(at is not None and at < 100, f"killed at {at} %: {terminal.lines[-1]}")
     check("sent again" not in terminal.lines[-1], "until then nothing was sent again")
-    return first_s
+    check(terminal.lines[0].startswith("0 %"),
+          f"progress shows before the first answer: {terminal.lines[0]}")
 
 
 def left_when_hung(bench, path):
@@ -119,7 +118,7 @@ def main(bench, args):
     community_data.admit_all(bench, bench.folder)
     hogs = [hog() for _ in range(HOGS)]
     try:
-        first_s = killed_half_way(bench, path, args.days)
+        killed_half_way(bench, path, args.days)
         began = time.monotonic()
         done = subprocess.run(community_data.import_command(bench, path), capture_output=True,
                               text=True)
@@ -134,13 +133,11 @@ def main(bench, args):
             process.kill()
             process.wait()
     figures = {key: value for key, value in report.items() if isinstance(value, int)}
-    print(f"first progress after {first_s:.1f} s; second run: {seconds:.1f} s, {figures}")
+    print(f"second run: {seconds:.1f} s, {figures}")
     check(report["sent_again"] == 0, "no request was sent again")
     check(report["skipped"] > 0 and report["accepted"] > 0,
           f"it went on where the first stopped: {report['skipped']} of {slots} slots were there")
     check(report["accepted"] + report["skipped"] == slots, f"all {slots} slots have their answer")
-    check(first_s < 5 + args.days / 10 or harness.busy() or harness.sanitized(args.build),
-          f"progress shows after {first_s:.1f} s, as soon as the files are read")
     slots += MORE_DAYS * 96
     rows = community_data.rows(bench, "interval")
     check(len(rows) == slots and len({row["key"][0] for row in rows}) == slots,
