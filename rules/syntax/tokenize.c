@@ -19,3 +19,17 @@ err tokenize(struct bytes text, struct arena *a, struct tokenized *ret, struct r
     *ret = (struct tokenized){c->tokens, c->token_count - 1};
     return err_ok();
 }
+
+struct bytes optional_line_mark(struct bytes text)
+{
+    const struct bytes start = bytes_text("//+");
+    size_t size = start.size;
+    if (!bytes_has_prefix(text, start)) {
+        return (struct bytes){0};
+    }
+    while (size < text.size && text.data[size] >= 'a' && text.data[size] <= 'z') {
+        size++;
+    }
+    return size < text.size && text.data[size] == ' ' ? bytes_of(text.data, size + 1)
+                                                      : (struct bytes){0};
+}

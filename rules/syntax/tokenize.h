@@ -8,6 +8,10 @@
 /* Begins a comment that is code once a template's settings name its optional contract. */
 #define OPTIONAL_LINE_MARK "//+ "
 
+/* The mark with which the text begins, with its blank: "//+ ", or one with a label of small
+ * letters, such as "//+holds ". Empty if there is none. Each label stands for one contract. */
+struct bytes optional_line_mark(struct bytes text);
+
 struct tokenized {
     const struct token *at; /* at[count] is TOKEN_END */
     size_t count;
