@@ -122,6 +122,7 @@ foreach name : [
   'community',
   'directory',
   'documents',
+  'holds',
   'local',
   'mandates',
   'market',
