@@ -38,6 +38,7 @@ office_dep = declare_dependency(
       'directory/stored_list.c', 'directory/open_amounts.c', 'people/row_copy.c',
       'directory/cmd_directory_prune.c',
       'retention/cmd_row_forget.c', 'retention/forget.c', 'retention/retention.c',
+      'retention/hold_events.c', 'retention/hold_register.c',
       'people/contacts.c', 'people/counterparties.c', 'people/name_words.c', 'people/people.c', 'people/people_parts.c',
     ),
     dependencies: office_deps,
