@@ -2,6 +2,7 @@
 
 #include "base/require.h"
 #include "rules/modules/include.h"
+#include "rules/modules/keep.h"
 #include "rules/modules/procedure.h"
 #include "rules/modules/read.h"
 #include "rules/modules/write.h"
@@ -18,9 +19,12 @@ err expand_source(const struct expand_request *request, struct arena *a, struct 
     if (result.is_generated) {
         struct expander x = {.request = request, .arena = a, .error = reterr};
         struct span text;
+        const struct keep *keeps = NULL;
         TRY(read_pieces(&x, source, NULL, &text));
         TRY(includes_insert(&x, text, &text));
+        TRY(keeps_expand(&x, text, &text, &keeps));
         TRY(procedures_insert(&x, text, &text));
+        TRY(keeps_check_tables(&x, text, keeps));
         TRY(write_expansion(&x, text, &result));
     }
     *ret = result;

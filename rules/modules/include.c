@@ -10,10 +10,11 @@
 
 enum { PARAMETERS_MAX = 60, CLAUSE_NUMBER_MAX = 99999 };
 
-/* include NAME(PARAMETER: VALUE, ...) [from clause N] */
+/* include NAME(PARAMETER: VALUE, ...) [from clause N] [with LABEL] */
 struct inclusion {
     const struct piece *site, *name;
     const struct piece *first_clause; /* NULL: the module keeps its numbers */
+    const struct piece *label;        /* of the optional lines that become code, or NULL */
     const struct piece *end;
     const struct inclusion *outer; /* of the module that has this `include`, or NULL */
     struct replacement parameters[PARAMETERS_MAX];
@@ -36,6 +37,13 @@ static err read_include(struct expander *x, const struct piece *site, struct inc
             return expander_fail(x, from, "expected `from clause N`, such as `from clause 60`");
         }
         in->end = in->first_clause + 1;
+    }
+    if (piece_is(piece_code(in->end), "with")) {
+        in->label = piece_next(piece_code(in->end));
+        if (in->label->kind != PIECE_NAME) {
+            return expander_fail(x, in->label, "expected a label, such as `with holds`");
+        }
+        in->end = in->label + 1;
     }
     TRY(span_check_optional(x, (struct span){site, in->end}));
     size_t depth = 1;
@@ -323,6 +331,27 @@ static err renumber(struct expander *x, const struct inclusion *in, struct span 
 
 /* ---- inserting ---- */
 
+static err enable_optional_lines(struct expander *x, const struct piece *label, struct span *module)
+{
+    const struct bytes mark =
+        bytes_text(arena_printf(x->arena, "//+%.*s ", BYTES_ARG(label->text)));
+    struct pieces out = {0};
+    bool found = false;
+    for (const struct piece *p = module->first; p < module->end; p++) {
+        struct piece copy = *p;
+        if (bytes_equal(p->option, mark)) {
+            copy.option = (struct bytes){0};
+            found = true;
+        }
+        TRY(pieces_add(x, &out, copy));
+    }
+    if (!found) {
+        return expander_fail(x, label, "no line of the module begins with //+%.*s",
+                             BYTES_ARG(label->text));
+    }
+    return pieces_finish(x, &out, module->end, module);
+}
+
 static err expand_module(struct expander *x, struct inclusion *in, struct span *ret)
 {
     TRY(load_module(x, in, ret));
@@ -332,6 +361,7 @@ static err expand_module(struct expander *x, struct inclusion *in, struct span *
     TRY(conditions_resolve(x, *ret, ret));
     TRY(arguments_check(x, in->site, ret));
     TRY(insert_all(x, *ret, in, ret));
+    TRY(in->label == NULL ? err_ok() : enable_optional_lines(x, in->label, ret));
     return in->first_clause == NULL ? err_ok() : renumber(x, in, ret);
 }
 
@@ -341,8 +371,9 @@ static err insert_all(struct expander *x, struct span text, const struct inclusi
     struct pieces out = {0};
     size_t depth = 0;
     for (const struct piece *p = text.first; p < text.end;) {
-        if (depth > 0 && (p->use == USE_INCLUDE || p->use == USE_NEEDS ||
-                          p->use == USE_COMPARISON || p->use == USE_PROCEDURE)) {
+        if (depth > 0 &&
+            (p->use == USE_INCLUDE || p->use == USE_NEEDS || p->use == USE_COMPARISON ||
+             p->use == USE_PROCEDURE || p->use == USE_KEEP)) {
             return expander_fail(
                 x, p,
                 "`%.*s` is a declaration; it stands outside events and procedures, "

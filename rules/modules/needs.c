@@ -63,32 +63,22 @@ err need_read(struct expander *x, const struct piece *needs, struct need *ret)
     return err_ok();
 }
 
-static bool declares(const struct piece *keyword, const struct need *n)
-{
-    const bool same_kind = bytes_equal(keyword->text, n->kind->text) ||
-                           (piece_is(n->kind, "table") && piece_is(keyword, "uses")) ||
-                           (piece_is(n->kind, "term") && piece_is(keyword, "parameter"));
-    return same_kind && bytes_equal(piece_next(keyword)->text, n->name->text);
-}
-
 /* The name in the declaration that meets the need; NULL: there is none. */
-static const struct piece *find_declared(struct span text, const struct need *n)
+static const struct piece *find_declared(struct expander *x, struct span text, const struct need *n)
 {
-    for (const struct piece *p = text.first; p < text.end; p = piece_after(p)) {
-        if (p->use == USE_NEEDS) {
-            p = piece_next(p); /* its keyword declares nothing */
-        } else if (declares(p, n)) {
-            return piece_next(p);
-        }
-    }
-    return NULL;
+    const char *keyword = arena_text(x->arena, n->kind->text);
+    const char *other = piece_is(n->kind, "table")  ? "uses"
+                        : piece_is(n->kind, "term") ? "parameter"
+                                                    : NULL;
+    const struct piece *found = span_find_declared(text, keyword, n->name->text);
+    return found == NULL && other != NULL ? span_find_declared(text, other, n->name->text) : found;
 }
 
 static err check_need(struct expander *x, struct span text, const struct need *n)
 {
     require(n->kind->place.via != NULL);
     TRY(expander_spend(x, n->kind, (uint64_t)(text.end - text.first)));
-    const struct piece *found = find_declared(text, n);
+    const struct piece *found = find_declared(x, text, n);
     if (found == NULL && n->is_optional) {
         return err_ok();
     }

@@ -125,10 +125,31 @@ bool span_take_item(struct span *list, struct span *ret)
     return true;
 }
 
+const struct piece *span_find_declared(struct span text, const char *keyword, struct bytes name)
+{
+    for (const struct piece *p = text.first; p < text.end; p = piece_after(p)) {
+        if (p->use == USE_NEEDS) {
+            p = piece_next(p); /* its keyword declares nothing */
+        } else if (piece_is(p, keyword) && bytes_equal(piece_next(p)->text, name)) {
+            return piece_next(p);
+        }
+    }
+    return NULL;
+}
+
+bool span_mentions(struct span s, struct bytes name, enum name_use use)
+{
+    const struct piece *p = s.first;
+    while (p < s.end && !(p->use == use && bytes_equal(p->text, name))) {
+        p++;
+    }
+    return p < s.end;
+}
+
 err span_check_optional(struct expander *x, struct span s)
 {
     for (const struct piece *p = s.first; p < s.end; p = piece_next(p)) {
-        if (p->is_optional != s.first->is_optional) {
+        if (!bytes_equal(p->option, s.first->option)) {
             return expander_fail(x, p, "either all lines of this `%.*s` begin with //+, or none",
                                  BYTES_ARG(s.first->text));
         }
@@ -236,7 +257,7 @@ static bool needs_own_lines(struct span body, const struct piece *site)
 {
     for (const struct piece *p = body.first; p < body.end; p++) {
         const bool breaks = p > body.first && p->breaks > 0;
-        if (breaks || p->kind == PIECE_COMMENT || (p->is_optional && !site->is_optional)) {
+        if (breaks || p->kind == PIECE_COMMENT || (p->option.size > 0 && site->option.size == 0)) {
             return true;
         }
     }
@@ -265,8 +286,14 @@ err pieces_add_at_site(struct expander *x, struct pieces *list, struct span body
             copy.breaks = leaves_line ? 1 : site->breaks;
             copy.blanks = site->blanks;
         }
-        if (site->is_optional) {
-            copy.is_optional = true;
+        if (site->option.size > 0) {
+            if (p->option.size > 0 && !bytes_equal(p->option, site->option)) {
+                return expander_fail(x, p,
+                                     "this line is inserted under another mark, `%.*s`; a line can "
+                                     "have only one, so move this part into a definition",
+                                     BYTES_ARG(site->option));
+            }
+            copy.option = site->option;
             copy.mark = site->mark;
         }
         TRY(pieces_add(x, list, copy));

@@ -26,6 +26,7 @@ enum name_use {
     USE_COMPARISON, /* the `needs` of `needs a == b` */
     USE_PROCEDURE,
     USE_DO,
+    USE_KEEP,
 };
 
 struct piece {
@@ -33,12 +34,12 @@ struct piece {
     struct source_place place;
     enum piece_kind kind;
     enum name_use use;
-    uint32_t breaks; /* before it: 0 on the same line, 1 on a new one, 2 after an empty line */
-    uint32_t blanks; /* before it on the same line */
-    uint32_t indent; /* of its line */
-    uint32_t mark;   /* on an optional line: the blanks before the mark */
-    bool is_optional;
-    bool is_argument; /* it has replaced a parameter */
+    uint32_t breaks;     /* before it: 0 on the same line, 1 on a new one, 2 after an empty line */
+    uint32_t blanks;     /* before it on the same line */
+    uint32_t indent;     /* of its line */
+    uint32_t mark;       /* on an optional line: the blanks before the mark */
+    struct bytes option; /* that mark, such as "//+ "; empty on other lines */
+    bool is_argument;    /* it has replaced a parameter */
 };
 
 struct span {
@@ -106,7 +107,13 @@ const struct piece *piece_find_block(const struct piece *p);
 /* Removes the first of the comma-separated items from *list. False: there is none. */
 bool span_take_item(struct span *list, struct span *ret);
 
-/* INVALID if only some of the lines are optional: what is inserted is optional as a whole. */
+/* The name in the declaration `KEYWORD NAME` at the top level of the text; NULL: there is none. */
+const struct piece *span_find_declared(struct span text, const char *keyword, struct bytes name);
+
+/* Whether the name occurs with that use. */
+bool span_mentions(struct span s, struct bytes name, enum name_use use);
+
+/* INVALID if the lines have different marks: what is inserted is optional as a whole. */
 err span_check_optional(struct expander *x, struct span s) ERR_MUST_USE;
 
 /* The tokens on one line, for messages. */

@@ -161,15 +161,6 @@ static const struct binding *find_binding(const struct call *c, struct bytes nam
     return NULL;
 }
 
-static bool mentions(struct span body, struct bytes name, enum name_use use)
-{
-    const struct piece *p = body.first;
-    while (p < body.end && !(p->use == use && bytes_equal(p->text, name))) {
-        p++;
-    }
-    return p < body.end;
-}
-
 static err check_call(struct inserter *in, const struct call *c)
 {
     const struct piece *name = piece_next(c->site);
@@ -208,7 +199,7 @@ static err add_let(struct expander *x, struct pieces *out, struct bytes name, st
         p.breaks = v > value.first && v->breaks > 0;
         p.blanks = v == value.first ? 1 : v->blanks;
         p.indent = 2 * PIECES_INDENT;
-        p.is_optional = false;
+        p.option = (struct bytes){0};
         TRY(pieces_add(x, out, p));
     }
     return err_ok();
@@ -232,7 +223,7 @@ static err bind_arguments(struct inserter *in, struct call *c, struct pieces *ou
         }
         TRY(expander_spend(in->x, c->site,
                            (uint64_t)(c->procedure->body.end - c->procedure->name)));
-        if (value.first + 1 < value.end && mentions(c->procedure->body, b.name, USE_VALUE)) {
+        if (value.first + 1 < value.end && span_mentions(c->procedure->body, b.name, USE_VALUE)) {
             b.value.kind = PIECE_NAME;
             TRY(scope_add_fresh(in->x, &in->scope, parameter.first, false, &b.value.text));
             TRY(add_let(in->x, out, b.value.text, value));
@@ -257,7 +248,7 @@ static err bind_variables(struct inserter *in, struct call *c)
         }
         if (known == NULL) {
             struct binding b = {p->text, *p, false};
-            const bool is_item = !mentions(body, p->text, USE_BINDS);
+            const bool is_item = !span_mentions(body, p->text, USE_BINDS);
             TRY(scope_add_fresh(in->x, &in->scope, p, is_item, &b.value.text));
             c->bindings[c->binding_count++] = b;
         }

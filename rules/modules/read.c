@@ -18,12 +18,23 @@ static bool is_one_of(const struct token *t, const char *const *words)
     return *words != NULL;
 }
 
+/* A name that cannot continue an expression. */
+static bool is_plain_name(const struct token *t)
+{
+    static const char *const BEFORE_BRACKET[] = {"against", "wait", "and", NULL};
+    return t->kind == TOKEN_NAME && !lex_reserved(false, t->text) && !is_one_of(t, BEFORE_BRACKET);
+}
+
 /* The new keywords stay free as names. Nowhere else can a name be followed by a call. */
 static bool is_before_call(const struct token *t)
 {
-    static const char *const BEFORE_PARENTHESIS[] = {"against", "wait", "and", NULL};
-    return t[1].kind == TOKEN_NAME && !lex_reserved(false, t[1].text) &&
-           !is_one_of(&t[1], BEFORE_PARENTHESIS) && token_is(&t[2], "(");
+    return is_plain_name(&t[1]) && token_is(&t[2], "(");
+}
+
+static bool begins_keep(const struct token *t)
+{
+    static const char *const AFTER_TABLE[] = {"[", ",", "forever", "until", NULL};
+    return token_is(t, "keep") && is_plain_name(&t[1]) && is_one_of(&t[2], AFTER_TABLE);
 }
 
 static enum name_use keyword_use(const struct token *t, bool in_module)
@@ -35,6 +46,9 @@ static enum name_use keyword_use(const struct token *t, bool in_module)
     }
     if (in_module && roles_begins_comparison(t)) {
         return USE_COMPARISON;
+    }
+    if (begins_keep(t)) {
+        return USE_KEEP;
     }
     if (t->kind != TOKEN_NAME || !is_before_call(t)) {
         return USE_FIXED;
@@ -134,10 +148,9 @@ struct reader {
     size_t open_count;
 };
 
-static bool has_mark_at(struct bytes text, size_t at)
+static struct bytes mark_at(struct bytes text, size_t at)
 {
-    return bytes_has_prefix(bytes_of(text.data + at, text.size - at),
-                            bytes_text(OPTIONAL_LINE_MARK));
+    return optional_line_mark(bytes_of(text.data + at, text.size - at));
 }
 
 static size_t skip_blanks(struct bytes text, size_t at)
@@ -161,8 +174,8 @@ static err uncover_optional_lines(struct reader *r)
     for (size_t at = 0; at < text.size; at++) {
         const size_t first =
             at == 0 || text.data[at - 1] == '\n' ? skip_blanks(text, at) : SIZE_MAX;
-        if (first != SIZE_MAX && has_mark_at(text, first)) {
-            memset(code + first, ' ', strlen(OPTIONAL_LINE_MARK));
+        if (first != SIZE_MAX) {
+            memset(code + first, ' ', mark_at(text, first).size);
         }
     }
     r->code = bytes_of(code, text.size);
@@ -185,16 +198,15 @@ static struct piece read_layout(struct reader *r)
     }
     if (p.breaks > 0) {
         const size_t first = skip_blanks(text, r->line_start);
-        p.is_optional = has_mark_at(text, first);
-        p.mark = p.is_optional ? (uint32_t)(first - r->line_start) : 0;
-        p.indent =
-            (uint32_t)(r->at - r->line_start - (p.is_optional ? strlen(OPTIONAL_LINE_MARK) : 0));
+        p.option = mark_at(text, first);
+        p.mark = p.option.size > 0 ? (uint32_t)(first - r->line_start) : 0;
+        p.indent = (uint32_t)(r->at - r->line_start - p.option.size);
     } else {
         const struct piece *last = &r->list.at[r->list.count - 1];
         p = (struct piece){.blanks = (uint32_t)(r->at - from),
                            .indent = last->indent,
                            .mark = last->mark,
-                           .is_optional = last->is_optional};
+                           .option = last->option};
     }
     p.place = r->place;
     p.place.column = p.indent + 1;

@@ -4,7 +4,7 @@
 
 #include "rules/modules/pieces.h"
 
-/* Whether the text includes a module, or declares or calls a procedure. */
+/* Whether the text includes a module, declares or calls a procedure, or has a `keep`. */
 bool read_needs_expansion(struct bytes text);
 
 /* Whether the text begins with `module NAME(`. */

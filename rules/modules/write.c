@@ -4,7 +4,6 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/modules/notice.h"
-#include "rules/syntax/tokenize.h"
 #include "rules/tools/format.h"
 
 struct writer {
@@ -36,7 +35,7 @@ static void put_blanks(struct writer *w, uint32_t count)
 static void put_layout(struct writer *w, const struct piece *before, const struct piece *p)
 {
     const bool must_break =
-        before == NULL || before->kind == PIECE_COMMENT || before->is_optional != p->is_optional;
+        before == NULL || before->kind == PIECE_COMMENT || !bytes_equal(before->option, p->option);
     if (p->breaks == 0 && !must_break) {
         /* Words that were apart in their files must not run together. */
         const bool both_words = before->kind != PIECE_OPERATOR && p->kind != PIECE_OPERATOR;
@@ -44,9 +43,9 @@ static void put_layout(struct writer *w, const struct piece *before, const struc
         return;
     }
     put(w, bytes_text(before != NULL && p->breaks > 1 ? "\n\n" : "\n"));
-    const uint32_t mark = p->is_optional && p->mark < p->indent ? p->mark : p->indent;
+    const uint32_t mark = p->option.size > 0 && p->mark < p->indent ? p->mark : p->indent;
     put_blanks(w, mark);
-    put(w, bytes_text(p->is_optional ? OPTIONAL_LINE_MARK : ""));
+    put(w, p->option);
     put_blanks(w, p->indent - mark);
 }
 

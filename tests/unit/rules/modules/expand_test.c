@@ -99,6 +99,38 @@ static const struct example EXPANSIONS[] = {
      NULL,
      "on a() signed by x dated d() {\n  let k_2 = 1\n  remove t[k]\n  let l_2 = 1\n"
      "  remove t[l]\n}\n"},
+    {/* Labels stay apart, and `with` turns one into code. */
+     "include m() with holds\n",
+     "module m()\n//+holds table a { n: int }\n//+care table b { n: int }\n",
+     "table a { n: int }\n//+care table b { n: int }\n"},
+    {/* A table without a period leaves its reason in the text. */
+     "table a { n: int }\ntable b { n: int }\nkeep a,\n    b forever \"sums\"\n", NULL,
+     "table a { n: int }\ntable b { n: int }\n// Kept forever: a, b \"sums\"\n"},
+    {/* Section words are names too. Rows go at once, by a scan, or a few at a time. */
+     "table t [since: date] { of: party }\ntable s [d: date, n: int] max 9 {}\n"
+     "table u [d: date, n: int] {}\ndefine floor_of(): int = 1\n"
+     "keep t[since] {\n  clause 5 \"c\"\n  since since, x if a || b\n  of this.of\n"
+     "  while !paid(since) else \"unpaid\"\n  with s[since], u[since, <= 9]\n"
+     "  then { emit gone { who: this.of } }\n}\n",
+     NULL,
+     "table t [since: date] { of: party }\ntable s [d: date, n: int] max 9 {}\n"
+     "table u [d: date, n: int] {}\ndefine floor_of(): int = 1\n\n"
+     "define t_has_hold(since: date,\n    held_in: \"contract\" | \"register\"): bool =\n"
+     "    has_hold(t[since].of, held_in)\n"
+     "define t_is_past_floor(since: date,\n    floor: date): bool = has(t[since])\n"
+     "    && since < floor\n    && (!(a || b) || x < floor)\n"
+     "    && !t_has_hold(since, \"register\")\n"
+     "on forget_t(since: date)\n    signed by anyone as signer dated retention_today() {\n"
+     "  clause 5 \"c\"\n  require may_forget(signer) else \"not a custodian of this data\"\n"
+     "  let floor = floor_of(\"cases\")\n  require t_is_past_floor(since, floor)\n"
+     "      else \"the retention period is not over\"\n"
+     "  require !t_has_hold(since, \"contract\") else \"under a legal hold\"\n"
+     "  require paid(since)\n      else \"unpaid\"\n  add 1 to retention_count.deletions\n"
+     "  for turn in retention_turns() {\n    if has(u[since, <= 9]) {\n"
+     "      remove u[since, u[since, <= 9].n]\n    }\n  }\n  if !has(u[since, <= 9]) {\n"
+     "    emit gone { who: t[since].of }\n"
+     "    for dependent in s[since] { remove s[since, dependent.n] }\n    remove t[since]\n  "
+     "}\n}\n"},
     {/* A unit is not the parameter of the same name. */
      "procedure p(h) { require h > 2 h && r < 3 EUR/h }\n"
      "on a(n: h) signed by x dated d() { do p(n) }\n",
@@ -107,7 +139,32 @@ static const struct example EXPANSIONS[] = {
 
 #define EVENT(statements) "on a(n: int) signed by x dated d() {\n" statements "\n}\n"
 
+#define TABLE "table t [k: int] { d: date }\ndefine floor_of(): int = 1\n"
+#define KEEP(sections) TABLE "keep t[k] {\n  clause 1 \"c\"\n  since this.d\n" sections "\n}\n"
+
 static const struct example MISTAKES[] = {
+    {KEEP("") "table u { n: int }\n", NULL, "s.rules:8:7: no `keep` says how long the rows of 'u'"},
+    {KEEP("") "keep t forever \"why\"\n", NULL, "s.rules:8:1: 't' is not kept forever: forget_t"},
+    {TABLE "keep t until \"it ends\"\n", NULL, "s.rules:3:1: no event removes rows of 't'"},
+    {TABLE "keep t forever\n", NULL, "s.rules:3:8: expected `forever \"why\"`"},
+    {TABLE "keep u forever \"why\"\n", NULL, "s.rules:3:6: the contract has no table 'u'"},
+    {TABLE "keep t[a, b] { }\n", NULL, "s.rules:3:6: the table 't' has 1 key"},
+    {TABLE "keep t[1] { }\n", NULL, "s.rules:3:8: expected a new name for this key"},
+    {TABLE "keep t[k] { since this.d }\n", NULL, "s.rules:3:1: this `keep` needs a `clause`"},
+    {TABLE "keep t[k] { clause 1 \"c\" }\n", NULL, "s.rules:3:1: this `keep` needs `since`"},
+    {"table t [k: int] {}\nkeep t[k] { clause 1 \"c\" since d }\n", NULL,
+     "s.rules:2:1: a `keep` with a period needs `include retention"},
+    {KEEP("  of"), NULL, "s.rules:6:3: expected a section of `keep`"},
+    {KEEP("  of a if"), NULL, "s.rules:6:8: an expression is missing"},
+    {KEEP("  dated a\n  dated b"), NULL, "s.rules:7:3: `dated` is given twice"},
+    {KEEP("  with t[k, 2]"), NULL, "s.rules:6:8: expected the first keys of 't'"},
+    {KEEP("  then { require a }"), NULL, "s.rules:6:10: `require` has no place here"},
+    {KEEP("  gradually { remove t[1] }"), NULL, "s.rules:7:1: expected `until`"},
+    {KEEP("  page 0"), NULL, "s.rules:6:8: expected a number of rows"},
+    {KEEP("  //+ of a"), NULL, "s.rules:6:7: a `keep` has no optional lines"},
+    {"include m() with holds\n", "module m()\n", "s.rules:1:18: no line of the module begins"},
+    {"procedure p() {\n  //+ remove t[1]\n}\n" EVENT("  //+holds do p()"), NULL,
+     "s.rules:2:7: this line is inserted under another mark"},
     {EVENT("  do p()"), NULL, "s.rules:2:6: there is no procedure 'p'"},
     {"procedure p(a) { }\n" EVENT("  do p()"), NULL, "s.rules:3:6: `p(a)` takes 1 argument"},
     {"procedure p(a) { }\n" EVENT("  do p(a: 1)"), NULL, "s.rules:3:8: expected a value"},

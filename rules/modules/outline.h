@@ -1,0 +1,44 @@
+/* Generated source text that quotes the author's pieces.
+ *
+ * The generated parts are written like any text. A quotation stands in it as a placeholder, so it
+ * keeps its own place, and a mistake in it is reported where the author made it. */
+#ifndef RULES_MODULES_OUTLINE_H
+#define RULES_MODULES_OUTLINE_H
+
+#include "base/buf.h"
+#include "rules/modules/pieces.h"
+
+enum { OUTLINE_QUOTES_MAX = 1024 };
+
+struct outline_quote {
+    struct span pieces;
+    bool is_block;
+};
+
+struct outline {
+    struct expander *x;
+    const struct piece *site; /* the place of all that is generated */
+    struct buf text;
+    uint32_t depth; /* of the open blocks */
+    struct outline_quote *quotes;
+    size_t quote_count;
+};
+
+/* LIMIT. */
+err outline_begin(struct expander *x, const struct piece *site, struct outline *ret) ERR_MUST_USE;
+
+/* Begins a line. It is indented by the blocks that earlier lines have opened with their last
+ * character, and closed with their first. */
+void outline_line(struct outline *o, const char *fmt, ...) ERR_PRINTF(2, 3);
+
+/* Continues the statement on a further line. */
+void outline_continue(struct outline *o, const char *fmt, ...) ERR_PRINTF(2, 3);
+
+/* Placeholders for a part of an expression, and for a block's statements, which need a line. */
+const char *outline_quote(struct outline *o, struct span pieces);
+const char *outline_quote_block(struct outline *o, struct span statements);
+
+/* Adds the text, after an empty line. `option` is the mark for all its lines, or empty. */
+err outline_finish(struct outline *o, struct bytes option, struct pieces *out) ERR_MUST_USE;
+
+#endif
