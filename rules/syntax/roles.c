@@ -2,15 +2,21 @@
 
 #include <string.h>
 
+static const char *const SECTIONS[] = {"clause",  "under", "dated", "since",     "of",
+                                       "prepare", "while", "after", "gradually", "until",
+                                       "with",    "then",  "page",  "batch",     NULL};
+
 struct bracket {
     const struct token *token;
     size_t open_choices; /* each `?` that still lacks its `:` */
+    bool is_keep;        /* the braces of a `keep`, which hold sections */
 };
 
 struct reader {
     const struct token *first;
     struct bracket open[ROLES_BRACKETS_MAX + 1]; /* [0] is the text itself */
     size_t depth;
+    const struct token *closed; /* the opening bracket of the last pair */
 };
 
 static const struct token *before(const struct reader *r, const struct token *t, size_t distance)
@@ -25,6 +31,11 @@ static bool is_one_of(const struct token *t, const char *const *words)
         words++;
     }
     return *words != NULL;
+}
+
+bool roles_is_section(const struct token *t)
+{
+    return t->role == ROLE_OPENS && is_one_of(t, SECTIONS);
 }
 
 static bool is_capitalized(struct bytes name)
@@ -48,6 +59,9 @@ static bool is_unit(const struct token *t)
 static bool ends_operand(const struct reader *r, const struct token *t)
 {
     static const char *const LITERALS[] = {"true", "false", "effective", NULL};
+    if (roles_is_section(t)) {
+        return false;
+    }
     if (t->kind == TOKEN_NAME) {
         return !lex_reserved(false, t->text) || is_one_of(t, LITERALS) ||
                token_is(before(r, t, 1), ".");
@@ -123,6 +137,25 @@ bool roles_begins_comparison(const struct token *t)
            (token_is(&t[2], "==") || token_is(&t[2], "!="));
 }
 
+static bool begins_keep(const struct token *t)
+{
+    static const char *const AFTER_NAME[] = {"[", ",", "forever", "until", NULL};
+    return token_is(t, "keep") && t[1].kind == TOKEN_NAME && !lex_reserved(false, t[1].text) &&
+           is_one_of(&t[2], AFTER_NAME);
+}
+
+/* The words of a `keep` are also names, so they begin a section only after a whole expression. */
+static bool begins_section(const struct reader *r, const struct token *t)
+{
+    const struct bracket *in = &r->open[r->depth];
+    if (!in->is_keep || !is_one_of(t, SECTIONS)) {
+        return false;
+    }
+    const bool follows_each =
+        token_is(t - 1, "each") && (token_is(t - 2, ",") || roles_is_section(t - 2));
+    return t - 1 == in->token || (ends_operand(r, t - 1) && !follows_each);
+}
+
 /* These words are keywords only where they begin a declaration or a statement. */
 static bool opens(const struct token *t)
 {
@@ -138,7 +171,7 @@ static bool opens(const struct token *t)
     }
     return (is_one_of(t, BEFORE_TITLE) && t[1].kind == TOKEN_STRING) ||
            (token_is(t, "needs") && is_one_of(&t[1], NEEDED)) || roles_begins_comparison(t) ||
-           (token_is(t, "access") && t[1].kind == TOKEN_INT);
+           begins_keep(t) || (token_is(t, "access") && t[1].kind == TOKEN_INT);
 }
 
 static bool is_title(const struct reader *r, const struct token *t)
@@ -158,12 +191,15 @@ static const struct token *follow_bracket(struct reader *r, struct token *t)
         if (r->depth == ROLES_BRACKETS_MAX) {
             return t;
         }
-        r->open[++r->depth] = (struct bracket){.token = t};
+        const bool is_keep = token_is(t, "{") && token_is(before(r, t, 1), "]") &&
+                             begins_keep(before(r, r->closed, 2));
+        r->open[++r->depth] = (struct bracket){.token = t, .is_keep = is_keep};
     } else if (closing != NULL) {
         if (r->depth == 0) {
             return t;
         }
         const struct token *open = r->open[r->depth--].token;
+        r->closed = open;
         t->role = open->role == ROLE_NAMED ? ROLE_NAMED : ROLE_PLAIN;
         return open->text.data[0] == OPENING[closing - CLOSING] ? NULL : open;
     }
@@ -175,7 +211,7 @@ const struct token *roles_infer(struct token *tokens)
     struct reader r = {.first = tokens};
     for (struct token *t = tokens; t->kind != TOKEN_END; t++) {
         if (t->kind != TOKEN_OPERATOR) {
-            t->role = opens(t) ? ROLE_OPENS : ROLE_PLAIN;
+            t->role = begins_section(&r, t) || opens(t) ? ROLE_OPENS : ROLE_PLAIN;
             t->silent = is_title(&r, t);
             continue;
         }

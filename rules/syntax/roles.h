@@ -17,4 +17,7 @@ bool roles_may_be_unit(struct bytes name);
 /* Whether t is the `needs` of a module's `needs a == b`. */
 bool roles_begins_comparison(const struct token *t);
 
+/* Whether t begins a section of a `keep`, once its role is set. */
+bool roles_is_section(const struct token *t);
+
 #endif

@@ -134,6 +134,9 @@ static bool belongs_to(const struct format *f, size_t i)
     const struct token *a = &f->tokens[i - 1];
     bool of_name =
         a->kind == TOKEN_NAME && (!is_reserved(a) || (i >= 2 && token_is(&f->tokens[i - 2], ".")));
+    if (roles_is_section(a)) {
+        return false;
+    }
     if (token_is(&f->tokens[i], "(")) {
         return of_name;
     }
@@ -171,6 +174,7 @@ static bool blank_before(const struct format *f, size_t i)
 struct open {
     size_t indent; /* of the statement it stands in */
     bool block;    /* lines inside begin statements or fields */
+    bool sections; /* of a `keep`, whose expressions have words that begin statements elsewhere */
 };
 
 struct nesting {
@@ -242,6 +246,10 @@ static void indent_line(const struct format *f, struct nesting *n, struct line *
         l->indent = in == NULL ? 0 : in->indent;
     } else if (!level) {
         l->indent = inside;
+    } else if (in != NULL && in->sections) {
+        l->starts = roles_is_section(&f->tokens[l->first]);
+        l->indent = l->starts ? inside : inside + CONTINUED_INDENT;
+        n->base = inside;
     } else if (starts_statement(f, l->first)) {
         l->indent = inside;
         l->starts = true;
@@ -266,7 +274,7 @@ static void follow_brackets(const struct format *f, struct nesting *n, const str
         if (token_is(t, "(") || token_is(t, "[") || token_is(t, "{")) {
             require(n->depth < OPEN_MAX);
             bool block = t->role == ROLE_BLOCK || (token_is(t, "{") && i + 1 == l->last);
-            n->at[n->depth++] = (struct open){n->base, block};
+            n->at[n->depth++] = (struct open){n->base, block, roles_is_section(&t[1])};
         } else if ((token_is(t, ")") || token_is(t, "]") || token_is(t, "}")) && n->depth > 0) {
             n->depth--;
             n->base = n->at[n->depth].indent;

@@ -19,7 +19,8 @@ from language_keywords import UNUSED, language_words
 # A line, and the group that each of its marked places must have.
 LINE = 'transfer round(max(a, 2 kWh) * 0.13 EUR/kWh, EUR, half_up) from w["b\\n"] to x.size() '
 LINE += 'define f(): int = weekday(l.sort(x, parameter)[0]) only "o" '
-LINE += 'include m(a: module) needs procedure? p() do q() // note'
+LINE += 'include m(a: module) needs procedure? p() do q() '
+LINE += 'keep t forever "r" + f(keep) // note'
 PLACES = {"transfer": "rulesStatement", "round": "rulesFunction", "max(": "rulesFunction",
           "2 ": "rulesNumber", "kWh)": "rulesUnit", "0.13": "rulesNumber", "EUR/": "rulesUnit",
           "EUR,": "rulesMeasure", "half_up": "rulesMode", "from": "rulesStatement",
@@ -27,7 +28,8 @@ PLACES = {"transfer": "rulesStatement", "round": "rulesFunction", "max(": "rules
           "note": "rulesComment", "define": "rulesDeclare", "weekday": "rulesFunction",
           "sort": "rulesFunction", "parameter": "", "only": "rulesDeclare",
           "include": "rulesDeclare", "module": "", "needs": "rulesDeclare",
-          "procedure": "rulesDeclare", "do q": "rulesStatement"}
+          "procedure": "rulesDeclare", "do q": "rulesStatement",
+          "keep t": "rulesDeclare", "forever": "rulesContext", "keep)": ""}
 
 
 def patterns_of(node):

@@ -15,7 +15,7 @@ syntax keyword rulesStatement transfer from to issue into retire set add remove 
 syntax keyword rulesStatement tally clear given when then rejected
 syntax keyword rulesContext anyone and clock overdraft unlimited against buyers sellers wait
 syntax keyword rulesUnused null break const continue function import loop namespace package return
-syntax keyword rulesUnused var void while
+syntax keyword rulesUnused var void
 syntax keyword rulesBoolean true false
 syntax keyword rulesNow now
 syntax keyword rulesType bool int string bytes date timestamp duration list
@@ -29,6 +29,14 @@ syntax match rulesDeclare "\<\%(module\|include\|procedure\)\ze?\=\s\+\h\w*\s*("
 syntax match rulesDeclare "\<needs\ze\s\+\%(define\|procedure\|table\|account\|party\|term\)\>"
 syntax match rulesDeclare "\<needs\ze\s\+\w\+\s*[=!]="
 syntax match rulesStatement "\<do\ze\s\+\h\w*\s*("
+
+" `keep` is a name except before a table. Its sections are marked where they begin a line.
+syntax match rulesDeclare "\<keep\ze\s\+\h\w*\s*\%([[,]\|\<forever\>\|\<until\>\)"
+syntax match rulesContext "\<\%(forever\|until\)\ze\s\+\""
+syntax match rulesContext "\%(}\s*\)\@8<=\<until\>"
+syntax match rulesContext "\%(^\s\+\)\@20<=\%(under\|since\|of\|prepare\|after\|gradually\|until\|with\|page\|batch\)\ze\s\+[^ =:]"
+syntax match rulesContext "\<each\ze\s\+\h"
+syntax keyword rulesContext while
 
 " Read policies: their statements are names except before a description.
 syntax match rulesDeclare "^access\ze\s\+\d"

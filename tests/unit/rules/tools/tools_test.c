@@ -92,6 +92,43 @@ static void statements_are_indented(void **state)
              "  then balance(v) == 2 EUR\n}\n");
 }
 
+static void sections_of_keep_are_indented(void **state)
+{
+    static const char AFTER[] = "include m(a: 1) from clause 7\n    with holds\n"
+                                "keep t[id] {\n"
+                                "  clause 5 \"c\"\n"
+                                "  under \"k\"\n"
+                                "  since since, this.of\n"
+                                "      if has(this.of)\n"
+                                "  of this.who, each\n"
+                                "      page[id]\n"
+                                "  while (a || b) &&\n"
+                                "      after\n"
+                                "      else \"open\"\n"
+                                "  after -x > 0\n"
+                                "  gradually {\n    remove u[id]\n  } until x\n"
+                                "  with u[batch, <= 1],\n"
+                                "      batch[id]\n"
+                                "  then {\n    do p()\n  }\n"
+                                "  batch 10\n"
+                                "}\n"
+                                "keep a, b forever\n    \"why\"\n"
+                                "keep c until \"then\"\n";
+    struct buf flat;
+    struct buf out;
+    struct rules_diag diag;
+    buf_init(&flat, sizeof AFTER);
+    buf_init(&out, CONTRACT_BYTES_MAX);
+    for (const char *c = AFTER; *c != '\0'; c += *c == '\n' ? 1 + strspn(c + 1, " ") : 1) {
+        buf_put_u8(&flat, (uint8_t)*c);
+    }
+    assert_false(failed(rules_format_text(buf_bytes(&flat), &out, &diag)));
+    buf_put_u8(&out, 0);
+    assert_string_equal((const char *)out.data, AFTER);
+    buf_done(&flat);
+    buf_done(&out);
+}
+
 /* The contracts that are delivered: whatever their layout, formatting keeps their code. */
 static void contracts_keep_their_code(void **state)
 {
@@ -201,6 +238,7 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(declarations_stand_in_columns),
         cmocka_unit_test(statements_are_indented),
+        cmocka_unit_test(sections_of_keep_are_indented),
         cmocka_unit_test_prestate(contracts_keep_their_code, argv + 1),
         cmocka_unit_test(untested_places_are_found),
         cmocka_unit_test(nothing_is_killed_without_tests),
