@@ -11,6 +11,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/prompt.h"
 #include "cli/common/show.h"
+#include "cli/governance/optional_contracts.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
 #include "crypto/keyfile.h"
@@ -206,9 +207,25 @@ static err resolve_roles(struct setup *s)
     return resolve(s, &grid);
 }
 
+/* Settings that exist have made their choice. */
+static err add_optional_contracts(struct setup *s)
+{
+    struct template_input *in = &s->input;
+    const uint32_t on = in->settings.count == 0 ? optional_contracts_available(s->given, in) : 0;
+    for (size_t i = 0; i < in->from.optional.count; i++) {
+        const char *name = in->from.optional.list[i].contract;
+        if ((on >> i & 1) != 0) {
+            TRY(template_settings_put(&in->settings,
+                                      setting_of(SETTING_USES, name, name, &in->arena), &s->why));
+        }
+    }
+    return err_ok();
+}
+
 static err resolve_all(struct setup *s)
 {
     TRY(choose_country(s));
+    TRY(add_optional_contracts(s));
     const struct template_settings *sample = &s->input.from.defaults;
     const struct question name = {NULL, SETTING_NAME, "", TEXT(s, "solar.%s", s->name), NULL, NULL};
     const struct question questions[] = {

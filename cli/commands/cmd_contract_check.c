@@ -7,6 +7,7 @@
 #include "cli/authoring/version_diff.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
+#include "cli/common/optional_variants.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
@@ -121,6 +122,44 @@ static void print_facts(const struct law_file *t, struct source_map *map)
     for (size_t i = 0; i < f->event_count; i++) {
         show_json_line(event_json(t->program, i, map));
     }
+}
+
+/* Whether the optional lines add the event, or change its risks. */
+static bool is_news(const json_t *line, const struct rules_program *plain, struct bytes event,
+                    struct source_map *map)
+{
+    for (size_t i = 0; i < rules_program_facts(plain)->event_count; i++) {
+        if (bytes_equal(rules_program_event(plain, i)->name, event)) {
+            json_t *known = event_json(plain, i, map);
+            const bool same = json_array_size(json_object_get(known, "unguarded")) ==
+                                  json_array_size(json_object_get(line, "unguarded")) &&
+                              json_array_size(json_object_get(known, "may_fail")) ==
+                                  json_array_size(json_object_get(line, "may_fail"));
+            json_decref(known);
+            return !same;
+        }
+    }
+    return true;
+}
+
+struct plain_text {
+    const struct rules_program *program;
+    struct source_map *map; /* its lines are those of each variant too */
+};
+
+static int print_variant(void *ctx, const struct variant *v)
+{
+    const struct plain_text *plain = ctx;
+    const struct rules_program *p = v->file.program;
+    for (size_t i = 0; v->is_single && i < rules_program_facts(p)->event_count; i++) {
+        json_t *line = event_json(p, i, plain->map);
+        if (is_news(line, plain->program, rules_program_event(p, i)->name, plain->map)) {
+            json_object_set_new(line, "with", json_string(v->contracts));
+            show_json_line(json_incref(line));
+        }
+        json_decref(line);
+    }
+    return EXIT_DONE;
 }
 
 static void print_permanent(const struct rules_program *p)
@@ -257,12 +296,15 @@ static int run_check(const struct given *g)
     source_map_open(&map, law_file_loaded(&t), SOURCE_CONTRACT);
     generated_warn(map.loaded, SOURCE_CONTRACT);
     warn_of_timers(t.program, &map);
+    variants_warn_of_labels(&t);
     if (given_has(g, "against")) {
         code = check_against(g, &t, &map);
+        code = code == EXIT_DONE ? variants_visit(&t, NULL, NULL) : code;
     } else if (given_has(g, "retention")) {
         print_permanent(t.program);
     } else {
         print_facts(&t, &map);
+        code = variants_visit(&t, &(struct plain_text){t.program, &map}, print_variant);
     }
     source_map_close(&map);
     return law_file_close(&t, code);
@@ -273,7 +315,8 @@ static int run_check(const struct given *g)
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
     "required feature level, if above 1. Warns if a timer schedules itself in a loop,\n"           \
-    "and if a generated file was edited or is older than its source or a module."
+    "and if a generated file was edited or is older than its source or a module.\n"                \
+    "Also compiles the optional lines; `with` marks the events or risks that they add."
 
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",

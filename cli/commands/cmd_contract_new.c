@@ -7,6 +7,7 @@
 #include "cli/common/policy_file.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/governance/optional_contracts.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
 #include "cli/governance/version_choice.h"
@@ -23,6 +24,7 @@ static const struct option OPTIONS[] = {
     {"effective", "DATE", "first day of the new version; default: from the settings", false},
     DROP_PENDING_OPTION,
     REPAIR_OPTION,
+    USES_OPTION,
     {"add", "bank", "include the events for bank files in your own contract", false},
     {"signer", "ROLE", "with --add: the party of the header who signs them", false},
     {"account", "FAMILY", "with --add: the accounts that are collected and paid out", false},
@@ -40,16 +42,40 @@ struct output {
     const char *path, *policy_path; /* NULL: it has no policy */
 };
 
+/* The defaults, in which an optional contract that would not work is a comment, or absent. */
+static struct template_settings settings_to_print(const struct given *g, struct template_input *in)
+{
+    const struct optional_parts *parts = &in->from.optional;
+    const uint32_t available = optional_contracts_available(g, in);
+    struct template_settings printed = {.count = 0};
+    for (size_t i = 0; i < in->from.defaults.count; i++) {
+        struct template_setting s = in->from.defaults.list[i];
+        for (size_t k = 0; s.is_optional && k < parts->count; k++) {
+            if (strcmp(parts->list[k].contract, s.name) == 0 && (available >> k & 1) == 0 &&
+                optional_part_has_label(&parts->list[k])) {
+                s.is_omitted = true;
+                s.comment = "optional; enable it once your ledger has this contract and the "
+                            "feature level for it";
+            }
+        }
+        if (!s.is_omitted || !g->json) {
+            printed.list[printed.count++] = s;
+        }
+    }
+    return printed;
+}
+
 static void print_settings(const struct given *g, struct template_input *in)
 {
+    const struct template_settings printed = settings_to_print(g, in);
     struct buf yaml;
     if (g->json) {
         show_json_line(json_pack("{s:s,s:o}", "template", in->from.source.name, "settings",
-                                 provenance_settings_json(&in->from.defaults, &in->arena)));
+                                 provenance_settings_json(&printed, &in->arena)));
         return;
     }
     buf_init_in(&yaml, &in->arena, TEMPLATE_ARENA_MAX / 16);
-    template_settings_print(&in->from.defaults, "", &yaml);
+    template_settings_print(&printed, "", &yaml);
     printf("# Settings for the template %s. An omitted setting keeps the value shown here.\n"
            "# A term takes one value or a dated list: [19 pct, 20 pct from 2027-01-01]\n\n",
            in->from.source.name);

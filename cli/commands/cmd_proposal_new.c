@@ -62,6 +62,7 @@ static const struct option UPGRADES_OPTIONS[] = {
     STRICT_OPTION,
     DROP_PENDING_OPTION,
     REPAIR_OPTION,
+    USES_OPTION,
     {"replace-policy", NULL, "also replace read policies that are not the template's", false},
     {"dry-run", NULL, "list what would be proposed; needs no key", false},
     {"closes", "DATE", "end of voting; default: in two weeks", false},
@@ -151,7 +152,8 @@ const struct command PROPOSAL_NEW_UPGRADES = {
     UPGRADES_OPTIONS,
     "  first=$(date -d '+2 months' +%Y-%m-01)\n"
     "  concordat proposal new upgrades community --effective $first --dry-run\n"
-    "  concordat proposal new upgrades community --effective $first --settings vat.yaml\n",
+    "  concordat proposal new upgrades community --effective $first --settings vat.yaml\n"
+    "  concordat proposal new upgrades care --effective $first --uses registry.holds\n",
     run_upgrades};
 
 /* ---- a read policy ---- */

@@ -9,6 +9,7 @@
 
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
+#include "cli/common/optional_variants.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
 
@@ -19,17 +20,40 @@ static const struct option OPTIONS[] = {
 
 /* ---- test ---- */
 
-static void print_passed(const void *given, const struct rules_test_result *r)
+struct test_job {
+    const struct given *given;
+    struct test_files files;
+    bool one_file;
+    const char *with; /* the optional contracts of the variant under test, or NULL */
+};
+
+static void print_passed(const void *ctx, const struct rules_test_result *r)
 {
-    const struct given *g = given;
-    if (g->json || !isatty(STDOUT_FILENO)) { /* scripts have always got JSON */
-        show_json_line(
-            json_pack("{s:o,s:i}", "test", show_text(r->name), "checks", (int)r->checks));
+    const struct test_job *job = ctx;
+    if (job->given->json || !isatty(STDOUT_FILENO)) { /* scripts have always got JSON */
+        show_json_line(json_pack("{s:o,s:i,s:s*}", "test", show_text(r->name), "checks",
+                                 (int)r->checks, "with", job->with));
     } else {
         show_plain_output();
-        printf("ok  %.*s (%d check%s)\n", (int)r->name.size, (const char *)r->name.data,
-               (int)r->checks, r->checks == 1 ? "" : "s");
+        printf("ok  %.*s (%d check%s%s%s)\n", (int)r->name.size, (const char *)r->name.data,
+               (int)r->checks, r->checks == 1 ? "" : "s", job->with == NULL ? "" : ", with ",
+               job->with == NULL ? "" : job->with);
     }
+}
+
+static int run_job(const struct test_job *job, const struct law_file *contract)
+{
+    const bool passed = (job->one_file || law_own_tests_run(contract, job, print_passed)) &&
+                        test_files_run(&job->files, contract->program, job, print_passed);
+    return passed ? EXIT_DONE : EXIT_REFUSED;
+}
+
+static int test_variant(void *ctx, const struct variant *v)
+{
+    struct test_job job = *(const struct test_job *)ctx;
+    job.files = variant_test_files(v, &job.files);
+    job.with = v->contracts;
+    return run_job(&job, &v->file);
 }
 
 static int test_contract(const struct given *g, struct arena *a)
@@ -53,9 +77,10 @@ static int test_contract(const struct given *g, struct arena *a)
                  "note: %s has no tests; those of NAME.rules are in it or in NAME.tests/*.test",
                  path);
     }
-    const bool passed = (one_file || law_own_tests_run(&t, g, print_passed)) &&
-                        test_files_run(&files, t.program, g, print_passed);
-    return law_file_close(&t, passed ? EXIT_DONE : EXIT_REFUSED);
+    struct test_job job = {.given = g, .files = files, .one_file = one_file};
+    variants_warn_of_labels(&t);
+    const int plain = run_job(&job, &t);
+    return law_file_close(&t, plain == EXIT_DONE ? variants_visit(&t, &job, test_variant) : plain);
 }
 
 static int run_test(const struct given *g)
@@ -152,7 +177,9 @@ const struct command CONTRACT_TEST = {
     1,
     "Run the tests of a contract or read policy\n\n"
     "For NAME.rules, runs the tests in that file and then the files NAME.tests/*.test\n"
-    "in name order. For one test file, runs only that. Stops at the first failure.",
+    "in name order. For one test file, runs only that. Stops at the first failure.\n"
+    "If the contract has optional lines, the tests then run with those of each label,\n"
+    "and with all of them.",
     OPTIONS,
     "  concordat contract test contracts/community.rules\n"
     "  concordat contract test contracts/community.tests/bank.test\n",

@@ -15,6 +15,7 @@
 #include "cli/common/contract_paths.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
+#include "cli/common/optional_variants.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
@@ -285,27 +286,52 @@ static struct rules_origin origin_of(void *to, uint32_t line, uint32_t column)
     return (struct rules_origin){place.file, place.line, place.column};
 }
 
+struct mutation_job {
+    const struct given *given;
+    struct test_files files;
+    struct bytes plain; /* for a variant: the text in which its optional lines are comments */
+    struct rules_mutation *totals;
+};
+
+static int mutate_text(const struct mutation_job *job, const struct law_file *t)
+{
+    struct errtext why;
+    struct rules_mutation m = {0};
+    struct mutant_printer printer = {.json = job->given->json};
+    /* rules_mutate also runs the tests first, but cannot cite the author's files. */
+    const struct source_file loaded = law_file_loaded(t);
+    if ((source_is_expanded(loaded, SOURCE_CONTRACT) && !law_own_tests_run(t, NULL, NULL)) ||
+        !test_files_run(&job->files, t->program, NULL, NULL)) {
+        return EXIT_REFUSED;
+    }
+    const struct rules_mutation_input input = {t->program, job->files.texts, job->files.count,
+                                               origin_of, job->plain};
+    source_map_open(&printer.map, loaded, SOURCE_CONTRACT);
+    const err e = rules_mutate(&input, &printer, print_mutant, &m, &why);
+    source_map_close(&printer.map);
+    job->totals->killed += m.killed;
+    job->totals->survived += m.survived;
+    job->totals->guarded += m.guarded;
+    return failed(e) ? complain(EXIT_REFUSED, "%s: %s", t->path, why.text) : EXIT_DONE;
+}
+
+/* Each optional line is changed once: where its part is the only one. */
+static int mutate_variant(void *ctx, const struct variant *v)
+{
+    struct mutation_job job = *(const struct mutation_job *)ctx;
+    job.files = variant_test_files(v, &job.files);
+    return v->is_single ? mutate_text(&job, &v->file) : EXIT_DONE;
+}
+
 static int mutate(const struct given *g, const struct law_file *t, struct arena *a,
                   struct rules_mutation *ret)
 {
     struct errtext why;
-    struct test_files files;
-    struct mutant_printer printer = {.json = g->json};
-    err e = test_folder_read(t->path, a, &files, &why);
-    if (failed(e)) {
-        return source_complain(e, &why);
-    }
-    /* rules_mutate also runs the tests first, but cannot cite the author's files. */
-    const struct source_file loaded = law_file_loaded(t);
-    if ((source_is_expanded(loaded, SOURCE_CONTRACT) && !law_own_tests_run(t, NULL, NULL)) ||
-        !test_files_run(&files, t->program, NULL, NULL)) {
-        return EXIT_REFUSED;
-    }
-    const struct rules_mutation_input input = {t->program, files.texts, files.count, origin_of};
-    source_map_open(&printer.map, loaded, SOURCE_CONTRACT);
-    e = rules_mutate(&input, &printer, print_mutant, ret, &why);
-    source_map_close(&printer.map);
-    return failed(e) ? complain(EXIT_REFUSED, "%s: %s", t->path, why.text) : EXIT_DONE;
+    struct mutation_job job = {.given = g, .totals = ret};
+    const err e = test_folder_read(t->path, a, &job.files, &why);
+    const int code = failed(e) ? source_complain(e, &why) : mutate_text(&job, t);
+    job.plain = law_file_loaded(t).text;
+    return code == EXIT_DONE ? variants_visit(t, &job, mutate_variant) : code;
 }
 
 static int run_mutate(const struct given *g)
@@ -347,7 +373,8 @@ const struct command RULES_MUTATE = {
     1,
     "Find untested contract logic by mutation testing\n\n"
     "Changes one rounding mode, comparison, sign or part of a require at a time, runs\n"
-    "the tests on each mutant, and prints the places where no test fails.",
+    "the tests on each mutant, and prints the places where no test fails. Optional\n"
+    "lines are changed too, and tested with the other lines of their label.",
     MUTATE_OPTIONS,
     "  concordat contract mutate contracts/care.rules\n"
     "  concordat contract mutate --least 90 contracts/care.rules\n"

@@ -21,7 +21,7 @@ cli_common_dep = declare_dependency(
       'alias.c', 'command.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
       'contract_paths.c', 'generated_file.c', 'source.c', 'source_map.c', 'source_notes.c',
       'source_print.c',
-      'test_folder.c',
+      'optional_variants.c', 'test_folder.c',
       'events.c', 'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
       'ordered_submission.c', 'probe.c',

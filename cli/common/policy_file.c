@@ -7,6 +7,7 @@
 #include "cli/common/contract_paths.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
+#include "cli/common/optional_variants.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
@@ -40,7 +41,8 @@ static struct rules_policy *compile(const struct rules_program *program, struct 
     return policy;
 }
 
-static bool run_tests(const struct rules_policy *policy, struct source_file file, bool verbose)
+static bool run_tests(const struct rules_policy *policy, struct source_file file, bool verbose,
+                      const char *with)
 {
     int64_t steps = RULES_TESTS_STEPS_MAX;
     for (size_t i = 0; i < rules_policy_facts(policy)->test_count; i++) {
@@ -51,8 +53,8 @@ static bool run_tests(const struct rules_policy *policy, struct source_file file
             return false;
         }
         if (verbose) {
-            show_json_line(
-                json_pack("{s:o,s:i}", "test", show_text(r.name), "checks", (int)r.checks));
+            show_json_line(json_pack("{s:o,s:i,s:s*}", "test", show_text(r.name), "checks",
+                                     (int)r.checks, "with", with));
         }
     }
     return true;
@@ -62,7 +64,7 @@ struct rules_policy *policy_file_tested(const struct rules_program *program, str
                                         const char *path)
 {
     struct rules_policy *policy = compile(program, text, path);
-    if (policy != NULL && !run_tests(policy, (struct source_file){path, text}, false)) {
+    if (policy != NULL && !run_tests(policy, (struct source_file){path, text}, false, NULL)) {
         rules_policy_free(policy);
         return NULL;
     }
@@ -111,6 +113,22 @@ int policy_file_compiles(const struct law_file *env, struct source_file file, st
     return law_file_close(&contract, good ? EXIT_DONE : EXIT_REFUSED);
 }
 
+struct policy_job {
+    struct source_file file;
+    enum policy_file_action action;
+};
+
+static int run_on_variant(void *ctx, const struct variant *v)
+{
+    const struct policy_job *job = ctx;
+    const struct source_file file = {job->file.path, variant_text(v, job->file.text)};
+    struct rules_policy *policy = compile(v->file.program, file.text, file.path);
+    const bool good = policy != NULL && (job->action == POLICY_FILE_CHECK ||
+                                         run_tests(policy, file, true, v->contracts));
+    rules_policy_free(policy);
+    return good ? EXIT_DONE : EXIT_REFUSED;
+}
+
 static int run_on(const struct law_file *env, const char *path, enum policy_file_action action,
                   struct arena *a)
 {
@@ -125,12 +143,14 @@ static int run_on(const struct law_file *env, const char *path, enum policy_file
     generated_warn(file, SOURCE_POLICY);
     struct rules_policy *policy = compile(contract.program, file.text, path);
     const bool good =
-        policy != NULL && (action == POLICY_FILE_CHECK || run_tests(policy, file, true));
+        policy != NULL && (action == POLICY_FILE_CHECK || run_tests(policy, file, true, NULL));
     if (good && action == POLICY_FILE_CHECK) {
         policy_show_bounds(policy);
     }
     rules_policy_free(policy);
-    return law_file_close(&contract, good ? EXIT_DONE : EXIT_REFUSED);
+    struct policy_job job = {file, action};
+    return law_file_close(&contract,
+                          good ? variants_visit(&contract, &job, run_on_variant) : EXIT_REFUSED);
 }
 
 int policy_file_run(const struct given *g, enum policy_file_action action)

@@ -9,6 +9,17 @@
 #include "rules/model/compile.h"
 #include "rules/modules/notice.h"
 
+/* A variant with optional lines (optional_variants.h) has blanks in place of some bytes. */
+static bool has_same_positions(struct bytes expansion, struct bytes loaded)
+{
+    bool same = expansion.size == loaded.size;
+    for (size_t i = 0; same && i < loaded.size; i++) {
+        same = loaded.data[i] == expansion.data[i] ||
+               (loaded.data[i] == ' ' && expansion.data[i] != '\n');
+    }
+    return same;
+}
+
 void source_map_open(struct source_map *map, struct source_file loaded, enum source_kind kind)
 {
     struct source_file file;
@@ -22,7 +33,7 @@ void source_map_open(struct source_map *map, struct source_file loaded, enum sou
         S_ISREG(status.st_mode) &&
         !failed(source_file_read(loaded.path, kind, &map->arena, &file, &error.why)) &&
         !failed(source_expand(file, &map->arena, &map->expansion, &error)) &&
-        map->expansion.is_generated && bytes_equal(map->expansion.text, loaded.text);
+        map->expansion.is_generated && has_same_positions(map->expansion.text, loaded.text);
 }
 
 void source_map_close(struct source_map *map)

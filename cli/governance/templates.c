@@ -166,6 +166,14 @@ err template_input_open(const struct given *g, struct session *s, struct templat
 {
     const char *effective = given_value(g, "effective");
     TRY(template_input_open_named(g, s, g->arguments[0], given_value(g, "settings"), ret, reterr));
+    for (size_t i = 0; given_each(g, "uses", i) != NULL; i++) {
+        const char *use = given_each(g, "uses", i);
+        const size_t size = strcspn(use, "=");
+        const char *contract = arena_text(&ret->arena, bytes_of(use, size));
+        const char *deployed = use[size] == '=' ? use + size + 1 : contract;
+        TRY(template_settings_put(
+            &ret->settings, setting_of(SETTING_USES, contract, deployed, &ret->arena), reterr));
+    }
     if (effective == NULL) {
         return err_ok();
     }

@@ -13,6 +13,12 @@
     {"strict", NULL, "fail if a term violates the template's conditions or its example faults",    \
      false}
 
+#define USES_OPTION                                                                                \
+    {"uses", "CONTRACT[=NAME]",                                                                    \
+     "also read this optional contract, such as registry.holds; NAME: its\n"                       \
+     "name on your ledger",                                                                        \
+     true}
+
 #define DROP_PENDING_OPTION                                                                        \
     {"drop-pending", NULL, "discard the settings of pending versions from that day on", false}
 #define REPAIR_OPTION                                                                              \
@@ -32,9 +38,9 @@ struct template_input {
 err template_check_level(const struct template_input *in, const struct template_build *built,
                          struct errtext *reterr) ERR_MUST_USE;
 
-/* Reads the first argument, --settings and --effective, and runs the template's tests. Without a
- * session, the target has the highest level and the measures of --registry. Close the result even
- * after a failure. With a session, reterr must be its `why`. */
+/* Reads the first argument, --settings, --uses and --effective, and runs the template's tests.
+ * Without a session, the target has the highest level and the measures of --registry. Close the
+ * result even after a failure. With a session, reterr must be its `why`. */
 err template_input_open(const struct given *g, struct session *s, struct template_input *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 

@@ -20,6 +20,17 @@ static err try_version(struct fit_target *t, const struct version_request *r,
                : contract_fit(t, &c->rendered, candidate->arena, ret, reterr);
 }
 
+/* An optional part with a label is printed only where it works, so it is never a mere default. */
+static bool is_labelled_part(const struct contract_template *t, const struct template_setting *s)
+{
+    for (size_t i = 0; s->kind == SETTING_USES && i < t->optional.count; i++) {
+        if (strcmp(t->optional.list[i].contract, s->name) == 0) {
+            return optional_part_has_label(&t->optional.list[i]);
+        }
+    }
+    return false;
+}
+
 /* `--print-settings` lists the defaults of the newest version, and those must not rule out the
  * earlier ones. A value of the user's own does. Returns the keys that were dropped. */
 static const char *drop_new_defaults(const struct version_request *r, struct version_choice *c)
@@ -31,7 +42,7 @@ static const char *drop_new_defaults(const struct version_request *r, struct ver
         const struct template_setting *s = &r->settings->list[i];
         const struct template_setting *preset =
             template_settings_find(&r->wanted->defaults, s->kind, s->name);
-        if (preset != NULL && setting_equal(s, preset) &&
+        if (preset != NULL && setting_equal(s, preset) && !is_labelled_part(r->wanted, s) &&
             template_settings_find(&c->earlier.defaults, s->kind, s->name) == NULL) {
             dropped = arena_printf(a, "%s%s %s", dropped, dropped[0] == '\0' ? ", without" : ",",
                                    setting_key(s, a));

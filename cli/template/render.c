@@ -2,7 +2,6 @@
 
 #include "cli/template/exact.h"
 #include "cli/template/header.h"
-#include "cli/template/optional.h"
 #include "cli/template/tokens.h"
 #include "cli/template/values.h"
 #include "rules/model/compile.h"
@@ -227,16 +226,20 @@ static err render_body(struct renderer *r, struct bytes *ret, struct errtext *re
     return tokens_write(&r->tokens, r->edits, r->keep_tests, r->arena, ret, reterr);
 }
 
+static struct bytes with_chosen_parts(const struct renderer *r, struct bytes text)
+{
+    return optional_lines_render(text, &r->from->optional, template_parts_on(r->from, r->settings),
+                                 r->arena);
+}
+
 static err render_contract(struct renderer *r, struct bytes *ret, struct errtext *reterr)
 {
     const struct contract_template *t = r->from;
-    if (t->optional_contract == NULL) {
+    if (t->optional.count == 0) {
         return render_body(r, ret, reterr);
     }
     struct template_source source = t->source;
-    source.text = template_settings_text(r->settings, SETTING_USES, t->optional_contract) != NULL
-                      ? optional_lines_enabled(source.text, r->arena)
-                      : optional_lines_removed(source.text, r->arena);
+    source.text = with_chosen_parts(r, source.text);
     struct contract_template *variant = arena_new(r->arena, 1, sizeof *variant);
     err e = template_open(&source, &t->program->env, r->arena, variant, reterr);
     r->from = variant;
@@ -249,9 +252,12 @@ static err render_contract(struct renderer *r, struct bytes *ret, struct errtext
 static err render_policy(struct renderer *r, struct bytes *ret, struct errtext *reterr)
 {
     const char *exact = value_of(r, SETTING_EXACT_READS, "");
-    struct bytes source = r->from->source.policy;
+    struct template_source chosen = r->from->source;
+    chosen.policy = with_chosen_parts(r, chosen.policy);
+    chosen.exact = with_chosen_parts(r, chosen.exact);
+    struct bytes source = chosen.policy;
     if (exact != NULL && strcmp(exact, "true") == 0) {
-        TRY(template_exact_policy(&r->from->source, r->arena, &source, reterr));
+        TRY(template_exact_policy(&chosen, r->arena, &source, reterr));
     }
     TRY(begin(r, notice_reduce(source, r->arena), reterr));
     edit_references(r);

@@ -14,7 +14,7 @@ void template_warnings(const struct contract_template *t, const struct template_
         const struct template_setting *d = &t->defaults.list[i];
         const struct template_setting *s =
             template_settings_find(&built->output.settings, d->kind, d->name);
-        if (s == NULL && d->stand_in != NULL) {
+        if (s == NULL && (d->stand_in != NULL || d->is_optional)) {
             continue;
         }
         const bool names = d->kind == SETTING_NAME || d->kind == SETTING_PARTY;

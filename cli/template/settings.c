@@ -161,7 +161,8 @@ void template_settings_print(const struct template_settings *s, const char *pref
                 buf_printf(out, "%s%s# %.*s\n", prefix, indent, (int)size, line);
                 line += size + (line[size] == '\n');
             }
-            buf_printf(out, "%s%s%s: ", prefix, indent, nested ? one->name : KEYS[kind]);
+            buf_printf(out, "%s%s%s%s: ", prefix, indent, one->is_omitted ? "# " : "",
+                       nested ? one->name : KEYS[kind]);
             print_values(one, out);
         }
     }

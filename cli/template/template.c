@@ -4,7 +4,6 @@
 #include "base/limits.h"
 #include "base/utf8.h"
 #include "cli/template/exact.h"
-#include "cli/template/optional.h"
 #include "cli/template/tokens.h"
 #include "cli/template/values.h"
 #include "crypto/sha256.h"
@@ -222,25 +221,23 @@ static err add_uses(struct contract_template *t, const struct source_tokens *k,
         const size_t first = tokens_used_contract(k, i);
         if (first > 0) {
             const char *name = tokens_join(k, first, tokens_name_end(k, first), t->arena);
-            TRY(add_default(t, SETTING_USES, name, bytes_text(name), reterr));
+            if (template_settings_find(&t->defaults, SETTING_USES, name) == NULL) {
+                TRY(add_default(t, SETTING_USES, name, bytes_text(name), reterr));
+            }
         }
     }
     return err_ok();
 }
 
-static err add_optional_contract(struct contract_template *t, struct errtext *reterr)
+static err add_optional_contracts(struct contract_template *t, struct errtext *reterr)
 {
-    struct source_tokens all = {0};
-    const size_t known = t->defaults.count;
-    TRY(tokens_read(optional_lines_enabled(t->source.text, t->arena), t->arena, &all, reterr));
-    TRY(add_uses(t, &all, reterr));
-    if (t->defaults.count > known + 1) {
-        return err_fail(reterr, ERR_INVALID, "the lines marked //+ can read only one new contract");
-    }
-    if (t->defaults.count > known) {
-        t->optional_contract = t->defaults.list[known].name;
-        t->defaults.list[known].comment =
-            "its name on your ledger; omit this line to go without it";
+    TRY(optional_parts_find(t->source.text, t->arena, &t->optional, reterr));
+    for (size_t i = 0; i < t->optional.count; i++) {
+        const char *name = t->optional.list[i].contract;
+        struct template_setting s = setting_of(SETTING_USES, name, name, t->arena);
+        s.comment = "its name on your ledger; omit this line to go without it";
+        s.is_optional = true;
+        TRY(template_settings_put(&t->defaults, s, reterr));
     }
     return err_ok();
 }
@@ -279,7 +276,7 @@ static err find_defaults(struct contract_template *t, const struct source_tokens
     }
     TRY(add_declarations(t, k, reterr));
     TRY(add_uses(t, k, reterr));
-    TRY(add_optional_contract(t, reterr));
+    TRY(add_optional_contracts(t, reterr));
     if (t->source.policy.size > 0) {
         TRY(tokens_read(t->source.policy, t->arena, &policy, reterr));
     }
@@ -334,6 +331,33 @@ err template_open(const struct template_source *source, const struct rules_env *
         return compile_error(&ret->diag, reterr);
     }
     return find_defaults(ret, &tokens, reterr);
+}
+
+uint32_t template_parts_on(const struct contract_template *t,
+                           const struct template_settings *settings)
+{
+    uint32_t on = 0;
+    for (size_t i = 0; i < t->optional.count; i++) {
+        if (template_settings_find(settings, SETTING_USES, t->optional.list[i].contract) != NULL) {
+            on |= (uint32_t)1 << i;
+        }
+    }
+    return on;
+}
+
+uint32_t template_level_needed(const struct contract_template *t, uint32_t on)
+{
+    const struct bytes text = optional_lines_render(t->source.text, &t->optional, on, t->arena);
+    struct rules_env env = t->program->env;
+    for (env.level = RULES_LEVEL_FIRST; env.level <= RULES_LEVEL_LAST; env.level++) {
+        struct rules_program *program = NULL;
+        struct rules_diag diag;
+        if (!failed(rules_compile(&env, text, &program, &diag))) {
+            rules_program_free(program);
+            return env.level;
+        }
+    }
+    return UINT32_MAX;
 }
 
 static err test_result(const struct rules_test_result *r, struct errtext *reterr)

@@ -3,6 +3,7 @@
 #ifndef CLI_TEMPLATE_TEMPLATE_H
 #define CLI_TEMPLATE_TEMPLATE_H
 
+#include "cli/template/optional.h"
 #include "cli/template/settings.h"
 #include "rules/rules.h"
 
@@ -45,7 +46,7 @@ struct contract_template {
     struct rules_registry *registry; /* owned; NULL if no measure was missing */
     struct rules_program *program;   /* owned */
     const char *missing_measures;    /* lines `measure CHF to 0.01` that the environment lacks */
-    const char *optional_contract;   /* the one that its optional lines read, or NULL */
+    struct optional_parts optional;
     struct template_settings defaults;
     struct rules_diag diag; /* why it does not compile; otherwise its line is 0 */
 };
@@ -55,6 +56,13 @@ struct contract_template {
 err template_open(const struct template_source *source, const struct rules_env *env,
                   struct arena *a, struct contract_template *ret,
                   struct errtext *reterr) ERR_MUST_USE;
+
+/* The set of optional parts whose contracts the settings name. */
+uint32_t template_parts_on(const struct contract_template *t,
+                           const struct template_settings *settings);
+
+/* The first feature level at which it compiles with these parts; UINT32_MAX if there is none. */
+uint32_t template_level_needed(const struct contract_template *t, uint32_t on);
 
 /* Compiles the policy, and runs the tests of the contract and the policy. INVALID. */
 err template_test(const struct contract_template *t, struct errtext *reterr) ERR_MUST_USE;

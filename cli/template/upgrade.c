@@ -129,7 +129,8 @@ err template_inherit_settings(const struct contract_template *t,
         const struct template_setting *set = template_settings_find(recorded, d->kind, d->name);
         const struct template_setting *had =
             template_settings_find(&old->defaults, d->kind, d->name);
-        if (set != NULL || (had != NULL && !setting_equal(had, d))) {
+        const bool became_optional = had != NULL && d->is_optional && !had->is_optional;
+        if (set != NULL || became_optional || (had != NULL && !setting_equal(had, d))) {
             struct template_setting kept = set != NULL ? *set : *had;
             kept.line = 0;
             TRY(template_settings_put(ret, kept, reterr));
@@ -182,11 +183,20 @@ static const struct template_setting *or_default(const struct template_settings 
     return s != NULL ? s : preset;
 }
 
+/* An optional contract has no default: it is read only if the settings name it. */
+static bool goes_without(const struct template_settings *settings,
+                         const struct template_setting *preset)
+{
+    return preset->is_optional &&
+           template_settings_find(settings, preset->kind, preset->name) == NULL;
+}
+
 static bool differ_in(const struct template_settings *a, const struct template_settings *b,
                       const struct template_setting *preset)
 {
     return preset->kind != SETTING_EFFECTIVE &&
-           !setting_equal(or_default(a, preset), or_default(b, preset));
+           (goes_without(a, preset) != goes_without(b, preset) ||
+            !setting_equal(or_default(a, preset), or_default(b, preset)));
 }
 
 static bool is_rendered_from(const struct planner *p, const struct origin *origin,
@@ -242,7 +252,7 @@ static err catch_up(const struct planner *p, const struct deployed_version *pend
     const struct template_settings *latest = previous == NULL ? &now.settings : &previous->settings;
     for (size_t i = 0; found && i < p->t->defaults.count; i++) {
         const struct template_setting *preset = &p->t->defaults.list[i];
-        if (differ_in(&then.settings, latest, preset)) {
+        if (differ_in(&then.settings, latest, preset) && !goes_without(latest, preset)) {
             TRY(template_settings_put(settings, *or_default(latest, preset), p->why));
         }
     }

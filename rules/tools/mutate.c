@@ -40,6 +40,7 @@ struct mutation {
     struct rules_mutation *totals;
     struct buf text, joined; /* the changed contract, alone and with a suite */
     struct bytes clause;
+    struct bytes commented;
 };
 
 const char *rules_change_name(enum rules_change change)
@@ -98,12 +99,28 @@ static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
     return RULES_SURVIVED;
 }
 
+/* Whether the token's line begins with a comment in the text. */
+static bool is_commented(struct bytes text, const struct token *t)
+{
+    size_t at = t->offset;
+    while (at > 0 && text.data[at - 1] != '\n') {
+        at--;
+    }
+    while (at < t->offset && text.data[at] == ' ') {
+        at++;
+    }
+    return bytes_has_prefix(bytes_of(text.data + at, text.size - at), bytes_text("//"));
+}
+
 /* Notes that the tokens first to last could be `now`. */
 static void change(struct mutation *x, enum rules_change what, size_t first, size_t last,
                    const char *now)
 {
     const struct token *a = &x->p->tokens[first];
     const struct token *b = &x->p->tokens[last];
+    if (x->commented.size > 0 && !is_commented(x->commented, a)) {
+        return;
+    }
     require(x->site_count < SITES_PER_TOKEN * x->p->token_count);
     x->sites[x->site_count++] = (struct site){
         .mutant = {.change = what,
@@ -287,7 +304,9 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
     require(on_mutant != NULL);
     struct mutation x = {.p = program, .to = to, .on_mutant = on_mutant, .totals = ret};
     *ret = (struct rules_mutation){0};
+    require(input->commented.size == 0 || input->commented.size == program->facts.text.size);
     x.origin_of = input->origin_of;
+    x.commented = input->commented;
     x.sites = mem_new(SITES_PER_TOKEN * program->token_count, sizeof *x.sites);
     x.suites = mem_new(input->test_file_count + 1, sizeof *x.suites);
     buf_init(&x.text, 2 * CONTRACT_BYTES_MAX);

@@ -51,6 +51,8 @@ struct rules_mutation_input {
     /* Optional; gets `to`. Places with one origin, such as the copies of a procedure, change
      * together and count once, as a mistake of the author would. */
     struct rules_origin (*origin_of)(void *to, uint32_t line, uint32_t column);
+    /* Optional: a text of the program's size. Only places that it has in a comment are changed. */
+    struct bytes commented;
 };
 
 /* Tells `on_mutant` of every change in order of the text; the views live during the call.

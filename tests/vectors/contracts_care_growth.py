@@ -4,10 +4,8 @@ Also runs the tests among the optional lines of care-recovery.rules.
 
 usage: contracts_care_growth.py CONCORDAT"""
 import json
-import re
 import subprocess
 import sys
-import tempfile
 from datetime import date, timedelta
 from pathlib import Path
 
@@ -110,18 +108,6 @@ def check_failed_transfers():
     assert "recoverable" in str(last["effects"]), last
 
 
-def optional_tests():
-    """The other tests propose recoveries that name no claim, which these lines refuse."""
-    source = (CONTRACTS / "care-recovery.rules").read_text(encoding="utf-8")
-    for name in "overpaid", "set_off":
-        source += (CONTRACTS / f"care-recovery.tests/{name}.test").read_text(encoding="utf-8")
-    source = re.sub(r"(?m)^( *)//\+ ", r"\1", source)
-    with tempfile.NamedTemporaryFile("w", suffix=".rules", encoding="utf-8") as file:
-        print(source, end="", file=file, flush=True)
-        assert "overpaid" in subprocess.check_output([sys.argv[1], "contract", "test", file.name],
-                                                     text=True)
-
-
 def main():
     for name, history in (("care", weekly_claims), ("care-recovery", six_recoveries_a_month),
                           ("care-office", two_rates_a_year), ("care-office", monthly_admissions)):
@@ -129,7 +115,6 @@ def main():
         released = CONTRACTS / f"released/0.3/{name}.rules"
         assert not is_accepted(released, history()), history.__name__
     check_failed_transfers()
-    optional_tests()
 
 
 if __name__ == "__main__":

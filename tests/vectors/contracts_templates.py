@@ -102,7 +102,7 @@ def random_events(name, source, roles):
 
 
 def same_results(path):
-    source = re.sub(r"(?m)^( *)//\+ ", r"\1", read(path))  # the printed settings enable these lines
+    source = re.sub(r"(?m)^( *)//\+[a-z]* ", r"\1", read(path))  # as the settings below do
     roles = dict(re.findall(r'(?m)^party (\w+) *= "(.*?)"', source))
     # Length and order stay the same, because costs and tie-breaks depend on them.
     names = {party: party[:-2] + str(RNG.randrange(10, 100)) for party in roles.values()}
@@ -110,7 +110,8 @@ def same_results(path):
     def renamed(value):
         return json.loads(re.sub(r"[\w.]+", lambda m: names.get(m[0], m[0]), json.dumps(value)))
 
-    settings = run("contract", "new", path.stem, "--print-settings").stdout
+    settings = run("contract", "new", path.stem, "--print-settings", "--offline").stdout
+    settings = re.sub(r"(?m)^  # (?=\w+\.\w+: \S+$)", "  ", settings)
     settings = re.sub(r"(?m)^(name|  \w+\.\w+): ", r"\1: our.", settings)
     done = new(path.stem, re.sub(r"(?m)(?<=: )\S+$", lambda m: names.get(m[0], m[0]), settings))
     assert "Example with" in done.stdout and "not accepted" not in done.stdout, done.stdout

@@ -198,6 +198,7 @@ test('contracts_care_growth', python, args: [files('contracts_care_growth.py'), 
 test('contracts_clauses', python, args: files('contracts_clauses.py'), suite: 'vectors')
 test('contracts_policies', python, args: [files('contracts_policies.py'), concordat], suite: 'vectors', timeout: 120)
 test('contracts_templates', python, args: [files('contracts_templates.py'), concordat], suite: 'vectors', timeout: 300)
+test('contracts_optional', python, args: [files('contracts_optional.py'), concordat], suite: 'vectors')
 test('contracts_schema', python, args: [files('contracts_schema.py'), concordat], suite: 'vectors', timeout: 120)
 
 # Ten kinds of faults as properties of every text, and that each finds its kind in the released ones.
