@@ -1,9 +1,9 @@
 /* Reads that walk whole tables: rows, accounts, contracts. */
+#include "base/key_ranges.h"
 #include "base/require.h"
 #include "ledger/query/pages.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
-#include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
 #include "rules/host/lookup.h"
 
@@ -124,7 +124,7 @@ static err span_narrow(const struct rows_scan *scan, struct bytes prefix,
         struct buf beyond;
         TRY(bound_key(scan, prefix, "through", query->through, key));
         buf_init(&beyond, ROW_BYTES_MAX);
-        range_upper(buf_bytes(key), &beyond);
+        key_prefix_end(buf_bytes(key), &beyond);
         span_lower(span, buf_bytes(&beyond));
         buf_done(&beyond);
     }
@@ -220,7 +220,7 @@ static err span_of(struct rows_scan *scan, const struct ledger_rows_query *query
     err e = rows_place(scan, query, &prefix);
     if (!failed(e)) {
         buf_put_bytes(&span->lower, buf_bytes(&prefix));
-        range_upper(buf_bytes(&prefix), &span->upper); /* not empty: a prefix holds names */
+        key_prefix_end(buf_bytes(&prefix), &span->upper); /* not empty: a prefix holds names */
         e = span_narrow(scan, buf_bytes(&prefix), query, span, &key);
     }
     buf_done(&key);
@@ -393,7 +393,7 @@ static err narrow_to_family(const struct ledger *l, const struct ledger_accounts
     if (query->token.size > 0 && !bytes_has_prefix(query->token, buf_bytes(&prefix))) {
         return err_fail(reterr, ERR_INVALID, "page_token: it is of another list");
     }
-    range_upper(buf_bytes(&prefix), &upper);
+    key_prefix_end(buf_bytes(&prefix), &upper);
     range->lower = query->token.size > 0 ? query->token : buf_bytes(&prefix);
     range->upper = buf_bytes(&upper);
     return err_ok();

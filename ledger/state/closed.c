@@ -1,10 +1,10 @@
 #include "ledger/state/closed.h"
 
 #include "base/cursor.h"
+#include "base/key_ranges.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "ledger/state/state.h"
-#include "ledger/tables/range.h"
 
 enum { CLOSED_VERSION = 1 };
 
@@ -69,7 +69,7 @@ static bool had_key_after(const struct party *party, uint64_t height)
 static void delete_with_any_id(struct ledger *l, size_t family)
 {
     const struct bytes prefix = bytes_of(l->key.data, l->key.size - REQUEST_ID_SIZE);
-    range_upper(prefix, &l->value);
+    key_prefix_end(prefix, &l->value);
     kv_batch_delete_range(l->batch, l->kv, family, prefix, buf_bytes(&l->value));
 }
 

@@ -6,10 +6,6 @@
 #include "base/buf.h"
 #include "storage/kv.h"
 
-/* Sets upper (initialised) to the first key beyond all keys with the prefix; empty: there is
- * none. */
-void range_upper(struct bytes prefix, struct buf *upper);
-
 /* Iterates forwards over the keys with the prefix, from the key `from` on (empty: all). */
 struct kv_iter *range_open(struct kv *kv, size_t family, struct bytes prefix, struct bytes from);
 

@@ -13,6 +13,7 @@ enum {
     SHORTCUTS_FROM = 64,     /* nodes: fewer are found as fast in the tree */
     SOUGHT_MAX = 1 << 12,    /* answers that a block keeps */
     SOUGHT_BYTES_MAX = 1024, /* of the two keys and the row of one */
+    REMOVED_RUN_MIN = 16,    /* fewer removed rows are passed faster than the database seeks */
 };
 
 struct row_cached {
@@ -49,7 +50,7 @@ void rows_init(struct rows *r, struct kv *kv, size_t family, const uint64_t map_
     read_ahead_init(&r->ahead, kv, family);
     arena_init(&r->arena, OVERLAY_BYTES_MAX);
     arena_init(&r->counts_arena, ROW_COUNTS_BYTES_MAX);
-    r->overlay.arena = r->sought.arena = &r->arena;
+    r->overlay.arena = r->sought.arena = r->shadowed.tree.arena = &r->arena;
     r->counts.arena = &r->counts_arena;
     buf_init(&r->vacant, ROW_BYTES_MAX);
     buf_init(&r->got, ROW_BYTES_MAX);
@@ -325,6 +326,42 @@ bool rows_seek_at_most(struct rows *r, struct bytes prefix, struct bytes key, st
     return node != NULL;
 }
 
+/* Moves on from the stored pair in *key and *row to the first that the overlay says nothing about.
+ * False: there is none. */
+static bool skip_shadowed(struct rows *r, struct ahead_scan *it, struct bytes *key,
+                          struct bytes *row)
+{
+    const struct tree_node *start = overlay_find(r, *key);
+    bool found = true;
+    if (start == NULL) {
+        return true;
+    }
+    while (found && overlay_find(r, *key) != NULL) {
+        if (key_ranges_contain(&r->shadowed, *key)) {
+            const struct bytes from = key_ranges_skip(&r->shadowed, *key);
+            ahead_scan_close(it);
+            *it = (struct ahead_scan){.source = &r->ahead, .prefix = it->prefix, .from = from};
+        }
+        found = bytes_has_prefix(it->from, it->prefix) && ahead_scan_next(it, key, row);
+    }
+    key_prefix_end(it->prefix, &r->upper);
+    const struct bytes end = found ? *key : buf_bytes(&r->upper);
+    if (end.size > 0) {
+        key_ranges_add(&r->shadowed, start->key, end);
+    }
+    return found;
+}
+
+/* The first node from `node` on that is live, or that may hide the stored key or a later one. */
+static struct tree_node *skip_removed(const struct rows *r, struct tree_node *node,
+                                      const struct bytes *stored)
+{
+    struct tree_node *live = tree_live_from(&r->overlay, node);
+    return stored != NULL && (live == NULL || bytes_compare(live->key, *stored) > 0)
+               ? tree_at_least(&r->overlay, *stored)
+               : live;
+}
+
 /* rows_scan; whether the database has any key with the prefix. */
 static bool scan(struct rows *r, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
@@ -332,7 +369,7 @@ static bool scan(struct rows *r, struct bytes prefix, struct bytes from, void *t
     const bool whole = from.size == prefix.size;
     struct ahead_scan it = {.source = &r->ahead, .prefix = prefix, .from = from};
     const bool any = !whole || scan_hints_start(&r->hints, prefix, &it.from);
-    const struct tree_node *node = tree_at_least(&r->overlay, from);
+    struct tree_node *node = tree_at_least(&r->overlay, from);
     struct bytes key = {0};
     struct bytes row = {0};
     bool below = any && ahead_scan_next(&it, &key, &row);
@@ -341,12 +378,19 @@ static bool scan(struct rows *r, struct bytes prefix, struct bytes from, void *t
         scan_hints_record(&r->hints, prefix, stored ? key : bytes_of(NULL, 0));
     }
     bool more = true;
+    size_t removed = 0; /* passed since the last row */
     while (more) {
+        if (removed == REMOVED_RUN_MIN) {
+            below = below && skip_shadowed(r, &it, &key, &row);
+            node = skip_removed(r, node, below ? &key : NULL);
+            removed = 0;
+        }
         bool above = node != NULL && bytes_has_prefix(node->key, prefix);
         if (!above && !below) {
             break;
         }
         int order = !above ? 1 : !below ? -1 : bytes_compare(node->key, key);
+        removed = order > 0 || node->live ? 0 : removed + 1;
         if (order > 0) {
             more = on_row(to, key, row);
             below = more && ahead_scan_next(&it, &key, &row);
@@ -538,7 +582,7 @@ void rows_write(struct rows *r, struct kv_batch *batch)
     scan_hints_commit(&r->hints, &r->overlay);
     read_ahead_clear(&r->ahead);
     arena_reset(&r->arena);
-    r->overlay = r->sought = (struct tree){.arena = &r->arena};
+    r->overlay = r->sought = r->shadowed.tree = (struct tree){.arena = &r->arena};
     r->shortcuts = NULL;
     buf_clear(&r->vacant);
     if (r->counts_arena.used >= ROW_COUNTS_BYTES_MAX / 2) {

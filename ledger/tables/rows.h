@@ -4,7 +4,8 @@
  *   get        overlay, cache, read_ahead.h, then database (kept in the cache, absence too);
  *              not where the last count has found nothing, as under each new quarter-hour
  *   seek       overlay, and database, whose answer is kept until the block ends
- *   scan       database in key order from its first key (scan_hints.h), merged with the overlay
+ *   scan       database in key order from its first key (scan_hints.h), merged with the overlay;
+ *              a long run of rows that the block has removed is passed only once
  *   count      kept per first key once asked for, since a full scan at every new row would make a
  *              table of N rows cost N * N
  *
@@ -13,6 +14,7 @@
 #define LEDGER_ROWS_H
 
 #include "base/buf.h"
+#include "base/key_ranges.h"
 #include "base/map.h"
 #include "base/tree.h"
 #include "ledger/tables/read_ahead.h"
@@ -30,6 +32,7 @@ struct rows {
     struct tree overlay;
     struct tree_node **shortcuts; /* to nodes of a large overlay, by their keys' CRC; or NULL */
     struct tree sought;           /* in its arena too: key to struct row_sought */
+    struct key_ranges shadowed;   /* in its arena too: the overlay has every stored key in these */
     struct buf vacant;            /* a prefix of no key in the database, this block; or empty */
     struct scan_hints hints;
     struct read_ahead ahead;

@@ -247,6 +247,30 @@ struct tree_node *tree_live_at_most(const struct tree *t, struct bytes key)
     return last_live(t->root, key);
 }
 
+/* n has a live node in its subtree. */
+static struct tree_node *first_live(struct tree_node *n)
+{
+    while (any_of(n->left) || !n->live) {
+        n = any_of(n->left) ? n->left : n->right;
+    }
+    return n;
+}
+
+struct tree_node *tree_live_from(const struct tree *t, struct tree_node *n)
+{
+    require(t->waiting == NULL);
+    while (n != NULL && !n->live) {
+        if (any_of(n->right)) {
+            return first_live(n->right);
+        }
+        while (n->up != NULL && n->up->right == n) {
+            n = n->up;
+        }
+        n = n->up;
+    }
+    return n;
+}
+
 struct tree_node *tree_floor(struct tree_node *n)
 {
     struct tree_node *floor = n;

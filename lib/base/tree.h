@@ -62,6 +62,9 @@ struct tree_node *tree_at_most(const struct tree *t, struct bytes key);
 /* The last live node with a key not above the given one, or NULL. */
 struct tree_node *tree_live_at_most(const struct tree *t, struct bytes key);
 
+/* The node itself if it is live, else the next live one, or NULL. Accepts NULL. */
+struct tree_node *tree_live_from(const struct tree *t, struct tree_node *n);
+
 /* The lowest node known such that every stored key from it up to n stands in the tree. Paths are
  * shortened on the way (Tarjan 1975): nearly constant time. */
 struct tree_node *tree_floor(struct tree_node *n);

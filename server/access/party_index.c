@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/cursor.h"
+#include "base/key_ranges.h"
 #include "base/log.h"
 #include "base/tree.h"
 #include "crypto/random.h"
@@ -617,7 +618,7 @@ static struct kv_iter *open_rows(struct kv *kv, struct bytes table, uint64_t ter
         start_key(&upper, 'r', term);
         buf_put_bytes(&upper, after(rows->upper, table.size));
     } else {
-        range_upper(buf_bytes(&lower), &upper);
+        key_prefix_end(buf_bytes(&lower), &upper);
     }
     if (bytes_has_prefix(rows->lower, table)) {
         buf_put_bytes(&lower, after(rows->lower, table.size));

@@ -16,6 +16,7 @@
 #include "ledger/tables/families.h"
 #include "ledger/tables/rows.h"
 #include "rules/rules.h"
+#include "tests/unit/rules/seed.h"
 
 enum { QUEUED = 1600 };
 
@@ -142,6 +143,93 @@ static void a_table_that_is_used_as_a_queue(void **state)
     rows_done(&rows);
 }
 
+static void a_queue_that_one_block_drains(void **state)
+{
+    struct world *w = *state;
+    struct rows rows;
+    rows_init(&rows, w->kv, FAMILY_ROWS, (const uint64_t[]){1, 2});
+    for (uint32_t i = 1; i <= QUEUED; i++) {
+        set_row(&rows, i, true);
+    }
+    commit(w, &rows);
+    rocksdb_perfcontext_t *counters = rocksdb_perfcontext_create();
+    rocksdb_perfcontext_reset(counters);
+    for (uint32_t i = 1; i <= QUEUED; i++) {
+        assert_int_equal(first_row(&rows), i);
+        set_row(&rows, i, false);
+    }
+    assert_int_equal(first_row(&rows), 0);
+    assert_in_range(rocksdb_perfcontext_metric(counters, rocksdb_next_on_memtable_count), 1,
+                    20 * QUEUED);
+    rocksdb_perfcontext_destroy(counters);
+    rows_done(&rows);
+}
+
+enum { MODEL_ROWS = 400, MODEL_STEPS = 1500 };
+
+struct expected {
+    const bool *present;
+    uint32_t next, left;
+};
+
+static void skip_absent(struct expected *e)
+{
+    while (e->next < MODEL_ROWS && !e->present[e->next]) {
+        e->next++;
+    }
+}
+
+static bool check_next_row(void *to, struct bytes key, struct bytes row)
+{
+    struct expected *e = to;
+    skip_absent(e);
+    assert_memory_equal(row.data, &e->next, sizeof e->next);
+    e->next++;
+    return --e->left > 0;
+}
+
+/* From a key, within all rows or within the 256 that share three bytes. */
+static void check_scan(struct rows *rows, const bool *present, uint32_t from, bool whole)
+{
+    const uint32_t key = htobe32(from);
+    const uint32_t end = whole || from >= 256 ? MODEL_ROWS : 256;
+    struct expected e = {present, from, 20};
+    rows_scan_from(rows, bytes_of(&key, whole ? 1 : 3), bytes_of(&key, sizeof key), &e,
+                   check_next_row);
+    skip_absent(&e);
+    assert_true(e.left == 0 || e.next >= end);
+}
+
+static void scans_over_long_removed_runs_match_a_model(void **state)
+{
+    struct world *w = *state;
+    struct rows *rows = &w->ledger->rows;
+    struct seed seed = seed_start("scans_over_long_removed_runs_match_a_model");
+    bool present[MODEL_ROWS] = {false};
+    bool before[MODEL_ROWS];
+    for (int step = 0; step < MODEL_STEPS; step++) {
+        const bool is_put = seed_below(&seed, 2) == 0;
+        const bool is_undone = seed_below(&seed, 4) == 0;
+        const uint32_t from = (uint32_t)seed_below(&seed, MODEL_ROWS);
+        const uint32_t end = from + (uint32_t)seed_below(&seed, 100);
+        const uint32_t stride = is_put ? 1 + (uint32_t)seed_below(&seed, 3) : 1;
+        memcpy(before, present, sizeof present);
+        rows_mark(rows);
+        for (uint32_t i = from; i < end && i < MODEL_ROWS; i += stride) {
+            set_row(rows, i, present[i] = is_put);
+        }
+        check_scan(rows, present, from, true);
+        (is_undone ? rows_rollback : rows_keep)(rows);
+        if (is_undone) {
+            memcpy(present, before, sizeof present);
+        }
+        check_scan(rows, present, (uint32_t)seed_below(&seed, MODEL_ROWS), step % 2 == 0);
+        if (seed_below(&seed, 12) == 0) {
+            commit(w, rows);
+        }
+    }
+}
+
 static void neighbouring_scans_share_a_seek(void **state)
 {
     struct world *w = *state;
@@ -201,6 +289,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(timers_in_queues, up, down),
         cmocka_unit_test_setup_teardown(timers_that_are_due_together, up, down),
         cmocka_unit_test_setup_teardown(a_table_that_is_used_as_a_queue, up, down),
+        cmocka_unit_test_setup_teardown(a_queue_that_one_block_drains, up, down),
+        cmocka_unit_test_setup_teardown(scans_over_long_removed_runs_match_a_model, up, down),
         cmocka_unit_test_setup_teardown(neighbouring_scans_share_a_seek, up, down),
         cmocka_unit_test_setup_teardown(a_flushed_run_of_tombstones_is_compacted, up, down),
     };
