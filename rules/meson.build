@@ -30,7 +30,7 @@ rules_lib = static_library(
     'tools/policy_tests.c', 'tools/test_file.c', 'tools/test_run.c',
     'typecheck/authority.c', 'typecheck/check.c', 'typecheck/check_call.c',
     'typecheck/check_define.c', 'typecheck/check_expr.c', 'typecheck/check_ops.c',
-    'typecheck/check_stmt.c', 'typecheck/presence.c',
+    'typecheck/check_first.c', 'typecheck/check_stmt.c', 'typecheck/presence.c',
   ),
   custom_target(input: 'explain/words.tsv', output: 'explain_catalog.h', command: catalog_command),
   include_directories: root_inc,

@@ -104,7 +104,7 @@ uint32_t rules_registry_level(const struct rules_registry *registry);
 
 /* The language grows with the levels of the ledger (section 19). A text is compiled by the level
  * at which it was deployed, for ever: that decides what it may say, and the words of a refusal. */
-enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 4 };
+enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 5 };
 
 struct rules_env {
     const struct rules_registry *registry; /* must outlive every program */
@@ -146,7 +146,8 @@ struct rules_facts {
     uint8_t text_hash[RULES_HASH_SIZE]; /* of the text: what is voted */
     uint8_t code_hash[RULES_HASH_SIZE]; /* of its tokens: equal if only wording or layout changed */
     size_t event_count, table_count, family_count, test_count;
-    bool schedules; /* some event schedules a timer */
+    bool schedules;    /* some event schedules a timer */
+    bool pages_tables; /* some event has pages_table */
 };
 
 /* Views live as long as the program. */
@@ -161,6 +162,7 @@ struct rules_event_facts {
     struct bytes name;
     bool clock;          /* only a timer may do it */
     bool anyone;         /* exactly one signer, whoever it is */
+    bool pages_table;    /* it has a `first` of a whole table, and so may read anybody's rows */
     size_t signer_count; /* parties that must sign; 0 for clock and anyone */
     const struct bytes *signers;
     size_t arg_count;
@@ -259,9 +261,10 @@ struct rules_store {
     /* The greatest key that begins with prefix and is not above key, or false. */
     bool (*seek_at_most)(void *ctx, struct bytes prefix, struct bytes key, struct bytes *ret_key,
                          struct bytes *ret_row);
-    /* Calls on_row for every key that begins with prefix, in key order, until it answers false. The
-     * views are valid during the call; on_row calls no function of the store. */
-    void (*scan)(void *ctx, struct bytes prefix, void *to,
+    /* Calls on_row for every key that begins with prefix and is not below `from`, in key order,
+     * until it answers false. `from` begins with prefix too. The views are valid during the call;
+     * on_row calls no function of the store. */
+    void (*scan)(void *ctx, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row));
     /* Number of rows whose key begins with prefix: contract 00 table 00, and the first component
      * if the table has several keys. */

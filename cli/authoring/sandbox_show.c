@@ -127,7 +127,7 @@ size_t sandbox_show_rows(const struct sandbox *s, struct bytes prefix)
     struct listing l = {.s = s, .prefix = prefix};
     for (size_t i = 0; i < s->program->table_count; i++) {
         l.table = s->program->tables[i];
-        store->scan(store->ctx, l.table->prefix, &l, print_row);
+        store->scan(store->ctx, l.table->prefix, l.table->prefix, &l, print_row);
     }
     return l.count;
 }

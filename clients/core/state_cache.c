@@ -182,26 +182,26 @@ static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
     return true;
 }
 
-static void scan(void *ctx, struct bytes prefix, void *to,
+static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
-    struct buf from;
-    buf_init(&from, KEY_MAX);
-    buf_put_bytes(&from, prefix);
+    struct buf at;
+    buf_init(&at, KEY_MAX);
+    buf_put_bytes(&at, from);
     for (bool more = true; more;) {
-        const struct page *p = page_of(ctx, buf_bytes(&from));
-        size_t i = p == NULL ? 0 : at_least(p, buf_bytes(&from));
+        const struct page *p = page_of(ctx, buf_bytes(&at));
+        size_t i = p == NULL ? 0 : at_least(p, buf_bytes(&at));
         for (; p != NULL && i < p->count && more; i++) {
             more = bytes_has_prefix(p->rows[i].key, prefix) &&
                    on_row(to, p->rows[i].key, p->rows[i].row);
         }
         more = more && p != NULL && bytes_has_prefix(p->until, prefix) && p->until.size > 0;
         if (more) {
-            buf_clear(&from);
-            buf_put_bytes(&from, p->until);
+            buf_clear(&at);
+            buf_put_bytes(&at, p->until);
         }
     }
-    buf_done(&from);
+    buf_done(&at);
 }
 
 struct seeking {
@@ -229,7 +229,7 @@ static bool seek_at_most(void *ctx, struct bytes prefix, struct bytes key, struc
 {
     struct mirror *m = ctx;
     struct seeking s = {.m = m, .key = key};
-    scan(m, prefix, &s, keep_at_most);
+    scan(m, prefix, prefix, &s, keep_at_most);
     *ret_key = buf_bytes(&m->found_key);
     *ret_row = buf_bytes(&m->found_row);
     return s.found;
@@ -245,7 +245,7 @@ static bool add_one(void *to, struct bytes key, struct bytes row)
 static uint64_t count(void *ctx, struct bytes prefix)
 {
     uint64_t rows = 0;
-    scan(ctx, prefix, &rows, add_one);
+    scan(ctx, prefix, prefix, &rows, add_one);
     return rows;
 }
 

@@ -140,6 +140,11 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
 static void run_noted(struct ledger *l, const struct rules_program *program,
                       const struct rules_event *ev, const uint8_t *salt, struct rules_out *ret)
 {
+    if (!inputs_are_kept(program, ev->name)) {
+        rules_apply(program, ev, &l->store, &l->apply.event_arena, ret);
+        l->apply.noted = bytes_of(NULL, 0);
+        return;
+    }
     struct inputs_head head = {
         .timers_due = ev->timers_due,
         .timer = ev->timer,

@@ -209,6 +209,14 @@ static err recompute(struct telling *t, struct errtext *reterr)
     struct bytes value;
     struct inputs_head head;
     struct inputs_replay replay;
+    if (!inputs_are_kept(t->ret->program, t->ret->record.outcome.action)) {
+        const unsigned long long position = t->ret->record.record.position;
+        return err_fail(reterr, ERR_NOT_FOUND,
+                        "record %llu cannot be explained: its event pages through a whole table "
+                        "with first(…), and no node keeps copies of those rows; `concordat ledger "
+                        "watch --from %llu` shows its outcome",
+                        position, position);
+    }
     err e = load(t, FAMILY_INPUTS, t->ret->record.record.position, &value, reterr);
     if (err_is(e, ERR_NOT_FOUND)) {
         return not_kept(t, reterr);

@@ -48,12 +48,12 @@ static bool observe_row(void *ctx, struct bytes key, struct bytes row)
     return scan->on_row(scan->to, key, row);
 }
 
-static void observe_scan(void *ctx, struct bytes prefix, void *to,
+static void observe_scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                          bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     const struct read_observer *o = ctx;
     report(o, LEDGER_READ_RANGE, prefix);
-    o->store.scan(o->store.ctx, prefix, &(struct scan){o, on_row, to}, observe_row);
+    o->store.scan(o->store.ctx, prefix, from, &(struct scan){o, on_row, to}, observe_row);
 }
 
 static uint64_t observe_count(void *ctx, struct bytes prefix)

@@ -39,11 +39,11 @@ static bool seek(void *ctx, struct bytes prefix, struct bytes key, struct bytes 
     return rows_seek_at_most(&c->rows, prefix, key, ret_key, ret_row);
 }
 
-static void scan(void *ctx, struct bytes prefix, void *to,
+static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct ledger_committed *c = ctx;
-    rows_scan(&c->rows, prefix, to, on_row);
+    rows_scan_from(&c->rows, prefix, from, to, on_row);
 }
 
 static uint64_t count(void *ctx, struct bytes prefix)

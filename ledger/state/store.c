@@ -29,11 +29,11 @@ static bool store_seek(void *ctx, struct bytes prefix, struct bytes key, struct 
     return rows_seek_at_most(&l->rows, prefix, key, ret_key, ret_row);
 }
 
-static void store_scan(void *ctx, struct bytes prefix, void *to,
+static void store_scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                        bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct ledger *l = ctx;
-    rows_scan(&l->rows, prefix, to, on_row);
+    rows_scan_from(&l->rows, prefix, from, to, on_row);
 }
 
 static uint64_t store_count(void *ctx, struct bytes prefix)

@@ -22,6 +22,15 @@ enum answer {
 
 static_assert(sizeof(struct inputs_head) < 256, "a head is small beside the answers");
 
+bool inputs_are_kept(const struct rules_program *program, struct bytes event)
+{
+    if (!rules_program_facts(program)->pages_tables) {
+        return true;
+    }
+    const struct rules_event_facts *facts = rules_program_event_find(program, event);
+    return facts == NULL || !facts->pages_table;
+}
+
 void inputs_init(struct inputs *in)
 {
     require(in != NULL);
@@ -84,13 +93,13 @@ static bool note_row(void *to, struct bytes key, struct bytes row)
     return n->on_row(n->to, key, row);
 }
 
-static void note_scan(void *ctx, struct bytes prefix, void *to,
+static void note_scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                       bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct inputs *in = ctx;
     struct noting n = {in, prefix, to, on_row};
     buf_put_u8(&in->bytes, ANSWER_SCAN);
-    in->store->scan(in->store->ctx, prefix, &n, note_row);
+    in->store->scan(in->store->ctx, prefix, from, &n, note_row);
     buf_put_u8(&in->bytes, ANSWER_SCAN_END);
 }
 
@@ -256,7 +265,7 @@ static bool replay_seek(void *ctx, struct bytes prefix, struct bytes key, struct
     return sound(r);
 }
 
-static void replay_scan(void *ctx, struct bytes prefix, void *to,
+static void replay_scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                         bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct inputs_replay *r = ctx;

@@ -44,6 +44,10 @@ struct inputs_head {
     struct bytes args;
 };
 
+/* False for an event that pages through a whole table: each pass would copy all its rows into the
+ * history, where they would outlive their deletion. */
+bool inputs_are_kept(const struct rules_program *program, struct bytes event);
+
 void inputs_init(struct inputs *in);
 
 /* Frees; accepts an all-zero struct. */

@@ -461,6 +461,7 @@ static struct rules_policy *compile_policy(struct compile *c, const struct rules
     copy_tables(c);
     /* Whatever the contract's level is: ledgers at level 3 record a policy's messages. */
     program->env.level = 3;
+    c->bars_first = contract->env.level >= 5;
 
     struct rules_policy *policy = compile_new(c, 1, sizeof *policy);
     policy->program = program;

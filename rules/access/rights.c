@@ -53,6 +53,7 @@ static void see_node(struct touched *t, const struct node *n)
     case NODE_ROW:
     case NODE_SEEK:
     case NODE_SCAN:
+    case NODE_PAGE:
     case NODE_IN_TABLE:
         touch_table(t, n->ref.table);
         break;

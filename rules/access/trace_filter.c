@@ -37,6 +37,7 @@ static bool reads_secret(const struct flow *f, const struct node *n)
     case NODE_ROW:
     case NODE_SEEK:
     case NODE_SCAN:
+    case NODE_PAGE:
     case NODE_IN_TABLE:
         return f->secrets->tables[n->ref.table->index];
     case NODE_TERM:

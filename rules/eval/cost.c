@@ -219,6 +219,17 @@ static struct rules_bound cost_read(const struct node *n)
     return b;
 }
 
+/* The keys that are given bound a range, which the overlay keeps; they may exceed the table's. */
+static struct rules_bound cost_page(const struct node *n)
+{
+    struct rules_bound b = {.steps = COST_ROW * (int64_t)n->type->list_max,
+                            .arena = cost_size(n->type)};
+    for (uint32_t i = 0; i < n->count; i++) {
+        b.arena = plus(b.arena, keys_size(&(struct field){.type = n->items[i]->type}, 1));
+    }
+    return b;
+}
+
 static struct rules_bound cost_concatenation(const struct node *n)
 {
     struct rules_bound b = {0};
@@ -243,6 +254,8 @@ static struct rules_bound cost_own(const struct rules_registry *r, const struct 
         b.arena = changes != NULL ? cost_size(changes->row) : 0;
     } else if (kind == NODE_ROW || kind == NODE_SEEK || kind == NODE_SCAN || kind == NODE_BALANCE) {
         b = cost_read(n);
+    } else if (kind == NODE_PAGE) {
+        b = cost_page(n);
     } else if (kind == NODE_TALLY) {
         b.steps = COST_LOOK_UP;
         b.arena = keys_size(n->ref.tally->keys, n->ref.tally->key_count);

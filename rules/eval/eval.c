@@ -353,6 +353,24 @@ static union datum eval_scan(struct machine *m, const struct node *n)
     return rows;
 }
 
+static union datum eval_page(struct machine *m, const struct node *n)
+{
+    struct value keys[2 * RULES_KEYS_MAX];
+    eval_keys(m, n, keys);
+    union datum rows = overlay_page(m, n, keys);
+    machine_charge(m, COST_ROW * (int64_t)rows.list.count);
+    return rows;
+}
+
+static union datum eval_first(struct machine *m, const struct node *n)
+{
+    union datum items = eval_datum(m, n->a);
+    if (items.list.count > n->type->list_max) {
+        items.list.count = n->type->list_max;
+    }
+    return items;
+}
+
 static union datum eval_in_table(struct machine *m, const struct node *n)
 {
     struct value key[1] = {eval(m, n->a)};
@@ -620,6 +638,7 @@ union datum (*const eval_walkers[WALK_COUNT])(struct machine *m, const struct no
     [NODE_ROW] = eval_row,
     [NODE_SEEK] = eval_row,
     [NODE_SCAN] = eval_scan,
+    [NODE_PAGE] = eval_page,
     [NODE_TALLY] = eval_tally,
     [NODE_BALANCE] = eval_balance,
     [NODE_HAS_ROW] = eval_has_row,
@@ -648,6 +667,7 @@ union datum (*const eval_walkers[WALK_COUNT])(struct machine *m, const struct no
     [NODE_ROUND] = eval_round,
     [NODE_CALL] = eval_call,
     [NODE_MACRO] = eval_macro,
+    [NODE_FIRST] = eval_first,
     [NODE_CONVERT] = eval_convert,
     [NODE_DEFINED] = eval_defined,
     [WALK_ADD] = plain_add,

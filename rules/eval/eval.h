@@ -11,6 +11,7 @@
 
 #include <setjmp.h>
 
+#include "base/key_ranges.h"
 #include "base/limits.h"
 #include "base/require.h"
 #include "base/tree.h"
@@ -64,6 +65,7 @@ struct count_entry {
 struct table_overlay {
     const struct type *layout; /* how its stored rows are written */
     struct tree rows, counts;
+    struct key_ranges paged; /* every stored row with such a key is in `rows` */
 };
 
 struct family_overlay {
@@ -268,6 +270,8 @@ struct value *overlay_blank(struct machine *m, const struct row_entry *e);
 struct row_entry *overlay_seek(struct machine *m, const struct table *t, const struct value *keys);
 struct value overlay_scan(struct machine *m, const struct table *t, const struct value *keys,
                           uint32_t count);
+/* The rows of a PAGE node; `keys` are the values of its items. */
+union datum overlay_page(struct machine *m, const struct node *n, const struct value *keys);
 /* What newer versions added to the stored row, as stored: a write by this version keeps it. Valid
  * until the store is asked again. */
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e);

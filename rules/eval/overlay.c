@@ -94,6 +94,7 @@ APART static void add_table(struct machine *m, const struct table *t)
     o->layout = find_layout(m, t);
     o->rows.arena = m->arena;
     o->counts.arena = m->arena;
+    o->paged.tree.arena = m->arena;
     m->tables[t->index] = o;
 }
 
@@ -331,7 +332,7 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
     struct tree *known = open_table(m, t);
     struct bytes prefix = row_key(m, t, keys, count);
     struct scan s = {m, t, 0};
-    m->store->scan(m->store->ctx, prefix, &s, scan_row);
+    m->store->scan(m->store->ctx, prefix, prefix, &s, scan_row);
     struct vector rows = {0};
     tree_settle(known);
     const struct tree_node *n = tree_at_least(known, prefix);
@@ -346,6 +347,85 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
         reject_full(m, t); /* a newer version, which allows more, has filled it */
     }
     return (struct value){.as.list = {rows.at, rows.count}, .present = true};
+}
+
+struct page {
+    struct machine *m;
+    const struct table *table;
+    struct table_overlay *overlay;
+    struct bytes prefix;
+    struct bytes at; /* all rows below this key have been taken */
+    size_t missing;  /* rows that the page still has room for */
+    size_t loaded;   /* by the present scan, without those that the event has removed */
+    struct vector rows;
+};
+
+/* Leaves in m->full the key before which the scan has ended, if it ends early. */
+static bool load_row(void *to, struct bytes key, struct bytes row)
+{
+    struct page *p = to;
+    require(bytes_compare(key, p->at) >= 0);
+    const bool known = key_ranges_contain(&p->overlay->paged, key);
+    p->loaded += !known && take_row(p->m, p->table, key, row)->now != NULL;
+    if (!known && p->loaded < p->missing) {
+        return true;
+    }
+    buf_clear(&p->m->full);
+    buf_put_bytes(&p->m->full, key);
+    buf_put_u8(&p->m->full, 0); /* the least key above it */
+    return false;
+}
+
+/* Scans the store from p->at until it has the missing rows, or meets a range that was scanned. */
+static void load_rows(struct page *p)
+{
+    struct machine *m = p->m;
+    key_prefix_end(p->prefix, &m->full);
+    p->loaded = 0;
+    m->store->scan(m->store->ctx, p->prefix, p->at, p, load_row);
+    require(!m->full.overflow);
+    key_ranges_add(&p->overlay->paged, p->at, buf_bytes(&m->full));
+}
+
+/* Takes rows from p->at on, as far as the store has been scanned. */
+static void take_loaded(struct page *p)
+{
+    struct tree *rows = &p->overlay->rows;
+    const struct bytes end = key_ranges_skip(&p->overlay->paged, p->at);
+    tree_settle(rows);
+    const struct tree_node *n = tree_live_from(rows, tree_at_least(rows, p->at));
+    while (p->missing > 0 && n != NULL && bytes_compare(n->key, end) < 0 &&
+           bytes_has_prefix(n->key, p->prefix)) {
+        const struct row_entry *e = n->value;
+        struct value *v = machine_push(p->m, &p->rows, sizeof *v);
+        *v = (struct value){.as.fields = e->now, .present = true};
+        p->missing--;
+        n = tree_live_from(rows, n->next);
+    }
+    p->at = end;
+}
+
+/* However often an event asks, the store shows it a removed row only once, and each scan that does
+ * not complete the page joins two ranges. So the work stays in proportion to the steps charged. */
+union datum overlay_page(struct machine *m, const struct node *n, const struct value *keys)
+{
+    const struct table *t = n->ref.table;
+    (void)open_table(m, t);
+    struct page p = {m, t, m->tables[t->index], .missing = n->type->list_max};
+    if (n->count > n->index) {
+        (void)row_key(m, t, keys + n->index, t->key_count);
+        buf_put_u8(&m->key, 0); /* the least key above it */
+        require(!m->key.overflow);
+        p.at = arena_copy(m->arena, buf_bytes(&m->key));
+    }
+    p.prefix = row_key(m, t, keys, n->index);
+    p.at = bytes_compare(p.at, p.prefix) > 0 ? p.at : p.prefix;
+    take_loaded(&p);
+    while (p.missing > 0 && bytes_has_prefix(p.at, p.prefix)) {
+        load_rows(&p);
+        take_loaded(&p);
+    }
+    return (union datum){.list = {p.rows.at, p.rows.count}};
 }
 
 /* Clause 0.5 counts rows per first key; of a table of one key, all. Every row that comes or goes is

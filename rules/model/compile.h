@@ -23,7 +23,8 @@ struct compile {
     struct rules_program *program; /* being built */
     struct rules_diag *diag;       /* the caller's */
     enum err_code code;            /* written before the jump */
-    bool bare; /* an expression by itself: blanks, characters and words are CEL's */
+    bool bare;       /* an expression by itself: blanks, characters and words are CEL's */
+    bool bars_first; /* a read policy of a contract whose level has `first` */
     jmp_buf fail;
 };
 
@@ -31,6 +32,12 @@ struct compile {
 static inline bool compile_knows(const struct compile *c, uint32_t level)
 {
     return c->env->level >= level;
+}
+
+/* Whether a call of this name is the built-in `first`, unless a definition has the name. */
+static inline bool compile_is_first(const struct compile *c, struct bytes name)
+{
+    return (compile_knows(c, 5) || c->bars_first) && bytes_equal(name, bytes_text("first"));
 }
 
 /* Ends the compilation with a message at a token (index into tokens). */

@@ -28,6 +28,7 @@ enum node_kind {
     NODE_ROW,       /* ref.table[items] */
     NODE_SEEK,      /* ref.table[items, <= last] */
     NODE_SCAN,      /* ref.table[items], fewer than it has keys */
+    NODE_PAGE,      /* first(ref.table[items before index], N, after: ref.table[the others]) */
     NODE_TALLY,     /* ref.tally[items] */
     NODE_BALANCE,   /* ref.family[items] */
     NODE_HAS_ROW,   /* a is NODE_ROW or NODE_SEEK; the two are one node */
@@ -59,6 +60,7 @@ enum node_kind {
     NODE_ROUND,   /* a to type, mode */
     NODE_CALL,    /* ref.builtin(items) */
     NODE_MACRO,   /* ref.macro over a: slot, b, c */
+    NODE_FIRST,   /* first(a, N) of a list; N is the type's list_max, as in a PAGE */
     NODE_CONVERT, /* a times factor_a */
     NODE_DEFINED, /* ref.definition(items): each goes into its slot in `order`, then b, its body */
 };
@@ -96,7 +98,7 @@ struct node {
     };
     enum node_kind kind;
     uint32_t slot;  /* SLOT, HAS_SLOT, MACRO; a FIELD of a name */
-    uint32_t index; /* FIELD, HAS_FIELD */
+    uint32_t index; /* FIELD, HAS_FIELD, PAGE */
     uint8_t walk;   /* enum walk of specialize.h */
     struct node *a, *b;
     const struct type *type; /* checked */
@@ -121,6 +123,7 @@ struct node {
     struct bytes *names;            /* RECORD: field names as written */
     bool at_most;                   /* INDEX */
     bool in_parens;                 /* written in parentheses: its minus was not folded */
+    bool has_after;                 /* APPLY: the last item has the label `after` */
     enum num_mode mode;             /* ROUND */
     struct num_ratio factor;        /* ROUND: scale / quantum */
     struct type_syntax *type_named; /* ROUND, as parsed */
@@ -226,6 +229,7 @@ struct definition {
     uint32_t token;
     struct field *args;
     uint32_t arg_count;
+    bool uses_first; /* checked: itself or through another; no read policy can use it */
     const struct type *type;
     uint32_t body, end; /* tokens [body, end) */
 };

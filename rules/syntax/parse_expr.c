@@ -319,6 +319,22 @@ static struct node *parse_round(struct parser *x)
     return n;
 }
 
+/* Behind "first(": [Expr {"," Expr} ["," "after" ":" Expr]] ")" */
+static void parse_first_arguments(struct parser *x, struct node *n, struct pointers *items)
+{
+    while (items->count > 0 || !token_is(parse_peek(x), ")")) {
+        n->has_after = items->count > 0 && token_is(parse_peek(x), "after") &&
+                       token_is(parse_ahead(x, 1), ":");
+        x->at += n->has_after ? 2 : 0;
+        compile_push(x->c, items, parse_expr(x));
+        if (n->has_after || token_is(parse_peek(x), ")")) {
+            break;
+        }
+        parse_expect(x, ",", "or the end of the list");
+    }
+    parse_expect(x, ")", "since 'after:' is the last argument");
+}
+
 static struct node *parse_name_or_call(struct parser *x)
 {
     struct token *t = parse_peek(x);
@@ -336,7 +352,11 @@ static struct node *parse_name_or_call(struct parser *x)
     if (parse_take(x, "(")) {
         struct pointers items = {0};
         n->kind = NODE_APPLY;
-        expr_list(x, ")", &items);
+        if (compile_is_first(x->c, n->name)) {
+            parse_first_arguments(x, n, &items);
+        } else {
+            expr_list(x, ")", &items);
+        }
         set_items(x, n, &items);
     }
     return n;

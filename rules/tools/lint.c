@@ -219,6 +219,21 @@ static struct claim *of_all(struct walk *w, struct claim *list, struct claim *it
     return keyed(w, CLAIM_ALL, NULL, 0, &parts);
 }
 
+/* Some of the items of a list or scan, as if a filter with an unknown condition had chosen them. */
+static struct claim *first_value(struct walk *w, const struct node *n)
+{
+    struct claims *c = &w->claims;
+    struct claim *list = n->kind == NODE_FIRST ? value_of(w, n->a)
+                                               : of_table(w, CLAIM_SCAN, n->ref.table,
+                                                          keys_of(w, n->items, n->index));
+    if (n->kind == NODE_PAGE) {
+        (void)keys_of(w, n->items + n->index, n->count - n->index); /* they may read rows */
+    }
+    struct claim *item = claim_unknown(c);
+    struct keys parts = {{list, item, claim_unknown(c), item}, 4};
+    return keyed(w, CLAIM_SELECT, NULL, 0, &parts);
+}
+
 static struct claim *macro_value(struct walk *w, const struct node *n)
 {
     struct claims *c = &w->claims;
@@ -394,6 +409,9 @@ static struct claim *value_of(struct walk *w, const struct node *n)
     }
     if (kind == NODE_MACRO) {
         return macro_value(w, n);
+    }
+    if (kind == NODE_PAGE || kind == NODE_FIRST) {
+        return first_value(w, n);
     }
     return kind == NODE_DEFINED ? defined_value(w, n) : other_value(w, n);
 }

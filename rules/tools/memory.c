@@ -42,14 +42,14 @@ static bool seek_row(void *ctx, struct bytes prefix, struct bytes key, struct by
     return true;
 }
 
-static void scan_rows(void *ctx, struct bytes prefix, void *to,
+static void scan_rows(void *ctx, struct bytes prefix, struct bytes from, void *to,
                       bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct memory *m = ctx;
-    const struct tree_node *n = tree_at_least(&m->rows, prefix);
-    for (; n != NULL && bytes_has_prefix(n->key, prefix); n = n->next) {
+    const struct tree_node *n = tree_live_from(&m->rows, tree_at_least(&m->rows, from));
+    for (; n != NULL && bytes_has_prefix(n->key, prefix); n = tree_live_from(&m->rows, n->next)) {
         const struct stored_row *r = n->value;
-        if (n->live && !on_row(to, n->key, bytes_of(r->data, r->size))) {
+        if (!on_row(to, n->key, bytes_of(r->data, r->size))) {
             return;
         }
     }
@@ -65,7 +65,7 @@ static bool count_row(void *to, struct bytes key, struct bytes row)
 static uint64_t count_rows(void *ctx, struct bytes prefix)
 {
     uint64_t count = 0;
-    scan_rows(ctx, prefix, &count, count_row);
+    scan_rows(ctx, prefix, prefix, &count, count_row);
     return count;
 }
 

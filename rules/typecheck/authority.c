@@ -20,7 +20,8 @@ static uint64_t made_of(struct checker *k, const struct node *n, bool stored)
         m |= stored ? k->slots[n->slot].sources : k->slots[n->slot].mentions;
     }
     m |= made_of(k, n->a, stored) | made_of(k, n->b, stored) | made_of(k, n->c, stored);
-    bool looked_up = n->kind == NODE_ROW || n->kind == NODE_SEEK || n->kind == NODE_SCAN;
+    bool looked_up =
+        n->kind == NODE_ROW || n->kind == NODE_SEEK || n->kind == NODE_SCAN || n->kind == NODE_PAGE;
     for (uint32_t i = 0; i < n->count && !(stored && looked_up); i++) {
         m |= made_of(k, n->items[i], stored);
     }

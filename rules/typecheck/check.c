@@ -108,6 +108,7 @@ static void bind_arguments(struct checker *k, struct event *e)
     k->slot_count = 0;
     k->established = 0;
     k->key_size_max = 0;
+    k->pages_table = false;
     k->tallies = (struct pointers){0};
     for (uint32_t i = 0; i < e->arg_count; i++) {
         check_argument_name(k, &e->args[i]);
@@ -181,6 +182,8 @@ static void fill_event_facts(struct checker *k, struct event *e)
     f->name = e->name;
     f->clock = e->signed_by == SIGNED_BY_CLOCK;
     f->anyone = e->signed_by == SIGNED_BY_ANYONE;
+    f->pages_table = k->pages_table;
+    k->p->facts.pages_tables |= k->pages_table;
     f->signers = e->signers;
     f->signer_count = e->signer_count;
     f->arg_count = e->arg_count;

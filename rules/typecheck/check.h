@@ -55,9 +55,10 @@ struct checker {
     uint64_t established;    /* authority: who is SLOT_WHO, bit a: argument a beside who */
     struct pointers tallies; /* of the event */
     size_t key_size_max;
-    bool schedule_args; /* list literals may enter ordered places: input checks them */
-    uint32_t defined_depth;  /* of the definitions whose bodies are being checked */
-    uint32_t defined_tokens; /* of all bodies so far */
+    bool schedule_args;           /* list literals may enter ordered places: input checks them */
+    bool uses_first, pages_table; /* the definition or event being checked */
+    uint32_t defined_depth;       /* of the definitions whose bodies are being checked */
+    uint32_t defined_tokens;      /* of all bodies so far */
 };
 
 /* The whole program. */
@@ -88,6 +89,11 @@ void check_key_count(struct checker *k, uint32_t token, struct bytes name, uint3
                      uint32_t given);
 void check_keys(struct checker *k, struct node **keys, uint32_t count, const struct field *fields,
                 bool strict);
+
+/* Checks the keys with which n reads a table, which may be fewer than the table has. */
+void check_table_keys(struct checker *k, struct node *n, const struct table *t);
+/* A call of the built-in `first`: check_first.c */
+struct node *check_first(struct checker *k, struct node *n);
 
 /* Brings both to the coarsest common scale (conversion nodes); for ?: */
 const struct type *check_join(struct checker *k, uint32_t token, const struct type *a,

@@ -463,6 +463,9 @@ struct node *check_apply(struct checker *k, struct node *n)
     if (!method && program_definition(k->p, n->name) != NULL) {
         return check_defined(k, n, program_definition(k->p, n->name));
     }
+    if (!method && compile_is_first(k->c, n->name)) {
+        return check_first(k, n);
+    }
     if (!method && bytes_equal(n->name, bytes_text("has"))) {
         return check_has(k, n);
     }

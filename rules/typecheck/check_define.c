@@ -46,6 +46,16 @@ static void check_use(struct checker *k, const struct node *n, const struct defi
         compile_fail(k->c, n->token, "'%.*s' is used only below its definition",
                      BYTES_ARG(d->name));
     }
+    if (n->has_after) {
+        compile_fail(k->c, n->token,
+                     "this text defines its own 'first', which takes no 'after:'; rename the "
+                     "definition to use the built-in function");
+    }
+    if (d->uses_first && k->c->bars_first) {
+        compile_fail(k->c, n->token,
+                     "'%.*s' uses first(…), which a read policy cannot; look up one row instead",
+                     BYTES_ARG(d->name));
+    }
     if (n->count != d->arg_count) {
         compile_fail(k->c, n->token, "%.*s has %u argument%s, not %u", BYTES_ARG(d->name),
                      d->arg_count, d->arg_count == 1 ? "" : "s", n->count);
@@ -81,7 +91,10 @@ void check_definitions(struct checker *k)
 {
     k->mode = CHECK_BODY;
     for (size_t i = 0; i < k->p->definition_count; i++) {
-        const struct definition *d = k->p->definitions[i];
+        struct definition *d = k->p->definitions[i];
+        if (d->uses_first) {
+            continue; /* a contract's, in its read policy */
+        }
         if (check_is_function(k, d->name)) {
             compile_fail(k->c, d->token,
                          "'%.*s' is a function of the language; choose another name",
@@ -95,6 +108,10 @@ void check_definitions(struct checker *k)
             }
         }
         k->slot_count = 0;
+        k->uses_first = false;
         (void)check_body(k, d, NULL, compile_new(k->c, (size_t)d->arg_count + 1, sizeof(uint32_t)));
+        if (k->uses_first) { /* a read policy must not write to the contract's definitions */
+            d->uses_first = true;
+        }
     }
 }

@@ -301,7 +301,7 @@ void check_key_count(struct checker *k, uint32_t token, struct bytes name, uint3
     }
 }
 
-static struct node *check_table(struct checker *k, struct node *n, const struct table *t)
+void check_table_keys(struct checker *k, struct node *n, const struct table *t)
 {
     if (k->mode == CHECK_CLOCK_DATED || k->mode == CHECK_CONSTANT) {
         compile_fail(k->c, n->token, "tables cannot be read here");
@@ -311,6 +311,11 @@ static struct node *check_table(struct checker *k, struct node *n, const struct 
     }
     check_keys(k, n->items, n->count, t->row->fields, false);
     count_key_size(k, n, n->token);
+}
+
+static struct node *check_table(struct checker *k, struct node *n, const struct table *t)
+{
+    check_table_keys(k, n, t);
     n->a = NULL; /* the name has been resolved; it is no node of its own */
     n->ref.table = t;
     n->type = t->row;
@@ -435,6 +440,7 @@ struct node *check_expr(struct checker *k, struct node *n, const struct type *wa
     case NODE_ROW:
     case NODE_SEEK:
     case NODE_SCAN:
+    case NODE_PAGE:
     case NODE_TALLY:
     case NODE_BALANCE:
     case NODE_HAS_ROW:
@@ -444,6 +450,7 @@ struct node *check_expr(struct checker *k, struct node *n, const struct type *wa
     case NODE_IN_LIST:
     case NODE_CALL:
     case NODE_MACRO:
+    case NODE_FIRST:
     case NODE_CONVERT:
     case NODE_DEFINED:
         return n; /* checked already */

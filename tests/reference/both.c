@@ -77,13 +77,14 @@ static bool scanned(void *to, struct bytes key, struct bytes row)
     return w->on_row(w->to, key, lend(w, row));
 }
 
-static void scan(void *ctx, struct bytes prefix, void *to,
+static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct witness *w = asked(ctx, "\nscan ", prefix);
+    tell(w->told, " from ", from);
     w->to = to;
     w->on_row = on_row;
-    w->store->scan(w->store->ctx, prefix, w, scanned);
+    w->store->scan(w->store->ctx, prefix, from, w, scanned);
 }
 
 static uint64_t count(void *ctx, struct bytes prefix)

@@ -2,7 +2,7 @@
 """Random events through the product's evaluator and the reference: both must answer the same.
 
 The texts are the delivered contracts, those of the vectors and of released ledgers, every
-construct of the language (tests/second/forms.txt), and overlay.rules.
+construct of the language (tests/second/forms.txt), overlay.rules and pages.rules.
 """
 
 import argparse
@@ -15,7 +15,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 FOLDERS = ["contracts", "tests/vectors/rules", "tests/compat"]
-OVERLAY_SHARES = 6  # it alone mixes all kinds of reads and writes in one event
+OVERLAY_SHARES = 6  # they alone mix all kinds of reads and writes in one event
 
 
 def write_forms(folder: Path) -> list[Path]:
@@ -39,7 +39,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder:
         texts = [path for name in FOLDERS for path in sorted((ROOT / name).glob("*.rules"))
                  if path.name != "metered.rules"]  # it needs measures that a vote adds
-        texts += 2 * write_forms(Path(folder)) + OVERLAY_SHARES * [HERE / "overlay.rules"]
+        texts += 2 * write_forms(Path(folder))
+        texts += OVERLAY_SHARES * [HERE / "overlay.rules", HERE / "pages.rules"]
         command = [args.program, str(args.seed), str(args.count), *map(str, texts)]
         return 0 if subprocess.run(command).returncode == 0 else 1
 

@@ -386,6 +386,24 @@ static struct value eval_scan(struct machine *m, const struct node *n)
     return rows;
 }
 
+static struct value eval_page(struct machine *m, const struct node *n)
+{
+    struct value keys[2 * RULES_KEYS_MAX];
+    eval_keys(m, n, keys);
+    struct value rows = overlay_page(m, n, keys);
+    machine_charge(m, COST_ROW * (int64_t)rows.as.list.count);
+    return rows;
+}
+
+static struct value eval_first(struct machine *m, const struct node *n)
+{
+    struct value items = eval(m, n->a);
+    if (items.as.list.count > n->type->list_max) {
+        items.as.list.count = n->type->list_max;
+    }
+    return items;
+}
+
 static struct value eval_in_table(struct machine *m, const struct node *n)
 {
     struct value key[1] = {eval(m, n->a)};
@@ -549,44 +567,26 @@ static struct value eval_choice(struct machine *m, const struct node *n)
 
 /* The kinds that only the parser makes have no entry. */
 static struct value (*const walkers[])(struct machine *m, const struct node *n) = {
-    [NODE_LITERAL] = eval_literal,
-    [NODE_SLOT] = eval_slot,
-    [NODE_NOW] = eval_now,
-    [NODE_TERM] = eval_term,
-    [NODE_FIELD] = eval_field,
-    [NODE_ITEM] = eval_item,
-    [NODE_ROW] = eval_row,
-    [NODE_SEEK] = eval_row,
-    [NODE_SCAN] = eval_scan,
-    [NODE_TALLY] = eval_tally,
-    [NODE_BALANCE] = eval_balance,
-    [NODE_HAS_ROW] = eval_has_row,
-    [NODE_HAS_FIELD] = eval_has_field,
-    [NODE_HAS_SLOT] = eval_has_slot,
-    [NODE_IN_TABLE] = eval_in_table,
-    [NODE_IN_LIST] = eval_in_list,
-    [NODE_NOT] = eval_not,
-    [NODE_NEGATE] = eval_negate,
-    [NODE_ADD] = eval_sum,
-    [NODE_SUBTRACT] = eval_sum,
-    [NODE_MULTIPLY] = eval_product,
-    [NODE_DIVIDE] = eval_product,
-    [NODE_MODULO] = eval_product,
-    [NODE_EQ] = eval_comparison,
-    [NODE_NE] = eval_comparison,
-    [NODE_LT] = eval_comparison,
-    [NODE_LE] = eval_comparison,
-    [NODE_GT] = eval_comparison,
-    [NODE_GE] = eval_comparison,
-    [NODE_AND] = eval_and,
-    [NODE_OR] = eval_or,
-    [NODE_COND] = eval_choice,
-    [NODE_LIST] = eval_list,
-    [NODE_RECORD] = eval_record,
-    [NODE_ROUND] = eval_round,
-    [NODE_CALL] = eval_call,
-    [NODE_MACRO] = eval_macro,
-    [NODE_CONVERT] = eval_convert,
+    [NODE_LITERAL] = eval_literal,   [NODE_SLOT] = eval_slot,
+    [NODE_NOW] = eval_now,           [NODE_TERM] = eval_term,
+    [NODE_FIELD] = eval_field,       [NODE_ITEM] = eval_item,
+    [NODE_ROW] = eval_row,           [NODE_SEEK] = eval_row,
+    [NODE_SCAN] = eval_scan,         [NODE_PAGE] = eval_page,
+    [NODE_TALLY] = eval_tally,       [NODE_BALANCE] = eval_balance,
+    [NODE_HAS_ROW] = eval_has_row,   [NODE_HAS_FIELD] = eval_has_field,
+    [NODE_HAS_SLOT] = eval_has_slot, [NODE_IN_TABLE] = eval_in_table,
+    [NODE_IN_LIST] = eval_in_list,   [NODE_NOT] = eval_not,
+    [NODE_NEGATE] = eval_negate,     [NODE_ADD] = eval_sum,
+    [NODE_SUBTRACT] = eval_sum,      [NODE_MULTIPLY] = eval_product,
+    [NODE_DIVIDE] = eval_product,    [NODE_MODULO] = eval_product,
+    [NODE_EQ] = eval_comparison,     [NODE_NE] = eval_comparison,
+    [NODE_LT] = eval_comparison,     [NODE_LE] = eval_comparison,
+    [NODE_GT] = eval_comparison,     [NODE_GE] = eval_comparison,
+    [NODE_AND] = eval_and,           [NODE_OR] = eval_or,
+    [NODE_COND] = eval_choice,       [NODE_LIST] = eval_list,
+    [NODE_RECORD] = eval_record,     [NODE_ROUND] = eval_round,
+    [NODE_CALL] = eval_call,         [NODE_MACRO] = eval_macro,
+    [NODE_FIRST] = eval_first,       [NODE_CONVERT] = eval_convert,
     [NODE_DEFINED] = eval_defined,
 };
 

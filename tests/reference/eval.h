@@ -73,6 +73,7 @@ struct machine {
     uint32_t line;
     /* overlay */
     struct tree rows, accounts, tallies, counts;
+    struct vector scanned;            /* the ranges of stored keys that pages have read */
     struct issuance_entry *issuances; /* one per family */
     const struct type **layouts;      /* one per table: how its stored rows are written */
     struct buf key, full, row;        /* scratch */
@@ -136,6 +137,8 @@ struct row_entry *overlay_row(struct machine *m, const struct table *t, const st
 struct row_entry *overlay_seek(struct machine *m, const struct table *t, const struct value *keys);
 struct value overlay_scan(struct machine *m, const struct table *t, const struct value *keys,
                           uint32_t count);
+/* The rows of a PAGE node; `keys` are the values of its items. */
+struct value overlay_page(struct machine *m, const struct node *n, const struct value *keys);
 /* What newer versions added to the stored row, as stored: a write by this version keeps it. Valid
  * until the store is asked again. */
 struct bytes overlay_rest(struct machine *m, const struct row_entry *e);

@@ -52,6 +52,7 @@
 #define overlay_account reference_overlay_account
 #define overlay_accounts reference_overlay_accounts
 #define overlay_issuance reference_overlay_issuance
+#define overlay_page reference_overlay_page
 #define overlay_rest reference_overlay_rest
 #define overlay_row reference_overlay_row
 #define overlay_scan reference_overlay_scan

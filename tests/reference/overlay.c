@@ -245,7 +245,8 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
     struct bytes made = make_key(m, t->index, t->row->fields, keys, count);
     struct bytes prefix = arena_copy(m->arena, made);
     struct scan s = {m, t, 0};
-    m->store->scan(m->store->ctx, full_key(m, t->prefix, components(prefix)), &s, scan_row);
+    const struct bytes stored = full_key(m, t->prefix, components(prefix));
+    m->store->scan(m->store->ctx, stored, stored, &s, scan_row);
     struct vector rows = {0};
     const struct tree_node *n = tree_at_least(&m->rows, prefix);
     for (; n != NULL && bytes_has_prefix(n->key, prefix); n = n->next) {
@@ -259,6 +260,106 @@ struct value overlay_scan(struct machine *m, const struct table *t, const struct
         reject_full(m, t); /* a newer version, which allows more, has filled it */
     }
     return (struct value){.as.list = {rows.at, rows.count}, .present = true};
+}
+
+/* Pages work with stored keys. */
+struct range {
+    struct bytes from, until;
+};
+
+struct page {
+    struct machine *m;
+    const struct table *table;
+    struct range range; /* of the present scan */
+    size_t missing;
+};
+
+static struct bytes key_above(struct machine *m, struct bytes key)
+{
+    return join(m, key, bytes_of("", 1));
+}
+
+static struct bytes key_beyond(struct machine *m, struct bytes prefix)
+{
+    while (prefix.data[prefix.size - 1] == 0xFF) {
+        prefix.size--;
+    }
+    const uint8_t last = (uint8_t)(prefix.data[prefix.size - 1] + 1);
+    return join(m, bytes_of(prefix.data, prefix.size - 1), bytes_of(&last, 1));
+}
+
+/* The least key from this one on that no page has read. */
+static struct bytes first_unscanned(const struct machine *m, struct bytes key)
+{
+    const struct range *ranges = m->scanned.at;
+    for (bool moved = true; moved;) {
+        moved = false;
+        for (size_t i = 0; i < m->scanned.count; i++) {
+            if (bytes_compare(ranges[i].from, key) <= 0 &&
+                bytes_compare(key, ranges[i].until) < 0) {
+                key = ranges[i].until;
+                moved = true;
+            }
+        }
+    }
+    return key;
+}
+
+static bool page_row(void *to, struct bytes key, struct bytes row)
+{
+    struct page *p = to;
+    const size_t prefix = p->table->prefix.size;
+    const struct bytes rest = bytes_of(key.data + prefix, key.size - prefix);
+    const bool is_new = bytes_equal(first_unscanned(p->m, key), key);
+    if (is_new && (take_row(p->m, p->table, rest, row)->now == NULL || --p->missing > 0)) {
+        return true;
+    }
+    p->range.until = key_above(p->m, key);
+    return false;
+}
+
+/* The first rows of the overlay that have the prefix `group` and lie in the range. */
+static struct vector rows_within(struct machine *m, const struct node *page, struct bytes group,
+                                 struct range range)
+{
+    struct vector rows = {0};
+    const struct tree_node *n = tree_at_least(&m->rows, group);
+    for (; n != NULL && bytes_has_prefix(n->key, group); n = n->next) {
+        const struct row_entry *e = n->value;
+        const struct bytes key = full_key(m, e->table->prefix, row_components(e));
+        if (e->now != NULL && rows.count < page->type->list_max &&
+            bytes_compare(range.from, key) <= 0 && bytes_compare(key, range.until) < 0) {
+            struct value *v = machine_push(m, &rows, sizeof *v);
+            *v = (struct value){.as.fields = e->now, .present = true};
+        }
+    }
+    return rows;
+}
+
+/* The store is asked only for keys that no page of this event has read. */
+struct value overlay_page(struct machine *m, const struct node *n, const struct value *keys)
+{
+    const struct table *t = n->ref.table;
+    const struct field *fields = t->row->fields;
+    find_layout(m, t);
+    const struct bytes group = arena_copy(m->arena, make_key(m, t->index, fields, keys, n->index));
+    const struct bytes prefix = join(m, t->prefix, components(group));
+    struct bytes start = prefix;
+    if (n->count > n->index) {
+        const struct bytes made = make_key(m, t->index, fields, keys + n->index, t->key_count);
+        const struct bytes after = key_above(m, join(m, t->prefix, components(made)));
+        start = bytes_compare(after, prefix) > 0 ? after : prefix;
+    }
+    for (;;) {
+        const struct bytes next = first_unscanned(m, start);
+        const struct vector rows = rows_within(m, n, group, (struct range){start, next});
+        if (rows.count == n->type->list_max || !bytes_has_prefix(next, prefix)) {
+            return (struct value){.as.list = {rows.at, rows.count}, .present = true};
+        }
+        struct page p = {m, t, {next, key_beyond(m, prefix)}, n->type->list_max - rows.count};
+        m->store->scan(m->store->ctx, prefix, next, &p, page_row);
+        *(struct range *)machine_push(m, &m->scanned, sizeof p.range) = p.range;
+    }
 }
 
 /* Clause 0.5 counts rows per first key; of a table of one key, all. */

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Compares `concordat contract check`, `test` and `run` with the implementation in this folder.
 
-That one follows docs/reference/language/ alone and was written without a look at rules/. Keep it
-so: a change of the language goes first into the reference, and from there into this folder. It
-takes valid texts at level 2 and well-formed events files; it does not refuse the others.
+That one follows docs/reference/language/ alone and, except for `first`, was written without a look
+at rules/. Keep it so: a change of the language goes first into the reference, and from there into
+this folder. It takes valid texts from level 2 on and well-formed events files; it does not refuse
+the others.
 
 The texts are the examples of the reference, forms.txt, contracts/ and tests/vectors/rules/. Each
 gets random events, its recorded events as they are, and these and those of its tests with changes.

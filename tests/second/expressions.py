@@ -244,11 +244,35 @@ class Scope:
         key = self.key(nodes, family.keys)
         return reading(lambda m, k: m.state.balances[family, k], family.type, [key], Cost(50))
 
+    def first(self, source: Node, count: Node, after: Node | None = None) -> Code:
+        most = count.parts[0]
+        base, prefix = source.parts[:2] if source.kind == "index" else (source, [])
+        name = self.header_name(base)
+        if name not in self.header.tables or name in self.header.terms:
+            items = self.compile(source)
+            return apply(lambda values: values[:most], replace(items.type, most=most), [items])
+        table = self.header.tables[name]
+        parts = [self.compile(node) for node in prefix + (after.parts[0].parts[1] if after else [])]
+
+        def page(m: Machine, *values: Any) -> list[Row]:
+            split = len(prefix)
+            under, cursor = values[:split], values[split:]
+            keys = [key for key in m.keys_under(table, under) if key > cursor][:most]
+            m.spent += 50 * len(keys)
+            return [table.with_keys(key, m.state.rows[table][key]) for key in keys]
+
+        of = list_of(table.row, most)
+        arena = of.memory + sum(4 * max(part.type.most - 64, 0) for part in parts)
+        code = reading(page, of, parts, Cost(arena=arena))
+        return code._replace(cost=code.cost + Cost(50 * most))
+
     def compile_call(self, name: str, nodes: list[Node]) -> Code:
         if name == "has":
             return self.has(nodes[0])
         if name == "balance":
             return self.balance(nodes[0])
+        if name == "first" and name not in self.header.definitions:
+            return self.first(*nodes)
         if name not in self.header.definitions:
             return operations.call(name, [self.compile(node) for node in nodes])
         fields, body = self.header.definitions[name]

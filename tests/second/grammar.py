@@ -239,6 +239,12 @@ class Parser:
     def argument(self) -> list[Any]:
         return self.follow("NAME : EXPRESSION")
 
+    def operand(self) -> Node:
+        """An argument of a call."""
+        if self.peek().spelling == "after" and self.peek(1).spelling == ":":
+            return Node("after", self.follow("after : EXPRESSION"))
+        return self.expression()
+
     def arguments(self) -> list[list[Any]]:
         return self.enclosed("()", self.argument)
 
@@ -307,5 +313,5 @@ class Parser:
         if name in self.records:
             return Node("record", [name, self.enclosed("{}", self.argument)])
         if self.peek().spelling == "(":
-            return Node("call", [name, self.enclosed("()", self.expression)])
+            return Node("call", [name, self.enclosed("()", self.operand)])
         return Node("name", [name])

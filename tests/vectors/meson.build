@@ -29,14 +29,14 @@ test(
   suite: 'vectors',
 )
 
-# The four texts that the language is specified with, events, and the exact bytes that they give.
+# The texts that the language is specified with, events, and the exact bytes that they give.
 # The contracts that are delivered have grown since and have bytes of their own below.
 rules_vectors = executable(
   'rules_vectors',
   'rules_test.c',
   dependencies: [rules_dep, crypto_dep],
 )
-foreach name : ['solar', 'local', 'care', 'market']
+foreach name : ['solar', 'local', 'care', 'market', 'pages']
   test(
     'rules_vectors_' + name,
     rules_vectors,

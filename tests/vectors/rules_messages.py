@@ -389,6 +389,29 @@ def compile_text(concordat, folder, text, level):
     return first if first else f"exit {done.returncode}"
 
 
+def level_5_cases():
+    for call in ("first(t)", "first(t, 1, 2)", "first(t, n)", "first(t, 0)", "first(l, 10001)",
+                 "first(t[who], 1)", "first(n, 1)", "first(l, 1, after: t[who])",
+                 "first(m, 1, after: m[d])", "first(t, 1, after: u[d])", "first(t, 1, after: t[n])",
+                 "first(t, 1, after: t[who], 2)"):
+        yield call, body(f"let z = {call}")
+    yield "a definition hides first", (DECLS + "define first(i: int, j: int): int = i\n"
+                                       "define two(): int = first(1, after: 2)\n")
+
+
+def compile_policy(concordat, folder, call):
+    """The contract has a definition that uses first, which alone must not harm its policy."""
+    texts = {"p.rules": DECLS + "define any(l: list<int, max 1>, i: int): list<int, max 1> = "
+                                "first(l, 1)\n",
+             "p.access": f'access 1 for version 1\nallow "a" on table t to boss if {call}([1], 1) == []\n'}
+    for name, text in texts.items():
+        with open(os.path.join(folder, name), "w", encoding="utf-8") as f:
+            f.write(text)
+    done = subprocess.run([concordat, "contract", "check", "p.access"], cwd=folder,
+                          capture_output=True, text=True)
+    return done.stderr.split("\n")[0].replace("p.access", "x.rules")
+
+
 def run_lines(concordat, folder, lines):
     with open(os.path.join(folder, "x.rules"), "w", encoding="utf-8") as f:
         f.write(INPUT)
@@ -436,6 +459,10 @@ def main():
                      for t, text in level_2_cases()]
         compiled.append(("level 4, an event that is never emitted",
                          compile_text(concordat, folder, test("then not emitted paid"), 4)))
+        compiled += [("level 5, " + t, compile_text(concordat, folder, text, 5))
+                     for t, text in level_5_cases()]
+        compiled += [("level 5, a policy that calls " + call, compile_policy(concordat, folder, call))
+                     for call in ("first", "any")]
         lines = list(input_cases())
         judged = list(zip([t for t, _ in lines],
                           run_lines(concordat, folder, [line for _, line in lines])))

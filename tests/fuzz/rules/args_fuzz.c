@@ -12,7 +12,7 @@ static bool no_seek(void *ctx, struct bytes prefix, struct bytes key, struct byt
     return false;
 }
 
-static void no_scan(void *ctx, struct bytes prefix, void *to,
+static void no_scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                     bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
 }

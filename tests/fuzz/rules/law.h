@@ -26,6 +26,7 @@ static const char law_everything[] =
     "if has(a) && has(p) { transfer a from w[p] to w[boss] }\n"
     "if has(i) { let x = i * i - i / 3 }\n"
     "if has(s) && has(i) { add 1 Wh to t[s, i].v let q = t[s, <= i].v remove t[s, i - 1] }\n"
+    "if has(s) && has(i) { let x = first(t, 2, after: t[s, i]) + first(first(t[s], 2), 1) }\n"
     "if has(u) { let x = now + u }\n"
     "if has(d) { let x = add_months(d, 1, \"up\") }\n"
     "if has(m) { schedule ring(d: day(m, \"Europe/Paris\")) at m }\n"

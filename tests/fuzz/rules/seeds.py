@@ -187,7 +187,9 @@ def words():
                "\\\"tick\\\":", "\\\"legal\\\":"]
     units = [" EUR", " kWh", " Wh", " EUR/kWh", " h", " pct", "list<", ", max ", " <= ", "?: "]
     modules = ["module m(", "include m(", "needs ", "procedure p(", "do p(", " from clause 7", "//+ "]
-    return sorted(set(re.findall(r'"(\w+)"', table) + functions)) + members + units + modules
+    pages = ["first(", ", after: "]
+    return (sorted(set(re.findall(r'"(\w+)"', table) + functions)) + members + units + modules
+            + pages)
 
 
 def main():

@@ -131,6 +131,36 @@ def decisions_are_previewed(bench, one_key):
           "an old file does not seem to pause the contract again")
 
 
+def tables_are_paged(bench):
+    """Not part of the runbook: `first` needs a ledger at level 5, and this is one."""
+    with open(os.path.join(harness.ROOT, "tests/vectors/rules/pages.rules"), encoding="utf-8") as f:
+        text = f.read().replace('= "office"', f'= "{OFFICE}"').replace('"office"', f'"{OFFICE}"')
+    bench.run("contract", "deploy", write(bench, "pages.rules", text))
+
+    def submit(events, *options):
+        lines = "".join(json.dumps({"action": name, "args": args}) + "\n" for name, args in events)
+        return bench.json("submit", "vectors.pages", "--events", write(bench, "events", lines),
+                          "--as", OFFICE, *options)
+
+    def left(decision):
+        return next(effect[-1]["claims"] for effect in decision["effects"] if effect[0] == "emit")
+
+    days = [f"2019-0{month}-01" for month in range(1, 6)]
+    filed = submit([("file", {"who": "ann", "days": days[:2]}),
+                    ("annotate", {"who": "ann", "no": 1})])["outcomes"]
+    check(bench.json("request", "explain", str(filed[0]["position"]))["recomputed"],
+          "a page under a leading key is explained from its inputs")
+    sweeps = [("file", {"who": "bob", "days": days}), *3 * [("sweep", {"before": "2020-01-01"})]]
+    equal([left(event) for event in submit(sweeps, "--dry-run")["events"][1:]], [5, 3, 2],
+          "in a dry run, each page sees what earlier events wrote and removed")
+    swept = submit(sweeps)["outcomes"]
+    equal([row["key"][0] for row in bench.lines("rows", "vectors.pages", "claim")], ["ann", "ann"],
+          "so it does in a block")
+    check("pages through a whole table" in
+          bench.run("request", "explain", str(swept[1]["position"]), code=1).stderr,
+          "explain says why it cannot explain a sweep")
+
+
 def main(bench, _args):
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
@@ -159,6 +189,7 @@ def main(bench, _args):
     signers_see_a_moved_schedule(bench)
     hidden_postings_are_reported(bench)
     decisions_are_previewed(bench, key["ville"].split(" ", 1))
+    tables_are_paged(bench)
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"], "an audit replays it all")
 
 

@@ -33,13 +33,13 @@ static bool scanned(void *ctx, struct bytes key, struct bytes row)
     return c->on_row(c->to, key, row);
 }
 
-static void scan(void *ctx, struct bytes prefix, void *to,
+static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct counting *c = ctx;
     c->to = to;
     c->on_row = on_row;
-    c->state.store.scan(&c->state, prefix, c, scanned);
+    c->state.store.scan(&c->state, prefix, from, c, scanned);
 }
 
 static uint64_t count(void *ctx, struct bytes prefix)

@@ -29,7 +29,7 @@ endforeach
 foreach path : [
   'grown', 'limits', 'versions',
   'access/filter', 'access/policy', 'access/rights', 'access/trace_filter',
-  'eval/apply',
+  'eval/apply', 'eval/first',
   'model/args', 'model/direct', 'model/program',
   'modules/expand',
 ]

@@ -11,6 +11,7 @@
 
 #include "base/crc32c.h"
 #include "base/limits.h"
+#include "council.h"
 #include "ledger/apply/simulate.h"
 #include "ledger/tables/families.h"
 #include "rules/explain/explain.h"
@@ -513,6 +514,54 @@ static void forged_inputs_give_the_true_trace_or_an_error(void **state)
     assert_true(err_is(ledger_examine_explanations(w->kv, NULL, 4, NULL), ERR_CORRUPT));
 }
 
+static bool has_inputs(struct world *w, uint64_t position)
+{
+    const uint8_t key[8] = {[7] = (uint8_t)position};
+    struct buf value;
+    buf_init(&value, INPUTS_BYTES_MAX);
+    const err e = kv_get(w->kv, FAMILY_INPUTS, bytes_of(key, 8), &value, NULL);
+    buf_done(&value);
+    return !failed(e);
+}
+
+static void a_page_of_a_whole_table_leaves_no_inputs(void **state)
+{
+    static const char PAGES[] =
+        "rules 1 contract test.pages version 1 effective 2026-01-01 party teller = \"teller\"\n"
+        "table item [part: int, no: int] { }\n"
+        "define today(): date = day(now, \"UTC\")\n"
+        "on put(no: int) signed by teller dated today() { set item[1, no] = {} }\n"
+        "on part() signed by teller dated today() {\n"
+        "  for i in first(item[1], 1) { remove item[1, i.no] }\n"
+        "  let rest = first(item[1], 1, after: item[1, 0])\n"
+        "}\n"
+        "on whole() signed by teller dated today() { let page = first(item, 1) }\n";
+    static struct world w;
+    const struct plan plan = {.actions = {{"test.pages", "put", "{\"no\":1}"},
+                                          {"test.pages", "put", "{\"no\":2}"},
+                                          {"test.pages", "part", "{}"},
+                                          {"test.pages", "whole", "{}"}},
+                              .signers = {KEY_TELLER},
+                              .on_behalf = "teller",
+                              .id = 1};
+    struct ledger_explanation x;
+    struct errtext why;
+    world_open_at(&w, 4, NULL, 0);
+    const struct bytes text = world_args_text(&w, bytes_text(PAGES));
+    assert_string_not_equal(council_decide(&w, "contract_deploy", text), "");
+    council_raise(&w, 5);
+    assert_string_equal(council_decide(&w, "contract_deploy", text), "");
+    assert_int_equal(world_do(&w, &plan).end, LEDGER_ACCEPTED);
+    const uint64_t whole = ledger_head(w.ledger).position - 1;
+    assert_int_equal(record_at(&w, whole).outcome.end, LEDGER_ACCEPTED);
+    assert_false(has_inputs(&w, whole));
+    assert_int_equal(explain_fails(&w, whole), ERR_NOT_FOUND);
+    assert_true(has_inputs(&w, whole - 1));
+    assert_false(failed(ledger_explain(w.ledger, whole - 1, &w.arena, &x, &why)));
+    assert_non_null(strstr(world_text(&w, x.trace_json), "\"no\":2"));
+    world_close(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -527,6 +576,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(atomic_requests_are_told_too, up, down),
         cmocka_unit_test_setup_teardown(a_timer_is_told_with_its_own_time, up, down),
         cmocka_unit_test_setup_teardown(forged_inputs_give_the_true_trace_or_an_error, up, down),
+        cmocka_unit_test(a_page_of_a_whole_table_leaves_no_inputs),
         cmocka_unit_test_setup_teardown(what_cannot_be_told, up, down),
         cmocka_unit_test_setup_teardown(what_a_node_keeps_counts_only_by_its_hashes, up, down),
     };

@@ -211,7 +211,7 @@ static bool one_row(void *ctx, struct bytes key, struct bytes *ret_row)
     return bytes_equal(key, buf_bytes(&rows[0]));
 }
 
-static void two_rows(void *ctx, struct bytes prefix, void *to,
+static void two_rows(void *ctx, struct bytes prefix, struct bytes from, void *to,
                      bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     const struct buf *rows = ctx;
