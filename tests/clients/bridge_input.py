@@ -6,8 +6,11 @@ import random
 import sqlite3
 import sys
 import tempfile
+import threading
+import time
 import unittest
 from pathlib import Path
+from unittest import mock
 from zoneinfo import ZoneInfo
 
 import python_package
@@ -155,6 +158,25 @@ class Test(unittest.TestCase):
         queue.remove(queue.oldest()[0])
         queue.put("c", bytes(60000))
         self.assertEqual([message.topic for message in queue.oldest()], ["b", "c"])
+
+    def test_removed_messages_leave_the_files(self):
+        def holders():
+            return {path.name.partition(".")[0] for path in self.folder.glob("*.db*")
+                    if b"her-meter" in path.read_bytes()}
+        queue, dead_letters = Queue(str(self.folder)), DeadLetters(str(self.folder))
+        queue.put("her-meter", b"1")
+        [message] = queue.oldest()
+        dead_letters.put(message, "why")
+        queue.remove(message)
+        self.assertEqual(holders(), {"queue", "dead-letters"})
+        for [letter] in dead_letters.batches():
+            dead_letters.remove(letter)
+        with mock.patch("concordat.bridge_queue.IDLE_S", 0):
+            threading.Thread(target=queue.oldest, daemon=True).start()
+            deadline = time.monotonic() + 60
+            while holders() and time.monotonic() < deadline:
+                time.sleep(0.01)
+        self.assertEqual(holders(), set())
 
 
 unittest.main(argv=sys.argv[:1])

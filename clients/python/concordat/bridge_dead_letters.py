@@ -4,7 +4,7 @@ import os
 import sqlite3
 from collections.abc import Iterator
 
-from .bridge_queue import BATCH_MAX, Queued
+from .bridge_queue import BATCH_MAX, Queued, purge
 from .bridge_retry import log
 from .errors import ConcordatError
 from .values import shown
@@ -63,3 +63,4 @@ class DeadLetters:
             log.info("%s: submitting %d messages again", self.path, count)
             while batch := [message for message in self._oldest(BATCH_MAX) if message.id <= last]:
                 yield batch
+        purge(self._db)

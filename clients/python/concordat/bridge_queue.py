@@ -1,4 +1,5 @@
 """Messages that the broker has handed over and the ledger has not yet answered, on disk."""
+import contextlib
 import os
 import secrets
 import sqlite3
@@ -12,6 +13,14 @@ from .errors import ConcordatError
 QUEUE_BYTES_MAX = 1 << 30  # beyond it, messages are not acknowledged and stay with the broker
 PAGE_BYTES = 4096
 BATCH_MAX = 1000  # messages that are sorted together
+IDLE_S = 60  # without messages, after which the submitted ones leave the files
+
+
+def purge(db: sqlite3.Connection) -> None:
+    """secure_delete leaves deleted messages in the write-ahead log, and in pages that were split.
+    A full disk must not stop the bridge, which tries again the next time."""
+    with contextlib.suppress(sqlite3.OperationalError):
+        db.executescript("vacuum; pragma wal_checkpoint(truncate)")
 
 
 class Queued(NamedTuple):
@@ -55,9 +64,13 @@ class Queue:
 
     def oldest(self, count: int = BATCH_MAX) -> list[Queued]:
         """Waits until there is at least one."""
+        def select() -> list[tuple[int, float, str, bytes]]:
+            return self._db.execute("select * from message order by id limit ?", [count]).fetchall()
+
         with self._changed:
-            rows = self._changed.wait_for(lambda: self._db.execute(
-                "select * from message order by id limit ?", [count]).fetchall())
+            if not (rows := self._changed.wait_for(select, IDLE_S)):
+                purge(self._db)
+                rows = self._changed.wait_for(select)
         return [Queued(*row) for row in rows]
 
     def remove(self, message: Queued) -> None:
