@@ -87,6 +87,17 @@ class PeopleList:
                                "the list")
         return entries
 
+    def stored_parties(self) -> set[str]:
+        """Everybody who has a version, also in a predecessor's list."""
+        return {row["party"] for owner in self.line
+                for row in self._query(owner, "SELECT DISTINCT party FROM person")}
+
+    def is_intact(self) -> bool:
+        """Whether the owner's index is there, and no index is damaged or copied only in part."""
+        return self._is_stored(self.owner) and all(
+            row["quick_check"] == "ok" for owner in self.line
+            for row in self._query(owner, "PRAGMA quick_check"))
+
     def issued(self) -> Iterator[Row]:
         for owner in self.line:
             yield from self._rows("issued", owner)
@@ -144,10 +155,13 @@ class Contract:
         if not self.schema.HasField("names"):
             raise ProfileError(f"{name}: the node does not report roles", "upgrade the nodes")
         self.lists: list[PeopleList] = []
+        self.absent_lists: list[PeopleList] = []  # registered, but stored elsewhere or lost
         for role, line in successions(ledger, self.schema).items():
             people = PeopleList(ledger, self._folder, role, line)
             if people.is_here and all(people.owner != one.owner for one in self.lists):
                 self.lists.append(people)
+            elif people.registered and not people.is_here:
+                self.absent_lists.append(people)
         self.sensitive = is_sensitive(ledger, self.schema)
 
     def person(self, party: str) -> Row | None:
@@ -177,6 +191,23 @@ class Contract:
         if hashlib.sha256(content).hexdigest() != record["sha256"]:
             raise self._damaged()
         return content
+
+    def lacks_document(self, key: str) -> bool:
+        """False also if the archive cannot be read."""
+        archive = self._folder / "issued"
+        return (os.path.isdir(archive) and os.access(archive, os.R_OK | os.X_OK)
+                and not os.path.lexists(archive / os.path.basename(f"{key}.json")))
+
+    def has_backup(self) -> bool:
+        return os.path.exists(self._folder.parent / ".backup")
+
+    def stamp(self) -> list[object]:
+        """Changes when a list is stored, a document is added or removed, or a restore ends."""
+        stamps: list[object] = [self.has_backup()]
+        for path in self._folder / "issued", *sorted(self._folder.glob("*.db")):
+            with contextlib.suppress(OSError):
+                stamps.append((path, path.stat().st_ctime_ns))
+        return stamps
 
     def is_backed_up(self, record: Row) -> bool:
         """The marker has the start of the last backup. Without it, no backup is configured."""

@@ -12,6 +12,7 @@ DAY_S = 86400
 RETRY_MAX_S = 3600
 SCHEMA = """
 PRAGMA secure_delete = ON;
+PRAGMA temp_store = MEMORY;
 -- A source is a contract's documents, one of its people lists, or one of its tasks.
 CREATE TABLE IF NOT EXISTS source (name TEXT PRIMARY KEY, started REAL);
 -- state: waiting, post or done. An item that is done keeps only its ID and source.
@@ -26,6 +27,7 @@ CREATE TABLE IF NOT EXISTS notified (address_hash TEXT PRIMARY KEY, at REAL);
 """
 FIRST_FILE = "outbox.db"
 DONE = "state = 'done', kind = NULL, contract = NULL, party = NULL, detail = NULL, reason = NULL"
+UNSENT = "state IN ('waiting', 'post')"
 COLUMNS = "id, kind, contract, party, detail, queued, reason"
 
 
@@ -66,6 +68,21 @@ class Outbox:
     def __init__(self, path: str) -> None:
         self.db = sqlite3.connect(path, timeout=60)
         self.db.executescript(SCHEMA)
+        self._purge_at = 0.0  # at once, because the last run may have ended just after a deletion
+
+    def purge(self) -> None:
+        """Rewrites the file after an erasure, and daily for finished items: secure_delete misses
+        the copies that a page split leaves behind. Not in a transaction."""
+        if time.monotonic() >= self._purge_at:
+            self.db.execute("VACUUM")
+            self._purge_at = time.monotonic() + DAY_S
+
+    def _erase(self, statement: str, *values: str) -> None:
+        if self.db.execute(statement, values).rowcount > 0:
+            self._purge_at = 0.0
+
+    def has_source(self, source: str) -> bool:
+        return bool(self.db.execute("SELECT 1 FROM source WHERE name = ?", (source,)).fetchone())
 
     def started(self, source: str) -> float | None:
         """When a source was first read. None on its first run, which this records."""
@@ -96,18 +113,30 @@ class Outbox:
     def remember(self, source: str, party: str, details: bytes, iban: bytes) -> None:
         self.db.execute("REPLACE INTO person VALUES (?, ?, ?, ?)", (source, party, details, iban))
 
+    def forget(self, source: str, party: str) -> None:
+        self._erase("DELETE FROM person WHERE source = ? AND party = ?", source, party)
+
     def erase(self, source: str, contract: str, party: str) -> None:
-        self.db.execute("DELETE FROM person WHERE source = ? AND party = ?", (source, party))
-        self.db.execute(f"UPDATE item SET {DONE} WHERE state IN ('waiting', 'post') "
-                        "AND party = ? AND contract = ?", (party, contract))
+        self.forget(source, party)
+        self._erase(f"UPDATE item SET {DONE} WHERE {UNSENT} AND party = ? AND contract = ?",
+                    party, contract)
+
+    def drop(self, item: Item) -> None:
+        """Its ID stays, so it is not queued again if a backup brings its cause back."""
+        self._erase(f"UPDATE item SET {DONE} WHERE id = ?", item.id)
+
+    def _select(self, condition: str, *values: object) -> list[Item]:
+        rows = self.db.execute(f"SELECT {COLUMNS} FROM item WHERE {condition}", values)
+        return [Item(id_, kind, contract, party, json.loads(detail), queued, reason)
+                for id_, kind, contract, party, detail, queued, reason in rows]
 
     def items(self, state: str) -> list[Item]:
         """Those whose time has come. Warnings are urgent, so they are first."""
-        rows = self.db.execute(
-            f"SELECT {COLUMNS} FROM item WHERE state = ? AND next_try <= ? "
-            "ORDER BY kind IN ('document', 'task'), rowid", (state, time.time()))
-        return [Item(id_, kind, contract, party, json.loads(detail), queued, reason)
-                for id_, kind, contract, party, detail, queued, reason in rows]
+        return self._select("state = ? AND next_try <= ? ORDER BY kind IN ('document', 'task'), "
+                            "rowid", state, time.time())
+
+    def unsent(self, contract: str) -> list[Item]:
+        return self._select(f"{UNSENT} AND contract = ?", contract)
 
     def count(self, state: str) -> int:
         query = "SELECT count(*) FROM item WHERE state = ?"

@@ -8,11 +8,12 @@ import logging
 import time
 from collections.abc import Iterator
 
-from .errors import ConcordatError, Unavailable
+from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
 from .mail_config import Config, is_address
 from .mail_directory import REGISTRY, Contract, Row, archived_at, committed
 from .mail_outbox import DAY_S, Item, Outbox
+from .mail_retention import Incomplete, follow_directory
 from .mail_smtp import Letter, RelayDown, Undeliverable, send
 from .mail_sources import Tasks, queue_documents, queue_warnings, tasks_of
 from .mail_texts import language_of
@@ -26,6 +27,7 @@ class Service:
         self._contracts: dict[str, Contract] = {}
         # The ledger's day with the end of the contract's grace period, and the ledger's size.
         self._read_at: dict[tuple[str, str], tuple[tuple[int, int], int]] = {}
+        self._followed: dict[str, list[object]] = {}  # by contract, the stamp of its files
         self._reported: set[str] = set()
         self.problems: dict[str, Exception] = {}  # of the last round
 
@@ -66,6 +68,17 @@ class Service:
                                 follow=False) as watch:
             return next(watch, None) is not None
 
+    def _follow_directory(self, contract: Contract) -> None:
+        """A pruning may change only files. Messages go on if it cannot be followed."""
+        if self._followed.get(contract.name) == (stamp := contract.stamp()):
+            return
+        try:
+            with self._outbox.db:
+                follow_directory(self._outbox, contract)
+        except (Incomplete, ProfileError) as error:
+            log.warning("%s: nothing is removed from the outbox: %s", contract.name, error)
+        self._followed[contract.name] = stamp
+
     def _read(self, contract: Contract) -> None:
         registered = [people for people in contract.lists if people.registered]
         if not registered or self._has_changed(contract, REGISTRY):
@@ -74,11 +87,14 @@ class Service:
             for people in registered:
                 with self._step(contract.name):
                     queue_warnings(self._outbox, contract, people)
+            if registered:
+                self._followed.pop(contract.name, None)
         if self._has_changed(contract, contract.name):
             tasks = Tasks(self._ledger, self._config, contract, self._contract)
             for task in tasks_of(self._config, contract):
                 with self._step(contract.name):
                     tasks.queue(self._outbox, task)
+        self._follow_directory(contract)
 
     def _recipient(self, contract: Contract, item: Item) -> tuple[str, str]:
         """The address and language."""
@@ -189,3 +205,4 @@ class Service:
         except Unavailable as error:
             self._read_at.clear()
             self._report(f"ledger: {error}", error)
+        self._outbox.purge()

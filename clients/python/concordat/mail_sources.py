@@ -54,9 +54,13 @@ def warnings(contract: str, people: PeopleList, entry: Row,
             for details in versions]
 
 
+def people_source(contract: Contract, people: PeopleList) -> str:
+    return f"{contract.name} people {people.role}"
+
+
 def queue_warnings(outbox: Outbox, contract: Contract, people: PeopleList) -> None:
     """A person who leaves the list is remembered, so adding her again hides no change."""
-    source, entries = f"{contract.name} people {people.role}", people.entries()
+    source, entries = people_source(contract, people), people.entries()
     is_first, known = outbox.started(source) is None, outbox.people(source)
     for entry in entries:
         party, current = entry["who"], (entry["details"], entry["iban"])

@@ -7,7 +7,9 @@ import email.policy
 import json
 import logging
 import os
+import shutil
 import socket
+import sqlite3
 import ssl
 import subprocess
 import sys
@@ -349,6 +351,53 @@ def warnings(mail: Mail) -> None:
     check(b"example" not in (story.folder / "mail/outbox.db").read_bytes(), "no address is stored")
 
 
+def prune_member(story: Story, number: int) -> None:
+    """Leaves what `directory prune` does, which needs years: no version, and no erasure mark."""
+    party = f"{SOLAR}.m{number}"
+    story.run("directory", "forget", party, "--contract", SOLAR, "--force", party=MANAGER)
+    story.submit(MANAGER, "registry.directory", "forget", list_of=SOLAR, people=[party])
+
+
+def retention(mail: Mail) -> None:
+    story, outbox = mail.story, mail.story.folder / "mail/outbox.db"
+    folder, marker = story.folder / "directory" / SOLAR, story.folder / "directory/.backup"
+    index, away = folder / f"{MANAGER}.db", story.folder / "away"
+    lost, archived = sorted(path.stem for path in folder.glob("issued/*.json"))[:2]
+    (folder / f"issued/{lost}.json").unlink()
+    with contextlib.closing(sqlite3.connect(outbox)) as db, db:
+        for name, number in ("invoice-pruned", 1), (lost, 2), (archived, 150):
+            db.execute("INSERT INTO item VALUES (?, ?, 'post', 'document', ?, ?, ?, 0, 0, '')",
+                       (name, f"{SOLAR} documents", SOLAR, f"{SOLAR}.m{number}",
+                        json.dumps({"name": name})))
+    prune_member(story, 150)
+
+    def after_a_run() -> list[Any]:
+        subprocess.run(mail.command("--once", contracts=[SOLAR]), env=mail.environment,
+                       capture_output=True, timeout=300)
+        with contextlib.closing(sqlite3.connect(outbox)) as db:
+            return [db.execute(query, (f"{SOLAR}%",)).fetchall() for query in (
+                "SELECT count(*) FROM person WHERE source LIKE ?",
+                "SELECT id FROM item WHERE contract LIKE ? ORDER BY rowid")]
+
+    untouched = [[(MEMBERS + 2,)], [("invoice-pruned",), (lost,), (archived,)]]
+    for path, problem in (folder, "is missing"), (marker, "is being restored"):
+        path.rename(away)
+        equal(after_a_run(), untouched, f"nothing is deleted while the directory {problem}")
+        away.rename(path)
+    shutil.copy(index, away)
+    with contextlib.closing(sqlite3.connect(index)) as db, db:
+        db.execute("DELETE FROM person WHERE party = ?", (f"{SOLAR}.m3",))
+    equal(after_a_run(), untouched, "nor while the list lacks somebody who is on the ledger")
+    away.replace(index)
+    equal(after_a_run(), [[(MEMBERS + 1,)], [(lost,)]],
+          "a pruned person and document go, and a document that was only lost stays")
+    check(b".m150" not in outbox.read_bytes(), "she has left the file")
+    with mail.service():
+        prune_member(story, 151)
+        wait_for(lambda: b".m151" not in outbox.read_bytes(), "a running service follows too")
+    equal(mail.relay.take(), [], "nothing is sent again")
+
+
 def main(bench: Any, _args: Any) -> None:
     try:
         import aiosmtpd  # noqa: F401
@@ -367,6 +416,7 @@ def main(bench: Any, _args: Any) -> None:
         warnings(mail)
         sensitive_document(mail)
         own_presentation(mail)
+        retention(mail)
 
 
 if __name__ == "__main__":
