@@ -1,5 +1,6 @@
 """The SQL mirror, run by a plain client, ends equal to the ledger in SQLite and in PostgreSQL while
-it and the nodes are killed at random; and across an upgrade, an erasure and a recovery."""
+it and the nodes are killed at random; and across an upgrade, an erasure and a recovery. A partial
+mirror also follows deletions that are hidden from it."""
 import contextlib
 import glob
 import json
@@ -11,8 +12,10 @@ import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from datetime import date, timedelta
 from decimal import Decimal
 from pathlib import Path
+from unittest import mock
 
 import psycopg
 
@@ -257,6 +260,139 @@ def partial_view(bench, complete):
           "with --partial it gets its own rows, under other table names")
 
 
+class Cases:
+    """A contract of mirror_cases.rules, and the member's partial mirror of it."""
+
+    def __init__(self, desk, member, copy, contract):
+        self.desk, self.member, self.copy, self.contract = desk, member, copy, contract
+        self.table = f"partial_{contract.replace('.', '_')}_dossier"
+
+    def send(self, event, *ids, **args):
+        from concordat import Event
+        events = [Event(self.contract, event, {"id": id_, "due": DAYS[0], **args}) for id_ in ids]
+        return self.desk.prepare_many(events).send().outcomes[-1].position
+
+    def mirror(self):
+        from concordat.mirror import Mirror
+        return Mirror(self.member, self.copy.target, self.contract, partial=True)
+
+    def ids(self):
+        return sorted(id_ for id_, in self.copy.select(f"id from {self.table}"))
+
+
+@contextlib.contextmanager
+def listings(then=lambda: None):
+    """Counts them, and calls `then` after each, inside its transaction."""
+    from concordat.mirror_writer import Writer
+    relist = Writer.relist
+    with mock.patch.object(Writer, "relist", autospec=True,
+                           side_effect=lambda *args: (relist(*args), then())) as spy:
+        yield spy
+
+
+def hidden_deletions(cases):
+    copy, query = cases.copy, f"id, _position from {cases.table} where id <> 'forgotten-case'"
+    cases.send("file", *TOOLS, "forgotten-case", who=MEMBER)
+    cases.mirror().run()
+    kept = set(copy.select(query))
+    copy.execute("drop table concordat_listings")  # as in release 0.4
+    copy.execute("alter table concordat_mirror drop column purge_due")
+    cases.send("forget_dossier", "forgotten-case")
+    with listings(sys.exit), contextlib.suppress(SystemExit):  # nothing cleans up
+        cases.mirror().run()
+    check("forgotten-case" in cases.ids(), f"{copy.name}: an interrupted listing changes nothing")
+    cases.mirror().run()
+    equal(cases.ids(), sorted(TOOLS), "the next run drops the row whose deletion was hidden")
+    equal(set(copy.select(query)), kept, "and touches no other, whatever its key")
+
+    cases.send("forget_dossier", "saw")
+    with listings(lambda: cases.send("file", "saw", "late", who=MEMBER)):
+        position = cases.mirror().run()
+    equal(cases.ids(), sorted([*TOOLS, "late"]), "rows that are written during a listing stay")
+    equal(copy.select("max(position) + 1 from partial_concordat_records"), [(position,)],
+          "and their records commit with it")
+    cases.send("file", "another's", who="ada")
+    with listings() as spy:
+        cases.mirror().run()
+    equal(spy.call_count, 0, "without a deletion, nothing is listed")
+    cases.send("forget_dossier", "late", "another's")
+
+
+def long_sweep(cases):
+    from concordat import mirror_listings
+    debounce, due = mirror_listings.Debounce(), mirror_listings.Due
+    equal([second for second in range(0, 3601, 20)
+           if debounce.is_over({"contract": due(second, False)}, second)], [3600],
+          "a sweep that never pauses causes one listing an hour")
+    mirror = cases.mirror()
+    with (listings() as spy, mock.patch("concordat.mirror.HEARTBEAT_S", 0.02),
+          mock.patch.object(mirror_listings, "QUIET_S", 600), ThreadPoolExecutor() as pool):
+        following = pool.submit(mirror.run, follow=True)
+        try:
+            for id_ in TOOLS[1:]:
+                last = cases.send("forget_dossier", id_)
+                wait_for(lambda: cases.copy.select("next_position from concordat_mirror"),
+                         "the mirror follows the sweep", lambda rows: rows[0][0] > last)
+            mirror_listings.QUIET_S = 0.1
+            wait_for(cases.ids, "the swept rows leave an idle mirror", lambda ids: ids == TOOLS[:1])
+            cases.send("file", "after the sweep", who=MEMBER)
+            wait_for(cases.ids, "which follows on", lambda ids: len(ids) == 2)
+        finally:
+            mirror.stop()
+        following.result()
+    equal(spy.call_count, 1, "the whole sweep causes one listing")
+
+
+def renewed_grant(bench, cases):
+    def grant(days):
+        bench.run("proposal", "new", "action", "sight_grant", f"--arg=party={MEMBER}",
+                  f"--arg=contract={cases.contract}", "--arg=place=dossier",
+                  f"--arg=until={date.today() + timedelta(days)}")
+        cases.mirror().run()
+        return "ada's" in cases.ids()
+    cases.send("file", "ada's", who="ada")
+    equal([grant(9), grant(-9), grant(9)], [True, False, True],
+          "a row that was dropped while a grant had lapsed comes back with it")
+
+
+def without_counter(cases):
+    """As the contracts of release 0.4."""
+    cases.send("file", "old", "older", "new", who=MEMBER)
+    cases.desk.submit(cases.contract, "raise_floor", before=DAYS[1])
+    cases.mirror().run()
+    cases.send("forget_dossier", "older")
+    cases.mirror().run()
+    equal(cases.ids(), ["new", "old"], "without a counter, deletions after a new floor are found")
+    cases.send("forget_dossier", "old")
+    for column, days, ids in ("first_s", 100, ["new", "old"]), ("listed_s", 7, ["new"]):
+        cases.copy.execute(f"update concordat_listings set {column} = {column} - {days} * 86400")
+        cases.mirror().run()
+        equal(cases.ids(), ids, f"later ones once a week: {column} is {days} days ago")
+
+
+def retention(bench, ledger, server):
+    from concordat import Ledger
+    for suffix in "rules", "access":
+        text = Path(HERE, f"mirror_cases.{suffix}").read_text("utf-8")
+        Path(f"uncounted.{suffix}").write_text(
+            text.replace("tool.cases", "tool.older").replace("retention_count", "other"), "utf-8")
+    for source in os.path.join(HERE, "mirror_cases.rules"), "uncounted.rules":
+        bench.run("contract", "deploy", source)
+    server.execute("create schema cases")
+    profile = bench.role(MEMBER)
+    url = server.target + ("&" if "?" in server.target else "?") + "options=-csearch_path%3Dcases"
+    with Ledger(profile, timeout=120) as member:
+        both = [Cases(ledger, member, Copy(target, profile), "tool.cases")
+                for target in (url, "cases.db")]
+        for cases in both:
+            hidden_deletions(cases)
+        check(not any(b"forgotten-case" in Path(name).read_bytes()
+                      for name in glob.glob("cases.db*")), "the row has left the SQLite files")
+        long_sweep(both[0])
+        without_counter(Cases(ledger, member, Copy("older.db", profile), "tool.older"))
+        renewed_grant(bench, both[1])
+
+
 def recovery(bench, ledger, copies):
     bench.wait_level()
     bench.run("backup", "new", "backup", "--config", bench.lab.path(bench.nodes[0], "node.yaml"))
@@ -309,6 +445,7 @@ def main(bench, args):
         idle_contact(copies)
         size += erasure(bench, ledger, copies) + takeover(ledger, copies)
         partial_view(bench, copies[0])
+        retention(bench, ledger, copies[1])
         recovery(bench, ledger, copies)
         compare(ledger, copies, size, "after a rebuild")
         size += pause(bench, ledger, copies)

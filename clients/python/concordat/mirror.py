@@ -21,6 +21,7 @@ from .answers import Entry
 from .errors import Refused
 from .ledger import Ledger, names
 from .mirror_database import Database, MirrorError, connect
+from .mirror_listings import Debounce, Listings
 from .mirror_tables import sortable_time
 from .mirror_writer import Writer, create_tables, drop_tables
 from .typecheck import typechecked
@@ -34,6 +35,8 @@ FORMAT = 1
 REVISION = 3  # of a node's reads: from it on, a node says whether it has filtered a contract
 REBUILD = "rebuild the mirror with --rebuild (in Python: rebuild=True)"
 HEARTBEAT_S = 5.0  # between updates of last_contact while no records arrive
+LATER_COLUMNS = {"last_contact": "text", "purge_due": "boolean"}  # of releases after 0.3
+Batch = tuple[list[Entry], int, bytes, str]  # whole requests; position, digest and state after them
 
 
 def start_of_last_request(entries: list[Entry]) -> int:
@@ -43,6 +46,10 @@ def start_of_last_request(entries: list[Entry]) -> int:
            and entries[start - 1].request_hash == entries[-1].request_hash):
         start -= 1
     return start
+
+
+def taken_over() -> MirrorError:
+    return MirrorError("another mirror has taken over this database", "run one mirror per database")
 
 
 @typechecked
@@ -74,17 +81,10 @@ class Mirror:
         with connect(self._database) as db:
             with db.transaction():
                 position, digest = self._resume(db, rebuild)
-            db.purge()  # the last run may have ended just after an erasure
+            db.truncate_log()  # the last run may have failed to
             cut = self._cut() if position == 0 else None
-            if cut is not None:
-                position = cut.position
-            self._watch = self._ledger.watch(
-                [*self._contracts, "ledger"] if self._contracts else None,
-                from_position=position, digest=digest, follow=follow)
             try:
-                if not self._stopped.is_set():
-                    with self._heartbeat(db, self._watch._reader):
-                        position = self._copy(db, self._watch._reader, cut)
+                return self._run(db, position if cut is None else cut.position, digest, cut, follow)
             except Refused as error:
                 if error.reason == "PRUNED":
                     raise Refused(error.reason, "the ledger has pruned records that the mirror "
@@ -94,13 +94,34 @@ class Mirror:
                 self._set(db, state="replaced")
                 raise Refused(error.reason, "the ledger was recovered without records that the "
                               "mirror holds", REBUILD) from error
-            return position
 
     def stop(self) -> None:
         """Makes run() return after its current transaction; from any thread."""
         self._stopped.set()
         if self._watch:
             self._watch.close()
+
+    def _open(self, position: int, digest: bytes, follow: bool) -> Watch:
+        return self._ledger.watch([*self._contracts, "ledger"] if self._contracts else None,
+                                  from_position=position, digest=digest, follow=follow)
+
+    def _run(self, db: Database, position: int, digest: bytes, cut: Message | None,
+             follow: bool) -> int:
+        """A watch that follows ends only by stop(), or when the heartbeat finds a listing due."""
+        writer = Writer(db, self._ledger, self._contracts, self._partial)
+        while True:
+            self._watch = self._open(position, digest, follow)
+            if not self._stopped.is_set():
+                with self._heartbeat(db, self._watch):
+                    position, digest = self._copy(db, writer, self._watch._reader, cut)
+            if self._stopped.is_set():
+                return position
+            if self._partial:
+                position, digest = self._relist(db, writer, position, digest)
+            self._purge(db)
+            if not follow:
+                return position
+            cut = None
 
     def _cut(self) -> Message:
         """Where a new mirror begins. Nodes that lack the call have pruned nothing."""
@@ -120,8 +141,9 @@ class Mirror:
                    "contracts text, partial boolean, state text, next_position bigint, "
                    "digest text, owner text)")
         columns = db.execute("select * from concordat_mirror limit 0").description
-        if all(column[0] != "last_contact" for column in columns):  # release 0.3 has none
-            db.execute("alter table concordat_mirror add column last_contact text")
+        for name, type_ in LATER_COLUMNS.items():
+            if all(column[0] != name for column in columns):
+                db.execute(f"alter table concordat_mirror add column {name} {type_}")
         rows = db.execute(f"select next_position, digest, {', '.join(self._settings)} "
                           "from concordat_mirror").fetchall()
         if rebuild or not rows:
@@ -133,13 +155,17 @@ class Mirror:
                 raise MirrorError(f"the database holds a mirror with {name} = {held}, not {wanted}",
                                   f"use the same settings or another database, or {REBUILD}")
         db.execute("update concordat_mirror set owner = ?", self._owner)
+        if self._partial:
+            Listings(db).create()  # release 0.4 has none
         return position, bytes.fromhex(digest)
 
     def _create(self, db: Database, writer: Writer, cut: Message) -> None:
-        for was_partial, in db.execute("select partial from concordat_mirror").fetchall():
+        former = db.select("partial from concordat_mirror")
+        for was_partial, in former:
             drop_tables(db, was_partial)
         db.execute("delete from concordat_mirror")
-        db.insert("concordat_mirror", {**self._settings, "owner": self._owner})
+        db.insert("concordat_mirror", {**self._settings, "owner": self._owner,
+                                       "purge_due": bool(former)})
         create_tables(db, self._partial)
         earlier = [contract for page in self._ledger._pages("Contracts/List", {})
                    for contract in page.contracts if contract.height <= cut.height]
@@ -165,17 +191,31 @@ class Mirror:
                 "name only contracts that it reads completely (--contract), obtain a grant, or "
                 "accept a partial mirror with --partial (in Python: partial=True)")
 
-    @contextlib.contextmanager
-    def _heartbeat(self, db: Database, reader: Reader) -> Iterator[None]:
+    def _note_contact(self, db: Database, reader: Reader) -> None:
         """An idle watch gets no replies, so this records the health checks of its connection."""
+        if reader.link and reader.link.well_at:
+            age_ns = int((time.monotonic() - reader.link.well_at) * NS_PER_S)
+            contact = sortable_time(time.time_ns() - age_ns)
+            db.execute("update concordat_mirror set last_contact = ? where owner = ? "
+                       "and last_contact < ?", contact, self._owner, contact)
+
+    def _should_relist(self, db: Database, debounce: Debounce) -> bool:
+        """Not while it is behind, because a listing commits with all records up to the present."""
+        current = db.select("next_position from concordat_mirror where owner = ? and partial "
+                            "and state = 'current'", self._owner)
+        return bool(current) and debounce.is_over(Listings(db).due(current[0][0]), time.monotonic())
+
+    @contextlib.contextmanager
+    def _heartbeat(self, db: Database, watch: Watch) -> Iterator[None]:
+        """Does what must not wait for the next record."""
         def beat() -> None:
+            debounce = Debounce()
             while not ended.wait(HEARTBEAT_S):
-                if reader.link and reader.link.well_at:
-                    age_ns = int((time.monotonic() - reader.link.well_at) * NS_PER_S)
-                    contact = sortable_time(time.time_ns() - age_ns)
-                    with self._writing, contextlib.suppress(db.error):  # the next batch reports it
-                        db.execute("update concordat_mirror set last_contact = ? where owner = ? "
-                                   "and last_contact < ?", contact, self._owner, contact)
+                with self._writing, contextlib.suppress(db.error):  # the next batch reports it
+                    self._note_contact(db, watch._reader)
+                    db.retry_truncate_log()
+                    if watch._reader.end is None and self._should_relist(db, debounce):
+                        watch.close()
 
         ended = threading.Event()
         thread = threading.Thread(target=beat, name="concordat", daemon=True)
@@ -186,9 +226,7 @@ class Mirror:
             ended.set()
             thread.join()
 
-    def _batches(self, db: Database,
-                 reader: Reader) -> Generator[tuple[list[Entry], int, bytes, str], None, None]:
-        """Whole requests, with the position, digest and state to store after them."""
+    def _batches(self, db: Database, reader: Reader) -> Generator[Batch, None, None]:
         held: list[Entry] = []
         position, digest = reader.cursor.position, reader.cursor.digest
         with contextlib.closing(reader.replies(REVISION)) as replies:
@@ -207,23 +245,48 @@ class Mirror:
         if held and not reader.stop.is_set():  # a watch that ends by itself ends with a block
             yield held, reader.cursor.position, reader.cursor.digest, "loading"
 
-    def _copy(self, db: Database, reader: Reader, cut: Message | None) -> int:
-        """Returns the position that the database has reached. A new one begins at `cut`."""
-        writer = Writer(db, self._ledger, reader.versions, self._contracts, self._partial)
-        position = reader.cursor.position
+    def _write(self, db: Database, writer: Writer, batch: Batch) -> None:
+        entries, position, digest, state = batch
+        if not self._set(db, state=state, next_position=position, digest=digest.hex(),
+                         last_contact=sortable_time(time.time_ns())):
+            raise taken_over()
+        for entry in entries:
+            writer.write(entry)
+
+    def _copy(self, db: Database, writer: Writer, reader: Reader,
+              cut: Message | None) -> tuple[int, bytes]:
+        """Returns the position and digest that the database has. A new one begins at `cut`."""
+        position, digest = reader.cursor.position, reader.cursor.digest
         with contextlib.closing(self._batches(db, reader)) as batches:
-            for entries, position, digest, state in batches:
+            for batch in batches:
                 with self._writing, db.transaction():
                     if cut is not None:  # not earlier: a refused rebuild must leave the old tables
                         self._create(db, writer, cut)
-                    if not self._set(db, state=state, next_position=position, digest=digest.hex(),
-                                     last_contact=sortable_time(time.time_ns())):
-                        raise MirrorError("another mirror has taken over this database",
-                                          "run one mirror per database")
-                    for entry in entries:
-                        writer.write(entry)
-                if cut is not None or writer.has_erased:
-                    with self._writing:
-                        db.purge()
-                cut, writer.has_erased = None, False
-        return position
+                    self._write(db, writer, batch)
+                cut, (_, position, digest, state) = None, batch
+                if state == "current":
+                    self._purge(db)
+        return position, digest
+
+    def _relist(self, db: Database, writer: Writer, position: int,
+                digest: bytes) -> tuple[int, bytes]:
+        """A listing shows a later state than the position. The records since then commit with it,
+        so that the rows are those of the new position; stop() therefore does not end this watch."""
+        with db.transaction():
+            if not self._set(db, owner=self._owner):
+                raise taken_over()
+            if due := Listings(db).due(position):
+                for contract, cause in due.items():
+                    writer.relist(contract, cause, position)
+                with self._open(position, digest, follow=False) as watch:
+                    for batch in self._batches(db, watch._reader):
+                        self._write(db, writer, batch)
+                        _, position, digest, _ = batch
+        return position, digest
+
+    def _purge(self, db: Database) -> None:
+        """The demand commits with the deletion, so it survives a crash."""
+        with self._writing:
+            if db.select("1 from concordat_mirror where purge_due and owner = ?", self._owner):
+                db.purge()
+                self._set(db, purge_due=False)

@@ -4,8 +4,11 @@ from __future__ import annotations
 import contextlib
 import importlib
 import os
+import re
 import sqlite3
 from collections.abc import Iterator, Mapping
+from datetime import date
+from decimal import Decimal
 from typing import Any
 
 from .errors import BadArgument, ConcordatError
@@ -32,6 +35,10 @@ class Database:
     def execute(self, statement: str, *values: object) -> Any:
         return self.connection.execute(statement, values)
 
+    def select(self, query: str, *values: object) -> list[tuple[Any, ...]]:
+        """The rows have the values as they were written."""
+        return list(self.execute(f"select {query}", *values))
+
     def insert(self, table: str, row: Mapping[str, object]) -> None:
         self.execute(f"insert into {quoted(table)} ({', '.join(map(quoted, row))}) "
                      f"values ({', '.join('?' * len(row))})", *row.values())
@@ -45,13 +52,23 @@ class Database:
         raise NotImplementedError
 
     def purge(self) -> None:
-        """Removes overwritten values from the files, where a client can do that."""
+        """Removes deleted values from the files, where a client can do that."""
+
+    def truncate_log(self) -> None:
+        """The last step of purge(), which another connection's open transaction can prevent."""
+
+    def retry_truncate_log(self) -> None:
+        """If it was prevented. Does not wait."""
 
     @contextlib.contextmanager
     def transaction(self) -> Iterator[None]:
-        """After an exception, close the connection: that rolls back."""
         self.begin()
-        yield
+        try:
+            yield
+        except Exception:
+            with contextlib.suppress(self.error):  # the failure may have ended it
+                self.execute("rollback")
+            raise
         self.execute("commit")
 
 
@@ -60,6 +77,7 @@ class SQLite(Database):
     NUMERIC, DATE, BYTES = "text", "text", "blob"  # its "numeric" would round to a float
 
     def __init__(self, path: str) -> None:
+        self._is_log_stale = False
         try:
             with contextlib.suppress(FileExistsError):  # it will hold personal data
                 os.close(os.open(path, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
@@ -79,7 +97,19 @@ class SQLite(Database):
         return {name for name, in self.execute("select lower(name) from sqlite_master")}
 
     def purge(self) -> None:
-        self.execute("pragma wal_checkpoint(truncate)").fetchall()
+        self.execute("vacuum")  # secure_delete misses the copies that a page split leaves behind
+        self.truncate_log()
+
+    def truncate_log(self) -> None:
+        self._is_log_stale = bool(self.execute("pragma wal_checkpoint(truncate)").fetchall()[0][0])
+
+    def retry_truncate_log(self) -> None:
+        if self._is_log_stale:
+            self.execute("pragma busy_timeout = 0").fetchall()
+            try:
+                self.truncate_log()
+            finally:
+                self.execute(f"pragma busy_timeout = {LOCK_WAIT_S * 1000}").fetchall()
 
 
 class PostgreSQL(Database):
@@ -104,6 +134,15 @@ class PostgreSQL(Database):
         return self.connection.execute(statement.replace("?", "%s"), [
             v.replace("\uffff", "\uffff1").replace("\0", "\uffff0") if isinstance(v, str) else v
             for v in values])
+
+    def select(self, query: str, *values: object) -> list[tuple[Any, ...]]:
+        def as_written(value: object) -> object:
+            if isinstance(value, str):
+                return re.sub("\uffff([01])", lambda escape: "\0\uffff"[int(escape[1])], value)
+            if isinstance(value, Decimal):
+                return f"{value:f}"
+            return value.isoformat() if isinstance(value, date) else value
+        return [tuple(map(as_written, row)) for row in self.execute(f"select {query}", *values)]
 
     def begin(self) -> None:
         self.execute("begin isolation level read committed")

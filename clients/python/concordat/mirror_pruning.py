@@ -2,14 +2,16 @@
 of the kind "opening", so that a sum of postings is still its balance."""
 from __future__ import annotations
 
+import contextlib
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from .errors import OthersData
 from .ledger import Ledger
 from .mirror_database import Database
-from .mirror_tables import Table, json_text, quantum_of
+from .mirror_tables import Row, json_text, quantum_of
 from .schema import BOOL, INT, Schema
 from .values import Amount
 from .wire import Message
@@ -50,14 +52,16 @@ def keys_of(place: str, family: Message) -> dict[str, Any]:
     return {key.name: value for key, value in zip(family.keys, values, strict=True)}
 
 
-def read_openings(ledger: Ledger, schema: Schema) -> Iterator[tuple[Account, Amount, int]]:
-    """The balance before each account's oldest posting."""
+def read_openings(ledger: Ledger, schema: Schema,
+                  oldest: int) -> Iterator[tuple[Account, Amount, int]]:
+    """The balance before that position, of each account that the profile may read."""
     for family in schema.reply.families:
         for page in ledger._pages("Query/Accounts", {"contract": schema.name,
                                                      "family": family.name}):
             for listed in page.accounts:
                 reply = ledger._nodes.ask("Query/Statement", {
-                    "account": {"contract": schema.name, "place": listed.place}, "page_size": 1})
+                    "account": {"contract": schema.name, "place": listed.place},
+                    "from_position": oldest, "page_size": 1})
                 quanta = next((first.balance_quanta - first.quanta for first in reply.postings),
                               reply.balance_quanta)
                 keys = json_text(keys_of(listed.place, family))
@@ -65,13 +69,18 @@ def read_openings(ledger: Ledger, schema: Schema) -> Iterator[tuple[Account, Amo
                        quantum_of(schema, listed.measure), quanta)
 
 
-def load_rows(ledger: Ledger, schema: Schema, tables: dict[str, Table], position: int) -> None:
-    """Today's rows. The records from the cut on then rewrite those that changed since."""
-    for declared in schema.reply.tables:
-        if declared.name not in tables:
-            continue
-        names = [key.name for key in declared.keys]
-        for page in ledger._pages("Query/Rows", {"contract": schema.name, "place": declared.name}):
+def read_rows(ledger: Ledger, contract: str, table: Message) -> Iterator[Row]:
+    """Today's rows that the profile may read. A node refuses a table in which there can be none."""
+    names = [key.name for key in table.keys]
+    with contextlib.suppress(OthersData):
+        for page in ledger._pages("Query/Rows", {"contract": contract, "place": table.name}):
             for row in (json.loads(one.json) for one in page.rows):
-                tables[declared.name].put(dict(zip(names, row["key"], strict=True)), row["row"],
-                                          position)
+                yield dict(zip(names, row["key"], strict=True)), row["row"]
+
+
+def reads_all_rows(ledger: Ledger, contract: str, table: Message) -> bool:
+    try:
+        return not ledger._nodes.ask("Query/Rows", {"contract": contract, "place": table.name,
+                                                    "page_size": 1}).sifted
+    except OthersData:
+        return False

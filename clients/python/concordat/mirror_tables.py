@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -17,6 +17,7 @@ KEY_BYTES_MAX = 600  # even if every byte is escaped, a key fits PostgreSQL's B-
 POSITION = "_position"
 RESERVED_COLUMNS = {POSITION, "tableoid", "xmin", "xmax", "cmin", "cmax", "ctid"}
 RESERVED_TABLES = re.compile(r"(sqlite|pg|concordat|partial)_")
+Row = tuple[Mapping[str, Any], Mapping[str, Any]]  # keys and fields, as in the JSON of an effect
 
 
 def free_name(wanted: str, taken: Collection[str]) -> str:
@@ -131,6 +132,23 @@ class Table:
 
     def delete(self, keys: Mapping[str, Any]) -> None:
         self._execute(f"delete from {quoted(self.name)}", keys)
+
+    def reconcile(self, listed: Iterable[Row], position: int) -> bool:
+        """Deletes the rows that are not listed, and adds the missing ones. True: it deleted any."""
+        columns = ", ".join([POSITION, *(quoted(c.name) for c in self._keys)])
+        unlisted = {row[1:] for row in self._db.select(f"{columns} from {quoted(self.name)}")}
+        missing = []
+        for keys, fields in listed:
+            if (key := tuple(values_of(self._keys, keys).values())) in unlisted:
+                unlisted.remove(key)
+            else:
+                missing.append((keys, fields))
+        # Deletions come first, so no listed row is lost even if the database respells its key.
+        for key in unlisted:
+            self._db.execute(f"delete from {quoted(self.name)} where {self._where}", *key)
+        for keys, fields in missing:
+            self.put(keys, fields, position)
+        return bool(unlisted)
 
     def later_fields(self, keys: Mapping[str, Any]) -> dict[str, str]:
         """By column: the fields of later versions that have a value in this existing row."""

@@ -27,7 +27,7 @@ OF_THE_CALL = {"NOT_COSIGNED", "OTHERS_DATA", "SESSION_ENDED", "UNIMPLEMENTED"}
 MAY_STILL_ENTER = {"BLOCK_FULL", "PAUSED"}  # why a copy was void, though another can be recorded
 REVISION_1 = {"RowsRequest": range(6, 11), "StatementRequest": range(6, 10),
               "WatchRequest": range(5, 10)}  # the numbers of its fields
-LISTS = {"WatchRequest", "RowsRequest", "TrialBalanceRequest", "TimersRequest"}
+LISTS = {"WatchRequest", "RowsRequest", "AccountsRequest", "TrialBalanceRequest", "TimersRequest"}
 AWAY = "AWAY"  # the reason of an attempt that check_sight has ended
 
 

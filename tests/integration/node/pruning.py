@@ -24,7 +24,8 @@ from harness import check, equal, wait_for
 from snapshot_signers import rotate_head_key, signers, stop
 
 MIRROR = """import sys, concordat.mirror
-concordat.mirror.Mirror(concordat.Ledger(sys.argv[1]), sys.argv[2], sys.argv[3]).run()"""
+concordat.mirror.Mirror(concordat.Ledger(sys.argv[1]), sys.argv[2], sys.argv[3],
+                        partial=sys.argv[4] == "partial_").run(rebuild=sys.argv[5] == "True")"""
 WEBHOOK = """import sys, concordat.bridge_webhook
 from types import SimpleNamespace as Part
 sender = concordat.bridge_webhook.Sender(
@@ -37,6 +38,7 @@ contract {CLUB} version 1 effective 2020-01-01
 measure EUR to 0.01
 party office = "{OFFICE}"
 table member [who: party] {{ note: string(40) }}
+table office_only {{ n: int }}
 account dues [who: party, year: int]: EUR overdraft 1000.00 EUR
 on pay(debtor: party, creditor: party, amount: EUR) signed by office dated day(now, "UTC") {{
   transfer amount from dues[debtor, 1] to dues[creditor, 1]
@@ -106,16 +108,19 @@ class Town:
         return [(a["account"], a["amount"]) for a in self.bench.lines("account", "list",
                                                                       f"{CLUB}/dues")]
 
-    def mirror(self, name):
-        """Its balances and rows."""
-        subprocess.run([sys.executable, "-B", "-c", MIRROR, self.bench.lab.profile,
-                        self.folder / name, CLUB], check=True,
+    def mirror(self, name, person=None, rebuild=False):
+        """Its balances and rows. A person's mirror is partial."""
+        profile = self.folder / person / "profile.json" if person else self.bench.lab.profile
+        prefix = "partial_" if person else ""
+        subprocess.run([sys.executable, "-B", "-c", MIRROR, profile, self.folder / name, CLUB,
+                        prefix, str(rebuild)], check=True,
                        env={**os.environ, "PYTHONPATH": self.library})
         with contextlib.closing(sqlite3.connect(self.folder / name)) as db:
             return [db.execute(query).fetchall() for query in (
-                "select keys, sum(quanta) from concordat_postings group by 1 having sum(quanta)",
-                "select who, note from club_town_member order by 1",
-                "select min(position), count(*) from concordat_records")]
+                f"select keys, sum(quanta) from {prefix}concordat_postings group by 1 "
+                "having sum(quanta)",
+                f"select who, note from {prefix}club_town_member order by 1",
+                f"select min(position), count(*) from {prefix}concordat_records")]
 
 
 def rotate_governance_key(town, name):
@@ -151,6 +156,8 @@ def first_year(town):
     bench.run("key", "new", "dormant", "--out", str(folder / "dormant.key"))
     bench.run("party", "add", "dormant", "--key", str(folder / "dormant.key.pub"), "--as",
               "ville.officer")
+    bench.run("party", "write-profile", "dormant", "--dir", str(folder / "dormant"))
+    shutil.copy(folder / "dormant.key", folder / "dormant")
     town.submit("forget", who=MARKED)
     bench.run("party", "close", MARKED, "--as", "ville.officer")
     bench.run("contract", "deploy", f"{harness.ROOT}/contracts/transfer.rules")
@@ -188,6 +195,7 @@ def guards(town):
 def prune(town):
     bench = town.bench
     town.mirror("running.db")
+    check(len(town.mirror("partial.db", "dormant")[0]) == 2, "her mirror has a payment's two sides")
     backups.verify(bench, backups.take(bench, "ville", str(town.folder / "backups"))["backup"])
     bench.kill("social")
     check(holders(bench.lab.path("social", "data")), "before, the search finds her")
@@ -254,6 +262,11 @@ def reads(town, oldest):
     equal(town.mirror("new.db"), running, "a new mirror agrees with a running one")
     check(len(running[0]) == 3 and MARKED.encode() not in (folder / "running.db").read_bytes(),
           "which has dropped its own history")
+    partial = town.mirror("partial.db", "dormant")
+    equal(partial[:2], [[('{"who":"dormant","year":1}', 3000)], [("dormant", "admitted")]],
+          "a partial mirror keeps her row and balance, and nothing of the other side")
+    equal(town.mirror("partial.db", "dormant", rebuild=True), partial,
+          "it can be rebuilt, although she may not read one table")
 
 
 def settled_account(town):
@@ -278,8 +291,6 @@ def offices(town):
         file.write("ann;bob;6 EUR\nbob;ann;6 EUR\n")
     check("2 accepted, 0 rejected, 2 already recorded" in town.import_dues(),
           "of a list that has grown, only the new rows are recorded")
-    bench.run("party", "write-profile", "dormant", "--dir", str(folder / "dormant"))
-    shutil.copy(folder / "dormant.key", folder / "dormant")
     bench.run("party", "export", "--no-access-log", "--out", str(folder / "export"),
               profile=str(folder / "dormant/profile.json"))
     lines = [json.loads(line) for line in (folder / "export").read_text().splitlines()]
