@@ -274,6 +274,18 @@ static void write_count(struct writer *w, const char *outcome)
     outline_line(&w->o, "add 1 to retention_sweep[\"%s\"].%s", w->table, outcome);
 }
 
+/* A guard with one of these reasons does the work of `since` or `of`, whose rows are in no count. */
+static bool is_counted(const struct keep_guard *g)
+{
+    static const char *const REASONS[] = {"\"the retention period is not over\"",
+                                          "\"under a legal hold\""};
+    bool found = false;
+    for (size_t i = 0; keep_has(g->reason) && i < sizeof REASONS / sizeof *REASONS; i++) {
+        found = found || bytes_equal(g->reason.first->text, bytes_text(REASONS[i]));
+    }
+    return !found;
+}
+
 /* A procedure, because its keys may have the names of the sweep's arguments. It checks the period
  * again, since deleting an earlier row of the batch may have changed this one. */
 static void write_examine(struct writer *w)
@@ -291,7 +303,9 @@ static void write_examine(struct writer *w)
     }
     for (const struct keep_guard *g = k->guards; g < k->guards + k->guard_count; g++) {
         outline_line(&w->o, "%s %s {", branch, quote(w, g->condition));
-        write_count(w, g->is_after ? "waiting" : "open");
+        if (is_counted(g)) {
+            write_count(w, g->is_after ? "waiting" : "open");
+        }
         branch = "} else if";
     }
     outline_line(&w->o, "%s !deletes {", branch);
