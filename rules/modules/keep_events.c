@@ -274,7 +274,7 @@ static void write_count(struct writer *w, const char *outcome)
     outline_line(&w->o, "add 1 to retention_sweep[\"%s\"].%s", w->table, outcome);
 }
 
-/* A guard with one of these reasons does the work of `since` or `of`, whose rows are in no count. */
+/* A guard with such a reason does the work of `since` or `of`, whose rows are in no count. */
 static bool is_counted(const struct keep_guard *g)
 {
     static const char *const REASONS[] = {"\"the retention period is not over\"",
