@@ -26,8 +26,8 @@ const WITH_SCREENS = [
 /** A resident acts from a contract's own pages, which offer only what applies to her. */
 async function listedEvents(schema: SchemaReply): Promise<SchemaEvent[]> {
   const contract = schema.contract?.name ?? "";
-  // `concordat row forget` sends the events forget_TABLE.
-  const events = schema.events.filter((one) => maySign(one) && !one.name.startsWith("forget_"));
+  // `concordat row forget` sends the events forget_TABLE, and `concordat retention run` sweep_TABLE.
+  const events = schema.events.filter((one) => maySign(one) && !/^(forget|sweep)_/.test(one.name));
   const hasPages = viewFileOf(contract) || WITH_SCREENS.some((kind) => isKindOf(kind, contract));
   if (!hasPages || events.length === 0) return events;
   return Object.values(await headerParties(schema)).includes(visit().party) ? events : [];
