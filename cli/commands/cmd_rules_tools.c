@@ -283,7 +283,11 @@ static struct rules_origin origin_of(void *to, uint32_t line, uint32_t column)
 {
     struct mutant_printer *printer = to;
     const struct source_place place = source_map_locate(&printer->map, line, column);
-    return (struct rules_origin){place.file, place.line, place.column};
+    const char *code = source_line(place, &printer->map.arena);
+    const size_t indent = strspn(code, " ");
+    const bool is_keep = place.column == indent + 1 && strncmp(code + indent, "keep ", 5) == 0;
+    return (struct rules_origin){place.file, place.line, place.column,
+                                 printer->map.is_expanded && is_keep};
 }
 
 struct mutation_job {

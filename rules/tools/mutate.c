@@ -99,14 +99,14 @@ static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
     return RULES_SURVIVED;
 }
 
-/* Whether the token's line begins with a comment in the text. */
-static bool is_commented(struct bytes text, const struct token *t)
+/* Whether the line with that offset begins with a comment. */
+static bool is_commented(struct bytes text, size_t offset)
 {
-    size_t at = t->offset;
+    size_t at = offset;
     while (at > 0 && text.data[at - 1] != '\n') {
         at--;
     }
-    while (at < t->offset && text.data[at] == ' ') {
+    while (at < offset && text.data[at] == ' ') {
         at++;
     }
     return bytes_has_prefix(bytes_of(text.data + at, text.size - at), bytes_text("//"));
@@ -118,9 +118,6 @@ static void change(struct mutation *x, enum rules_change what, size_t first, siz
 {
     const struct token *a = &x->p->tokens[first];
     const struct token *b = &x->p->tokens[last];
-    if (x->commented.size > 0 && !is_commented(x->commented, a)) {
-        return;
-    }
     require(x->site_count < SITES_PER_TOKEN * x->p->token_count);
     x->sites[x->site_count++] = (struct site){
         .mutant = {.change = what,
@@ -162,6 +159,20 @@ static void write_mutant(struct mutation *x, struct site *first)
         s->is_tried = true;
     }
     buf_put(&x->text, text.data + done, text.size - done);
+}
+
+/* Leaves only what the author wrote for the commented lines alone. */
+static void skip_other_sites(struct mutation *x)
+{
+    for (struct site *s = x->sites; s < x->sites + x->site_count; s++) {
+        const size_t offset = (size_t)(s->mutant.was.data - x->p->facts.text.data);
+        if (!s->origin.is_generated && is_commented(x->commented, offset)) {
+            continue;
+        }
+        for (struct site *copy = x->sites; copy < x->sites + x->site_count; copy++) {
+            copy->is_tried = copy->is_tried || is_copy(s, copy);
+        }
+    }
 }
 
 static void try_sites(struct mutation *x)
@@ -323,6 +334,9 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
             change_require(&x, i);
         }
         change_token(&x, i);
+    }
+    if (x.commented.size > 0) {
+        skip_other_sites(&x);
     }
     try_sites(&x);
     free(x.sites);

@@ -42,6 +42,7 @@ uint32_t rules_mutation_percent(const struct rules_mutation *m);
 struct rules_origin {
     const void *file; /* only compared */
     uint32_t line, column;
+    bool is_generated; /* the expander wrote it, for a declaration at that place */
 };
 
 struct rules_mutation_input {
@@ -51,7 +52,8 @@ struct rules_mutation_input {
     /* Optional; gets `to`. Places with one origin, such as the copies of a procedure, change
      * together and count once, as a mistake of the author would. */
     struct rules_origin (*origin_of)(void *to, uint32_t line, uint32_t column);
-    /* Optional: a text of the program's size. Only places that it has in a comment are changed. */
+    /* Optional: a text of the program's size. Only places that it has in a comment are changed,
+     * and of those neither generated ones nor copies of a place outside the comments. */
     struct bytes commented;
 };
 

@@ -9,8 +9,11 @@ import subprocess
 import sys
 
 LEAST = "90"
-# Most of these expansions is copies of procedures, which count once if the source is mutated.
-MUTATED_AS_WRITTEN = {"tax.rules"}
+
+
+def has_retention(path):
+    with open(path, encoding="utf-8") as file:
+        return "\n// Module: retention " in file.read()
 
 
 def main():
@@ -22,9 +25,11 @@ def main():
         folder, name = os.path.split(path)
         source = os.path.join(folder, "src", name)
         written = [source, *glob.glob(folder + "/modules/*")] if os.path.exists(source) else [path]
+        # Most of these expansions is copies and generated sweeps; the source has each rule once.
+        as_written = name == "tax.rules" or has_retention(path)
         for words in (("check", path), ("test", path),
                       *(("fmt", "--check", file) for file in [*written, *test_files]),
-                      ("mutate", "--least", LEAST, source if name in MUTATED_AS_WRITTEN else path)):
+                      ("mutate", "--least", LEAST, source if as_written else path)):
             done = subprocess.run([sys.argv[1], "rules", *words], capture_output=True,
                                   text=True, timeout=1200, check=False)
             if done.returncode != 0:
