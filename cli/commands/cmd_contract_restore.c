@@ -15,6 +15,7 @@
 #include "cli/governance/restoration.h"
 #include "cli/governance/templates.h"
 #include "cli/governance/version_review.h"
+#include "cli/template/tokens.h"
 #include "crypto/keyfile.h"
 
 enum { REQUEST_FRAME_BYTES = 16 << 10 }; /* room for all but the events' arguments */
@@ -100,6 +101,37 @@ static void print_records(const struct restoration *r, int64_t restored)
     }
 }
 
+static bool reads_contract(const struct rules_program *p, const char *name)
+{
+    for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
+        if (bytes_equal(rules_program_table(p, i)->owner, bytes_text(name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An optional contract that an upgrade has added, such as a register of holds, must not be lost
+ * unnoticed. */
+static void warn_of_lost_imports(const struct restoration_step *step, struct arena *a)
+{
+    struct source_tokens k = {0};
+    const char *previous = "";
+    if (failed(tokens_read(step->displaced_text, a, &k, NULL))) {
+        return;
+    }
+    for (size_t i = 0; i < k.count; i = tokens_skip(&k, i)) {
+        const size_t first = tokens_used_contract(&k, i);
+        const char *name =
+            first == 0 ? previous : tokens_join(&k, first, tokens_name_end(&k, first), a);
+        if (strcmp(name, previous) != 0 && !reads_contract(step->version.program, name)) {
+            complain(EXIT_DONE, "warning: version %lld reads %s, and the restored rules do not",
+                     (long long)step->displaces, name);
+        }
+        previous = name;
+    }
+}
+
 /* Describes the first `taken` steps, and names the dates of the others. */
 static err report(struct session *s, struct restoration *r, size_t taken)
 {
@@ -126,6 +158,9 @@ static err report(struct session *s, struct restoration *r, size_t taken)
     }
     (void)fflush(stdout);
     version_review_complain(j);
+    for (size_t i = 0; i < taken; i++) {
+        warn_of_lost_imports(&r->steps[i], &r->arena);
+    }
     for (size_t i = 0; i < json_array_size(remaining); i++) {
         complain(EXIT_DONE,
                  "warning: %s: a later version still applies from %s; repeat this command once "
