@@ -26,7 +26,7 @@ from language_keywords import language_words
 from language_pages import language_pages
 
 DECLARATIONS = {"measure", "party", "term", "record", "table", "uses", "account", "on", "test",
-                "parameter", "define", "include", "procedure"}
+                "parameter", "define", "include", "procedure", "keep"}
 MARK = "  …\n"
 
 

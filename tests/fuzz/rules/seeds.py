@@ -153,6 +153,38 @@ def policies():
            'on e() signed by p dated day(now, "UTC") { set a[1] = {} issue 1 EUR into b }')
 
 
+# Every section of `keep`, and the least module for which it yields both of its events.
+KEEP_MODULE = """module m()
+//+holds uses on_hold [who: party] { since: timestamp } from registry.holds
+define floor_of(kind: "a" | "b"): date = date("2000-01-01")
+//+holds procedure begin_sweep(name, signer, kind, before, deletes, governed_from, restart) { }
+"""
+KEEPS = """table t [k: int, n: int] { day: date, who?: party }
+table u [k: int, n: int] { who: party }
+table v [k: int, n: int] {}
+table w [k: int] {}
+table x { n: int }
+keep t[k, 1] {
+  clause 5.1 "c"
+  under "b"
+  dated this.day
+  since this.day, add_days(this.day, 1) if has(this.who)
+  of this.who if has(this.who), each u[k].map(r, r.who)
+  prepare { tally left: int }
+  while k > 0 else "open"
+  after has(w[k])
+  gradually { remove w[k + 1] } until !has(w[k + 1])
+  with u[k], v[k, <= 9] if k > 1
+  then { add 1 to x.n }
+  page 20
+  batch 2
+}
+keep x forever "sums"
+keep w until "its case goes"
+//+other uses y [k: int] {} from z
+"""
+
+
 def expansions():
     """The sources and modules of the expander's unit test, and the small delivered modules."""
     literals = r'(?:"(?:[^"\\]|\\.)*"\s*)+'
@@ -162,6 +194,8 @@ def expansions():
                         for part in example)
     for path in sorted(glob.glob(ROOT + "/contracts/modules/*.rules")):
         yield f"include {os.path.basename(path).removesuffix('.rules')}()\n\0{read(path)}"
+    for include in "include m()\n", "include m() from clause 50 with holds\n":
+        yield f"{include}{KEEPS}\0{KEEP_MODULE}"
 
 
 def seeds(target):
@@ -186,7 +220,9 @@ def words():
     members = ["\\\"event\\\":", "\\\"by\\\":", "\\\"now\\\":", "\\\"args\\\":", "\\\"given\\\":",
                "\\\"tick\\\":", "\\\"legal\\\":"]
     units = [" EUR", " kWh", " Wh", " EUR/kWh", " h", " pct", "list<", ", max ", " <= ", "?: "]
-    modules = ["module m(", "include m(", "needs ", "procedure p(", "do p(", " from clause 7", "//+ "]
+    modules = ["module m(", "include m(", "needs ", "procedure p(", "do p(", " from clause 7", "//+ ",
+               "//+holds ", " with holds", "keep t[k] {", " forever ", " until ", "this.", " each ",
+               *(f" {word} " for word in "under since of prepare after gradually with page".split())]
     pages = ["first(", ", after: "]
     return (sorted(set(re.findall(r'"(\w+)"', table) + functions)) + members + units + modules
             + pages)
