@@ -1,3 +1,4 @@
+subdir('schedule')
 office_deps = [cli_governance_dep, document_dep, sqlite_dep, utf8proc_dep]
 office_dep = declare_dependency(
   link_with: static_library(
@@ -39,8 +40,11 @@ office_dep = declare_dependency(
       'directory/cmd_directory_prune.c',
       'retention/cmd_row_forget.c', 'retention/forget.c', 'retention/retention.c',
       'retention/hold_events.c', 'retention/hold_register.c',
+      'schedule/cmd_retention_schedule.c', 'schedule/schedule.c',
+      'schedule/schedule_document.c',
       'people/contacts.c', 'people/counterparties.c', 'people/name_words.c', 'people/people.c', 'people/people_parts.c',
     ),
+    schedule_catalog,
     dependencies: office_deps,
   ),
   dependencies: office_deps,

@@ -16,6 +16,7 @@
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
 #include "rules/tools/retention.h"
+#include "rules/tools/table_end.h"
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",
@@ -162,12 +163,17 @@ static int print_variant(void *ctx, const struct variant *v)
     return EXIT_DONE;
 }
 
-static void print_permanent(const struct rules_program *p)
+static void print_permanent(const struct rules_program *p, struct arena *a)
 {
     for (size_t i = 0; i < rules_program_facts(p)->table_count; i++) {
-        if (rules_table_is_personal(p, i) && !rules_table_is_removed(p, i)) {
-            show_json_line(
-                json_pack("{so}", "never_removed", show_text(rules_program_table(p, i)->name)));
+        if (!rules_table_is_personal(p, i)) {
+            continue;
+        }
+        const struct rules_table_end end = rules_table_end(p, i, a);
+        if (end.fate == RULES_TABLE_STAYS) {
+            show_json_line(json_pack("{so so*}", "never_removed",
+                                     show_text(rules_program_table(p, i)->name), "reason",
+                                     end.forever.size > 0 ? show_text(end.forever) : NULL));
         }
     }
 }
@@ -301,7 +307,7 @@ static int run_check(const struct given *g)
         code = check_against(g, &t, &map);
         code = code == EXIT_DONE ? variants_visit(&t, NULL, NULL) : code;
     } else if (given_has(g, "retention")) {
-        print_permanent(t.program);
+        print_permanent(t.program, &map.arena);
     } else {
         print_facts(&t, &map);
         code = variants_visit(&t, &(struct plain_text){t.program, &map}, print_variant);

@@ -11,4 +11,8 @@ struct delivered_module {
 
 extern const struct delivered_module MODULES[];
 
+/* The presentation files of contracts/ as one JSON array, with only
+ * `match`, `labels` and `phrases`. */
+extern const struct bytes TRANSLATIONS;
+
 #endif

@@ -63,26 +63,3 @@ bool rules_table_is_personal(const struct rules_program *program, size_t table)
     }
     return personal && !t->uses;
 }
-
-static bool removes(const struct block *block, const struct table *table)
-{
-    for (size_t i = 0; block != NULL && i < block->count; i++) {
-        const struct stmt *s = block->at[i];
-        if ((s->kind == STMT_REMOVE && s->to.ref.table == table) || removes(s->body, table) ||
-            removes(s->other, table)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool rules_table_is_removed(const struct rules_program *program, size_t table)
-{
-    require(table < program->table_count);
-    for (size_t i = 0; i < program->event_count; i++) {
-        if (removes(program->events[i]->body, program->tables[table])) {
-            return true;
-        }
-    }
-    return false;
-}

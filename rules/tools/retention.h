@@ -33,7 +33,4 @@ struct bytes rules_date_column(const struct rules_program *program, size_t table
 /* Whether it is one of the contract's own tables, and a row can name a party. */
 bool rules_table_is_personal(const struct rules_program *program, size_t table);
 
-/* Whether some event has a `remove` for it. */
-bool rules_table_is_removed(const struct rules_program *program, size_t table);
-
 #endif

@@ -1,5 +1,6 @@
 #include "apps/common/letters/labels.h"
 
+#include "cli/template/modules.h"
 #include "crypto/keyfile.h"
 #include "rules/model/program.h"
 
@@ -42,7 +43,7 @@ static size_t rank_of(const json_t *file, const struct rules_program *program)
     return json_array_size(events);
 }
 
-static void merge_matching(json_t *files, const struct rules_program *program, json_t *ret)
+static void merge_matching(json_t *files, const struct rules_program *program, struct labels *ret)
 {
     for (;;) {
         size_t best = 0;
@@ -55,7 +56,9 @@ static void merge_matching(json_t *files, const struct rules_program *program, j
         if (rank_of(json_array_get(files, best), program) == 0) {
             return;
         }
-        json_object_update_missing(ret, json_object_get(json_array_get(files, best), "labels"));
+        const json_t *file = json_array_get(files, best);
+        json_object_update_missing(ret->by_key, json_object_get(file, "labels"));
+        json_object_update_missing(ret->phrases, json_object_get(file, "phrases"));
         json_array_remove(files, best);
     }
 }
@@ -72,8 +75,10 @@ static err parse(const char *path, struct bytes text, const struct rules_program
     }
     const bool is_foreign = json_is_object(file) && rank_of(file, program) == 0;
     json_t *files = json_is_array(file) ? file : json_pack("[o]", file);
-    ret->by_key = json_object();
-    merge_matching(files, program, ret->by_key);
+    if (ret->by_key == NULL) {
+        *ret = (struct labels){json_object(), json_object()};
+    }
+    merge_matching(files, program, ret);
     json_decref(files);
     return is_foreign
                ? err_fail(reterr, ERR_INVALID, "%s: its `match` does not fit this contract", path)
@@ -83,7 +88,7 @@ static err parse(const char *path, struct bytes text, const struct rules_program
 err labels_read(const char *path, const struct rules_program *program, struct labels *ret,
                 struct errtext *reterr)
 {
-    *ret = (struct labels){NULL};
+    *ret = (struct labels){NULL, NULL};
     if (path == NULL) {
         return err_ok();
     }
@@ -93,6 +98,23 @@ err labels_read(const char *path, const struct rules_program *program, struct la
     e = failed(e) ? e : parse(path, buf_bytes(&text), program, ret, reterr);
     buf_done(&text);
     return e;
+}
+
+err labels_read_with_delivered(const char *path, const struct rules_program *program,
+                               struct labels *ret, struct errtext *reterr)
+{
+    const err e = labels_read(path, program, ret, reterr);
+    const bool was_parsed = ret->by_key != NULL;
+    return failed(e) && !was_parsed ? e : parse("delivered", TRANSLATIONS, program, ret, reterr);
+}
+
+const char *labels_phrase(const struct labels *labels, const struct locale *locale,
+                          const char *source)
+{
+    const json_t *texts = json_object_get(labels->phrases, source);
+    const char *text = json_string_value(json_object_get(texts, locale_tag(locale)));
+    text = text != NULL ? text : json_string_value(json_object_get(texts, "en"));
+    return text != NULL ? text : source;
 }
 
 const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key)
@@ -106,5 +128,6 @@ const char *labels_find(const struct labels *labels, const struct locale *locale
 void labels_done(struct labels *labels)
 {
     json_decref(labels->by_key);
-    *labels = (struct labels){NULL};
+    json_decref(labels->phrases);
+    *labels = (struct labels){NULL, NULL};
 }

@@ -359,7 +359,8 @@ static void put_margins(struct canvas *c, const struct document *d, PangoLayout 
     const struct canvas_column right = {LEFT, WIDTH, CANVAS_RIGHT};
     const double y = c->bottom + GAP;
     const int count = c->page_count;
-    char *running = g_strconcat(d->title, " · ", d->recipient.name, NULL);
+    char *running =
+        g_strconcat(d->title, d->recipient.name[0] == '\0' ? "" : " · ", d->recipient.name, NULL);
     c->bottom = A4_HEIGHT;
     for (int page = 0; page < count; page++) {
         const struct canvas_position at = {page, y};

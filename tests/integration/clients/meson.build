@@ -14,6 +14,7 @@ scripts += {
   'gateway': [files('gateway.py'), []],
   'gateway_jobs': [files('gateway_jobs.py'), []],
   'guide_readme': [files('tutorials.py'), ['--page', '../README.md']],
+  'optional_contracts': [files('optional_contracts.py'), []],
   'partial_views': [files('partial_views.py'), []],
   'partial_views_level_1': [files('partial_views.py'), ['--level', '1']],
   'party_index': [files('party_index.py'), []],

@@ -212,6 +212,21 @@ def test_add_bank():
     has(read("src/a.rules"), "include payments(")
 
 
+def test_add_retention():
+    tables = "table loan [who: party] { due: date, for_whom?: party }\ntable total { n: int }\n"
+    write("a.rules", PLAIN + tables + paying("pays"))
+    add = "new", "a.rules", "--add", "retention", "--signer", "office"
+    equal(json.loads(run(*add, "--json").stdout)["first_clause"], 10)
+    has(tested("a.rules"), "pays")
+    has(run("check", "a.rules", "--retention").stdout,
+        '{"never_removed":"loan","reason":"no period has been decided"}')
+    has(run(*add, code=2).stderr, "retention_floor already")
+    source = read("a.rules").replace('keep loan forever "no period has been decided"\n', "")
+    write("a.rules", source.replace("// keep", "keep").replace("//   ", "  ").replace("// }", "}"))
+    assert "loan" not in run("check", "a.rules", "--retention").stdout
+    has(run("check", "a.rules").stdout, '"event":"sweep_loan"')
+
+
 def test_bank_wallet_writes_off():
     write("a.rules", WALLETS + INCLUDE.replace(
         ") from clause 10", ", writes_off: true, approver: office, loss: till)"))
