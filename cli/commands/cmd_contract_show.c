@@ -80,7 +80,8 @@ static void print_rights(const struct rules_program *p, const struct rules_right
     }
     printf("\neach party reads the rows and accounts that name it, in\n  ");
     print_names(p, s->table_bears, s->family_bears, true);
-    printf("nobody else reads these, because they name no party\n  ");
+    printf("nobody else reads these, because they name no party%s\n  ",
+           s->table_secret != NULL ? " or are secret" : "");
     print_names(p, s->table_bears, s->family_bears, false);
 }
 
@@ -145,6 +146,9 @@ static struct rules_rights rights_at(uint32_t level, const struct rules_program 
     struct rules_diag diag;
     if (level < LEVEL_4 || rules_policy_language(policy_text) < RULES_POLICY_REMOVING) {
         return rules_rights_of(p, a);
+    }
+    if (level < LEVEL_5 && rules_policy_language(policy_text) >= RULES_POLICY_HIDING) {
+        return rules_rights_under(p, bytes_text("access 2"), NULL, a); /* as the nodes do */
     }
     const bool valid = !failed(rules_policy_compile(p, policy_text, &policy, &diag));
     const struct rules_rights rights = rules_rights_under(p, policy_text, valid ? policy : NULL, a);

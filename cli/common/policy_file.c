@@ -78,7 +78,8 @@ void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_c
                                            "every client certificate of a reader's institution,"
                                          : "every client certificate of every institution";
     for (size_t i = 0; i < policy->statement_count; i++) {
-        if (policy->statements[i]->kind == POLICY_SENSITIVE) {
+        if (policy->statements[i]->kind == POLICY_SENSITIVE ||
+            policy->statements[i]->kind == POLICY_SECRET) {
             complain(EXIT_DONE,
                      "warning: %.*s holds sensitive data (%.*s), and strict reads are off: %s can "
                      "read it. To turn them on, %s",

@@ -8,11 +8,10 @@
 #include "rules/access/rights.h"
 #include "rules/model/compile.h"
 
-static const char *const KINDS[] = {[POLICY_ALLOW] = "allow",
-                                    [POLICY_REPRESENTATIVES] = "representatives",
-                                    [POLICY_SENSITIVE] = "sensitive",
-                                    [POLICY_DEFINE] = "define",
-                                    [POLICY_ONLY] = "only"};
+static const char *const KINDS[] = {
+    [POLICY_ALLOW] = "allow",         [POLICY_REPRESENTATIVES] = "representatives",
+    [POLICY_SENSITIVE] = "sensitive", [POLICY_DEFINE] = "define",
+    [POLICY_ONLY] = "only",           [POLICY_SECRET] = "secret"};
 
 static json_t *subject_json(const struct rules_subject *s)
 {
@@ -146,6 +145,9 @@ static void print_statement(const json_t *s, const struct reader *r)
     const bool sensitive = strcmp(kind, KINDS[POLICY_SENSITIVE]) == 0;
     if (sensitive || strcmp(kind, KINDS[POLICY_ONLY]) == 0) {
         title = TOLD(r, sensitive ? WORD_POLICY_SENSITIVE : WORD_POLICY_ONLY, title);
+    }
+    if (strcmp(kind, KINDS[POLICY_SECRET]) == 0) {
+        title = TOLD(r, WORD_POLICY_SECRET, title);
     }
     printf("\n  %s\n", title);
     print_list(json_object_get(s, "data"), words_text(r->language, WORD_POLICY_DATA));

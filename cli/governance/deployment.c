@@ -166,7 +166,7 @@ static err put_policy_if_any(struct session *s, const struct rules_program *prog
     if (status->level < LEVEL_3 && !source->named) {
         struct bytes text = {0};
         if (!failed(policy_text(s, source, &text)) &&
-            rules_policy_language(text) == RULES_POLICY_REMOVING) {
+            rules_policy_language(text) >= RULES_POLICY_REMOVING) {
             return read_policy(s, source, status->level, &text);
         }
         complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3",

@@ -13,6 +13,7 @@
 struct rights {
     json_t *granted;   /* "meaning of the reader, data": [reader, data] */
     json_t *sensitive; /* data: true */
+    json_t *secret;    /* likewise */
     struct arena *arena;
     struct source_tokens source; /* the contract, then the policy */
 };
@@ -118,8 +119,14 @@ static void add_statement(struct rights *r, const json_t *statement)
     const char *kind = json_string_value(json_object_get(statement, "kind"));
     const json_t *readers = json_object_get(statement, "readers");
     const json_t *data = json_object_get(statement, "data");
-    for (size_t i = 0; strcmp(kind, "sensitive") == 0 && i < json_array_size(data); i++) {
-        json_object_set_new(r->sensitive, json_string_value(json_array_get(data, i)), json_true());
+    const bool secret = strcmp(kind, "secret") == 0;
+    for (size_t i = 0; (secret || strcmp(kind, "sensitive") == 0) && i < json_array_size(data);
+         i++) {
+        const char *name = json_string_value(json_array_get(data, i));
+        json_object_set_new(r->sensitive, name, json_true());
+        if (secret) {
+            json_object_set_new(r->secret, name, json_true());
+        }
     }
     for (size_t k = 0; strcmp(kind, "allow") == 0 && k < json_array_size(readers); k++) {
         const char *reader = json_string_value(json_array_get(readers, k));
@@ -132,7 +139,8 @@ static void add_statement(struct rights *r, const json_t *statement)
 
 static struct rights rights_of(const struct read_rules *rules, struct arena *a)
 {
-    struct rights r = {.granted = json_object(), .sensitive = json_object(), .arena = a};
+    struct rights r = {
+        .granted = json_object(), .sensitive = json_object(), .secret = json_object(), .arena = a};
     struct source_tokens policy = {0};
     json_t *shown = policy_show_json(rules->program, rules->policy);
     const json_t *statements = json_object_get(shown, "statements");
@@ -153,6 +161,18 @@ static struct rights rights_of(const struct read_rules *rules, struct arena *a)
     return r;
 }
 
+/* A table that is no longer secret is read by the parties in its rows. */
+static void grant_revealed(const struct rights *had, struct rights *has)
+{
+    static const char READER[] = "each party that a row names";
+    for (void *at = json_object_iter(had->secret); at != NULL;
+         at = json_object_iter_next(had->secret, at)) {
+        if (json_object_get(has->secret, json_object_iter_key(at)) == NULL) {
+            grant(has, READER, READER, json_object_iter_key(at));
+        }
+    }
+}
+
 json_t *read_widening(const struct read_rules *before, const struct read_rules *after)
 {
     struct arena a;
@@ -162,7 +182,8 @@ json_t *read_widening(const struct read_rules *before, const struct read_rules *
     json_t *value;
     arena_init(&a, TEMPLATE_ARENA_MAX);
     const struct rights had = rights_of(before, &a);
-    const struct rights has = rights_of(after, &a);
+    struct rights has = rights_of(after, &a);
+    grant_revealed(&had, &has);
     json_object_foreach(has.granted, key, value)
     {
         const char *reader = json_string_value(json_array_get(value, 0));
@@ -182,6 +203,8 @@ json_t *read_widening(const struct read_rules *before, const struct read_rules *
     }
     json_decref(had.granted);
     json_decref(had.sensitive);
+    json_decref(had.secret);
+    json_decref(has.secret);
     json_decref(has.granted);
     json_decref(has.sensitive);
     arena_done(&a);

@@ -21,7 +21,8 @@ static size_t withouts_end(const struct source_tokens *exact)
 
 static bool begins_statement(const struct source_tokens *k, size_t i)
 {
-    static const char *const WORDS[] = {"allow", "only", "representatives", "sensitive", "test"};
+    static const char *const WORDS[] = {"allow",  "only",      "representatives",
+                                        "secret", "sensitive", "test"};
     for (size_t w = 0; w < sizeof WORDS / sizeof *WORDS; w++) {
         if (token_is(&k->at[i], WORDS[w]) && k->at[i + 1].kind == TOKEN_STRING) {
             return true;
@@ -65,7 +66,7 @@ static void put_kept(const struct source_tokens *k, const bool *dropped, struct 
     const struct token *language = &k->at[1];
     size_t from = end_of(language);
     buf_put(out, k->text.data, language->offset);
-    buf_put_text(out, "2");
+    buf_put_text(out, token_is(language, "3") ? "3" : "2");
     for (size_t i = 0; i < k->count; i = statement_end(k, i)) {
         const size_t until = end_of(&k->at[statement_end(k, i) - 1]);
         if (!dropped[i] && tokens_test_end(k, i) == 0) {

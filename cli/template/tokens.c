@@ -98,8 +98,8 @@ size_t tokens_next_declaration(const struct source_tokens *t, size_t i)
     static const char *const OF_CONTRACTS[] = {"measure", "party", "term",   "parameter",
                                                "define",  "on",    "record", "table",
                                                "account", "uses",  "test",   NULL};
-    static const char *const OF_POLICIES[] = {"allow", "only", "sensitive", "representatives",
-                                              NULL};
+    static const char *const OF_POLICIES[] = {"allow",           "only", "secret", "sensitive",
+                                              "representatives", NULL};
     while (i < t->count && !is_any(&t->at[i], OF_CONTRACTS) &&
            !(is_any(&t->at[i], OF_POLICIES) && t->at[i + 1].kind == TOKEN_STRING)) {
         i = tokens_skip(t, i);

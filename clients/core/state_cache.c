@@ -11,6 +11,7 @@
 #include "clients/core/rows.h"
 #include "proto/service.h"
 #include "rules/model/civil.h"
+#include "rules/model/program.h"
 
 enum { PAGE_ARENA = 64 << 20, KEY_MAX = 1 << 20 };
 
@@ -89,6 +90,15 @@ static err read_rows(struct mirror *m, struct page *page, const struct rows_repl
     return e;
 }
 
+/* Of the tables that name people, a node refuses only a secret one. Like the hidden rows of any
+ * other, its rows count as missing, and the result as sifted. */
+static bool is_secret(const struct mirror *m, size_t table, err e)
+{
+    const struct table *t = m->program->tables[table];
+    return session_is_hidden(m->session, e) && !m->session->profile.auditor && t->uses &&
+           t->key_count > 0 && t->row->fields[0].type->kind == TYPE_PARTY;
+}
+
 /* A page token is the key with which a page begins (query.proto). */
 static err fetch(struct mirror *m, size_t table, struct bytes from, struct page *page)
 {
@@ -101,7 +111,13 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     arena_reset(&page->arena);
     page->table = table;
     page->from = arena_copy(&page->arena, from);
-    TRY(rows_fetch_page(m->session, &q, &page->arena, &r));
+    struct rows_reply none = {.sifted = true};
+    const err e = rows_fetch_page(m->session, &q, &page->arena, &r);
+    if (is_secret(m, table, e)) {
+        r = &none;
+    } else {
+        TRY(e);
+    }
     m->sifted = m->sifted || r->sifted;
     return read_rows(m, page, r);
 }

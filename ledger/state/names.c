@@ -8,8 +8,10 @@
 #include "crypto/sha256.h"
 #include "ledger/state/state.h"
 #include "rules/access/owners.h"
+#include "rules/access/policy.h"
 
 enum { NAME_VERSION = 1, KNOWN_MAX = 65536 /* some 10 MB */ };
+enum { POLICY_ARENA_MAX = 4 * READ_POLICY_BYTES_MAX };
 
 void names_init(struct names *n, const uint64_t map_seed[2])
 {
@@ -166,16 +168,43 @@ void name_conceal(struct ledger *l, struct bytes key, struct bytes value)
 struct taking {
     struct ledger *l;
     const char *institution;
+    const struct rules_program *program;
+    size_t table; /* of the current row; SIZE_MAX: it is an account */
+    struct arena arena;
+    bool has_policy;
+    struct bytes policy; /* its source, read when the first new name is found */
 };
+
+/* A reservation would show that somebody has written the name. The policy is that of the version
+ * that decided, as of the previous block. */
+static bool is_in_secret_row(struct taking *t)
+{
+    const struct rules_facts *facts = rules_program_facts(t->program);
+    if (t->table == SIZE_MAX || ledger_level(t->l) < LEVEL_5) {
+        return false;
+    }
+    if (!t->has_policy) {
+        struct ledger_read_policy stored;
+        struct errtext why;
+        if (failed(ledger_read_policy(t->l, facts->contract, (uint64_t)facts->version, &t->arena,
+                                      &stored, &why))) {
+            die("state database: %s", why.text);
+        }
+        t->policy = stored.text;
+        t->has_policy = true;
+    }
+    return rules_policy_source_hides(t->policy, rules_program_table(t->program, t->table)->name);
+}
 
 static void take(void *ctx, struct bytes name)
 {
-    const struct taking *t = ctx;
+    struct taking *t = ctx;
     const char *known = map_get(&t->l->names.known, name);
     if (known != NULL && known[0] != '\0') {
         return; /* as nearly all are: a quarter-hour names each meter dozens of times */
     }
-    if (parties_find(&t->l->parties, name) == NULL && names_owner(t->l, name)[0] == '\0') {
+    if (parties_find(&t->l->parties, name) == NULL && names_owner(t->l, name)[0] == '\0' &&
+        !is_in_secret_row(t)) {
         name_put(t->l, name, t->institution);
     }
 }
@@ -183,14 +212,18 @@ static void take(void *ctx, struct bytes name)
 void names_take(struct ledger *l, const struct rules_program *program, const struct rules_out *out,
                 const char *institution)
 {
-    struct taking taking = {l, institution};
+    struct taking taking = {.l = l, .institution = institution, .program = program};
     const struct rules_owners to = {take, &taking, &l->apply.event_arena};
+    arena_init(&taking.arena, POLICY_ARENA_MAX);
     for (size_t i = 0; i < out->row_count; i++) {
         const struct rules_row_change *change = &out->rows[i];
+        taking.table = change->table;
         if (!change->removed) {
             rules_owners_of_change(program, change, &to);
         }
     }
+    arena_done(&taking.arena);
+    taking.table = SIZE_MAX;
     const struct account_list *touched = &l->accounts.touched;
     for (size_t i = 0; out->posting_count > 0 && i < touched->count; i++) {
         const struct ledger_account *account = touched->items[i];

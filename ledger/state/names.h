@@ -5,6 +5,7 @@
  *     --> the name belongs to that party's institution
  *
  * From level 3 on, so does an `anyone` event whose signer is a party of the contract's header.
+ * From level 5 on, a row of a table that the read policy makes secret reserves no name.
  *
  * Names that others write (a household pays somebody) belong to nobody; whoever registers one first
  * has it, as at level 1. A majority of institutions can give a name to another one (`name_assign`):

@@ -1,5 +1,6 @@
 /* Read policies (level 3): one text per contract version, stored as voted. Apply never compiles a
- * policy, so the policy language can change without a feature level.
+ * policy, so the policy language can change without a feature level. It only looks for the names of
+ * secret tables (names.h).
  *
  * Stored in FAMILY_META under "policy/", contract, 00, u64 contract version: u8 version, u64
  * revision, u64 height, sized text. Only revisions are kept in memory. Loop only. */

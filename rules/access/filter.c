@@ -109,9 +109,22 @@ static void find_own(void *ctx, struct bytes party)
     f->found = f->found || f->who->owns(f->who->ctx, party);
 }
 
-bool rules_filter_owns(const struct rules_program *program, const struct rules_item *item,
+bool rules_filter_is_secret(const struct rules_book *b, const struct rules_subject *subject)
+{
+    if (b->sight->table_secret == NULL || subject->kind != RULES_SUBJECT_TABLE) {
+        return false;
+    }
+    const struct table *t = program_table(b->program, subject->name);
+    return t != NULL && b->sight->table_secret[t->index];
+}
+
+bool rules_filter_owns(const struct rules_book *b, const struct rules_item *item,
                        const struct rules_reader *who)
 {
+    const struct rules_program *program = b->program;
+    if (rules_filter_is_secret(b, &item->subject)) {
+        return false;
+    }
     if (item->key.size > 0) {
         struct finding f = {.who = who};
         struct arena a;
@@ -149,8 +162,7 @@ bool rules_filter_allows_subject(const struct rules_book *b, const struct rules_
 bool rules_filter_allows(const struct rules_book *b, const struct rules_item *item,
                          const struct rules_reader *who)
 {
-    return rules_filter_owns(b->program, item, who) ||
-           rules_filter_allows_subject(b, &item->subject, who) ||
+    return rules_filter_owns(b, item, who) || rules_filter_allows_subject(b, &item->subject, who) ||
            (b->policy != NULL && rules_policy_allows(b->policy, item, who->policy, NULL));
 }
 

@@ -26,9 +26,12 @@ struct rules_book {
 bool rules_filter_allows(const struct rules_book *b, const struct rules_item *item,
                          const struct rules_reader *who);
 
+/* Whether it is a secret table, whose rows refer to nobody. */
+bool rules_filter_is_secret(const struct rules_book *b, const struct rules_subject *subject);
+
 /* Whether a row or account refers to a party of theirs. A stored key may lack its last components.
  * `owns` is called for each party until it returns true. */
-bool rules_filter_owns(const struct rules_program *program, const struct rules_item *item,
+bool rules_filter_owns(const struct rules_book *b, const struct rules_item *item,
                        const struct rules_reader *who);
 
 /* Calls on_item for each row, account and emitted event in a list of effects. */

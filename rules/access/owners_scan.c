@@ -147,7 +147,7 @@ void rules_owners_scan_rows(const struct rules_program *program, size_t table,
 
 /* ["transfer",clause,line,family,[keys],family,[keys],...], with one account "issue" and "retire";
  * ["put",line,table,[keys],{fields}], without fields "del". */
-static void scan_effect(struct scan *s, const struct rules_program *program)
+static void scan_effect(struct scan *s, const struct rules_program *program, const bool *secret)
 {
     const struct bytes kind = take_text(s);
     const bool two = bytes_equal(kind, bytes_text("transfer"));
@@ -165,6 +165,7 @@ static void scan_effect(struct scan *s, const struct rules_program *program)
             f = program_family(program, take_text(s));
         } else if (writes && part == 2) {
             t = program_table(program, take_text(s));
+            t = t != NULL && secret != NULL && secret[t->index] ? NULL : t;
         } else if (t != NULL && part == 3) {
             scan_keys(s, t->row->fields, t->key_count);
         } else if (t != NULL && part == 4 && rules_owners_in_fields(t)) {
@@ -173,8 +174,8 @@ static void scan_effect(struct scan *s, const struct rules_program *program)
     }
 }
 
-void rules_owners_scan_effects(const struct rules_program *program, struct bytes json,
-                               const struct rules_owners *to)
+void rules_owners_scan_effects(const struct rules_program *program, const bool *secret,
+                               struct bytes json, const struct rules_owners *to)
 {
     require(program != NULL);
     if (json.size == 0) {
@@ -183,7 +184,7 @@ void rules_owners_scan_effects(const struct rules_program *program, struct bytes
     struct scan s = {json.data, json.data + json.size, to};
     for (bool more = take(&s, '['); more; more = next(&s)) {
         if (take(&s, '[')) {
-            scan_effect(&s, program);
+            scan_effect(&s, program, secret);
         }
     }
 }

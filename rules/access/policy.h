@@ -1,7 +1,7 @@
 /* Read policies (docs/reference/read-policies.md): readers that NAME.access adds to those inferred
  * from NAME.rules (rights.h), and inferred ones that it removes. A policy is evaluated on reads
- * only, never by apply. A rule that
- * cannot be evaluated, such as a lookup of a missing row, adds no reader.
+ * only, never by apply. A rule that cannot be evaluated, such as a lookup of a missing row, adds no
+ * reader.
  *
  *     access 1 for version 3
  *     representatives "A mandate is in force" from latest: agent for holder if runs(this.id)
@@ -26,12 +26,17 @@ enum {
 enum {
     RULES_POLICY_ADDING = 1,   /* only adds readers */
     RULES_POLICY_REMOVING = 2, /* has `only`, which nodes enforce from feature level 4 */
+    RULES_POLICY_HIDING = 3,   /* has `secret`, from feature level 5 */
 };
 
 struct rules_policy;
 
 /* The version that a source declares, also if the rest does not compile; 0: it declares none. */
 uint32_t rules_policy_language(struct bytes text);
+
+/* Whether a `secret` statement of the source names that table, also if the rest does not compile.
+ * Apply asks this from level 5, so its answers must never change. */
+bool rules_policy_source_hides(struct bytes text, struct bytes table);
 
 /* Compiles a policy for one contract version. The result shares the declarations of `program`,
  * so after that is freed, the policy can only be freed too. It does not refer to `text`.
@@ -108,17 +113,21 @@ enum rules_reach rules_policy_reach(const struct rules_policy *policy,
                                     const struct rules_subject *subject,
                                     const struct rules_policy_reader *reader);
 
-/* Whether an `only` statement takes a table or account family from a party of the header. It does
+/* Whether `only` or `secret` takes a table or account family from a party of the header. It does
  * not if a rule opens all of it to that party, or to everybody, without a condition. */
 bool rules_policy_removes(const struct rules_policy *policy, const struct rules_subject *subject,
                           struct bytes party);
+
+/* Whether a `secret` statement names it. */
+bool rules_policy_hides(const struct rules_policy *policy, const struct rules_subject *subject);
 
 /* Whether one of the reader's listed parties represents `holder` now. Not transitive. */
 bool rules_policy_represents(const struct rules_policy *policy,
                              const struct rules_policy_reader *reader, struct bytes holder);
 
 /* Calls on_party for each party that a FIELD or LOOKUP route finds for the item, whatever the
- * rule's condition: whose data it is, for the access log. Uses only the reader's store and time. */
+ * rule's condition: whose data it is, for the access log. A secret row is nobody's. Uses only the
+ * reader's store and time. */
 void rules_policy_parties(const struct rules_policy *policy, const struct rules_item *item,
                           const struct rules_policy_reader *reader, void *ctx,
                           void (*on_party)(void *ctx, struct bytes party));
@@ -153,7 +162,7 @@ struct rules_route {
 
 struct rules_policy_facts {
     size_t route_count, test_count;
-    bool sensitive;              /* it marks some data as sensitive */
+    bool sensitive;              /* it marks some data as sensitive or secret */
     const struct bytes *imports; /* the contracts that its own `uses` declarations name */
     size_t import_count;
     /* The table of mandates, whose two keys are parties. Whom an agent may represent is in the rows

@@ -205,6 +205,35 @@ static void parse_only(struct policy_parser *p)
     }
 }
 
+/* An account cannot be secret: a transfer shows it to the readers of the other side. */
+static void parse_secret(struct policy_parser *p)
+{
+    struct parser *x = &p->x;
+    const uint32_t first = x->at - 1;
+    if (p->language < RULES_POLICY_HIDING) {
+        compile_fail(x->c, first,
+                     "'secret' needs 'access 3' in the first line, and feature level 5");
+    }
+    begin_statement(p, POLICY_SECRET);
+    parse_subjects(p);
+    for (size_t i = 0; i < p->pc.statement->subject_count; i++) {
+        const struct rules_subject *subject = p->pc.statement->subjects[i];
+        if (subject->kind != RULES_SUBJECT_TABLE) {
+            compile_fail(x->c, first, "'secret' takes tables, not '%s %.*s'",
+                         policy_keyword(subject->kind), BYTES_ARG(subject->name));
+        }
+        if (!rules_policy_source_hides(x->c->text, subject->name)) {
+            compile_fail(x->c, first, "nodes would overlook this statement; put it further up");
+        }
+        struct policy_target *target = policy_find_target(p->pc.policy, subject);
+        target->only = target->secret = true;
+    }
+    if (token_is(parse_peek(x), "to")) {
+        compile_fail(x->c, x->at, "'secret' names no readers; add them with 'allow'");
+    }
+    p->pc.policy->facts.sensitive = true;
+}
+
 static uint32_t parse_mandate_key(struct parser *x, const struct table *t)
 {
     const struct bytes name = parse_any_name(x, "a key of the table");
@@ -359,9 +388,9 @@ static uint64_t parse_policy_header(struct parser *x)
     const struct rules_facts *contract = &x->p->facts;
     parse_expect(x, "access", "as the first word of a read policy: access 1 for version 1");
     const uint64_t language = parse_int(x, "the version of the language", INT64_MAX);
-    if ((language != RULES_POLICY_ADDING && language != RULES_POLICY_REMOVING) ||
-        (language == RULES_POLICY_REMOVING && rules_policy_language(x->c->text) != language)) {
-        compile_fail(x->c, x->at - 1, "the policy languages are 'access 1' and 'access 2'");
+    if (language < RULES_POLICY_ADDING || language > RULES_POLICY_HIDING ||
+        (language >= RULES_POLICY_REMOVING && rules_policy_language(x->c->text) != language)) {
+        compile_fail(x->c, x->at - 1, "the policy languages are 'access 1' to 'access 3'");
     }
     parse_expect(x, "for", "then the contract version: for version 1");
     parse_expect(x, "version", "then the contract version: for version 1");
@@ -389,6 +418,8 @@ static void parse_policy_statement(struct policy_parser *p)
         p->pc.policy->facts.sensitive = true;
     } else if (parse_take(x, "only")) {
         parse_only(p);
+    } else if (parse_take(x, "secret")) {
+        parse_secret(p);
     } else if (parse_take(x, "test")) {
         parse_policy_test(p);
     } else if (token_is(parse_peek(x), "uses") || token_is(parse_peek(x), "define")) {
@@ -396,7 +427,7 @@ static void parse_policy_statement(struct policy_parser *p)
     } else {
         compile_fail(
             x->c, x->at,
-            "a statement is expected here: allow, representatives, sensitive, only, test%s",
+            "a statement is expected here: allow, representatives, sensitive, only, secret, test%s",
             parse_hint(x));
     }
 }

@@ -368,6 +368,12 @@ bool rules_policy_removes(const struct rules_policy *policy, const struct rules_
     return true;
 }
 
+bool rules_policy_hides(const struct rules_policy *policy, const struct rules_subject *subject)
+{
+    const struct policy_target *target = policy_find_target(policy, subject);
+    return target != NULL && target->secret;
+}
+
 bool rules_policy_represents(const struct rules_policy *policy,
                              const struct rules_policy_reader *reader, struct bytes holder)
 {
@@ -391,6 +397,9 @@ void rules_policy_parties(const struct rules_policy *policy, const struct rules_
                           void (*on_party)(void *ctx, struct bytes party))
 {
     struct decision d;
+    if (rules_policy_hides(policy, &item->subject)) {
+        return;
+    }
     decision_init(&d, policy, reader);
     decode_item(&d, item);
     for (size_t i = 0; i < policy->facts.route_count; i++) {

@@ -1,5 +1,6 @@
-/* Reads a policy's language version without the lexer, which refuses a source as a whole: a node
- * must know that a policy removes readers even if a later line is broken. */
+/* Reads a policy's language version and secret tables without the lexer, which refuses a source as
+ * a whole: a node must know that a policy removes readers even if a later line is broken, and apply
+ * must not depend on the policy compiler, which changes without a feature level. */
 #include <string.h>
 
 #include "rules/access/policy.h"
@@ -36,4 +37,96 @@ uint32_t rules_policy_language(struct bytes text)
         language = language < LANGUAGE_MAX ? language : LANGUAGE_MAX;
     }
     return language;
+}
+
+/* ---- secret tables ---- */
+
+/* `word` is a name, a number, a string with its quotes, or one other character; empty at the end. */
+struct words {
+    struct bytes rest, word;
+    bool is_string;
+};
+
+static bool is_name_byte(uint8_t c)
+{
+    return c == '_' || (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
+}
+
+/* The size of a prefix such as `br` if a string begins here; -1 if none does. */
+static int string_prefix(struct bytes text, bool *ret_raw)
+{
+    size_t at = text.size > 0 && (text.data[0] | 0x20) == 'b';
+    *ret_raw = at < text.size && (text.data[at] | 0x20) == 'r';
+    at += *ret_raw;
+    return at < text.size && (text.data[at] == '"' || text.data[at] == '\'') ? (int)at : -1;
+}
+
+/* The offset after the string whose quote is at `at`. */
+static size_t skip_string(struct bytes text, size_t at, bool raw)
+{
+    const uint8_t *quote = text.data + at;
+    const size_t width = text.size - at >= 3 && quote[1] == *quote && quote[2] == *quote ? 3 : 1;
+    for (at += width; at + width <= text.size; at += text.data[at] == '\\' && !raw ? 2 : 1) {
+        if (memcmp(text.data + at, quote, width) == 0) {
+            return at + width;
+        }
+    }
+    return text.size;
+}
+
+static void next_word(struct words *w)
+{
+    const size_t blank = skip_blank(w->rest, 0);
+    const struct bytes text = bytes_of(w->rest.data + blank, w->rest.size - blank);
+    bool raw = false;
+    const int prefix = string_prefix(text, &raw);
+    size_t size = prefix >= 0 ? skip_string(text, (size_t)prefix, raw) : 0;
+    while (prefix < 0 && size < text.size && is_name_byte(text.data[size])) {
+        size++;
+    }
+    size += size == 0 && text.size > 0;
+    *w = (struct words){bytes_of(text.data + size, text.size - size), bytes_of(text.data, size),
+                        prefix >= 0};
+}
+
+static bool take_word(struct words *w, struct bytes word)
+{
+    const bool found = bytes_equal(w->word, word);
+    if (found) {
+        next_word(w);
+    }
+    return found;
+}
+
+/* After `secret`: "description" on table a, b, table c */
+static bool statement_names(struct words *w, struct bytes table)
+{
+    if (!w->is_string) {
+        return false;
+    }
+    next_word(w);
+    for (bool more = take_word(w, bytes_text("on")); more; more = take_word(w, bytes_text(","))) {
+        (void)take_word(w, bytes_text("table"));
+        if (bytes_equal(w->word, table)) {
+            return true;
+        }
+        next_word(w);
+    }
+    return false;
+}
+
+bool rules_policy_source_hides(struct bytes text, struct bytes table)
+{
+    struct words w = {.rest = text};
+    if (rules_policy_language(text) < RULES_POLICY_HIDING) {
+        return false;
+    }
+    for (next_word(&w); w.word.size > 0;) {
+        if (!take_word(&w, bytes_text("secret"))) {
+            next_word(&w);
+        } else if (statement_names(&w, table)) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -24,7 +24,8 @@ struct policy_target {
     const struct type *type;   /* of `this`: keys first */
     bool *used;                /* by field: some rule reads it */
     int64_t steps;             /* static bound of all its rules */
-    bool only;                 /* an `only` statement names it */
+    bool only;                 /* an `only` or `secret` statement names it */
+    bool secret;
 };
 
 /* One `to` line for one subject. */
@@ -41,6 +42,7 @@ enum policy_statement_kind {
     POLICY_SENSITIVE,
     POLICY_DEFINE,
     POLICY_ONLY,
+    POLICY_SECRET,
 };
 
 /* A statement as written, for descriptions. */

@@ -245,6 +245,35 @@ static bool family_bears_party(const struct family *family)
     return i < family->key_count;
 }
 
+/* NULL if there is none. */
+static const bool *secret_tables(const struct rules_program *p, struct bytes source,
+                                 const struct rules_policy *policy, struct arena *a)
+{
+    const bool all = policy == NULL && rules_policy_language(source) >= RULES_POLICY_HIDING;
+    bool *secret = NULL;
+    for (size_t i = 0; i < p->table_count; i++) {
+        const struct rules_subject table = {.kind = RULES_SUBJECT_TABLE,
+                                            .name = p->tables[i]->name};
+        if (!p->tables[i]->uses && (policy == NULL ? all : rules_policy_hides(policy, &table))) {
+            secret = secret != NULL ? secret : arena_new(a, p->table_count, sizeof *secret);
+            secret[i] = true;
+        }
+    }
+    return secret;
+}
+
+static const bool *events_touching(const struct rules_program *p, const struct touched *by,
+                                   const bool *tables, struct arena *a)
+{
+    bool *events = arena_new(a, p->event_count + 1, sizeof *events);
+    for (size_t i = 0; i < p->event_count; i++) {
+        for (size_t k = 0; k < p->table_count; k++) {
+            events[i] = events[i] || (tables[k] && by[i].tables[k]);
+        }
+    }
+    return events;
+}
+
 struct rules_rights rules_rights_of(const struct rules_program *program, struct arena *a)
 {
     return rules_rights_under(program, bytes_text(""), NULL, a);
@@ -268,14 +297,18 @@ struct rules_rights rules_rights_under(const struct rules_program *program, stru
     for (size_t i = 0; i < program->party_count; i++) {
         viewers[i] = viewer_of(program, by, i, &removal, a);
     }
+    const bool *secret = secret_tables(program, source, policy, a);
     for (size_t i = 0; i < program->table_count; i++) {
-        tables[i] = bears_party(program->tables[i]->row);
+        tables[i] = bears_party(program->tables[i]->row) && (secret == NULL || !secret[i]);
     }
     for (size_t i = 0; i < program->family_count; i++) {
         families[i] = family_bears_party(program->families[i]);
     }
-    return (struct rules_rights){.viewers = viewers,
-                                 .viewer_count = program->party_count,
-                                 .table_bears = tables,
-                                 .family_bears = families};
+    return (struct rules_rights){
+        .viewers = viewers,
+        .viewer_count = program->party_count,
+        .table_bears = tables,
+        .family_bears = families,
+        .table_secret = secret,
+        .event_secret = secret == NULL ? NULL : events_touching(program, by, secret, a)};
 }

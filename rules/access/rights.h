@@ -6,7 +6,7 @@
  * A party may sign an event that is signed by it, or by anyone as `who` where the source says `who
  * == it`. Tables of other contracts (`uses`) grant no permission. A table whose rows refer to no
  * party is readable only by named parties. A read policy's `only` removes permissions of the first
- * kind. */
+ * kind. Its `secret` removes both kinds: the rows of such a table refer to nobody. */
 #ifndef RULES_ACCESS_RIGHTS_H
 #define RULES_ACCESS_RIGHTS_H
 
@@ -26,6 +26,8 @@ struct rules_rights {
     size_t viewer_count;
     /* By index in the program: whether a row, or an account, may refer to a party. */
     const bool *table_bears, *family_bears;
+    /* The secret tables, and the events that touch one. Both are NULL if there is none. */
+    const bool *table_secret, *event_secret;
 };
 
 /* All of it lives in the arena, and outlives the program. */
@@ -35,7 +37,8 @@ struct rules_policy;
 
 /* The same, less what the program's policy removes: the data, and the decision of each event that
  * touches it. `policy` is NULL if there is none, or if its `source` does not compile. Such a source
- * leaves header parties nothing if its language has `only`. */
+ * leaves header parties nothing if its language has `only`, and makes every table secret if it has
+ * `secret`. */
 struct rules_rights rules_rights_under(const struct rules_program *program, struct bytes source,
                                        const struct rules_policy *policy, struct arena *a);
 

@@ -133,6 +133,14 @@ static void follow_block(struct flow *f, const struct block *block, bool under_s
     }
 }
 
+static struct flow flow_of(const struct rules_program *program, struct rules_secrets *secrets,
+                           struct arena *a)
+{
+    return (struct flow){.secrets = secrets,
+                         .tallies.arena = a,
+                         .line_count = program->tokens[program->token_count - 1].line + 1};
+}
+
 static void follow_event(struct flow *f, const struct event *event, struct arena *a)
 {
     f->slots = arena_new(a, event->slot_count + 1, sizeof *f->slots);
@@ -172,9 +180,7 @@ bool rules_trace_filter(const struct rules_program *program, struct bytes event,
     const struct event *declared = program_event(program, event);
     struct arena arena;
     struct arena scratch;
-    struct flow f = {.secrets = secrets,
-                     .tallies.arena = &arena,
-                     .line_count = program->tokens[program->token_count - 1].line + 1};
+    struct flow f = flow_of(program, secrets, &arena);
     bool complete = true;
     arena_init(&arena, RULES_APPLY_ARENA_MAX);
     arena_init(&scratch, RULES_APPLY_ARENA_MAX);
@@ -193,4 +199,20 @@ bool rules_trace_filter(const struct rules_program *program, struct bytes event,
     arena_done(&scratch);
     arena_done(&arena);
     return complete;
+}
+
+bool rules_trace_hides_line(const struct rules_program *program, struct bytes event, uint32_t line,
+                            struct rules_secrets *secrets)
+{
+    const struct event *declared = program_event(program, event);
+    struct arena arena;
+    struct flow f = flow_of(program, secrets, &arena);
+    if (declared == NULL || line >= f.line_count) {
+        return false;
+    }
+    arena_init(&arena, RULES_APPLY_ARENA_MAX);
+    follow_event(&f, declared, &arena);
+    const bool hidden = f.lines[line];
+    arena_done(&arena);
+    return hidden;
 }

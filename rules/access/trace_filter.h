@@ -20,4 +20,8 @@ struct rules_secrets {
 bool rules_trace_filter(const struct rules_program *program, struct bytes event, struct bytes trace,
                         struct rules_secrets *secrets, struct buf *out);
 
+/* Whether a hidden statement of the event stands on that line. Adds to `secrets` likewise. */
+bool rules_trace_hides_line(const struct rules_program *program, struct bytes event, uint32_t line,
+                            struct rules_secrets *secrets);
+
 #endif

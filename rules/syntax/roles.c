@@ -161,7 +161,7 @@ static bool opens(const struct token *t)
 {
     static const char *const BEFORE_NAME[] = {"define",    "parameter", "module", "include",
                                               "procedure", "do",        NULL};
-    static const char *const BEFORE_TITLE[] = {"allow",           "only",    "sensitive",
+    static const char *const BEFORE_TITLE[] = {"allow",           "only",    "sensitive", "secret",
                                                "representatives", "without", NULL};
     static const char *const NEEDED[] = {"define", "procedure", "table", "account",
                                          "party",  "term",      NULL};

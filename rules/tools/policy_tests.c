@@ -70,7 +70,7 @@ static bool inferred(const struct rules_book *book, const struct policy_assertio
     switch (a->subject.kind) {
     case RULES_SUBJECT_TABLE:
         rules_owners_of_stored(book->program, item->key, &item->stored, &owners);
-        return search.found ||
+        return (search.found && !rules_filter_is_secret(book, &a->subject)) ||
                rules_filter_allows_table(book, a->step.place.ref.table->index, &who);
     case RULES_SUBJECT_ACCOUNT:
         rules_owners_of_key(book->program, item->key, &owners);
@@ -132,7 +132,9 @@ static const char *check_assertion(const void *ctx, struct machine *m, const str
     return arena_printf(
         m->arena, "%.*s %s %.*s%s", BYTES_ARG(a->reader), a->reads ? "does not read" : "reads",
         BYTES_ARG(a->source),
-        by_contract ? " by the contract itself; 'only' can remove a header party's right" : "");
+        by_contract
+            ? " by the contract itself; 'only' can remove a header party's right, and 'secret' any"
+            : "");
 }
 
 void rules_policy_test_run(const struct rules_policy *policy, size_t index, int64_t *steps,

@@ -211,8 +211,10 @@ void sight_table(const struct sight *s, const struct ledger_place *place, bool *
     if (sight_all(s) || !view_open_table(s, place, &a, &table)) {
         return; /* The query reports what is wrong with the place. */
     }
-    /* Without strict reads, a grant for a contract includes the tables that it uses. */
-    if (!ledger_strict_reads(s->node->ledger) && sight_granted(s, place->contract, table.name)) {
+    /* Without strict reads, a grant for a contract includes the tables that it uses, unless they
+     * are secret. */
+    if (!ledger_strict_reads(s->node->ledger) && !rules_filter_is_secret(&a.book, &table) &&
+        sight_granted(s, place->contract, table.name)) {
         return;
     }
     const enum rules_reach reach = view_reach(&a, &table);

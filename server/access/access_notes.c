@@ -67,6 +67,12 @@ void sight_note_party(const struct sight *s, enum look_kind kind, struct bytes p
 
 /* ---- single items ---- */
 
+static bool is_secret(const struct contract_view *v, const struct rules_subject *subject)
+{
+    return subject->kind == RULES_SUBJECT_ARGUMENT ? view_event_secret(v, subject->name)
+                                                   : rules_filter_is_secret(&v->book, subject);
+}
+
 static bool note_and_go_on(const void *ctx, struct bytes party)
 {
     struct noting n = *(const struct noting *)ctx;
@@ -82,7 +88,7 @@ static void note_owners(const struct contract_view *v, enum look_kind kind,
     if (n.trail == NULL) {
         return;
     }
-    (void)rules_filter_owns(v->book.program, item,
+    (void)rules_filter_owns(&v->book, item,
                             &(struct rules_reader){.owns = note_and_go_on, .ctx = &n});
     if (lookups && v->book.policy != NULL) {
         rules_policy_parties(v->book.policy, item, &v->reader, &n, note_party);
@@ -102,7 +108,7 @@ static void find_own(void *ctx, struct bytes party)
 
 static bool is_own_file(const struct contract_view *v, const struct rules_item *item)
 {
-    struct own_search search = {v->s, rules_filter_owns(v->book.program, item, &v->who)};
+    struct own_search search = {v->s, rules_filter_owns(&v->book, item, &v->who)};
     if (!search.found) {
         rules_policy_parties(v->book.policy, item, &v->reader, &search, find_own);
     }
@@ -113,7 +119,7 @@ void sight_note_item(const struct contract_view *v, enum look_kind kind,
                      const struct rules_item *item)
 {
     struct buf holder;
-    if (sight_open(v->s)) {
+    if (sight_open(v->s) || is_secret(v, &item->subject)) {
         return;
     }
     buf_init(&holder, NAME_BYTES_MAX);
@@ -237,7 +243,8 @@ void sight_note_entries(const struct sight *s, enum look_kind kind,
         if (by_item) {
             rules_filter_each_item(entries[i].effects, &notes, note_effect_item);
         } else if (n.trail != NULL) {
-            rules_owners_scan_effects(notes.view.book.program, entries[i].effects, &each);
+            rules_owners_scan_effects(notes.view.book.program, notes.view.book.sight->table_secret,
+                                      entries[i].effects, &each);
         }
     }
 }
@@ -249,11 +256,12 @@ void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes
 }
 
 void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
-                      struct bytes trace)
+                      struct bytes action, struct bytes trace)
 {
     struct ledger_party party;
     struct contract_view a;
-    if (sight_open(s) || trace.size == 0 || !view_open(s, contract, &a)) {
+    if (sight_open(s) || trace.size == 0 || !view_open(s, contract, &a) ||
+        view_event_secret(&a, action)) {
         return;
     }
     struct noting n = {s, trail_in(&a, kind)};

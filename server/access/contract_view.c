@@ -61,6 +61,7 @@ static struct rules_rights load_rights(const struct ledger *l, const struct ledg
                                        uint64_t *ret_revision)
 {
     const bool enforces_only = ledger_level(l) >= LEVEL_4;
+    const bool enforces_secret = ledger_level(l) >= LEVEL_5;
     struct ledger_read_policy stored = {.revision = 0};
     struct rules_diag diag;
     struct errtext why;
@@ -68,11 +69,17 @@ static struct rules_rights load_rights(const struct ledger *l, const struct ledg
     if (failed(ledger_read_policy(l, c->name, c->version, a, &stored, &why))) {
         log_error("cannot load the read policy of %.*s: %s", (int)c->name.size,
                   (const char *)c->name.data, why.text);
-        stored.text = bytes_text(enforces_only ? "access 2" : ""); /* it may have had `only` */
+        /* It may have had `only` or `secret`. */
+        stored.text = bytes_text(enforces_secret ? "access 3" : enforces_only ? "access 2" : "");
     } else if (!enforces_only && rules_policy_language(stored.text) >= RULES_POLICY_REMOVING) {
         log_warn("the read policy of %.*s has no effect below feature level 4", (int)c->name.size,
                  (const char *)c->name.data);
         stored.text = bytes_text(""); /* as on a node of release 0.3 */
+    } else if (!enforces_secret && rules_policy_language(stored.text) >= RULES_POLICY_HIDING) {
+        log_warn("below feature level 5, the read policy of %.*s adds no readers, and removes all "
+                 "inferred rights of the header's parties",
+                 (int)c->name.size, (const char *)c->name.data);
+        stored.text = bytes_text("access 2"); /* as on a node of release 0.4 */
     } else if (stored.text.size > 0 &&
                failed(rules_policy_compile_compact(c->program, stored.text, ret_policy, &diag))) {
         log_warn("the read policy of %.*s adds no readers%s until it is replaced: line %u: %s",
@@ -115,6 +122,30 @@ static struct rules_viewer renumber(struct rules_viewer viewer, const struct rul
     return viewer;
 }
 
+/* Likewise for secret tables: today's policy decides on those that today's version has. */
+static void renumber_secrets(const struct rules_book *from, const struct rules_program *to,
+                             struct rules_rights *rights, struct arena *a)
+{
+    const size_t count = rules_program_facts(to)->table_count;
+    rights->event_secret = from->sight->event_secret;
+    if (from->sight->table_secret == NULL && rights->table_secret == NULL) {
+        return;
+    }
+    bool *secret = arena_new(a, count + 1, sizeof *secret);
+    bool *bears = arena_new(a, count + 1, sizeof *bears);
+    for (size_t i = 0; i < count; i++) {
+        const struct rules_declared old =
+            rules_declared_find(from->program, rules_program_table(to, i)->name);
+        const bool kept = old.prefix.size > 0 && old.subject.kind == RULES_SUBJECT_TABLE;
+        secret[i] = kept ? rules_filter_is_secret(from, &old.subject)
+                         : rights->table_secret != NULL && rights->table_secret[i];
+        bears[i] =
+            !secret[i] && (rights->table_bears[i] || (kept && from->sight->table_bears[old.index]));
+    }
+    rights->table_secret = secret;
+    rights->table_bears = bears;
+}
+
 static void cached_load(struct cached_rights *cached, const struct ledger *l,
                         const struct ledger_contract *in_force,
                         const struct ledger_contract *newest)
@@ -140,6 +171,8 @@ static void cached_load(struct cached_rights *cached, const struct ledger *l,
     }
     cached->rights.viewers = viewers;
     cached->rights.viewer_count = own.viewer_count;
+    renumber_secrets(&(struct rules_book){in_force->program, &own, NULL}, newest->program,
+                     &cached->rights, a);
 }
 
 static bool is_current(const struct cached_rights *cached, const struct ledger *l,
@@ -306,6 +339,27 @@ enum rules_reach view_reach(const struct contract_view *v, const struct rules_su
 
 bool view_sensitive(const struct contract_view *v)
 {
-    return v->book.policy != NULL && rules_policy_facts(v->book.policy)->sensitive &&
+    return (v->book.sight->table_secret != NULL ||
+            (v->book.policy != NULL && rules_policy_facts(v->book.policy)->sensitive)) &&
            ledger_strict_reads(v->s->node->ledger);
+}
+
+bool view_event_secret(const struct contract_view *v, struct bytes action)
+{
+    const struct rules_rights *rights = v->book.sight;
+    if (rights->table_secret == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < rules_program_facts(v->contract.program)->event_count; i++) {
+        if (bytes_equal(rules_program_event(v->contract.program, i)->name, action)) {
+            return rights->event_secret != NULL && rights->event_secret[i];
+        }
+    }
+    return true;
+}
+
+bool view_keeps_secret(const struct contract_view *v, const struct rules_subject *table)
+{
+    return rules_filter_is_secret(&v->book, table) && !sight_all(v->s) &&
+           view_reach(v, table) != RULES_REACH_ALL;
 }

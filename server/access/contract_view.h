@@ -38,4 +38,10 @@ enum rules_reach view_reach(const struct contract_view *v, const struct rules_su
 /* Whether the policy marks data as sensitive, and strict reads protect them. */
 bool view_sensitive(const struct contract_view *v);
 
+/* Whether the event touches a secret table of this contract. One that today's version lacks may. */
+bool view_event_secret(const struct contract_view *v, struct bytes action);
+
+/* Whether it is a secret table of which the caller does not read every row. */
+bool view_keeps_secret(const struct contract_view *v, const struct rules_subject *table);
+
 #endif

@@ -6,6 +6,7 @@
 #include "rules/access/subjects.h"
 #include "rules/access/trace_filter.h"
 #include "server/access/contract_view.h"
+#include "server/access/secrets.h"
 #include "server/parts.h"
 
 /* ---- one read ---- */
@@ -27,7 +28,7 @@ static bool is_own_or_represented(const void *ctx, struct bytes party)
 static bool names(const struct contract_view *v, const struct rules_item *item,
                   bool (*test)(const void *ctx, struct bytes party))
 {
-    return rules_filter_owns(v->book.program, item, &(struct rules_reader){.owns = test, .ctx = v});
+    return rules_filter_owns(&v->book, item, &(struct rules_reader){.owns = test, .ctx = v});
 }
 
 /* The rows found are judged one by one; this decides on the fact that there are no others. */
@@ -37,7 +38,7 @@ static bool sees_range(const struct contract_view *v, const struct rules_item *i
     if (reach == RULES_REACH_ALL || !names(v, item, is_any_party)) {
         return reach != RULES_REACH_NONE;
     }
-    return rules_filter_owns(v->book.program, item, &v->who) ||
+    return rules_filter_owns(&v->book, item, &v->who) ||
            (view_policy_reach(v, &item->subject) != RULES_REACH_NONE &&
             names(v, item, is_own_or_represented));
 }
@@ -89,6 +90,10 @@ void inputs_probe_add(const struct sight *who, const struct ledger_read *read,
 {
     struct contract_view v;
     struct rules_item item;
+    if (secrets_kept_in(who, read->key)) {
+        probe->secret = true;
+        return;
+    }
     if (probe->related || !ledger_strict_reads(who->node->ledger) ||
         !open_read(who, read, &v, &item)) {
         return;
@@ -127,7 +132,7 @@ static void judge_read(void *ctx, const struct ledger_read *read)
     const size_t index = rules_declared_find(j->program, item.subject.name).index;
     bool *hidden =
         read->kind == LEDGER_READ_BALANCE ? &j->secrets.families[index] : &j->secrets.tables[index];
-    *hidden = *hidden || !sees_read(&v, &item, read->kind);
+    *hidden = *hidden || view_keeps_secret(&v, &item.subject) || !sees_read(&v, &item, read->kind);
     if (!*hidden && read->kind != LEDGER_READ_RANGE) {
         sight_note_item(&v, LOOK_EXPLANATION, &item);
     }

@@ -15,9 +15,11 @@ bool inputs_concern(const struct sight *who, const struct ledger_explanation *x,
 void inputs_filter_decision(const struct sight *who, const struct ledger_explanation *x,
                             bool signer, struct arena *a, struct rules_decision *decision);
 
-/* What one event of a dry run has read, under strict reads. */
+/* What one event of a dry run has read. */
 struct inputs_probe {
-    bool sensitive; /* hidden data of a contract with sensitive data */
+    bool secret; /* a secret table of which the caller does not read every row */
+    /* These two only under strict reads. */
+    bool sensitive; /* other hidden data of a contract with sensitive data */
     bool related;   /* data that the caller may read and the public may not */
 };
 

@@ -55,7 +55,7 @@ static void on_item(void *ctx, const struct rules_item *item)
     struct search *x = ctx;
     const struct rules_book *book = &x->view.book;
     *x->item = 0;
-    (void)rules_filter_owns(book->program, item, &(struct rules_reader){.owns = mark, .ctx = x});
+    (void)rules_filter_owns(book, item, &(struct rules_reader){.owns = mark, .ctx = x});
     if (book->policy != NULL) {
         rules_policy_parties(book->policy, item, &x->view.reader, x, on_party);
     }

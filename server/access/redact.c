@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "server/access/secrets.h"
+
 /* Clause 0.4 rejects with "ACCOUNT would stand at BALANCE" (rules/eval/apply.c). */
 #define LIMIT_CLAUSE "0.4"
 #define LIMIT_WORDS " would stand at "
@@ -44,15 +46,29 @@ static void hide_balance(struct ledger_simulated *event, struct arena *arena)
     event->outcome.text = bytes_text(LIMIT_REDACTED);
 }
 
+/* The events after an accepted one can read what it has derived from the secret. */
+static void mark_dependents(const struct ledger_simulation *simulation, struct inputs_probe *probes)
+{
+    bool written = false;
+    for (size_t i = 0; i < simulation->count; i++) {
+        probes[i].secret |= written;
+        written |= probes[i].secret && simulation->events[i].outcome.end == LEDGER_ACCEPTED;
+    }
+}
+
 void redact_simulation(const struct sight *who, struct ledger_simulation *simulation,
-                       struct arena *arena)
+                       struct inputs_probe *probes, struct arena *arena)
 {
     size_t kept = 0;
     bool requested = false; /* timers behind the request's events are those that it retries */
+    mark_dependents(simulation, probes);
     for (size_t i = 0; i < simulation->count; i++) {
         struct ledger_simulated event = simulation->events[i];
         const struct ledger_outcome *outcome = &event.outcome;
         requested = requested || !event.timer;
+        if (probes[i].secret) {
+            event.effects_json = event.trace_json = event.missing = bytes_text("");
+        }
         if (!sight_decision(who, outcome->contract, outcome->action)) {
             if (!requested &&
                 sight_effects(who, outcome->contract, event.effects_json, arena).size == 0) {
@@ -62,6 +78,10 @@ void redact_simulation(const struct sight *who, struct ledger_simulation *simula
                 hide_balance(&event, arena);
             }
         }
+        if (probes[i].secret) {
+            event.outcome_json = secrets_without_steps(event.outcome_json, arena);
+        }
+        probes[kept] = probes[i];
         simulation->events[kept++] = event;
     }
     simulation->count = kept;

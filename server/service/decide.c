@@ -15,6 +15,7 @@
 #include "rules/explain/explain.h"
 #include "server/access/inputs.h"
 #include "server/access/redact.h"
+#include "server/access/secrets.h"
 #include "server/parts.h"
 #include "server/service/answers.h"
 #include "server/service/decide.h"
@@ -135,7 +136,8 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             .outcome_json = from->outcome_json,
         };
         events[i].sifted =
-            !is_governance(contract) && !sight_decision(&d->who, contract, from->outcome.action);
+            d->probes[i].secret ||
+            (!is_governance(contract) && !sight_decision(&d->who, contract, from->outcome.action));
         if (from->trace_json.size == 0 || is_governance(contract)) {
             continue;
         }
@@ -143,7 +145,8 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             events[i].effects = from->effects_json;
             events[i].trace = trace_of(from->trace_json);
             events[i].words = words_of(d, from->program, &all);
-            sight_note_trace(&d->who, LOOK_SIMULATION, contract, from->trace_json);
+            sight_note_trace(&d->who, LOOK_SIMULATION, contract, from->outcome.action,
+                             from->trace_json);
         } else {
             events[i].effects = sight_effects(&d->who, contract, from->effects_json, &d->arena);
         }
@@ -161,7 +164,8 @@ static void note_named(const struct decide *d, const struct body *body)
         size_t at = 0;
         bool more = false;
         while (!failed(rules_args_next(body->events[i].args, &at, &arg, &more)) && more) {
-            sight_note_trace(&d->who, LOOK_SIMULATION, body->events[i].contract, arg.bytes);
+            sight_note_trace(&d->who, LOOK_SIMULATION, body->events[i].contract,
+                             body->events[i].action, arg.bytes);
         }
     }
 }
@@ -293,7 +297,7 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
                          "may not read or that do not exist; check the identifiers in it");
         return err_ok();
     }
-    redact_simulation(&d->who, &s, &d->arena);
+    redact_simulation(&d->who, &s, d->probes, &d->arena);
     answer_simulated(d, &s, reply);
     return err_ok();
 }
@@ -370,17 +374,20 @@ static void answer_explained(struct decide *d, const struct ledger_explanation *
         .outcome = services_outcome(&x->record.outcome, &d->arena),
         .height = x->record.record.height,
         .time_ns = x->record.record.time_ns,
-        .outcome_json = x->record.outcome_json,
+        .outcome_json = secrets_outcome(&d->who, &x->record, &d->arena),
         .effects = x->record.effects_json,
         .trace = trace_of(x->trace_json),
         .recomputed = x->recomputed,
     };
     const struct bytes contract = x->record.record.contract;
+    const struct bytes action = x->record.outcome.action;
     const bool signer = has_signed(d, x);
-    if ((signer && !sight_listed(&d->who)) ||
-        sight_trace(&d->who, contract, x->record.outcome.action)) {
+    if ((signer && !sight_listed(&d->who) && !secrets_kept_by(&d->who, contract, action)) ||
+        sight_trace(&d->who, contract, action)) {
+        r.sifted = secrets_filter_decision(&d->who, x, &d->arena, &all);
+        r.trace = r.sifted ? bytes_of(NULL, 0) : r.trace;
         r.words = words_of(d, x->program, &all);
-        sight_note_trace(&d->who, LOOK_EXPLANATION, contract, x->trace_json);
+        sight_note_trace(&d->who, LOOK_EXPLANATION, contract, action, all.trace);
     } else { /* It concerns the caller, but the whole trace shows what others have. */
         r.sifted = true;
         r.trace = bytes_of(NULL, 0);
@@ -413,8 +420,7 @@ static err run_explain(struct decide *d, struct buf *reply, struct refusal *no,
     }
     TRY(e);
     if (!may_see(d, &x)) {
-        *no = refusal_of(REASON_OTHERS_DATA,
-                         "record %llu is shown only to %s",
+        *no = refusal_of(REASON_OTHERS_DATA, "record %llu is shown only to %s",
                          (unsigned long long)position,
                          ledger_strict_reads(d->node->ledger)
                              ? "the parties that signed it or that it concerns"

@@ -5,6 +5,7 @@
 #include "ledger/state/contracts.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
+#include "server/access/secrets.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 
@@ -71,7 +72,8 @@ static void permit(const struct sight *who, void *request, struct refusal *no)
     c->who = who;
     if (find_event(who->node, c->q) == NULL) {
         *no = refusal_of(REASON_NOT_FOUND, "there is no such contract, or it has no such event");
-    } else if (!sight_decision(who, c->q->contract, c->q->action)) {
+    } else if (!sight_decision(who, c->q->contract, c->q->action) &&
+               !secrets_keeper(who, c->q->contract, c->q->action)) {
         *no = refusal_of(REASON_OTHERS_DATA,
                          "only a caller who may read this event in full can check names for it");
     }
@@ -185,7 +187,8 @@ static err search(const struct sight *who, const struct scope *in, struct bytes 
         const char *place = arena_printf(a, "%s\"%.*s\"]", lookups[i].start, (int)name.size,
                                          (const char *)name.data);
         const struct ledger_rows_query q = {.place = {in->contract, bytes_text(place)}, .limit = 1};
-        if (in->own && !may_read(who, &q.place, lookups[i].account)) {
+        if ((!lookups[i].account && secrets_table(who, &q.place)) ||
+            (in->own && !may_read(who, &q.place, lookups[i].account))) {
             continue;
         }
         struct ledger_balance balance = {.postings = 0};

@@ -10,6 +10,7 @@
 #include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
 #include "proto/service.h"
+#include "server/access/secrets.h"
 #include "server/parts.h"
 #include "server/service/indexed.h"
 #include "server/service/watch.h"
@@ -31,7 +32,7 @@ struct watcher {
     struct grpc_call_ref ref;
     uint64_t from, until; /* until: UINT64_MAX: for ever */
     struct watch_filter filter;
-    uint64_t told; /* next_position of the last message */
+    uint64_t told;       /* next_position of the last message */
     uint64_t quiet_from; /* `from` after the last message */
     bool first_sent;
     bool doubts;     /* the caller's digest is not verified yet */
@@ -41,7 +42,7 @@ struct watcher {
     bool chunks, requests, named_effects, omit_effects, skip_pruned;
     uint64_t skipped_to;
     struct origin_cursor origins; /* released after each page */
-    uint64_t offset; /* bytes of the next entry's effects that the caller has */
+    uint64_t offset;              /* bytes of the next entry's effects that the caller has */
     struct sight who;
     struct indexed_read indexed;
 };
@@ -97,14 +98,19 @@ static err complete_entry(struct watcher *w, const struct ledger_record *r, bool
     }
     /* Readable governance records are whole. */
     entry->sifted = !whole && (entry->kind != RECORD_GOVERNANCE || !readable);
-    const bool matches = (readable || w->requests) && watch_filter_effects(&w->filter, l, entry);
+    const bool matches =
+        (readable || w->requests) && watch_filter_effects(&w->filter, &w->who, entry);
     if (matches && w->requests) {
         TRY(origin_cursor_find(&w->origins, l, &r->record, &origin, reterr));
     }
-    *ret_wanted = matches && (readable || (origin != NULL &&
-                                           sight_owns(&w->who, origin->envelope->body.on_behalf)));
+    *ret_wanted =
+        matches &&
+        (readable || (origin != NULL && sight_owns(&w->who, origin->envelope->body.on_behalf)));
     if (w->omit_effects) {
         entry->effects = bytes_text("[]");
+    }
+    if (*ret_wanted && (!whole || entry->end != END_ACCEPTED)) {
+        entry->outcome = secrets_outcome(&w->who, r, a);
     }
     if (*ret_wanted && origin != NULL) {
         watch_entry_add_request(entry, &w->who, origin, a);

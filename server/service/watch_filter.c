@@ -5,6 +5,7 @@
 #include "ledger/governance/govern_forms.h"
 #include "ledger/state/contracts.h"
 #include "rules/access/owners_scan.h"
+#include "server/access/secrets.h"
 #include "server/parts.h"
 
 enum { FILTER_ARENA_MAX = 32 * QUERY_BYTES_MAX }; /* keys are kept as asked, and as effects say */
@@ -257,9 +258,10 @@ static void find_party(void *ctx, struct bytes party)
     finding->found = finding->found || names_hold(finding->parties, party);
 }
 
-bool watch_filter_effects(const struct watch_filter *f, const struct ledger *l,
+bool watch_filter_effects(const struct watch_filter *f, const struct sight *who,
                           const struct watch_entry *entry)
 {
+    const struct ledger *l = who->node->ledger;
     struct finding finding = {.parties = &f->parties};
     struct ledger_contract contract;
     for (size_t i = 0; i < f->account_count; i++) {
@@ -270,7 +272,8 @@ bool watch_filter_effects(const struct watch_filter *f, const struct ledger *l,
         }
     }
     if (f->parties.count > 0 && ledger_contract_find(l, entry->contract, 0, &contract)) {
-        rules_owners_scan_effects(contract.program, entry->effects,
+        rules_owners_scan_effects(contract.program, secrets_tables(who, entry->contract),
+                                  entry->effects,
                                   &(struct rules_owners){find_party, &finding, NULL});
     }
     return finding.found || f->account_count + f->parties.count == 0;

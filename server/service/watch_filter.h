@@ -50,7 +50,7 @@ bool watch_filter_permit(const struct watch_filter *f, const struct sight *who, 
 bool watch_filter_event(const struct watch_filter *f, const struct watch_entry *entry);
 
 /* Whether the effects are, which must be those that the caller sees. */
-bool watch_filter_effects(const struct watch_filter *f, const struct ledger *l,
+bool watch_filter_effects(const struct watch_filter *f, const struct sight *who,
                           const struct watch_entry *entry);
 
 #endif

@@ -27,7 +27,7 @@ interface Part {
 type Two = Record<"before" | "after", number>;
 
 interface Statement {
-  kind: "allow" | "representatives" | "sensitive" | "only" | "define";
+  kind: "allow" | "representatives" | "sensitive" | "only" | "secret" | "define";
   description: string;
   data: string[];
   readers: string[];
@@ -141,11 +141,17 @@ function Losses({ losses }: { losses: Loss[] }) {
   );
 }
 
+function Secrets({ policy }: Difference) {
+  const data = policy?.statements?.filter(({ kind }) => kind === "secret").flatMap((s) => s.data);
+  return data?.length ? <p>{t("council.policy.secret", { data: data.join(", ") })}</p> : null;
+}
+
 function Readers({ policy }: Difference) {
   return (
     <>
       <AddedReaders policy={policy} />
       <Losses losses={policy?.removes ?? []} />
+      <Secrets policy={policy} />
     </>
   );
 }

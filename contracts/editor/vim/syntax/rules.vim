@@ -40,7 +40,7 @@ syntax keyword rulesContext while
 
 " Read policies: their statements are names except before a description.
 syntax match rulesDeclare "^access\ze\s\+\d"
-syntax match rulesDeclare "\<\%(allow\|only\|sensitive\|representatives\|without\)\ze\s\+\""
+syntax match rulesDeclare "\<\%(allow\|only\|secret\|sensitive\|representatives\|without\)\ze\s\+\""
 
 " `round` and `max` are words of the grammar and functions: a bracket tells.
 syntax match rulesContext "\<max\ze\s\+\d"

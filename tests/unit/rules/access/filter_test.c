@@ -115,7 +115,7 @@ static bool row_bears(struct asker *a, const char *table, const char *json)
 {
     struct rules_item item = {.subject.name = bytes_text(table)};
     assert_true(rules_item_parse_row(bytes_text(json), &a->arena, &item));
-    return rules_filter_owns(a->law.program, &item, &a->who);
+    return rules_filter_owns(&a->book, &item, &a->who);
 }
 
 static void rows_are_shown_to_whom_they_bear(void **state)
@@ -147,7 +147,7 @@ static void accounts_are_shown_to_whom_they_bear(void **state)
         assert_false(failed(
             rules_account_key(a->law.program, bytes_text(CASES[i].place), &key, &family, &why)));
         const struct rules_item item = {.key = buf_bytes(&key)};
-        assert_int_equal(rules_filter_owns(a->law.program, &item, &a->who), CASES[i].bears);
+        assert_int_equal(rules_filter_owns(&a->book, &item, &a->who), CASES[i].bears);
         buf_done(&key);
     }
 }
@@ -214,7 +214,7 @@ static void test_all_parties_that_are_borne(void **state)
             const struct bytes json = bytes_of(CASES[i].json, size);
             buf_clear(&found);
             if (CASES[i].table == SIZE_MAX) {
-                rules_owners_scan_effects(a->law.program, json, &to);
+                rules_owners_scan_effects(a->law.program, NULL, json, &to);
             } else {
                 rules_owners_scan_rows(a->law.program, CASES[i].table, &json, 1, &to);
             }

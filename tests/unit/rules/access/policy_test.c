@@ -84,13 +84,19 @@ static void expect_compile(struct bytes text, const char *message)
 }
 
 #define ALLOW HEADER "allow \"a\" on "
+#define SECRET "access 3 for version 1 secret \"s\" on "
 #define ONLY "access 2 for version 1 only \"o\" on "
 
 static void errors_name_their_cause(void **unused)
 {
     static const char *const CASES[][2] = {
         {"", "'access' is expected"},
-        {"access 3", "the policy languages are"},
+        {"access 4", "the policy languages are"},
+        {"access 2 for version 1 secret \"s\" on table file", "'secret' needs 'access 3'"},
+        {SECRET "account fee", "'secret' takes tables"},
+        {SECRET "table other", "only its own contract's data"},
+        {SECRET "table file to office", "add them with 'allow'"},
+        {SECRET "table file, page only \"o\" on account fee", NULL},
         {HEADER "only \"o\" on table file", "'only' needs 'access 2'"},
         {ONLY "emit sent", "'only' takes tables and accounts"},
         {ONLY "table other", "only its own contract's data"},

@@ -111,11 +111,62 @@ static void test_policy_removes_data_and_its_events(void **state)
         assert_named(law.program, s.viewers[1].tables, s.viewers[1].families, CASES[i].clerk);
         assert_int_equal(s.viewers[0].events[EVENT_PAY], CASES[i].office_reads_pay);
         assert_int_equal(s.viewers[0].events[EVENT_LIMIT_IT], CASES[i].office[0] != '\0');
-        assert_named(law.program, s.table_bears, s.family_bears, "agreed claim purse ");
+        assert_named(law.program, s.table_bears, s.family_bears,
+                     rules_policy_language(source) >= RULES_POLICY_HIDING ? "purse "
+                                                                          : "agreed claim purse ");
         rules_policy_free(policy);
         arena_done(&a);
     }
     law_done(&law);
+    (void)state;
+}
+
+static void test_secret_table_refers_to_nobody(void **state)
+{
+    enum { EVENT_PAY = 1, EVENT_LIMIT_IT = 2 };
+    const struct bytes source = bytes_text("access 3 for version 1 secret \"s\" on table claim");
+    struct law law = law_compile(TEXT);
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    struct arena a;
+    arena_init(&a, 1 << 16);
+    assert_false(failed(rules_policy_compile(law.program, source, &policy, &diag)));
+    const struct rules_rights s = rules_rights_under(law.program, source, policy, &a);
+    assert_named(law.program, s.table_bears, s.family_bears, "agreed purse ");
+    assert_named(law.program, s.viewers[0].tables, s.viewers[0].families, "limit purse fund ");
+    assert_true(s.event_secret[EVENT_PAY]);
+    assert_false(s.event_secret[EVENT_LIMIT_IT]);
+    rules_policy_free(policy);
+    arena_done(&a);
+    law_done(&law);
+    (void)state;
+}
+
+/* Apply depends on these answers. */
+static void test_source_names_secret_tables(void **state)
+{
+    static const struct {
+        const char *source;
+        bool hides;
+    } CASES[] = {
+        {"access 3 secret \"s\" on table t", true},
+        {"access 3 secret 's' on table a, // b\n t", true},
+        {"access 3 secret \"s\" on table a secret \"s\" on table b, table t ?", true},
+        {"access 3 only r\"\\\" on table a secret \"\\\"\" on table t", true},
+        {"access 2 secret \"s\" on table t", false},
+        {"access 3 secret \"s\" on table tt, a allow \"a\" on table t", false},
+        {"access 3 // secret \"s\" on table t", false},
+        {"access 3 only 'secret \"s\" on table t'", false},
+        {"access 3 only \"\"\" \" secret \"s\" on table t \"\"\"", false},
+        {"access 3 only \"o\" on table secret, t", false},
+        {"access 3 secret \"s\\", false},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        if (rules_policy_source_hides(bytes_text(CASES[i].source), bytes_text("t")) !=
+            CASES[i].hides) {
+            fail_msg("%s", CASES[i].source);
+        }
+    }
     (void)state;
 }
 
@@ -124,6 +175,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_need_to_know),
         cmocka_unit_test(test_policy_removes_data_and_its_events),
+        cmocka_unit_test(test_secret_table_refers_to_nobody),
+        cmocka_unit_test(test_source_names_secret_tables),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
