@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "apps/common/retention/hold_list.h"
 #include "cli/commands/propose.h"
 #include "cli/common/show.h"
 #include "cli/governance/history.h"
@@ -90,9 +91,16 @@ static const struct option PRUNE_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
+static err prune_args(struct session *s, const char **ret_action, struct buf *args)
+{
+    TRY(history_prune_args(s, ret_action, args));
+    hold_warn_of_pruning(s);
+    return err_ok();
+}
+
 static int run_prune(const struct given *g)
 {
-    return propose_run(g, history_prune_args);
+    return propose_run(g, prune_args);
 }
 
 const struct command HISTORY_PRUNE = {

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/retention/hold_list.h"
 #include "base/hex.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -299,12 +300,16 @@ static int send_votes(const struct given *g, const uint64_t *numbers, size_t cou
     for (size_t i = 0; i < count && !failed(e); i++) {
         struct buf args;
         int outcome = EXIT_DONE;
+        bool prunes = false;
         arena_reset(&s.arena);
         buf_init(&args, 256);
         put_vote(g, numbers[i], &args);
         if (strcmp(g->arguments[count], "yes") == 0) {
             version_review_warn_vote(&s, numbers[i]);
-            e = history_check_vote(&s, numbers[i]);
+            e = history_check_vote(&s, numbers[i], &prunes);
+        }
+        if (prunes && !failed(e)) {
+            hold_warn_of_pruning(&s);
         }
         e = failed(e) ? e : proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
         buf_done(&args);

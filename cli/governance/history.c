@@ -154,13 +154,14 @@ err history_prune_args(struct session *s, const char **ret_action, struct buf *a
     return err_ok();
 }
 
-err history_check_vote(struct session *s, uint64_t number)
+err history_check_vote(struct session *s, uint64_t number, bool *ret_prunes)
 {
     struct list_proposals_reply *shown = NULL;
     struct history_reply *history = NULL;
     struct list_proposals_request q = {.number = number};
-    if (failed(proposals_ask(s, &q, &shown)) || shown->proposal_count != 1 ||
-        !bytes_equal(shown->proposals[0].action, bytes_text("prune"))) {
+    *ret_prunes = !failed(proposals_ask(s, &q, &shown)) && shown->proposal_count == 1 &&
+                  bytes_equal(shown->proposals[0].action, bytes_text("prune"));
+    if (!*ret_prunes) {
         return err_ok(); /* the vote reports whatever is wrong with it */
     }
     const int64_t time_s = proposal_number(&shown->proposals[0], "time");

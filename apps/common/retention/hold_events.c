@@ -91,6 +91,21 @@ err hold_event_try(struct hold_event event, bool *ret_accepted)
 
 /* ---- a contract's own holds ---- */
 
+err hold_each_contract(struct session *s, void *ctx, err (*on_contract)(void *ctx, struct law *law))
+{
+    json_t *names = json_array();
+    err e = law_list_names(s, names);
+    for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
+        struct law law = {0};
+        arena_reset(&s->arena);
+        e = law_load(s, json_string_value(json_array_get(names, i)), &law);
+        e = failed(e) ? e : on_contract(ctx, &law);
+        law_done(&law);
+    }
+    json_decref(names);
+    return e;
+}
+
 json_t *hold_header_signers(const struct law *law)
 {
     json_t *parties = counterparties_of_header(law);

@@ -20,6 +20,10 @@ err hold_event_submit(struct hold_event event, uint64_t *ret_position) ERR_MUST_
 /* Whether it would be accepted. Nothing is recorded. */
 err hold_event_try(struct hold_event event, bool *ret_accepted) ERR_MUST_USE;
 
+/* Loads each contract in turn, until a call fails. Resets the session's arena. */
+err hold_each_contract(struct session *s, void *ctx,
+                       err (*on_contract)(void *ctx, struct law *law)) ERR_MUST_USE;
+
 /* A new array of the parties of today's header whose keys the profile has. */
 json_t *hold_header_signers(const struct law *law);
 

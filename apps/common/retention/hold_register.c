@@ -109,21 +109,26 @@ static bool contains(const json_t *parties, const char *party)
     return false;
 }
 
-json_t *hold_register_parties(const struct hold_register *r, enum hold_role role)
+json_t *hold_role_signers(const struct law *law, enum hold_role role)
 {
     const struct bytes prefix = bytes_text(role == HOLD_CUSTODIAN ? "custodian_" : "archivist_");
     json_t *parties = json_array();
-    for (size_t i = 0; r->found && rules_role_name(law_today(&r->law), i).size > 0; i++) {
-        const struct bytes name = rules_role_name(law_today(&r->law), i);
-        const struct bytes holder = rules_party_in_role(law_today(&r->law), name);
+    for (size_t i = 0; rules_role_name(law_today(law), i).size > 0; i++) {
+        const struct bytes name = rules_role_name(law_today(law), i);
+        const struct bytes holder = rules_party_in_role(law_today(law), name);
         char party[NAME_BYTES_MAX + 1];
         snprintf(party, sizeof party, "%.*s", (int)holder.size, (const char *)holder.data);
         if (bytes_has_prefix(name, prefix) && !contains(parties, party) &&
-            profile_key_path(&r->law.session->profile, party) != NULL) {
+            profile_key_path(&law->session->profile, party) != NULL) {
             json_array_append_new(parties, json_string(party));
         }
     }
     return parties;
+}
+
+json_t *hold_register_parties(const struct hold_register *r, enum hold_role role)
+{
+    return r->found ? hold_role_signers(&r->law, role) : json_array();
 }
 
 /* ---- release ---- */

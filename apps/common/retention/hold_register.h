@@ -40,6 +40,9 @@ enum hold_role { HOLD_CUSTODIAN, HOLD_ARCHIVIST };
  * and in the order of their roles. It is empty without a register. */
 json_t *hold_register_parties(const struct hold_register *r, enum hold_role role);
 
+/* The same for any loaded register. */
+json_t *hold_role_signers(const struct law *law, enum hold_role role);
+
 /* Asks who of `people` is not held, and adds those to `released`. Each question is recorded, and a
  * custodian sees it if she holds one of them, so ask only about those whose files are due. After a
  * failure, `released` has the answers so far. CONFLICT: the register rejects the archivist. */

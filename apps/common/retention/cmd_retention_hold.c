@@ -1,0 +1,287 @@
+/* concordat retention hold: places a legal hold in the register, and in each contract that may
+ * delete rows without reading the register. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "apps/common/people/counterparties.h"
+#include "apps/common/retention/hold_events.h"
+#include "apps/common/retention/hold_register.h"
+#include "apps/common/retention/retention.h"
+#include "base/name.h"
+#include "cli/common/session.h"
+#include "cli/common/show.h"
+#include "proto/methods.h"
+#include "proto/persons.h"
+#include "rules/host/lookup.h"
+
+static const struct option OPTIONS[] = {
+    {"grounds", "TEXT", "a case number, which only you read; needs the register", false},
+    {"as", "PARTY", "signer; default: the profile's custodian", false},
+    {"force", NULL, "hold a name that the ledger does not know", false},
+    HOLD_REGISTER_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct holding {
+    const struct given *given;
+    const char *who;
+    struct session session;
+    struct hold_register holds;
+    char custodian[NAME_BYTES_MAX + 1]; /* of the register */
+    bool known;
+    json_t *placed;      /* [{contract, by, register}] */
+    json_t *unprotected; /* names of contracts */
+};
+
+static err choose_custodian(struct holding *h)
+{
+    const char *named = given_value(h->given, "as");
+    json_t *parties = hold_register_parties(&h->holds, HOLD_CUSTODIAN);
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(parties); i++) {
+        const char *party = json_string_value(json_array_get(parties, i));
+        if (named == NULL || strcmp(named, party) == 0) {
+            snprintf(h->custodian, sizeof h->custodian, "%s", party);
+            count++;
+        }
+    }
+    json_decref(parties);
+    if (count > 1) {
+        return err_fail(&h->session.why, ERR_INVALID,
+                        "this profile has several custodians of %s; choose one with --as PARTY",
+                        h->holds.name);
+    }
+    return count == 1
+               ? err_ok()
+               : err_fail(&h->session.why, ERR_DENIED,
+                          "%s is no custodian of %s, or lacks that key; `concordat contract "
+                          "show %s` lists the roles",
+                          named == NULL ? "this profile" : named, h->holds.name, h->holds.name);
+}
+
+/* ---- whether the ledger knows the name ---- */
+
+/* Unlike a search of rows, this leaves no entry in her access log. */
+static err ask_by_register(struct holding *h)
+{
+    struct session *s = &h->session;
+    struct bytes name = bytes_text(h->who);
+    struct check_names_reply *reply = NULL;
+    struct bytes answer;
+    check_names_request_encode(
+        &(struct check_names_request){bytes_text(h->holds.name), bytes_text("place"), &name, 1},
+        &s->request);
+    const err e = session_ask(s, METHOD_CHECK_NAMES, &answer);
+    if (session_is_hidden(s, e)) {
+        return err_ok();
+    }
+    TRY(e);
+    TRY(check_names_reply_decode(answer, &s->arena, &reply, &s->why));
+    h->known = reply->taken_count > 0 || rules_declares_party(law_today(&h->holds.law), name);
+    return err_ok();
+}
+
+/* A node answers only for the parties of the profile's institution. */
+static err ask_for_keys(struct holding *h)
+{
+    struct session *s = &h->session;
+    struct bytes answer;
+    keys_request_encode(&(struct keys_request){bytes_text(h->who)}, &s->request);
+    const err e = session_ask(s, METHOD_KEYS, &answer);
+    h->known = !failed(e);
+    return session_is_hidden(s, e) || session_is_not_found(s, e) ? err_ok() : e;
+}
+
+static err search_rows(void *ctx, struct law *law)
+{
+    struct holding *h = ctx;
+    if (h->known || !retention_is_supported(law->programs[0])) {
+        return err_ok();
+    }
+    json_t *wanted = json_pack("{sb}", h->who, false);
+    const err e = counterparties_among(law, wanted);
+    h->known = json_is_true(json_object_get(wanted, h->who));
+    json_decref(wanted);
+    return e;
+}
+
+static err require_known(struct holding *h)
+{
+    TRY(h->holds.found ? ask_by_register(h) : ask_for_keys(h));
+    TRY(h->known ? err_ok() : hold_each_contract(&h->session, h, search_rows));
+    return h->known ? err_ok()
+                    : err_fail(&h->session.why, ERR_DENIED,
+                               "%s is unknown, as far as this profile can see; a mistyped name "
+                               "protects nobody, so check it, or give --force",
+                               h->who);
+}
+
+/* ---- placing ---- */
+
+static void add_placed(struct holding *h, const char *contract, const char *by, bool is_register)
+{
+    json_array_append_new(h->placed, json_pack("{ss ss sb}", "contract", contract, "by", by,
+                                               "register", is_register));
+    if (!h->given->json) {
+        printf("%s is held in %s by %s\n", h->who, contract, by);
+    }
+}
+
+static err place_in_register(struct holding *h)
+{
+    json_t *arguments =
+        json_pack("{ss ss*}", "who", h->who, "grounds", given_value(h->given, "grounds"));
+    TRY(hold_event_submit((struct hold_event){&h->holds.law, h->custodian, "place", arguments},
+                          NULL));
+    add_placed(h, h->holds.name, h->custodian, true);
+    return err_ok();
+}
+
+/* Only the contract knows who places its holds. Each party is tried with her own name, so that the
+ * dry run does not reach the held person's access log. *ret is an item of `signers`, or NULL. */
+static err find_placer(const struct holding *h, struct law *law, const json_t *signers,
+                       const char **ret)
+{
+    const char *named = given_value(h->given, "as");
+    *ret = NULL;
+    if (rules_program_event_find(law_today(law), bytes_text("place_hold")) == NULL) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < json_array_size(signers); i++) {
+        const char *party = json_string_value(json_array_get(signers, i));
+        const bool preferred = *ret == NULL || strcmp(party, h->custodian) == 0;
+        bool accepted = false;
+        if (preferred && (named == NULL || strcmp(named, party) == 0)) {
+            TRY(hold_event_try(
+                (struct hold_event){law, party, "place_hold", json_pack("{ss}", "who", party)},
+                &accepted));
+        }
+        *ret = accepted ? party : *ret;
+    }
+    return err_ok();
+}
+
+static err place_own(struct holding *h, struct law *law, const char *placer)
+{
+    TRY(hold_event_submit(
+        (struct hold_event){law, placer, "place_hold", json_pack("{ss}", "who", h->who)}, NULL));
+    add_placed(h, law->name, placer, false);
+    if (!h->holds.found ||
+        rules_program_event_find(law_today(law), bytes_text("share_hold")) == NULL) {
+        return err_ok();
+    }
+    return hold_event_submit(
+        (struct hold_event){law, placer, "share_hold", json_pack("{ss}", "who", h->who)}, NULL);
+}
+
+static void warn_uncovered(const struct holding *h, const char *contract, bool placed)
+{
+    const char *consequence = placed ? "so it has its own hold, which she and its custodians read"
+                                     : "and this profile cannot place a hold there, so her rows "
+                                       "there are not kept until one of its custodians does";
+    if (h->holds.found) {
+        complain(EXIT_DONE,
+                 "warning: a version of %s does not read %s, %s. To fix that, upgrade it from its "
+                 "first day: `concordat proposal new upgrades TEMPLATE --contract %s --uses "
+                 "registry.holds=%s --repair --effective DATE`",
+                 contract, h->holds.name, consequence, contract, h->holds.name);
+    } else if (!placed) {
+        complain(EXIT_DONE, "warning: %s keeps its own holds, %s", contract, consequence);
+    }
+}
+
+static err place_if_uncovered(void *ctx, struct law *law)
+{
+    struct holding *h = ctx;
+    const char *placer = NULL;
+    bool covered = false;
+    TRY(hold_register_covers(&h->holds, law, &covered));
+    if (covered) {
+        return err_ok();
+    }
+    json_t *signers = hold_header_signers(law);
+    err e = find_placer(h, law, signers, &placer);
+    e = failed(e) || placer == NULL ? e : place_own(h, law, placer);
+    const bool placed = placer != NULL && !failed(e);
+    json_decref(signers);
+    if (err_is(e, ERR_DENIED) ||
+        err_is(e, ERR_CONFLICT)) { /* a paused one must not stop the rest */
+        complain(EXIT_DONE, "warning: %s", h->session.why.text);
+        e = err_ok();
+    }
+    TRY(e);
+    if (!placed) {
+        json_array_append_new(h->unprotected, json_string(law->name));
+    }
+    warn_uncovered(h, law->name, placed);
+    return err_ok();
+}
+
+static void report(const struct holding *h)
+{
+    if (!h->holds.found) {
+        complain(EXIT_DONE, "this ledger has no register of holds, so %s can read these holds%s",
+                 h->who, given_has(h->given, "grounds") ? ", and --grounds is not stored" : "");
+    }
+    if (h->given->json) {
+        show_json_line(json_pack("{ss sO sO}", "who", h->who, "placed", h->placed, "unprotected",
+                                 h->unprotected));
+        return;
+    }
+    printf("A hold does not stop the pruning of history. Before the next one, save hers; this read "
+           "appears in her access log:\n"
+           "  concordat ledger watch --party %s --skip-pruned --json > FILE\n",
+           h->who);
+}
+
+static err hold(struct holding *h)
+{
+    struct session *s = &h->session;
+    if (!name_party_valid(bytes_text(h->who))) {
+        return err_fail(&s->why, ERR_INVALID, "'%s' is not a party name", h->who);
+    }
+    TRY(hold_register_find(s, given_value(h->given, "register"), &h->holds));
+    TRY(h->holds.found ? choose_custodian(h) : err_ok());
+    TRY(given_has(h->given, "force") ? err_ok() : require_known(h));
+    TRY(h->holds.found ? place_in_register(h) : err_ok());
+    TRY(hold_each_contract(s, h, place_if_uncovered));
+    if (json_array_size(h->placed) == 0) {
+        return err_fail(&s->why, ERR_DENIED,
+                        "no hold was placed: no contract with a retention period has this profile "
+                        "as a custodian");
+    }
+    report(h);
+    return err_ok();
+}
+
+static int run(const struct given *g)
+{
+    struct holding h = {.given = g, .who = g->arguments[0]};
+    const int code = session_open(g, &h.session);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    h.placed = json_array();
+    h.unprotected = json_array();
+    const err e = hold(&h);
+    json_decref(h.placed);
+    json_decref(h.unprotected);
+    hold_register_done(&h.holds);
+    return failed(e) ? session_fail(&h.session, e) : session_close(&h.session, EXIT_DONE);
+}
+
+const struct command RETENTION_HOLD = {
+    "retention hold",
+    "PARTY",
+    1,
+    1,
+    "Place a legal hold, which keeps a person's rows and files\n\n"
+    "The hold goes into the register of holds, where only you read it. A contract that\n"
+    "does not read the register gets a hold of its own, which she can read; if you are\n"
+    "not its custodian, a warning names it. It is safe to run this again.",
+    OPTIONS,
+    "  concordat retention hold lea.martin --grounds 2027/114\n",
+    run};
