@@ -177,8 +177,20 @@ static err place_own(struct holding *h, struct law *law, const char *placer)
         (struct hold_event){law, placer, "share_hold", json_pack("{ss}", "who", h->who)}, NULL);
 }
 
-static void warn_uncovered(const struct holding *h, const char *contract, bool placed)
+static int32_t first_day(const struct law *law)
 {
+    int32_t first = INT32_MAX;
+    for (size_t i = 0; i < law->date_count; i++) {
+        first = law->dates[i].effective < first ? law->dates[i].effective : first;
+    }
+    return first;
+}
+
+static void warn_uncovered(const struct holding *h, const struct law *law, bool placed)
+{
+    const char *contract = law->name;
+    char day[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(first_day(law), day);
     const char *consequence = placed ? "so it has its own hold, which she and its custodians read"
                                      : "and this profile cannot place a hold there, so her rows "
                                        "there are not kept until one of its custodians does";
@@ -186,8 +198,8 @@ static void warn_uncovered(const struct holding *h, const char *contract, bool p
         complain(EXIT_DONE,
                  "warning: a version of %s does not read %s, %s. To fix that, upgrade it from its "
                  "first day: `concordat proposal new upgrades TEMPLATE --contract %s --uses "
-                 "registry.holds=%s --repair --effective DATE`",
-                 contract, h->holds.name, consequence, contract, h->holds.name);
+                 "registry.holds=%s --repair --effective %s`",
+                 contract, h->holds.name, consequence, contract, h->holds.name, day);
     } else if (!placed) {
         complain(EXIT_DONE, "warning: %s keeps its own holds, %s", contract, consequence);
     }
@@ -216,7 +228,7 @@ static err place_if_uncovered(void *ctx, struct law *law)
     if (!placed) {
         json_array_append_new(h->unprotected, json_string(law->name));
     }
-    warn_uncovered(h, law->name, placed);
+    warn_uncovered(h, law, placed);
     return err_ok();
 }
 

@@ -14,6 +14,7 @@ scripts += {
   'gateway': [files('gateway.py'), []],
   'gateway_jobs': [files('gateway_jobs.py'), []],
   'guide_readme': [files('tutorials.py'), ['--page', '../README.md']],
+  'legal_holds': [files('legal_holds.py'), []],
   'optional_contracts': [files('optional_contracts.py'), []],
   'partial_views': [files('partial_views.py'), []],
   'partial_views_level_1': [files('partial_views.py'), ['--level', '1']],

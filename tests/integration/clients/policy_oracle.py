@@ -62,7 +62,8 @@ class Contract(Source):
 
     def item(self, kind, name, values):
         parties = set()
-        for field in self.party_fields(kind, name) if kind in ("table", "account") else ():
+        refers = kind in ("table", "account") and name not in self.secret
+        for field in self.party_fields(kind, name) if refers else ():
             value = values.get(field, [])
             parties.update(value if isinstance(value, list) else [value])
         return Item(kind, name, SimpleNamespace(**values), parties)
@@ -356,4 +357,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, seed=1, reads=3000, rounds=6, counts=False)
+    harness.main(main, strict_reads=False, level=5, seed=1, reads=3000, rounds=6, counts=False)

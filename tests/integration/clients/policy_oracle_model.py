@@ -263,6 +263,15 @@ def trigger(_w, t, h):
     yield "table per_day, emit act held gap stale restarted", to(h.city), to(h.deputy)
 
 
+def holds(_w, _t, h):
+    def custodian(role):
+        return to(lambda x: x.role == role and getattr(h, f"custodian_{role}"))
+
+    yield "table hold inquiry", *map(custodian, range(1, 8))
+    yield "emit released", to(lambda x: x.archivist)
+    yield "table hold_count", EVERYBODY
+
+
 def requests(_w, _t, _h):
     yield "argument ask", to(lambda x: x.who)
 

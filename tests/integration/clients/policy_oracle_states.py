@@ -15,7 +15,8 @@ PEOPLE = [f"p{i}" for i in range(5)]
 # Includes a party's name, which as a string must open nothing, and what needs escapes.
 STRINGS = ["agreement", "p1", 'b"\\é', "3 kg"]
 FORMER_TRUSTEE = "p0"  # of the directory's version 1, so that this party has a successor
-EMITTED_PARTIES = "who debtor funder consumer owner issuer meter sensor contractor".split()
+EMITTED_PARTIES = ("who debtor funder consumer owner issuer meter sensor contractor "
+                   "archivist").split()
 
 
 def fields_of(text):
@@ -49,6 +50,8 @@ class Source:
                            count=1)
         policy = self.path.with_suffix(".access").read_text(encoding="utf-8")
         self.policy = re.sub(r"for version \d+", "for version 2", policy, count=1)
+        self.secret = {name for names in re.findall(r'(?m)^secret ".*"\s+on table (.*)', policy)
+                       for name in names.split(", ")}
         flat = re.sub(r"\s*\n +| +", " ", re.sub(r"//.*", "", text))
         self.flat = re.sub(r"(?m)^parameter (\w+): (\S+) .*",
                            r"table \1 [since: date] { value: \2 }", flat)
@@ -94,6 +97,9 @@ class Source:
                 parts += [event("table_" + table, *self.put(table)),
                           event("remove_" + table, declared(keys, "a_"),
                                 "remove " + place(table, keys, "a_"))]
+        if self.stem == "holds":  # whose only public table has no keys
+            parts.append(event("table_hold_count", ["a_holds: int"],
+                               "set hold_count.holds = a_holds"))
         parts += [event("account_" + family, *self.post(family)) for family in self.accounts]
         for name, body in dict(self.find(r"emit (\w+) \{(.*?)\}")).items():
             fields = [(field, "", "party" if field in EMITTED_PARTIES else "string(32)")
@@ -133,7 +139,7 @@ class Values:
         parties = PEOPLE[:2] if name in ("a_issuer", "a_former") else self.parties
         return {
             kind.BOOL: lambda: {"bool": choice((True, False))},
-            kind.INT: lambda: {"int": choice((1, 2))},
+            kind.INT: lambda: {"int": choice(range(1, 8) if name == "a_role" else (1, 2))},
             kind.STRING: lambda: {"text": choice(
                 words or [s for s in STRINGS if len(s.encode()) <= kind.max_bytes])},
             kind.BYTES: lambda: {"octets": choice(("00", "ff")) * kind.max_bytes},
