@@ -132,9 +132,7 @@ static const char *check_assertion(const void *ctx, struct machine *m, const str
     return arena_printf(
         m->arena, "%.*s %s %.*s%s", BYTES_ARG(a->reader), a->reads ? "does not read" : "reads",
         BYTES_ARG(a->source),
-        by_contract
-            ? " by the contract itself; 'only' can remove a header party's right, and 'secret' any"
-            : "");
+        by_contract ? " by the contract itself; 'only' can remove a header party's right" : "");
 }
 
 void rules_policy_test_run(const struct rules_policy *policy, size_t index, int64_t *steps,

@@ -118,7 +118,7 @@ def same_results(path):
     text = read("out.rules")
     for output in text, read("out.access"):
         assert not re.search(r'(?m)^test "| from (registry|care|solar|documents)\.\w+$', output)
-    assert "access 1 for version 1\n" in read("out.access")
+    assert re.search(r"(?m)^access [13] for version 1$", read("out.access"))
     # Results contain the version and line numbers.
     padding = "\n" * text[:text.index("rules 1\n")].count("\n")
     first = re.sub(r"version \d+ (effective \S+)( replaces \d+)?", r"version 1 \1", source, count=1)

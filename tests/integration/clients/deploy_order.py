@@ -36,8 +36,9 @@ def imports(path):
 
 
 def in_order(folder):
-    """The contracts of a folder, each after those that it reads."""
-    paths = {name_of(path): path for path in sorted(folder.glob("*.rules"))}
+    """The contracts of a folder, each after those that it reads. The register of holds needs a
+    higher level than this lab's."""
+    paths = {name_of(path): path for path in sorted(folder.glob("*.rules")) if path.stem != "holds"}
     reads = {name: sorted(imports(path)) for name, path in paths.items()}
     return [paths[name] for name in graphlib.TopologicalSorter(reads).static_order()]
 

@@ -112,7 +112,7 @@ static void test_policy_removes_data_and_its_events(void **state)
         assert_int_equal(s.viewers[0].events[EVENT_PAY], CASES[i].office_reads_pay);
         assert_int_equal(s.viewers[0].events[EVENT_LIMIT_IT], CASES[i].office[0] != '\0');
         assert_named(law.program, s.table_bears, s.family_bears,
-                     rules_policy_language(source) >= RULES_POLICY_HIDING ? "purse "
+                     rules_policy_language(source) >= RULES_POLICY_HIDING ? "agreed purse "
                                                                           : "agreed claim purse ");
         rules_policy_free(policy);
         arena_done(&a);
