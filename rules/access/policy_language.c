@@ -41,7 +41,7 @@ uint32_t rules_policy_language(struct bytes text)
 
 /* ---- secret tables ---- */
 
-/* `word` is a name, a number, a string with its quotes, or one other character; empty at the end. */
+/* `word` is a name, a number, a string with its quotes, or another character; empty at the end. */
 struct words {
     struct bytes rest, word;
     bool is_string;

@@ -233,7 +233,7 @@ def her_own_copy(t):
     """Entries are written in order, so the last read shows that the log is complete."""
     t.rows(CITY, DESK, "visit")
     looks = wait_for(lambda: patiently(t.readers["ann"], "Persons/Looks").looks, "her access log",
-                     lambda looks: any((l.contract, l.kind) == (DESK, "rows") for l in looks))
+                     lambda looks: (DESK, "rows") in [(one.contract, one.kind) for one in looks])
     equal([look for look in looks if look.contract == HOLDS], [], "no custodian's read is in it")
     path = Path(t.bench.folder, "ann.jsonl")
     t.run("ann", "party", "export", "--out", str(path), "--no-access-log")
