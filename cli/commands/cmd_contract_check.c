@@ -302,7 +302,7 @@ static int run_check(const struct given *g)
     source_map_open(&map, law_file_loaded(&t), SOURCE_CONTRACT);
     generated_warn(map.loaded, SOURCE_CONTRACT);
     warn_of_timers(t.program, &map);
-    variants_warn_of_labels(&t);
+    variants_warn_of_labels(&t, NULL);
     if (given_has(g, "against")) {
         code = check_against(g, &t, &map);
         code = code == EXIT_DONE ? variants_visit(&t, NULL, NULL) : code;

@@ -78,7 +78,7 @@ static int test_contract(const struct given *g, struct arena *a)
                  path);
     }
     struct test_job job = {.given = g, .files = files, .one_file = one_file};
-    variants_warn_of_labels(&t);
+    variants_warn_of_labels(&t, &files);
     const int plain = run_job(&job, &t);
     return law_file_close(&t, plain == EXIT_DONE ? variants_visit(&t, &job, test_variant) : plain);
 }

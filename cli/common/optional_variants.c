@@ -154,21 +154,36 @@ static uint32_t find_unused_label(struct bytes text, const struct optional_parts
     return 0;
 }
 
-void variants_warn_of_labels(const struct law_file *plain)
+static void warn_of_label(struct source_file loaded, enum source_kind kind,
+                          const struct optional_parts *parts)
 {
     struct source_map map;
-    struct optional_parts parts;
     struct optional_part unused = {.contract = NULL};
-    source_map_open(&map, law_file_loaded(plain), SOURCE_CONTRACT);
-    const uint32_t line = failed(optional_parts_find(map.loaded.text, &map.arena, &parts, NULL))
-                              ? 0
-                              : find_unused_label(map.loaded.text, &parts, &unused);
-    if (line > 0) {
-        const struct source_place place = source_map_locate(&map, line, 0);
-        complain(EXIT_DONE,
-                 "%s:%u: warning: no line marked %.*shas a `uses` of a new contract, so these "
-                 "lines never become code; correct the label, or remove the mark",
-                 place.file->path, place.line, BYTES_ARG(unused.mark));
+    const uint32_t line = find_unused_label(loaded.text, parts, &unused);
+    if (line == 0) {
+        return;
     }
+    source_map_open(&map, loaded, kind);
+    const struct source_place place = source_map_locate(&map, line, 0);
+    complain(EXIT_DONE,
+             "%s:%u: warning: the lines marked %.*snever become code, since the contract has none "
+             "that `uses` a new contract; correct the label, remove the mark, or end a module's "
+             "`include` with `with LABEL`",
+             place.file->path, place.line, BYTES_ARG(unused.mark));
     source_map_close(&map);
+}
+
+void variants_warn_of_labels(const struct law_file *plain, const struct test_files *files)
+{
+    struct arena a;
+    struct optional_parts parts;
+    arena_init(&a, TEMPLATE_ARENA_MAX);
+    if (!failed(optional_parts_find(law_file_loaded(plain).text, &a, &parts, NULL))) {
+        warn_of_label(law_file_loaded(plain), SOURCE_CONTRACT, &parts);
+        for (size_t i = 0; files != NULL && i < files->count; i++) {
+            warn_of_label((struct source_file){files->paths[i], files->texts[i]}, SOURCE_TESTS,
+                          &parts);
+        }
+    }
+    arena_done(&a);
 }

@@ -31,7 +31,8 @@ struct bytes variant_text(const struct variant *v, struct bytes text);
 /* The same for test files, without those in which no test remains. */
 struct test_files variant_test_files(const struct variant *v, const struct test_files *files);
 
-/* Warns about the first line whose label reads no new contract, since it never becomes code. */
-void variants_warn_of_labels(const struct law_file *plain);
+/* Warns about each file's first line whose label reads no new contract, since it never becomes
+ * code. `files` may be NULL. */
+void variants_warn_of_labels(const struct law_file *plain, const struct test_files *files);
 
 #endif

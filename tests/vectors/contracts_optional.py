@@ -114,6 +114,8 @@ def mistakes():
         assert "optional lines that read city.bans" in said, said
     write(tests=TESTS.replace("days: 9", "days: 0"))
     assert "a.test:9: " in run("contract", "test", "club.rules", code=1).stderr
+    write(tests=TESTS.replace("//+bans", "//+ban"))
+    assert "a.test:7: warning" in run("contract", "test", "club.rules").stderr
     write(policy=POLICY.replace("table member", "table members"))
     assert "club.access:2:" in run("contract", "check", "club.access", code=1).stderr
     write(club=CLUB.replace("//+bans require", "//+ban require"))
