@@ -144,8 +144,11 @@ def community(_w, t, h):
            to(lambda x: t["point"]["made", x.meter].owner))
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
     yield "table vat_paid, account vat_due", to(h.tax_office)
-    yield "table retention_floor hold_count", EVERYBODY
+    yield ("table retention_floor floor_consent hold_count retention_count retention_sweep",
+           EVERYBODY)
     yield "table interval", to(h.organiser)
+    yield "table carried_forward forgotten", to(h.organiser)
+    yield "table interval_total", to(h.grid)
 
 
 def directory(_w, t, h):
