@@ -57,6 +57,11 @@ json_t *bank_export_order_arguments(struct bank_export *x, const char *name, boo
 err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
                     struct arena *a, struct rules_out *ret) ERR_MUST_USE;
 
+/* The order that a tried event has written with this change; `who` is NULL if the change is none.
+ * Its texts live in b's arena, and `a` is for scratch. INVALID. */
+err bank_export_tried_item(struct bank_tables *b, const struct rules_row_change *c, struct arena *a,
+                           struct match_order *ret) ERR_MUST_USE;
+
 /* Fills `owed` for one direction, and notes what the contract lets wait or sets off. */
 err bank_export_try_all(struct bank_export *x, bool collects) ERR_MUST_USE;
 

@@ -32,13 +32,15 @@ static struct bank_tables_event trial_order(struct bank_export *x, bool collects
 
 /* ---- what is due ---- */
 
-static err take_change(struct bank_export *x, const struct rules_row_change *c, struct arena *a)
+err bank_export_tried_item(struct bank_tables *b, const struct rules_row_change *c, struct arena *a,
+                           struct match_order *ret)
 {
-    const struct rules_program *p = x->tables->law.programs[0];
+    const struct rules_program *p = b->law.programs[0];
     struct buf key;
     struct buf row;
     if (c->removed ||
         !bytes_equal(rules_program_table(p, c->table)->name, bytes_text("bank_item"))) {
+        *ret = (struct match_order){0};
         return err_ok();
     }
     buf_init_in(&key, a, 1 << 16);
@@ -47,12 +49,24 @@ static err take_change(struct bank_export *x, const struct rules_row_change *c, 
     TRY(rules_row_print(p, c->table, c->row, &row));
     json_t *keys = json_loadb((const char *)key.data, key.size, 0, NULL);
     json_t *fields = json_loadb((const char *)row.data, row.size, 0, NULL);
-    err e = x->owed_count == x->tables->known_count
-                ? err_fail(&x->tables->session.why, ERR_INVALID, "bank_order orders for others")
-                : bank_tables_item(x->tables, keys, fields, &x->owed[x->owed_count++]);
+    const err e = bank_tables_item(b, keys, fields, ret);
     json_decref(keys);
     json_decref(fields);
     return e;
+}
+
+static err take_change(struct bank_export *x, const struct rules_row_change *c, struct arena *a)
+{
+    struct match_order item;
+    TRY(bank_export_tried_item(x->tables, c, a, &item));
+    if (item.who == NULL) {
+        return err_ok();
+    }
+    if (x->owed_count == x->tables->known_count) {
+        return err_fail(&x->tables->session.why, ERR_INVALID, "bank_order orders for others");
+    }
+    x->owed[x->owed_count++] = item;
+    return err_ok();
 }
 
 static const char *why_withheld(struct bank_tables *b)

@@ -68,7 +68,7 @@ static err try_event(struct mirror *mirror, struct bank_tables_event event, stru
     return bank_export_try(event.contract, mirror, event, a, ret);
 }
 
-/* The `amount` in an object, such as a row or an emitted event; 0 if it has none. */
+/* The `amount` in an emitted event; 0 if it has none. */
 static int64_t cents_in(struct bytes json)
 {
     json_t *fields = json_loadb((const char *)json.data, json.size, 0, NULL);
@@ -268,27 +268,6 @@ static err read_unfinished(struct bank_recoveries *r)
 
 /* ---- new set-offs ---- */
 
-static err take_debt(struct bank_tables *recovery, const struct rules_row_change *c,
-                     struct arena *a, json_t *debts)
-{
-    const struct rules_program *p = recovery->law.programs[0];
-    struct buf key;
-    struct buf row;
-    if (c->removed ||
-        !bytes_equal(rules_program_table(p, c->table)->name, bytes_text("bank_item"))) {
-        return err_ok();
-    }
-    buf_init_in(&key, a, 1 << 16);
-    buf_init_in(&row, a, 1 << 16);
-    TRY(rules_key_print(p, c->key, &key));
-    TRY(rules_row_print(p, c->table, c->row, &row));
-    json_t *keys = json_loadb((const char *)key.data, key.size, 0, NULL);
-    json_object_set_new(debts, json_string_value(json_array_get(keys, 1)),
-                        json_integer(cents_in(buf_bytes(&row))));
-    json_decref(keys);
-    return err_ok();
-}
-
 /* A debt that is too small for a direct debit is set off all the same. */
 static void take_small_debt(const struct rules_emit *emit, json_t *debts)
 {
@@ -317,7 +296,11 @@ static err try_debits(struct bank_export *x, struct mirror *mirror, json_t *whom
                                               : arena_text(a, out.why));
     }
     for (size_t i = 0; i < out.row_count; i++) {
-        TRY(take_debt(recovery, &out.rows[i], a, debts));
+        struct match_order debit;
+        TRY(bank_export_tried_item(recovery, &out.rows[i], a, &debit));
+        if (debit.who != NULL) {
+            json_object_set_new(debts, debit.who, json_integer(debit.cents));
+        }
     }
     for (size_t i = 0; i < out.emit_count; i++) {
         take_small_debt(&out.emits[i], debts);
