@@ -73,6 +73,23 @@ def rejected_files(desk: Desk) -> None:
     equal([note["kind"] for note in unknown["notes"]], ["unknown"], "an unknown file is reported")
 
 
+def payee_report(desk: Desk) -> None:
+    """A verification of payee has found a name that differs."""
+    [batch] = collect(desk)["batches"]
+    order = batch["orders"][0]["id"]
+    path = pathlib.Path(desk.path("payee.xml"))
+    path.write_text(tag(
+        "Document/CstmrPmtStsRpt",
+        tag("OrgnlGrpInfAndSts", tag("OrgnlMsgId", batch["batch"]), tag("GrpSts", "RVCM")),
+        tag("OrgnlPmtInfAndSts", tag("OrgnlPmtInfId", batch["batch"]),
+            tag("TxInfAndSts", tag("OrgnlEndToEndId", order), tag("TxSts", "RVNM")))), "utf-8")
+    before = desk.records()
+    equal([(note["kind"], note["order"]) for note in desk.book(str(path))["notes"]],
+          [("payee", order)], "a report of verification of payee lists its mismatch")
+    equal(desk.records(), before, "and withdraws nothing")
+    desk.bench.run("bank", "withdraw", desk.contract, batch["batch"])
+
+
 def booked_gross(desk: Desk) -> None:
     debit = desk.send(collect(desk))[desk.ibans["home"]]
     report, batch = rejection(desk, debit.batch, debit.id), desk.statement()
@@ -124,6 +141,7 @@ def life_cycle(desk: Desk) -> None:
     desk.bank.style = play_bank.STYLES["fr"]
     bill_august(desk)
     rejected_files(desk)
+    payee_report(desk)
     booked_gross(desk)
     reported_late(desk)
     taken_back_early(desk)
