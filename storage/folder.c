@@ -12,6 +12,7 @@
 
 #include "base/require.h"
 #include "storage/dir.h"
+#include "storage/folder_archive.h"
 
 /* Files that are being written. The next writer deletes what a killed one left there. */
 #define SCRATCH ".tmp"
@@ -74,6 +75,14 @@ static bool find_in(const char *folder, const char *name, char ret[PATH_MAX])
     return access(ret, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
 }
 
+/* The subfolder comes first: an older release that misses a document there may issue it again. */
+static bool find_stored(const char *folder, const char *name, char ret[PATH_MAX])
+{
+    char split[PATH_MAX];
+    return (folder_archive_split_name(name, split) && find_in(folder, split, ret)) ||
+           find_in(folder, name, ret);
+}
+
 bool folder_read_mark(const struct folder *f, char ret[FOLDER_LEDGER_SIZE])
 {
     char path[PATH_MAX];
@@ -103,8 +112,8 @@ bool folder_find(const struct folder *f, const char *name, char ret[PATH_MAX])
     if (!folder_name_valid(name)) {
         return false;
     }
-    const bool found = find_in(f->staging, name, ret) || find_in(f->path, name, ret);
-    return must_fall_back(f) ? find_in(f->fallback, name, ret) : found;
+    const bool found = find_in(f->staging, name, ret) || find_stored(f->path, name, ret);
+    return must_fall_back(f) ? find_stored(f->fallback, name, ret) : found;
 }
 
 /* What root writes into a gateway's directory must remain usable by the gateway. */
@@ -297,6 +306,15 @@ err folder_lock(struct folder *f, struct errtext *reterr)
     return err_ok();
 }
 
+/* A staging folder is never split: the commit chooses the subfolder. */
+static void path_of_new_file(const struct folder *f, const char *name, char ret[PATH_MAX])
+{
+    char split[PATH_MAX];
+    const bool is_split = folder_archive_split_name(name, split) &&
+                          find_in(destination(f), FOLDER_ARCHIVE_SPLIT, ret);
+    join(destination(f), is_split ? split : name, ret);
+}
+
 err folder_move(struct folder *f, const char *temporary, const char *name, struct errtext *reterr)
 {
     char path[PATH_MAX];
@@ -309,8 +327,8 @@ err folder_move(struct folder *f, const char *temporary, const char *name, struc
         folder_find(f, name, path)) {
         return err_fail(reterr, ERR_EXISTS, "%s is issued and cannot be replaced", path);
     }
-    join(destination(f), name, path);
-    join(destination(f), name, copy);
+    path_of_new_file(f, name, path);
+    snprintf(copy, sizeof copy, "%s", path);
     const char *parent = dirname(copy);
     TRY(make_folders(parent, reterr));
     /* Not when locking: a command that is refused must not take the folder from another ledger. */
@@ -327,9 +345,19 @@ err folder_put(struct folder *f, const char *name, struct bytes content, struct 
     return folder_move(f, temporary, name, reterr);
 }
 
-err folder_remove(struct folder *f, const char *name, struct errtext *reterr)
+static err remove_in(const char *folder, const char *name, struct errtext *reterr)
 {
     char path[PATH_MAX];
+    join(folder, name, path);
+    if (unlink(path) != 0) {
+        return errno == ENOENT ? err_ok() : io_error("delete", path, reterr);
+    }
+    return dir_sync(dirname(path), reterr);
+}
+
+err folder_remove(struct folder *f, const char *name, struct errtext *reterr)
+{
+    char split[PATH_MAX];
     require(f->locked);
     if (is_staged(f)) {
         return err_fail(reterr, ERR_DENIED, "a job cannot delete files");
@@ -337,11 +365,73 @@ err folder_remove(struct folder *f, const char *name, struct errtext *reterr)
     if (!folder_name_valid(name)) {
         return err_fail(reterr, ERR_INVALID, "'%s' cannot name a file in %s", name, f->path);
     }
-    join(f->path, name, path);
-    if (unlink(path) != 0) {
-        return errno == ENOENT ? err_ok() : io_error("delete", path, reterr);
+    TRY(remove_in(f->path, name, reterr));
+    return folder_archive_split_name(name, split) ? remove_in(f->path, split, reterr) : err_ok();
+}
+
+struct split {
+    const struct folder *folder;
+    size_t moved;
+    err result;
+    struct errtext *why;
+};
+
+/* Renaming keeps a file's time, by which the mail service knows that a backup has it. */
+static err move_to_subfolder(struct split *s, const char *file)
+{
+    char name[NAME_BYTES_MAX];
+    char split[PATH_MAX];
+    char from[PATH_MAX];
+    char to[PATH_MAX];
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s", file);
+    if (!folder_archive_split_name(name, split) || !find_in(s->folder->path, name, from)) {
+        return err_ok(); /* it lies in its subfolder */
     }
-    return dir_sync(dirname(path), reterr);
+    if (find_in(s->folder->path, split, to)) {
+        return err_fail(s->why, ERR_EXISTS,
+                        "%s is also in a subfolder, as %s, and that one counts; move the first out "
+                        "of the archive",
+                        from, split);
+    }
+    snprintf(split, sizeof split, "%s", to);
+    TRY(make_folders(dirname(split), s->why));
+    if (rename(from, to) != 0) {
+        return io_error("move", from, s->why);
+    }
+    s->moved++;
+    return err_ok();
+}
+
+static bool on_file_to_move(void *ctx, const char *file)
+{
+    struct split *s = ctx;
+    s->result = move_to_subfolder(s, file);
+    return !failed(s->result);
+}
+
+/* The renames are not synced: after a crash, either place is right. */
+err folder_split_archive(struct folder *f, size_t *ret_moved, struct errtext *reterr)
+{
+    char archive[PATH_MAX];
+    char marker[PATH_MAX];
+    char temporary[PATH_MAX];
+    if (f->in_job) {
+        return err_fail(reterr, ERR_DENIED, "a job cannot move files");
+    }
+    if (!find_in(f->path, FOLDER_ARCHIVE, archive)) {
+        return err_fail(reterr, ERR_NOT_FOUND, "'%s' has no archive; give --directory", f->path);
+    }
+    TRY(folder_lock(f, reterr));
+    folder_temporary(f, temporary);
+    join(f->path, FOLDER_ARCHIVE, archive); /* locking may have changed the path */
+    join(f->path, FOLDER_ARCHIVE_SPLIT, marker);
+    TRY(append(temporary, bytes_text(""), reterr));
+    TRY(install(temporary, marker, archive, reterr));
+    struct split s = {.folder = f, .result = err_ok(), .why = reterr};
+    TRY(folder_archive_walk(f, &s, reterr, on_file_to_move));
+    TRY(s.result);
+    *ret_moved = s.moved;
+    return err_ok();
 }
 
 bool folder_has_staged(const char *staging)

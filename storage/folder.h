@@ -11,7 +11,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 
-/* Files below this prefix are written once. */
+/* Files below this prefix are written once. folder_archive.h says where they lie. */
 #define FOLDER_ARCHIVE "issued/"
 
 /* A job that may write inherits its folder as this descriptor. A lock on it lasts until the gateway
@@ -61,6 +61,11 @@ err folder_move(struct folder *f, const char *temporary, const char *name,
 
 /* A file that is not there is fine. DENIED in a job. */
 err folder_remove(struct folder *f, const char *name, struct errtext *reterr) ERR_MUST_USE;
+
+/* Locks the folder, moves the archive's files into subfolders, and sends later ones there too. It
+ * can be repeated. NOT_FOUND without an archive; EXISTS if a file lies in both places; DENIED in a
+ * job; IO. */
+err folder_split_archive(struct folder *f, size_t *ret_moved, struct errtext *reterr) ERR_MUST_USE;
 
 /* Repeats the changes that a job has staged. DENIED if a name lacks `prefix`. */
 err folder_commit(struct folder *f, const char *staging, const char *prefix,

@@ -1,17 +1,22 @@
 /* Questions about a whole archive. */
-#include <dirent.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "apps/common/archive/record.h"
 #include "apps/common/archive/seals.h"
+#include "base/mem.h"
 #include "cli/common/show.h"
+#include "storage/folder_archive.h"
 
-static int is_record(const struct dirent *entry)
+/* False unless the file is a record. */
+static bool key_of(const char *file, char ret[NAME_MAX + 1])
 {
-    const char *dot = strrchr(entry->d_name, '.');
-    return dot != NULL && entry->d_name[0] != '.' && strcmp(dot, ARCHIVE_RECORD_SUFFIX) == 0;
+    const char *dot = strrchr(file, '.');
+    if (dot == NULL || strcmp(dot, ARCHIVE_RECORD_SUFFIX) != 0) {
+        return false;
+    }
+    snprintf(ret, NAME_MAX + 1, "%.*s", (int)(dot - file), file);
+    return true;
 }
 
 struct audit {
@@ -26,36 +31,48 @@ struct audit {
 /* The record is NULL if it is damaged; the audit's `why` then says so. */
 typedef err visitor(struct audit *audit, const char *key, const json_t *record);
 
-static err visit_file(struct audit *audit, char *name, visitor *visit)
+static err visit_file(struct audit *audit, const char *file, visitor *visit)
 {
+    char key[NAME_MAX + 1];
     json_t *record = NULL;
-    name[strlen(name) - strlen(ARCHIVE_RECORD_SUFFIX)] = '\0';
-    err e = archive_record_load(audit->folder, name, &record, audit->why);
+    if (!key_of(file, key)) {
+        return err_ok();
+    }
+    err e = archive_record_load(audit->folder, key, &record, audit->why);
     if (!failed(e) || err_is(e, ERR_CORRUPT)) {
-        e = visit(audit, name, record);
+        e = visit(audit, key, record);
     }
     json_decref(record);
     return e;
 }
 
+static bool add_to_set(void *set, const char *file)
+{
+    json_object_set_new_nocheck(set, file, json_true());
+    return true;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Each record once, in the order of the files' names. */
 static err visit_all(struct audit *audit, visitor *visit)
 {
-    char path[PATH_MAX + sizeof FOLDER_ARCHIVE];
-    struct dirent **entries = NULL;
-    if (audit->folder->path[0] == '\0') {
-        return err_ok();
+    json_t *set = json_object();
+    err e = folder_archive_walk(audit->folder, set, audit->why, add_to_set);
+    const char **files = mem_new(json_object_size(set) + 1, sizeof *files);
+    size_t count = 0;
+    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
+        files[count++] = json_object_iter_key(at);
     }
-    snprintf(path, sizeof path, "%s/" FOLDER_ARCHIVE, audit->folder->path);
-    const int count = scandir(path, &entries, is_record, alphasort);
-    if (count < 0 && errno != ENOENT && errno != ENOTDIR) {
-        return err_fail(audit->why, ERR_IO, "cannot read %s: %s", path, strerror(errno));
+    qsort((void *)files, count, sizeof *files, compare_names);
+    for (size_t i = 0; i < count && !failed(e); i++) {
+        e = visit_file(audit, files[i], visit);
     }
-    err e = err_ok();
-    for (int i = 0; i < count; i++) {
-        e = failed(e) ? e : visit_file(audit, entries[i]->d_name, visit);
-        free(entries[i]);
-    }
-    free((void *)entries);
+    free((void *)files);
+    json_decref(set);
     return e;
 }
 
@@ -105,34 +122,33 @@ static err check_document(struct audit *audit, const char *key, const json_t *re
 
 /* ---- archive_find_origin ---- */
 
+struct origin_search {
+    const struct folder *folder;
+    const struct profile *profile;
+    enum archive_origin origin;
+};
+
 /* Stops at the first record of this ledger, since an archive may have millions. */
+static bool note_origin(void *ctx, const char *file)
+{
+    struct origin_search *s = ctx;
+    char key[NAME_MAX + 1];
+    struct errtext ignored;
+    json_t *record = NULL;
+    if (key_of(file, key) && !failed(archive_record_load(s->folder, key, &record, &ignored))) {
+        s->origin = archive_record_of_ledger(record, s->profile) ? ARCHIVE_OF_THIS_LEDGER
+                                                                 : ARCHIVE_OF_OTHER_LEDGERS;
+    }
+    json_decref(record);
+    return s->origin != ARCHIVE_OF_THIS_LEDGER;
+}
+
 enum archive_origin archive_find_origin(const struct folder *folder, const struct profile *profile)
 {
-    char path[PATH_MAX + sizeof FOLDER_ARCHIVE];
-    enum archive_origin origin = ARCHIVE_OF_NO_LEDGER;
-    snprintf(path, sizeof path, "%s/" FOLDER_ARCHIVE, folder->path);
-    DIR *files = opendir(path);
-    if (files == NULL) {
-        return origin;
-    }
-    const struct dirent *file = NULL;
-    while (origin != ARCHIVE_OF_THIS_LEDGER && (file = readdir(files)) != NULL) {
-        char key[sizeof file->d_name];
-        struct errtext ignored;
-        json_t *record = NULL;
-        if (!is_record(file)) {
-            continue;
-        }
-        snprintf(key, sizeof key, "%s", file->d_name);
-        key[strlen(key) - strlen(ARCHIVE_RECORD_SUFFIX)] = '\0';
-        if (!failed(archive_record_load(folder, key, &record, &ignored))) {
-            origin = archive_record_of_ledger(record, profile) ? ARCHIVE_OF_THIS_LEDGER
-                                                               : ARCHIVE_OF_OTHER_LEDGERS;
-        }
-        json_decref(record);
-    }
-    closedir(files);
-    return origin;
+    struct origin_search s = {.folder = folder, .profile = profile, .origin = ARCHIVE_OF_NO_LEDGER};
+    struct errtext ignored;
+    (void)failed(folder_archive_walk(folder, &s, &ignored, note_origin));
+    return s.origin;
 }
 
 /* ---- archive_verify ---- */

@@ -171,7 +171,7 @@ class Contract:
 
     def _read(self, name: str) -> bytes:
         try:
-            return (self._folder / "issued" / os.path.basename(name)).read_bytes()
+            return archived_path(self._folder, name).read_bytes()
         except (OSError, ValueError):
             return b""
 
@@ -212,11 +212,20 @@ class Contract:
     def is_backed_up(self, record: Row) -> bool:
         """The marker has the start of the last backup. Without it, no backup is configured."""
         marker = self._folder.parent / ".backup"
-        file = self._folder / "issued" / f"{record['key']}.json"
+        file = archived_path(self._folder, f"{record['key']}.json")
         try:
             return file.stat().st_mtime <= marker.stat().st_mtime
         except FileNotFoundError:
             return not marker.exists()
+
+
+def archived_path(folder: Path, name: str) -> Path:
+    """A split archive has the file in the subfolder that the low byte of its FNV-1a hash names."""
+    name, digest = os.path.basename(name), 2166136261
+    for byte in name.encode():
+        digest = (digest ^ byte) * 16777619 % 2**32
+    split = folder / "issued" / f"{digest % 256:02x}" / name
+    return split if os.path.exists(split) else folder / "issued" / name
 
 
 def archived_at(record: Row) -> float:

@@ -245,9 +245,10 @@ def invoices(mail: Mail) -> None:
             mail.wait_log("that the relay is running")
             later.enter_context(relay.running())
             wait_for(lambda: len(relay.received) == 60, "60 messages arrive after the outage")
+        mail.story.run("directory", "split-archive", SOLAR, party=MANAGER)
         with mail.service():
             wait_for(lambda: mail.log.read_text().count("sent document") == MEMBERS - 60,
-                     "the rest is sent after SIGKILL")
+                     "the rest is sent after SIGKILL, from the split archive")
         messages, relay.hang_at = relay.take(), 0
         got = {message["To"]: attachment(message) for message in messages}
         refused = issued.pop("m7@members.example")

@@ -145,6 +145,14 @@ def replaced_by_operator(c: Office, gateway: Gateway) -> None:
           "a job with an unregistered list reprints, and has nothing to sign")
 
 
+def split(c: Office) -> None:
+    """All later stories run on the split archive."""
+    flat = sorted(path.name for path in c.issued.iterdir())
+    equal(c.lines("directory", "split-archive", c.contract), [{"moved": len(flat)}],
+          "a split counts every file")
+    equal(sorted(path.name for path in c.issued.glob("??/*")), flat, "they are in the subfolders")
+
+
 def downloads(c: Office, gateway: Gateway) -> None:
     job = functools.partial(run_job, c, gateway)
     member, manager = sign_in(c, gateway, c.member), sign_in(c, gateway, c.manager)
@@ -154,6 +162,7 @@ def downloads(c: Office, gateway: Gateway) -> None:
         check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
               f"with {what}, her copy asks for no payment")
     first = only_pdf(job("bill", member, DECEMBER, list_of=c.manager))
+    split(c)
     c.edit("Huber 4", "Moser")
     c.run("directory", "store", c.list, "--contract", c.contract)
     printed = job("invoices", manager, DECEMBER, member=c.member)
@@ -165,6 +174,7 @@ def downloads(c: Office, gateway: Gateway) -> None:
           "also with a token that reads as the issuer")
     text = text_of(only_pdf(job("invoices", manager, NOVEMBER, member=c.member, reissue="true")))
     check("Reissued on" in text and "Moser" in text, "a lost invoice can be reissued")
+    equal([*c.issued.glob("invoice-*")], [], "a job's new files go into the subfolders too")
 
 
 def written_off(c: Office) -> None:
