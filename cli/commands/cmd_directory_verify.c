@@ -143,6 +143,8 @@ static void print_backup(struct backup_age backup)
 {
     if (!backup.configured) {
         puts("backup: not set up for this directory");
+    } else if (backup.check.damaged) {
+        puts("backup: damaged; " BACKUP_DAMAGED_REMEDY);
     } else if (backup.seconds < 0) {
         puts("backup: none yet; check concordat-directory-backup");
     } else {
@@ -167,13 +169,13 @@ static err verify_folder(struct verification *v)
                         "'%s' has no list or document; restore it, or give --directory",
                         c->folder.path);
     }
-    if (backup.overdue) {
+    if (backup.overdue || backup.check.damaged) {
         c->code = EXIT_REFUSED;
     }
     if (c->given->json) {
-        show_json_line(json_pack("{sb sO s{sb sb so*}}", "good", c->code == EXIT_DONE, "lists",
+        show_json_line(json_pack("{sb sO s{sb sb sb so*}}", "good", c->code == EXIT_DONE, "lists",
                                  v->results, "backup", "configured", backup.configured, "overdue",
-                                 backup.overdue, "age_s",
+                                 backup.overdue, "damaged", backup.check.damaged, "age_s",
                                  backup.seconds < 0 ? NULL : json_integer(backup.seconds)));
         return err_ok();
     }
@@ -257,8 +259,8 @@ const struct command DIRECTORY_VERIFY = {
     1,
     "Compare lists and issued documents with the ledger\n\n"
     "Run it as a list's owner or checker. The exit code is 1 if a row or document is\n"
-    "missing or altered, or the backup is overdue. After a restore, it names the later\n"
-    "changes, and erases again those whom `directory forget` has erased.",
+    "missing or altered, or the backup is overdue or damaged. After a restore, it names the\n"
+    "later changes, and erases again those whom `directory forget` has erased.",
     OPTIONS,
     "  concordat directory verify city.care\n"
     "  concordat directory verify city.care --file CT270115-1.xml --directory copy\n",

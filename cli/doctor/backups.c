@@ -16,6 +16,7 @@
 enum { HOUR_S = 3600, BACKUP_HOURS_MAX = 72 };
 
 #define SEE_BACKUP_LOG "see `journalctl -u concordat-backup`, then start that service"
+#define SEE_DIRECTORY_LOG "see `journalctl -u concordat-directory-backup`"
 
 static void report_backup(struct doctor *d, const struct backup *b)
 {
@@ -158,6 +159,26 @@ static void verify_contract(struct doctor *d, const char *directory, const char 
     json_decref(report);
 }
 
+static void report_directory_check(struct doctor *d, struct backup_reading check)
+{
+    const struct diagnosis backups = doctor_part(d, "backups");
+    const long long hours = check.seconds / HOUR_S;
+    if (check.overdue && check.seconds < 0) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_DIRECTORY_LOG,
+                      "no check of the directory's backup has finished");
+    } else if (check.overdue) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_DIRECTORY_LOG,
+                      "the directory's backup has not been read for %lld days", hours / 24);
+    } else if (check.seconds < 0) {
+        diagnosis_add(backups, DIAGNOSIS_SKIPPED,
+                      "start concordat-directory-backup, which reads it",
+                      "the directory's backup has not been read yet");
+    } else {
+        diagnosis_add(backups, DIAGNOSIS_OK, NULL,
+                      "the directory's backup was intact when it was read %lld hours ago", hours);
+    }
+}
+
 static void report_directory_backup(struct doctor *d, const char *folder_path)
 {
     const struct diagnosis backups = doctor_part(d, "backups");
@@ -168,12 +189,17 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
         diagnosis_add(backups, DIAGNOSIS_PROBLEM,
                       "set `directory` under `backups` in settings.yaml",
                       "people lists and issued documents are in no backup");
+    } else if (age.check.damaged) {
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, BACKUP_DAMAGED_REMEDY,
+                      "the directory's backup was damaged when it was read %lld hours ago",
+                      (long long)age.check.seconds / HOUR_S);
     } else if (age.overdue) {
-        diagnosis_add(backups, DIAGNOSIS_PROBLEM, "see `journalctl -u concordat-directory-backup`",
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_DIRECTORY_LOG,
                       "the backup of people lists and issued documents is overdue");
     } else {
         diagnosis_add(backups, DIAGNOSIS_OK, NULL, "the directory's backup is %lld minutes old",
                       (long long)age.seconds / 60);
+        report_directory_check(d, age.check);
     }
 }
 

@@ -43,7 +43,7 @@ def prepare_directory(layout: Layout, directory: str, expected: bool) -> list[st
         own_folder(folder, user)
     if repository.startswith("/") and os.path.exists(repository):
         own_folder(repository, user)
-    is_empty = not os.listdir(directory)
+    is_empty = set(os.listdir(directory)) <= {".restoring"}  # which a failed restore leaves
     opened = attempt("restic", "cat", "config", **options)
     if opened.returncode == 0 and is_empty:
         run("concordat-directory-backup", "restore", directory, **options)

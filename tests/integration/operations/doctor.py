@@ -34,6 +34,7 @@ class Installation:
         self.office.store()
         (marker := self.office.directory / ".backup").touch()
         os.utime(marker, (time.time(), time.time()))
+        marker.with_name(".checked").write_text("7\n")
         for name in ("signup", "gateway/staff/anna"):
             self.issue(name)
         self.write("gateway/staff/anna/token", "a" * 64).chmod(0o600)
@@ -117,6 +118,8 @@ def healthy(it):
     equal({f["part"] for f in report if f["level"] == "ok"},
           {"profile", "peers", "ledger", "clock", "node", "backups", "registrar", "tokens",
            "gateway", "proxy", "lists"}, "every part of a healthy installation is tried")
+    check(any("backup was intact when it was read" in f["text"] for f in report),
+          "the last check of the directory's backup is reported")
     off = " ".join(f["remedy"] for f in report if f["level"] == "off")
     check("person_quota_mib" in off and "BACKUP_KEY" in off and "sign_out_s" in off,
           "protections that are off are listed with their settings")
@@ -205,6 +208,13 @@ def stored_data(it):
         it.names("backups", "is overdue")
         marker.unlink()
         it.names("backups", "are in no backup")
+    checked = marker.with_name(".checked")
+    os.utime(checked, (time.time() - 10.5 * DAY_S,) * 2)
+    it.names("backups", "has not been read for 10 days")
+    checked.touch()
+    (damaged := marker.with_name(".damaged")).touch()
+    it.names("backups", "was damaged when it was read", "new repository")
+    damaged.unlink()
     with it.keeping(index := it.office.stored.with_suffix(".db")):
         os.truncate(index, 5000)
         it.names("lists", SOLAR, OWN)

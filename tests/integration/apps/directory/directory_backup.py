@@ -4,6 +4,7 @@ import datetime
 import os
 import shutil
 import subprocess
+import time
 from pathlib import Path
 
 import harness
@@ -23,8 +24,54 @@ def contents(folder):
             for path in folder.glob("*/**/*") if path.is_file()}
 
 
+def snapshots():
+    return {path.name for path in Path("repository/snapshots").iterdir()}
+
+
+def packs():
+    return set(Path("repository").glob("data/*/*"))
+
+
+def damage(directory):
+    """One bit flips in the pack of the newest document."""
+    [earlier, *_], before = sorted(snapshots()), packs()
+    (directory / "sun/issued/2.pdf").write_bytes(os.urandom(300_000))
+    run(SCRIPT, "run", directory)
+    taken = snapshots()
+    run(SCRIPT, "run", directory)
+    equal(snapshots(), taken, "a run without a change takes no snapshot")
+    pack = max(packs() - before, key=lambda path: path.stat().st_size)
+    data = bytearray(pack.read_bytes())
+    data[1000] ^= 1
+    pack.chmod(0o600)
+    pack.write_bytes(data)
+
+    os.utime(directory / ".checked", (time.time() - 7 * 86400,) * 2)
+    check("repository is damaged" in run(SCRIPT, "run", directory, code=1),
+          "the weekly check finds a flipped bit")
+    os.utime(directory / ".backup", (1, 1))
+    (directory / "sun/issued/1.pdf").unlink()
+    check("is backed up" not in run(SCRIPT, "run", directory, code=1), "later runs fail too")
+    equal((directory / ".backup").stat().st_mtime, 1, "and count as no backup")
+    equal(len(snapshots() - taken), 1, "but still take a snapshot, here of a deletion")
+
+    check("is not restored" in run(SCRIPT, "restore", "copy", code=1), "its restore fails")
+    equal(os.listdir("copy"), [".restoring"], "and puts no file into the directory")
+    run(SCRIPT, "restore", "copy", earlier)
+    check(Path("copy/sun/office.csv").exists(), "it can be repeated with an earlier snapshot")
+
+
+def replacement(directory):
+    os.rename("repository", "damaged")
+    run(SCRIPT, "init", directory)
+    check("is backed up" in run(SCRIPT, "run", directory), "the message's remedy works")
+    Path("sound/sun/.tmp").mkdir(parents=True)
+    run(SCRIPT, "restore", "sound")
+    equal(contents(Path("sound")), contents(directory), "and the new repository has every file")
+
+
 def main(bench, args):
-    """Backup, expiry of an erased person, loss and restore."""
+    """Backup, expiry of an erased person, loss, restore and damage."""
     os.chdir(bench.folder)
     Path("password").write_text("correct horse")
     os.environ.update(RESTIC_REPOSITORY="repository", RESTIC_PASSWORD_FILE="password",
@@ -68,6 +115,8 @@ def main(bench, args):
     run(SCRIPT, "restore", "elsewhere")
     equal(contents(Path("elsewhere")), stored, "the restored directory has every finished file")
     check("is backed up" in run(SCRIPT, "run", "elsewhere"), "and its backups continue")
+    damage(Path("elsewhere"))
+    replacement(Path("elsewhere"))
 
 
 if __name__ == "__main__":
