@@ -73,6 +73,16 @@ def rejected_files(desk: Desk) -> None:
     equal([note["kind"] for note in unknown["notes"]], ["unknown"], "an unknown file is reported")
 
 
+def refused_for_one_order(desk: Desk) -> None:
+    """The bank refuses the whole file on screen, and the office withdraws only the bad order."""
+    [first] = collect(desk)["batches"]
+    withdraw = ("bank", "withdraw", desk.contract, first["batch"])
+    said = desk.bench.run(*withdraw, "home").stdout
+    check(f"get a new id: concordat {' '.join(withdraw)}" in said,
+          "a withdrawal says that the other orders keep the file's id, and how they get a new one")
+    desk.bench.run(*withdraw)
+
+
 def payee_report(desk: Desk) -> None:
     """A verification of payee has found a name that differs."""
     [batch] = collect(desk)["batches"]
@@ -141,6 +151,7 @@ def life_cycle(desk: Desk) -> None:
     desk.bank.style = play_bank.STYLES["fr"]
     bill_august(desk)
     rejected_files(desk)
+    refused_for_one_order(desk)
     payee_report(desk)
     booked_gross(desk)
     reported_late(desk)
