@@ -264,6 +264,7 @@ err archive_identify(struct archive *a, struct bytes content, json_t **ret)
     }
     *ret = failed(e) ? NULL : json_incref(json_array_get(audit.results, 0));
     audit_done(&audit);
+    // cppcheck-suppress returnDanglingLifetime ; an err holds no pointer
     return e;
 }
 
@@ -335,5 +336,6 @@ err archive_documents_of(const struct folder *folder, const char *who, json_t **
     const err e = visit_all(&audit, match_party);
     *ret = failed(e) ? NULL : json_incref(audit.results);
     audit_done(&audit);
+    // cppcheck-suppress returnDanglingLifetime ; an err holds no pointer
     return e;
 }
