@@ -122,7 +122,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
     }
     const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
-    TRY(seller_check_retained(&c->seller));
+    TRY(given_has(g, "member") ? err_ok() : seller_check_retained(&c->seller));
     TRY(check(c));
     TRY(report_readings(c));
     c->refused = given_has(g, "strict") && json_array_size(c->readings) > 0;

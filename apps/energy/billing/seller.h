@@ -119,7 +119,8 @@ bool seller_meter_takes_part(const struct seller_meter *meter, int32_t day);
 err seller_check_retained(const struct seller *s) ERR_MUST_USE;
 
 /* Adds the documents that closing a period would issue to the member, even if it is not over yet.
- * DENIED: the contract would reject it, or data is hidden. */
+ * DENIED: the contract would reject it, or data is hidden. CONFLICT: the period lies before the
+ * retention floor, and no legal hold keeps it open. */
 err seller_draft(struct seller *s, struct seller_period period,
                  const struct seller_member *member) ERR_MUST_USE;
 

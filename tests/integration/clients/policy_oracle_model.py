@@ -252,7 +252,8 @@ def tax(_w, t, h):
     yield f"table payment dunning deferred, emit {notices}", to(h.office), to(h.collector)
     yield "table bank_asked, account office_money", to(h.office)
     yield "table bank_books bank_late", to(h.office), to(h.collector), to(h.controller)
-    yield "table retention_floor hold_count forgotten", EVERYBODY
+    yield ("table retention_floor floor_consent hold_count retention_count retention_sweep "
+           "forgotten", EVERYBODY)
     yield "table bank_item bank_entry", to(h.office)
 
 

@@ -265,6 +265,41 @@ def predecessors_margin(bench: Any) -> None:
           [(OWN, "-12.00 EUR")], "the predecessor's fees in `solar` are paid and booked")
 
 
+class OldCommunity(Community):
+    """Its first month was never billed, and lies before both floors. One member is held."""
+
+    def __init__(self, bench: Any) -> None:
+        self.bench, self.name, self.first = bench, "old.books", month(-30)
+        deploy(bench, "community", name=self.name, effective=str(self.first),
+               parties={"organiser": OLD, "grid": OLD},
+               terms={"keep_readings_years": 2, "keep_invoices_years": 2})
+        self.submit(OLD, "admit", owner="sun", meter="roof", price="0.10 EUR/kWh")
+        for who in "free", "held":
+            self.submit(OLD, "admit", owner=who, meter=who + ".flat")
+        made, *used = ({"meter": meter, "energy": "200 kWh"}
+                       for meter in ("roof", "free.flat", "held.flat"))
+        self.submit(OLD, "metering", start=f"{self.first}T10:00:00Z", made=json.dumps([made]),
+                    used=json.dumps(used))
+        self.submit(OLD, "place_hold", who="held")
+        for kind in "readings", "invoices":
+            self.submit(OLD, "raise_floor", kind=kind, before=month(-29))
+
+    def close(self, *options: str, code: int = 0) -> Any:
+        return self.run(OLD, "community", "close", self.name, f"{self.first:%Y-%m}", *options,
+                        code=code)
+
+
+def bill_held_member(c: OldCommunity) -> None:
+    for options in (), ("--member=free",):
+        check("retains its invoices" in c.close(*options, code=1).stderr,
+              f"a month before the floor is not billed {' '.join(options)}")
+    check("15.00 EUR invoiced" in c.close("--member=held", "--dry-run").stdout,
+          "a held member's invoice of that month is drafted")
+    c.close("--member=held")
+    equal(c.balance(OLD, "wallet[held]"), -1500, "and issued")
+    check("nothing to bill" in c.close("--member=held").stdout, "only once")
+
+
 def name_kept_roles(bench: Any) -> None:
     for name in "first", "second":
         deploy(bench, "solar", name=name, effective=str(month(0)),
@@ -292,6 +327,7 @@ def main(bench: Any, _options: Any) -> None:
     predecessors_margin(bench)
     for party in OLD, NEW:
         register(bench, party)
+    bill_held_member(OldCommunity(bench))
     bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
     lists = Path(bench.folder, "lists")
     lists.mkdir(0o700)
