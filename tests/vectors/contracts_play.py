@@ -108,3 +108,25 @@ class Books:
         for result in results:
             for effect in result["effects"]:
                 self.take_effect(effect)
+
+
+class Run(subprocess.Popen[str]):
+    """A `contract run` that takes one line at a time."""
+
+    def __init__(self, concordat: str, text: Path) -> None:
+        super().__init__([concordat, "contract", "run", text, "-"], text=True,
+                         stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.books = Books()
+
+    def send(self, line: Line) -> list[Line]:
+        assert self.stdin and self.stdout
+        print(json.dumps(line, default=str), json.dumps(MARK), sep="\n", file=self.stdin,
+              flush=True)
+        results = []
+        while (result := json.loads(self.stdout.readline()))["outcome"]["event"] != MARK["event"]:
+            results.append(result)
+        self.books.take(line, results)
+        return results
+
+    def rows(self, table: str) -> dict[tuple[Any, ...], Line]:
+        return {key: row for (name, key), row in self.books.rows.items() if name == table}

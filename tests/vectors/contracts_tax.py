@@ -5,17 +5,14 @@ Each story is a payer's year. The exceptions are the fixes that the changelog li
 one of them rejects is left out, and any other ends the story, because the books then differ.
 """
 import argparse
-import json
 import random
-import subprocess
 import sys
 from collections import Counter
 from datetime import date, timedelta
 from decimal import Decimal
-from pathlib import Path
 from typing import Any
 
-from contracts_play import MARK, ROOT, Books, Line, released_text
+from contracts_play import ROOT, Line, Run, released_text
 
 NEW_REJECTIONS = ("a direct debit is already on its way", "a supplement adds to it")
 ANNOUNCEMENTS = {"order_waits", "set_off_made"}
@@ -30,25 +27,7 @@ TABLES = {"instalment", "dunning", "deferred", "payment", "share", "bank_item", 
           "objection", "correction", "billed"}
 
 
-class Run(subprocess.Popen[str]):
-    def __init__(self, concordat: str, text: Path) -> None:
-        super().__init__([concordat, "contract", "run", text, "-"], text=True,
-                         stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        self.books = Books()
-
-    def send(self, line: Line) -> list[Line]:
-        assert self.stdin and self.stdout
-        print(json.dumps(line, default=str), json.dumps(MARK), sep="\n", file=self.stdin,
-              flush=True)
-        results = []
-        while (result := json.loads(self.stdout.readline()))["outcome"]["event"] != MARK["event"]:
-            results.append(result)
-        self.books.take(line, results)
-        return results
-
-    def rows(self, table: str) -> dict[tuple[Any, ...], Line]:
-        return {key: row for (name, key), row in self.books.rows.items() if name == table}
-
+class TaxRun(Run):
     def state(self) -> dict[Any, Any]:
         return {**{place: amount for place, amount in self.books.balances.items() if amount},
                 **{place: row for place, row in self.books.rows.items() if place[0] in TABLES},
@@ -64,7 +43,7 @@ class Run(subprocess.Popen[str]):
         return {name: amount for name, amount in totals.items() if amount}
 
 
-def invent(draw: random.Random, old: Run, today: date, n: int) -> tuple[str, Line]:
+def invent(draw: random.Random, old: TaxRun, today: date, n: int) -> tuple[str, Line]:
     """An event that often fits what the ledger has."""
     bills = [key[0] for key in old.rows("bill")]
     bill = draw.choice(bills or ["none"])
@@ -107,7 +86,7 @@ def invent(draw: random.Random, old: Run, today: date, n: int) -> tuple[str, Lin
     return draw.choice(events) if bills else assess
 
 
-def fix_of(old: Run, new: Run, results: list[Line]) -> str | None:
+def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
     """The listed fix that explains why these results made the books differ."""
     effects = [effect for result in results for effect in result["effects"]]
     for effect in effects:
@@ -122,7 +101,7 @@ def ends(results: list[Line]) -> list[tuple[Any, ...]]:
     return [tuple(r["outcome"].get(name) for name in ("event", "end", "why")) for r in results]
 
 
-def compare(old: Run, new: Run, seed: int, counts: Counter[str]) -> str | None:
+def compare(old: TaxRun, new: TaxRun, seed: int, counts: Counter[str]) -> str | None:
     draw, today = random.Random(seed), date(2027, 1, 4)
     for run in old, new:
         run.send({"given": "rate", "key": ["land", "2027-01-01"],
@@ -163,8 +142,8 @@ def main() -> int:
     failures: list[str] = []
     counts: Counter[str] = Counter()
     for seed in range(options.seed, options.seed + options.count):
-        with (Run(options.concordat, released_text("tax", "0.4")) as old,
-              Run(options.concordat, ROOT / "contracts/tax.rules") as new):
+        with (TaxRun(options.concordat, released_text("tax", "0.4")) as old,
+              TaxRun(options.concordat, ROOT / "contracts/tax.rules") as new):
             failures += filter(None, [compare(old, new, seed, counts)])
     failures += [f"no {event} was compared and accepted"
                  for event in [*EVENTS, "remind", "penalise", "set_off"]
