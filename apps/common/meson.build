@@ -42,7 +42,7 @@ office_dep = declare_dependency(
       'schedule/cmd_retention_schedule.c', 'schedule/schedule.c',
       'schedule/schedule_document.c',
       'retention/hold_events.c', 'retention/hold_list.c', 'retention/hold_register.c',
-      'retention/cmd_retention_hold.c', 'retention/cmd_retention_holds.c',
+      'retention/cmd_retention_hold.c', 'retention/cmd_retention_holds.c', 'retention/hold_check.c',
       'people/contacts.c', 'people/counterparties.c', 'people/name_words.c', 'people/people.c', 'people/people_parts.c',
     ),
     schedule_catalog,

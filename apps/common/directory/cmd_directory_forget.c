@@ -7,6 +7,8 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
+#include "apps/common/retention/hold_check.h"
+#include "apps/common/retention/hold_register.h"
 #include "apps/common/retention/retention.h"
 #include "cli/common/show.h"
 
@@ -16,6 +18,7 @@ static const struct option OPTIONS[] = {
     {"force", NULL, "erase her despite a balance or an open bank order", false},
     UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
+    HOLD_REGISTER_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -72,6 +75,7 @@ static err erase(struct directory_command *c, struct erasure *x)
                          "nothing was erased; settle this first, or give --force");
     }
     TRY(owed);
+    TRY(hold_check_released(&c->session, given_value(c->given, "register"), x->who));
     TRY(folder_lock(&c->folder, &c->session.why));
     TRY(in_force_find(&c->law, &c->folder, x->owner, &x->list));
     if (x->list.registration.registered) {

@@ -229,6 +229,17 @@ def forget(t):
           "`row forget` keeps the rows of held people, and deletes the others")
 
 
+def erase_from_list(t):
+    def refusal(party, contract, who):
+        return t.run(party, "directory", "forget", who, f"--contract={contract}", "--force",
+                     code=(1, 2)).stderr
+
+    check("only an archivist can ask" in refusal(OFFICE, REGISTERS, "bob"),
+          "`directory forget` needs an archivist while there are holds")
+    check("ann is under a legal hold" in refusal(COURT, MANDATES, "ann"), "who is refused for her")
+    check("hold" not in refusal(COURT, MANDATES, "bob"), "and gets as far as the list for another")
+
+
 def her_own_copy(t):
     """Entries are written in order, so the last read shows that the log is complete."""
     t.rows(CITY, DESK, "visit")
@@ -278,8 +289,8 @@ def main(bench, _options):
     without_register(t)
     open_register(t)
     reads(t, place(t))
-    for step in (second_custodian, release, contracts_that_use_it, names, forget, her_own_copy,
-                 successor, pruning):
+    for step in (second_custodian, release, contracts_that_use_it, names, forget, erase_from_list,
+                 her_own_copy, successor, pruning):
         step(t)
     bench.wait_level()
 
