@@ -124,6 +124,7 @@ const struct command *const COMMANDS[] = {
     &RETENTION_HOLD,
     &RETENTION_LIFT,
     &RETENTION_HOLDS,
+    &RETENTION_RUN,
     &RETENTION_SCHEDULE,
     &STATEMENT_VERIFY,
     &STATEMENT,

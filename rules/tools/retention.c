@@ -5,6 +5,7 @@
 #include "rules/model/program.h"
 
 #define FORGET_PREFIX "forget_"
+#define SWEEP_PREFIX "sweep_"
 
 static const struct table *own_table(const struct rules_program *program, struct bytes name)
 {
@@ -43,6 +44,23 @@ bool rules_forgetter(const struct rules_program *program, size_t event, struct r
         ret->arguments[i] = e->args[i].name;
     }
     return true;
+}
+
+bool rules_sweeper(const struct rules_program *program, size_t table, struct rules_sweeper *ret)
+{
+    require(table < program->table_count);
+    const size_t skip = strlen(SWEEP_PREFIX);
+    for (size_t i = 0; i < program->event_count; i++) {
+        const struct event *e = program->events[i];
+        if (bytes_has_prefix(e->name, bytes_text(SWEEP_PREFIX)) && e->arg_count > 0 &&
+            e->args[0].type->word_count == 1 && bytes_equal(e->args[0].name, bytes_text("kind")) &&
+            own_table(program, bytes_of(e->name.data + skip, e->name.size - skip)) ==
+                program->tables[table]) {
+            *ret = (struct rules_sweeper){&e->facts, e->args[0].type->words[0]};
+            return true;
+        }
+    }
+    return false;
 }
 
 struct bytes rules_date_column(const struct rules_program *program, size_t table, size_t column)

@@ -26,6 +26,15 @@ struct rules_forgetter {
 bool rules_forgetter(const struct rules_program *program, size_t event,
                      struct rules_forgetter *ret);
 
+/* An event sweep_TABLE, and the kind of the floor that it applies. Views of the program. */
+struct rules_sweeper {
+    const struct rules_event_facts *event;
+    struct bytes kind;
+};
+
+/* False if the table with that index has no such event. */
+bool rules_sweeper(const struct rules_program *program, size_t table, struct rules_sweeper *ret);
+
 /* The name of a table's key or field if it is a date or a timestamp, or else empty. Keys come
  * first. */
 struct bytes rules_date_column(const struct rules_program *program, size_t table, size_t column);

@@ -38,7 +38,7 @@ SUBFOLDERS = {
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "letters",
-                    "schedule"],
+                    "schedule", "yearly"],
     "apps/ballot": ["format", "election", "."],
     "apps/energy": ["meter", "bill", "invoice", "import", "billing", "books", "."],
     "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "."],

@@ -111,8 +111,11 @@ err archive_verify(struct archive *a, json_t **ret) ERR_MUST_USE;
 err archive_identify(struct archive *a, struct bytes content, json_t **ret) ERR_MUST_USE;
 
 /* The intact revisions that the issuer and her predecessors archived before that day:
- * [{kind, number, revision, who, archived, sha256, key, file, sealed}]. */
+ * [{kind, number, revision, who, archived, sha256, key, file, facts, sealed}]. */
 err archive_list_before(struct archive *a, int32_t day, json_t **ret) ERR_MUST_USE;
+
+/* The details of one of those. CORRUPT, IO. */
+err archive_read_details(struct archive *a, const json_t *document, json_t **ret) ERR_MUST_USE;
 
 /* Deletes the files of one of those. Needs the folder's lock. IO. */
 err archive_remove(struct archive *a, const json_t *document) ERR_MUST_USE;

@@ -276,8 +276,9 @@ static err match_age(struct audit *audit, const char *key, const json_t *record)
         archive_record_of_ledger(record, &audit->archive->request.law->session->profile) &&
         strcmp(archive_record_text(record, "archived"), audit->wanted) < 0) {
         json_t *found = summary(record);
-        json_object_update_new(found, json_pack("{ss ss sb}", "key", key, "file",
-                                                archive_record_text(record, "file"), "sealed",
+        json_object_update_new(found, json_pack("{ss ss ss sb}", "key", key, "file",
+                                                archive_record_text(record, "file"), "facts",
+                                                archive_record_text(record, "facts"), "sealed",
                                                 json_object_get(audit->seals, key) != NULL));
         json_array_append_new(audit->results, found);
     }
@@ -295,6 +296,16 @@ err archive_list_before(struct archive *a, int32_t day, json_t **ret)
     *ret = failed(e) ? NULL : json_incref(audit.results);
     audit_done(&audit);
     return e;
+}
+
+err archive_read_details(struct archive *a, const json_t *document, json_t **ret)
+{
+    json_t *record = NULL;
+    TRY(archive_record_load(a->request.folder, archive_record_text(document, "key"), &record,
+                            &a->request.law->session->why));
+    *ret = json_incref(json_object_get(record, "details"));
+    json_decref(record);
+    return err_ok();
 }
 
 err archive_remove(struct archive *a, const json_t *document)

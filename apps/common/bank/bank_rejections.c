@@ -2,17 +2,17 @@
 
 #include <stdlib.h>
 
+#include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
 
-#define FILE_NAME "bank-rejections.json"
 enum { FILE_VERSION = 1 };
 
 /* The caller frees *ret, also on failure. */
 static err load(struct bank_tables *b, json_t **ret)
 {
     char path[PATH_MAX];
-    if (!folder_find(&b->folder, FILE_NAME, path)) {
+    if (!folder_find(&b->folder, REJECTIONS_FILE, path)) {
         *ret = json_pack("{s:i,s:{}}", "version", FILE_VERSION, "orders");
         return err_ok();
     }
@@ -95,7 +95,7 @@ static err store_locked(struct bank_tables *b, const struct match_order *orders,
     if (!failed(e) && add_orders(file, orders, count)) {
         char *text = json_dumps(file, JSON_COMPACT);
         require(text != NULL);
-        e = folder_put(&b->folder, FILE_NAME, bytes_text(text), &b->session.why);
+        e = folder_put(&b->folder, REJECTIONS_FILE, bytes_text(text), &b->session.why);
         free(text);
     }
     json_decref(file);

@@ -3,12 +3,13 @@
 #include <stdio.h>
 
 #include "apps/common/bank/bank_rejections.h"
+#include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
 
 static const char *file_name(struct bank_tables *b, const char *order)
 {
-    return arena_printf(&b->arena, "returns/%s", order);
+    return arena_printf(&b->arena, RETURNS_FOLDER "%s", order);
 }
 
 static err read_stored(struct bank_tables *b, struct match_order *o)

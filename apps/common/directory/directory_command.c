@@ -72,3 +72,16 @@ err directory_command_owner(struct directory_command *c, char ret[PARTY_SIZE])
                     "whose list is it? Give --owner with the party that pays or bills under %s",
                     c->law.name);
 }
+
+void directory_print_names(const char *indent, const char *heading, const json_t *parties)
+{
+    enum { NAMES_SHOWN = 20 };
+    const size_t count = json_array_size(parties);
+    printf("%s%s: %zu\n", indent, heading, count);
+    for (size_t i = 0; i < count && i < NAMES_SHOWN; i++) {
+        printf("%s  %s\n", indent, json_string_value(json_array_get(parties, i)));
+    }
+    if (count > NAMES_SHOWN) {
+        printf("%s  and %zu more; --json lists all\n", indent, count - NAMES_SHOWN);
+    }
+}

@@ -29,4 +29,7 @@ err directory_command_owner(struct directory_command *c, char ret[PARTY_SIZE]) E
 /* INVALID unless the text is a party's name. */
 err directory_command_check_party(struct directory_command *c, const char *text) ERR_MUST_USE;
 
+/* Prints a heading with the number of parties, and the first of them. */
+void directory_print_names(const char *indent, const char *heading, const json_t *parties);
+
 #endif

@@ -119,6 +119,12 @@ static bool has_her_name(const struct search *s, const json_t *payment)
     return false;
 }
 
+bool kept_entries_may_be_hers(struct index_versions versions, const json_t *payment)
+{
+    const struct search s = {.versions = versions};
+    return has_her_account(&s, payment) || has_her_name(&s, payment);
+}
+
 /* A name is not enough, because a namesake's payment must not be disclosed. */
 static void collect(void *context, const json_t *entry, json_t *payment)
 {
@@ -138,7 +144,7 @@ static void collect(void *context, const json_t *entry, json_t *payment)
 static void erase(void *context, const json_t *entry, json_t *payment)
 {
     struct search *s = context;
-    if (!has_her_account(s, payment) && !has_her_name(s, payment)) {
+    if (!kept_entries_may_be_hers(s->versions, payment)) {
         return;
     }
     for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL; i++) {
@@ -165,38 +171,6 @@ err kept_entries_forget(struct folder *folder, struct index_versions versions,
     TRY(kept_entries_load(folder, &file, reterr));
     visit_all(file, erase, &s);
     const err e = s.changed ? kept_entries_save(folder, file, reterr) : err_ok();
-    json_decref(file);
-    return e;
-}
-
-/* ---- retention ---- */
-
-/* Returns whether there were any. */
-static bool remove_before(json_t *list, const char *floor)
-{
-    const size_t count = json_array_size(list);
-    for (size_t i = count; i-- > 0;) {
-        if (strcmp(text_of(json_array_get(list, i), "day"), floor) < 0) {
-            json_array_remove(list, i);
-        }
-    }
-    return json_array_size(list) < count;
-}
-
-err kept_entries_prune(struct folder *folder, const char *floor, struct errtext *reterr)
-{
-    json_t *file = NULL;
-    TRY(kept_entries_load(folder, &file, reterr));
-    json_t *statements = json_object_get(file, "statements");
-    bool changed = remove_before(json_object_get(file, "decisions"), floor);
-    for (size_t i = json_array_size(statements); i-- > 0;) {
-        json_t *entries = json_object_get(json_array_get(statements, i), "entries");
-        changed |= remove_before(entries, floor);
-        if (json_array_size(entries) == 0) {
-            json_array_remove(statements, i);
-        }
-    }
-    const err e = changed ? kept_entries_save(folder, file, reterr) : err_ok();
     json_decref(file);
     return e;
 }

@@ -32,15 +32,12 @@ err kept_entries_of(const struct folder *folder, struct index_versions versions,
 /* The day of the oldest entry in the file, which owns the text; NULL if it has none. */
 const char *kept_entries_oldest(const json_t *file);
 
-/* The following need the lock. CORRUPT, IO. */
+/* Whether a payment has an account or a name of one of these versions of a person's row. */
+bool kept_entries_may_be_hers(struct index_versions versions, const json_t *payment);
 
-/* Removes the name, account, mandate and text from the payments that have her account or name. The
- * amounts stay, because the money is still not booked. */
+/* Removes the name, account, mandate and text from the payments that may be hers. The amounts stay,
+ * because the money is still not booked. Needs the lock. CORRUPT, IO. */
 err kept_entries_forget(struct folder *folder, struct index_versions versions,
                         struct errtext *reterr) ERR_MUST_USE;
-
-/* Removes the entries and decisions before a day, given as YYYY-MM-DD. */
-err kept_entries_prune(struct folder *folder, const char *floor,
-                       struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -40,7 +40,7 @@ static void check_order(void *context, struct table_row *row)
     }
 }
 
-err open_amounts_check(const struct law *law, const char *party)
+err open_amounts_check_balances(const struct law *law, const char *party)
 {
     struct session *s = law->session;
     struct rules_lookup lookups[RULES_LOOKUPS_MAX];
@@ -50,6 +50,13 @@ err open_amounts_check(const struct law *law, const char *party)
             TRY(check_balance(law, arena_printf(&s->arena, "%s\"%s\"]", lookups[i].start, party)));
         }
     }
+    return err_ok();
+}
+
+err open_amounts_check(const struct law *law, const char *party)
+{
+    struct session *s = law->session;
+    TRY(open_amounts_check_balances(law, party));
     struct errtext order;
     struct order_search search = {party, &order, err_ok()};
     const struct table_scan scan = {.program = law->programs[0],

@@ -8,4 +8,7 @@
  * is. It sees only what the profile may read. */
 err open_amounts_check(const struct law *law, const char *party) ERR_MUST_USE;
 
+/* The same for her accounts alone. */
+err open_amounts_check_balances(const struct law *law, const char *party) ERR_MUST_USE;
+
 #endif

@@ -5,6 +5,7 @@
 
 #include "apps/common/people/counterparties.h"
 #include "apps/common/retention/forget.h"
+#include "apps/common/retention/hold_register.h"
 #include "apps/common/retention/retention.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/session.h"
@@ -16,6 +17,7 @@ static const struct option OPTIONS[] = {
     {"force", NULL, "go on although a contract that reads this one retains older cases", false},
     {"holds-checked", NULL, "the unreadable legal holds of such contracts are placed here too",
      false},
+    HOLD_REGISTER_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -26,6 +28,7 @@ struct forgetting {
     const struct given *given;
     struct session session;
     struct law law;
+    struct hold_register holds;
     char signer[NAME_BYTES_MAX + 1];
     struct signers keys;
     json_t *tables;
@@ -94,7 +97,7 @@ static err warn_of_unmatched_holds(const struct law *law)
     int64_t hidden = 0;
     err e = retention_read_holds(law, held, &hidden);
     if (!failed(e) && json_object_size(held) > 0) {
-        e = retention_read_texts(law, texts);
+        e = retention_read_texts(law, &(struct text_search){.texts = texts});
     }
     for (void *at = json_object_iter(held); at != NULL && !failed(e);
          at = json_object_iter_next(held, at)) {
@@ -114,6 +117,7 @@ static err forget(struct forgetting *f)
 {
     const bool dry_run = given_has(f->given, "dry-run");
     struct retention_floors floors;
+    bool has_holds = false;
     TRY(law_load(&f->session, f->given->arguments[0], &f->law));
     TRY(retention_read_floors(&f->law, NULL, &floors));
     TRY(retention_require_floor(&f->law, floors.latest, false));
@@ -121,14 +125,17 @@ static err forget(struct forgetting *f)
     if (!dry_run) {
         TRY(signers_add_party(&f->keys, &f->session.profile, f->signer, &f->session.why));
     }
+    TRY(hold_register_find(&f->session, given_value(f->given, "register"), &f->holds));
+    TRY(hold_register_has_holds(&f->holds, &has_holds));
     const struct reader_check check = {given_has(f->given, "force") ? NO_DAY : floors.latest,
-                                       given_has(f->given, "holds-checked")};
+                                       given_has(f->given, "holds-checked"), has_holds};
     TRY(retention_check_readers(&f->law, &check));
     TRY(dry_run ? warn_of_unmatched_holds(&f->law) : err_ok());
     const struct forget_request request = {.law = &f->law,
                                            .signer = f->signer,
                                            .keys = dry_run ? NULL : &f->keys,
                                            .floor = floors.latest,
+                                           .hold_register = has_holds ? f->holds.name : NULL,
                                            .silent = f->given->json};
     TRY(forget_expired(&request, f->tables));
     if (f->given->json) {
@@ -151,6 +158,7 @@ static int run(const struct given *g)
     const err e = forget(&f);
     json_decref(f.tables);
     signers_done(&f.keys);
+    hold_register_done(&f.holds);
     law_done(&f.law);
     return failed(e) ? session_fail(&f.session, e) : session_close(&f.session, EXIT_DONE);
 }

@@ -9,8 +9,11 @@
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
+#include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 #include "rules/tools/retention.h"
+
+#define CLAUSE_OF_SIGNERS "0.2"
 
 enum {
     ROUNDS_MAX = 100, /* an event may remove only part of a case, or wait for another one */
@@ -23,6 +26,7 @@ struct pass {
     struct session *session;
     struct rules_forgetter forgetter;
     const struct rules_table_facts *table;
+    char repair[RETENTION_REPAIR_SIZE];
     struct progress progress;
     json_t *previous; /* the arguments of the last row */
     size_t cases, recent, accepted;
@@ -34,7 +38,8 @@ struct pass {
     const char *places[SIMULATE_DETAILS_MAX];
 };
 
-static void keep(struct pass *p, const char *place, struct bytes reason)
+/* Returns the reason's group. */
+static json_t *keep(struct pass *p, const char *place, struct bytes reason)
 {
     const char *key = arena_text(&p->arena, reason);
     json_t *group = json_object_get(p->kept, key);
@@ -47,6 +52,23 @@ static void keep(struct pass *p, const char *place, struct bytes reason)
     if (json_integer_value(count) <= FORGET_EXAMPLES_MAX) {
         json_array_append_new(json_object_get(group, "examples"), json_string(place));
     }
+    return group;
+}
+
+static void keep_for_upgrade(struct pass *p, const char *place, const char *obstacle)
+{
+    const char *reason = arena_printf(&p->arena, "%s %s", obstacle, p->repair);
+    json_object_set_new(keep(p, place, bytes_text(reason)), "needs_upgrade", json_true());
+}
+
+/* Whether an earlier version has rejected a signer who has a role today. */
+static bool is_before_handover(const struct pass *p, const struct event_outcome *o)
+{
+    const struct rules_program *today = law_today(p->request->law);
+    return o->contract_version != (uint64_t)rules_program_facts(today)->version &&
+           rules_declares_party(today, bytes_text(p->request->signer)) &&
+           (bytes_equal(o->clause, bytes_text(CLAUSE_OF_SIGNERS)) ||
+            bytes_equal(o->text, bytes_text(FORGET_NOT_CUSTODIAN)));
 }
 
 /* ---- batches ---- */
@@ -60,6 +82,12 @@ static struct body body_of(struct pass *p)
 static void take_outcome(struct pass *p, uint32_t index, const struct event_outcome *o,
                          uint32_t *accepted)
 {
+    if (o->end != END_ACCEPTED && is_before_handover(p, o)) {
+        keep_for_upgrade(p, p->places[index],
+                         "the version of its date is from before the handover; name the new holder "
+                         "in the --settings of");
+        return;
+    }
     if (o->end != END_ACCEPTED) {
         keep(p, p->places[index], o->text.size > 0 ? o->text : o->kind);
         return;
@@ -155,7 +183,22 @@ static const char *dump(struct pass *p, const json_t *value)
     return copy;
 }
 
-/* The version that governs the case's date must have the event, or it lacks the floor too. */
+/* Why the version that governs a case's date must not forget it; NULL if it may. */
+static const char *obstacle_of(struct pass *p, const struct rules_program *version)
+{
+    const struct forget_request *r = p->request;
+    if (!retention_is_supported(version)) { /* it would accept the forgotten case again */
+        return "a version without retention governs its date; replace it with";
+    }
+    if (r->hold_register != NULL && !retention_reads(version, r->hold_register)) {
+        return arena_printf(&p->arena,
+                            "%s has legal holds, which the version of its date does not read; add "
+                            "--uses registry.holds=%s to",
+                            r->hold_register, r->hold_register);
+    }
+    return NULL;
+}
+
 static err add_case(struct pass *p, const json_t *keys)
 {
     json_t *arguments = json_object();
@@ -169,10 +212,9 @@ static err add_case(struct pass *p, const json_t *keys)
                           .json = bytes_text(dump(p, arguments))};
     json_decref(arguments);
     const err typed = mirror_type_event(p->request->law, &e, &p->arena);
-    if (failed(typed) && e.program != NULL && !retention_is_supported(e.program)) {
-        keep(p, place,
-             bytes_text("a version without retention governs its date; replace it with "
-                        "`concordat proposal new upgrades --repair`"));
+    const char *obstacle = e.program == NULL ? NULL : obstacle_of(p, e.program);
+    if (obstacle != NULL && !err_is(typed, ERR_TIMEOUT)) {
+        keep_for_upgrade(p, place, obstacle);
         return err_ok();
     }
     TRY(typed);
@@ -219,6 +261,7 @@ static err run_pass(struct pass *p)
                                      .view = ROWS_OPTIONAL};
     struct rows rows;
     err e = err_ok();
+    TRY(retention_repair_command(p->request->law, p->repair));
     rows_open(&rows, p->session, &query);
     while (!failed(e) && rows_next(&rows)) {
         e = take_row(p, &rows.row);
@@ -261,7 +304,9 @@ static err run_round(const struct forget_request *request, json_t *tables, size_
     *ret_accepted = 0;
     for (size_t i = 0; i < rules_program_facts(program)->event_count && !failed(e); i++) {
         struct pass p = {.request = request, .session = request->law->session};
-        if (!rules_forgetter(program, i, &p.forgetter)) {
+        struct rules_sweeper sweeper;
+        if (!rules_forgetter(program, i, &p.forgetter) ||
+            (request->skips_swept && rules_sweeper(program, p.forgetter.table, &sweeper))) {
             continue;
         }
         p.table = rules_program_table(program, p.forgetter.table);

@@ -15,6 +15,7 @@
 
 /* The reason that needs nobody's attention. */
 #define FORGET_NOT_EXPIRED "the retention period is not over"
+#define FORGET_NOT_CUSTODIAN "not a custodian of this data"
 
 enum { FORGET_EXAMPLES_MAX = 20 };
 
@@ -23,11 +24,14 @@ struct forget_request {
     const char *signer;
     const struct signers *keys; /* NULL: only a dry run */
     int32_t floor;              /* the contract's latest */
+    const char *hold_register;  /* a register that has holds, or NULL */
+    bool skips_swept;           /* leave out the tables that have a sweep */
     bool silent;                /* no progress on standard error */
 };
 
 /* Appends {table, forgotten, retained, kept: [{reason, count, examples}]} for each event to the
- * array. `retained` counts what has not expired. DENIED, TIMEOUT, INVALID. */
+ * array. `retained` counts what has not expired. A reason that an upgrade ends also has
+ * `needs_upgrade`. DENIED, TIMEOUT, INVALID. */
 err forget_expired(const struct forget_request *request, json_t *tables) ERR_MUST_USE;
 
 #endif

@@ -12,7 +12,7 @@
 
 /* ---- events ---- */
 
-static err type_event(const struct hold_event *from, struct arena *a, struct event *ret)
+err hold_event_type(const struct hold_event *from, struct arena *a, struct event *ret)
 {
     char *text = json_dumps(from->arguments, JSON_COMPACT);
     json_decref(from->arguments);
@@ -32,14 +32,20 @@ static err type_event(const struct hold_event *from, struct arena *a, struct eve
     return err_ok();
 }
 
-static err submit(const struct hold_event *from, struct signers *keys, struct arena *a,
-                  uint64_t *ret_position)
+static err submit(const struct hold_event *from, const json_t *parties, struct signers *keys,
+                  struct arena *a, uint64_t *ret_position)
 {
     struct session *s = from->law->session;
     struct submit_reply *reply = NULL;
     struct event event;
-    TRY(type_event(from, a, &event));
+    TRY(hold_event_type(from, a, &event));
     TRY(signers_add_party(keys, &s->profile, from->signer, &s->why));
+    for (size_t i = 0; i < json_array_size(parties); i++) {
+        const char *party = json_string_value(json_array_get(parties, i));
+        TRY(strcmp(party, from->signer) == 0
+                ? err_ok()
+                : signers_add_party(keys, &s->profile, party, &s->why));
+    }
     const struct body body = submission_body(s, bytes_text(from->signer), &event, 1);
     TRY(submission_send(s, &body, keys, a, &reply));
     if (reply->outcome_count != 1) {
@@ -57,25 +63,37 @@ static err submit(const struct hold_event *from, struct signers *keys, struct ar
     return err_ok();
 }
 
-err hold_event_submit(struct hold_event event, uint64_t *ret_position)
+static err submit_as(struct hold_event event, const json_t *parties, uint64_t *ret_position)
 {
     struct signers keys = {0};
     struct arena a;
     arena_init(&a, SESSION_ARENA);
-    const err e = submit(&event, &keys, &a, ret_position);
+    const err e = submit(&event, parties, &keys, &a, ret_position);
     signers_done(&keys);
     arena_done(&a);
     return e;
 }
 
-static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_accepted)
+err hold_event_submit(struct hold_event event, uint64_t *ret_position)
+{
+    return submit_as(event, NULL, ret_position);
+}
+
+err hold_event_submit_jointly(struct hold_event event, const json_t *parties)
+{
+    return submit_as(event, parties, NULL);
+}
+
+static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_tried,
+                   bool *ret_accepted)
 {
     struct session *s = from->law->session;
     struct simulate_reply *reply = NULL;
     struct event event;
-    TRY(type_event(from, a, &event));
+    TRY(hold_event_type(from, a, &event));
     const struct body body = submission_body(s, bytes_text(from->signer), &event, 1);
     const err e = submission_try(s, &body, NULL, &reply);
+    *ret_tried = !failed(e);
     *ret_accepted = !failed(e) && reply->accepted;
     return session_is_hidden(s, e) ? err_ok() : e;
 }
@@ -83,8 +101,19 @@ static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_acc
 err hold_event_try(struct hold_event event, bool *ret_accepted)
 {
     struct arena a;
+    bool tried = false;
     arena_init(&a, SESSION_ARENA);
-    const err e = dry_run(&event, &a, ret_accepted);
+    const err e = dry_run(&event, &a, &tried, ret_accepted);
+    arena_done(&a);
+    return e;
+}
+
+err hold_event_may_try(struct hold_event event, bool *ret)
+{
+    struct arena a;
+    bool accepted = false;
+    arena_init(&a, SESSION_ARENA);
+    const err e = dry_run(&event, &a, ret, &accepted);
     arena_done(&a);
     return e;
 }

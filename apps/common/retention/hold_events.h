@@ -14,8 +14,16 @@ struct hold_event {
     json_t *arguments; /* each function below frees them */
 };
 
+struct event;
+
+/* For a request of several events. Its arguments are in the arena. */
+err hold_event_type(const struct hold_event *from, struct arena *a, struct event *ret) ERR_MUST_USE;
+
 /* Submits it. `ret_position` may be NULL. CONFLICT, with the contract's reason: it was rejected. */
 err hold_event_submit(struct hold_event event, uint64_t *ret_position) ERR_MUST_USE;
+
+/* The same, signed also by the parties in an array. */
+err hold_event_submit_jointly(struct hold_event event, const json_t *parties) ERR_MUST_USE;
 
 /* Whether it would be accepted. Nothing is recorded. */
 err hold_event_try(struct hold_event event, bool *ret_accepted) ERR_MUST_USE;
@@ -23,6 +31,9 @@ err hold_event_try(struct hold_event event, bool *ret_accepted) ERR_MUST_USE;
 /* Loads each contract in turn, until a call fails. Resets the session's arena. */
 err hold_each_contract(struct session *s, void *ctx,
                        err (*on_contract)(void *ctx, struct law *law)) ERR_MUST_USE;
+
+/* Whether the node lets this profile try it at all, which means that it reads as the signer. */
+err hold_event_may_try(struct hold_event event, bool *ret) ERR_MUST_USE;
 
 /* A new array of the parties of today's header whose keys the profile has. */
 json_t *hold_header_signers(const struct law *law);

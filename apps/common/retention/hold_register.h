@@ -34,6 +34,9 @@ void hold_register_done(struct hold_register *r);
  * some day and has a retention floor reads the register. */
 err hold_register_covers(const struct hold_register *r, struct law *law, bool *ret) ERR_MUST_USE;
 
+/* By its public count. False without a register. */
+err hold_register_has_holds(const struct hold_register *r, bool *ret) ERR_MUST_USE;
+
 enum hold_role { HOLD_CUSTODIAN, HOLD_ARCHIVIST };
 
 /* A new array of the parties that have such a role today and whose keys the profile has, each once

@@ -1,5 +1,7 @@
 #include "apps/common/retention/retention.h"
 
+#include <stdio.h>
+
 #include "clients/core/rows.h"
 #include "rules/model/civil.h"
 #include "rules/tools/retention.h"
@@ -9,7 +11,65 @@ bool retention_is_supported(const struct rules_program *program)
     return rules_retention_kinds(program).count > 0;
 }
 
+bool retention_reads(const struct rules_program *program, const char *contract)
+{
+    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
+        if (bytes_equal(rules_program_table(program, i)->owner, bytes_text(contract))) {
+            return !bytes_equal(rules_program_facts(program)->contract, bytes_text(contract));
+        }
+    }
+    return false;
+}
+
+static err fetch_dates(struct law *law)
+{
+    const struct rules_program *last = NULL;
+    return law_in_force(law, INT32_MAX, &last);
+}
+
+/* The first day after that one on which a version begins, or CIVIL_DAY_MAX. */
+static int32_t next_version_day(const struct law *law, int32_t after)
+{
+    int32_t next = CIVIL_DAY_MAX;
+    for (size_t i = 0; i < law->date_count; i++) {
+        const int32_t day = law->dates[i].effective;
+        next = day > after && day < next ? day : next;
+    }
+    return next;
+}
+
+err retention_repair_command(struct law *law, char ret[RETENTION_REPAIR_SIZE])
+{
+    char first_day[CIVIL_DATE_TEXT_MAX];
+    TRY(fetch_dates(law));
+    civil_day_print(next_version_day(law, NO_DAY), first_day);
+    snprintf(ret, RETENTION_REPAIR_SIZE,
+             "`concordat proposal new upgrades TEMPLATE --contract %s --repair --effective %s`",
+             law->name, first_day);
+    return err_ok();
+}
+
+err retention_governed_from(struct law *law, int32_t *ret)
+{
+    int32_t last_without = NO_DAY;
+    TRY(fetch_dates(law));
+    for (size_t i = 0; i < law->date_count; i++) {
+        const struct rules_program *program = NULL;
+        const int32_t day = law->dates[i].effective;
+        TRY(law_in_force(law, day, &program));
+        last_without = !retention_is_supported(program) && day > last_without ? day : last_without;
+    }
+    *ret = last_without == NO_DAY ? CIVIL_DAY_MIN : next_version_day(law, last_without);
+    return err_ok();
+}
+
 /* ---- rows ---- */
+
+/* Whether the profile may not read all rows of a table that the contract has. */
+static bool is_hidden(const struct rows *read)
+{
+    return read->partial || read->time_ns == 0;
+}
 
 struct floor_search {
     const char *kind;
@@ -73,18 +133,30 @@ static err read_holds(const struct law *law, json_t *held)
     return rows_for_each(law->session, &scan, false, &rows);
 }
 
-static void on_hold_count(void *count, struct table_row *row)
+static void on_hold_count(void *ctx, struct table_row *row)
 {
-    *(int64_t *)count = field_int(row, "holds");
+    struct hold_count *count = ctx;
+    count->holds = field_int(row, "holds");
+    count->shared = field_count(row, "shared");
+}
+
+err retention_count_holds(const struct law *law, struct hold_count *ret)
+{
+    const struct table_scan scan = {law->programs[0], "hold_count",  NULL,
+                                    ROWS_OPTIONAL,    on_hold_count, ret};
+    struct rows rows;
+    *ret = (struct hold_count){0};
+    TRY(rows_for_each(law->session, &scan, false, &rows));
+    ret->time_ns = rows.time_ns;
+    ret->is_hidden = is_hidden(&rows) && program_has_field(law->programs[0], "hold_count", "holds");
+    return err_ok();
 }
 
 err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden)
 {
-    const struct table_scan scan = {law->programs[0], "hold_count",  NULL,
-                                    ROWS_OPTIONAL,    on_hold_count, ret_hidden};
-    struct rows rows;
-    *ret_hidden = 0;
-    TRY(rows_for_each(law->session, &scan, false, &rows));
+    struct hold_count count;
+    TRY(retention_count_holds(law, &count));
+    *ret_hidden = count.holds;
     TRY(read_holds(law, held));
     for (void *at = json_object_iter(held); at != NULL; at = json_object_iter_next(held, at)) {
         *ret_hidden -= json_integer_value(json_object_iter_value(at));
@@ -92,12 +164,14 @@ err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidde
     return err_ok();
 }
 
+/* A later part of a bank batch, such as "B~0002", also stands for the batch. */
 static void add_texts(json_t *texts, json_t *value)
 {
+    const char *text = json_string_value(value);
     int32_t day = 0;
-    if (json_is_string(value) &&
-        civil_day_parse(bytes_text(json_string_value(value)), &day) != NUM_OK) {
-        json_object_setn(texts, json_string_value(value), json_string_length(value), json_true());
+    if (text != NULL && civil_day_parse(bytes_text(text), &day) != NUM_OK) {
+        json_object_setn(texts, text, json_string_length(value), json_true());
+        json_object_setn(texts, text, strcspn(text, "~"), json_true());
     }
     for (size_t i = 0; i < json_array_size(value); i++) {
         add_texts(texts, json_array_get(value, i));
@@ -107,22 +181,39 @@ static void add_texts(json_t *texts, json_t *value)
     }
 }
 
-static void on_personal_row(void *texts, struct table_row *row)
+static void on_personal_row(void *ctx, struct table_row *row)
 {
+    const struct text_search *search = ctx;
+    json_t *texts = json_object();
     add_texts(texts, row->json);
+    if (search->on_row != NULL) {
+        search->on_row(search->ctx, row, texts);
+    }
+    json_object_update_new(search->texts, texts);
 }
 
-err retention_read_texts(const struct law *law, json_t *texts)
+static bool holds_cases(const struct rules_program *program, size_t table)
+{
+    const struct bytes name = rules_program_table(program, table)->name;
+    return rules_table_is_personal(program, table) &&
+           !bytes_equal(name, bytes_text("legal_hold")) &&
+           !bytes_has_prefix(name, bytes_text("swept_"));
+}
+
+err retention_read_texts(const struct law *law, struct text_search *search)
 {
     const struct rules_program *program = law->programs[0];
     for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
-        const struct bytes table = rules_program_table(program, i)->name;
-        if (rules_table_is_personal(program, i) && !bytes_equal(table, bytes_text("legal_hold"))) {
-            const char *name = arena_text(&law->session->arena, table);
-            const struct table_scan scan = {program,         name, NULL, ROWS_OPTIONAL,
-                                            on_personal_row, texts};
-            struct rows rows;
-            TRY(rows_for_each(law->session, &scan, false, &rows));
+        if (!holds_cases(program, i)) {
+            continue;
+        }
+        const char *name = arena_text(&law->session->arena, rules_program_table(program, i)->name);
+        const struct table_scan scan = {program,         name,  NULL, ROWS_OPTIONAL,
+                                        on_personal_row, search};
+        struct rows rows;
+        TRY(rows_for_each(law->session, &scan, false, &rows));
+        if (search->hidden != NULL && is_hidden(&rows)) {
+            json_object_set_new(search->hidden, name, json_true());
         }
     }
     return err_ok();
@@ -162,17 +253,6 @@ err retention_require_floor(const struct law *law, int32_t floor, bool of_all_ki
 }
 
 /* ---- the contracts that read it ---- */
-
-static bool reads_from(const struct law *reader, const char *contract)
-{
-    const struct rules_program *program = reader->programs[0];
-    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
-        if (bytes_equal(rules_program_table(program, i)->owner, bytes_text(contract))) {
-            return strcmp(reader->name, contract) != 0;
-        }
-    }
-    return false;
-}
 
 static err check_holds(const struct law *law, const struct law *reader, bool hidden_checked)
 {
@@ -216,7 +296,11 @@ static err check_reader(const struct law *law, const struct law *reader,
                         "far and forget them, or give --force if it needs no such row",
                         reader->name, law->name, day);
     }
-    return check_holds(law, reader, check->hidden_holds_checked);
+    struct hold_count count;
+    TRY(retention_count_holds(reader, &count));
+    return check->shared_holds_count && !count.is_hidden && count.holds == count.shared
+               ? err_ok()
+               : check_holds(law, reader, check->hidden_holds_checked);
 }
 
 err retention_check_readers(const struct law *law, const struct reader_check *check)
@@ -227,7 +311,7 @@ err retention_check_readers(const struct law *law, const struct reader_check *ch
         struct law reader;
         arena_reset(&law->session->arena);
         e = law_load_version(law->session, json_string_value(json_array_get(names, i)), 0, &reader);
-        if (!failed(e) && reads_from(&reader, law->name)) {
+        if (!failed(e) && retention_reads(reader.programs[0], law->name)) {
             e = check_reader(law, &reader, check);
         }
         law_done(&reader);

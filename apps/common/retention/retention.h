@@ -6,9 +6,22 @@
 #include <jansson.h>
 
 #include "clients/core/contract_fetch.h"
+#include "clients/core/row_fields.h"
 #include "input/figures.h"
 
 bool retention_is_supported(const struct rules_program *program);
+
+/* Whether it uses a table of that other contract. */
+bool retention_reads(const struct rules_program *program, const char *contract);
+
+enum { RETENTION_REPAIR_SIZE = 256 };
+
+/* The command that replaces all versions of the contract, in backquotes. */
+err retention_repair_command(struct law *law, char ret[RETENTION_REPAIR_SIZE]) ERR_MUST_USE;
+
+/* The first day from which every version has a retention floor. CIVIL_DAY_MIN: all have.
+ * CIVIL_DAY_MAX: the last one has none. */
+err retention_governed_from(struct law *law, int32_t *ret) ERR_MUST_USE;
 
 /* First retained days, or NO_DAY. A kind without a floor makes `earliest` NO_DAY. */
 struct retention_floors {
@@ -22,6 +35,16 @@ err retention_read_floors(const struct law *law, const char *kind,
 /* Adds the sum of the forgotten bank entries, if the profile reads it. */
 err retention_add_forgotten(const struct law *law, int64_t *cents) ERR_MUST_USE;
 
+/* The public row `hold_count` of a contract or a register. */
+struct hold_count {
+    int64_t holds;
+    int64_t shared;   /* those that are in the register too */
+    bool is_hidden;   /* from the profile, so that there may be holds */
+    uint64_t time_ns; /* of the ledger's last block; 0: nothing was read */
+};
+
+err retention_count_holds(const struct law *law, struct hold_count *ret) ERR_MUST_USE;
+
 /* Adds each held person as a key of the empty object, and counts the holds that the profile cannot
  * read. */
 err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden) ERR_MUST_USE;
@@ -29,9 +52,15 @@ err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidde
 /* CONFLICT if the profile reads a legal hold on that person. */
 err retention_check_not_held(const struct law *law, const char *party) ERR_MUST_USE;
 
-/* Adds each text in the readable rows of tables that name people as a key of the object, apart from
- * dates and legal holds. */
-err retention_read_texts(const struct law *law, json_t *texts) ERR_MUST_USE;
+/* A search of the tables that name people, apart from legal holds and the cursors of sweeps. */
+struct text_search {
+    json_t *texts;  /* gets each text of the readable rows as a key, apart from dates */
+    json_t *hidden; /* gets each table of which the profile may not read all rows; may be NULL */
+    void (*on_row)(void *ctx, struct table_row *row, json_t *its_texts); /* may be NULL */
+    void *ctx;
+};
+
+err retention_read_texts(const struct law *law, struct text_search *search) ERR_MUST_USE;
 
 /* CONFLICT, with the remedy, if the contract has no retention or the floor is NO_DAY. */
 err retention_require_floor(const struct law *law, int32_t floor, bool of_all_kinds) ERR_MUST_USE;
@@ -39,6 +68,7 @@ err retention_require_floor(const struct law *law, int32_t floor, bool of_all_ki
 struct reader_check {
     int32_t floor;             /* that each reader must have reached; NO_DAY: any */
     bool hidden_holds_checked; /* by the user */
+    bool shared_holds_count;   /* the register has holds, and nothing is forgotten against them */
 };
 
 /* CONFLICT if a contract that reads this one's tables may still need its expired rows. */

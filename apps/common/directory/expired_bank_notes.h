@@ -1,0 +1,47 @@
+/* Expires what the bank commands note in a contract's folder (docs/reference/bank.md): entries that
+ * were never booked, and the reasons why orders failed. Reasons of failures are in the session's
+ * `why`. */
+#ifndef APPS_COMMON_DIRECTORY_EXPIRED_BANK_NOTES_H
+#define APPS_COMMON_DIRECTORY_EXPIRED_BANK_NOTES_H
+
+#include <jansson.h>
+
+#include "clients/core/contract_fetch.h"
+#include "storage/folder.h"
+
+#define REJECTIONS_FILE "bank-rejections.json"
+#define RETURNS_FOLDER "returns/"
+
+struct expired_entries {
+    struct law *law;
+    struct folder *folder;
+    int32_t floor;
+    /* Private. */
+    json_t *file;
+    json_t *old; /* [{entry, payers: {PARTY: true}, stays}] */
+};
+
+/* Finds the kept entries from before the floor. Free it either way. CORRUPT. */
+err expired_entries_find(struct expired_entries *e) ERR_MUST_USE;
+
+/* Adds to a set whoever, in any of the folder's lists, has the account or name of such an entry.
+ * If the folder has no list, an entry may be anybody's, and all stay. */
+err expired_entries_find_people(struct expired_entries *e, json_t *people) ERR_MUST_USE;
+
+/* After that: those of the people in this set stay, and those that quote a number in the other. */
+void expired_entries_spare(struct expired_entries *e, const json_t *held, json_t *numbers);
+
+size_t expired_entries_count(const struct expired_entries *e);
+
+/* Also deletes the decisions of those days. The folder is locked since they were found. IO. */
+err expired_entries_delete(struct expired_entries *e) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void expired_entries_done(struct expired_entries *e);
+
+/* Deletes the reasons of rejections and returns whose batch is not in the set. The folder is locked
+ * since before the set was read. CORRUPT, IO. */
+err expired_reasons_delete(struct folder *folder, const json_t *batches,
+                           struct errtext *reterr) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,355 @@
+#include "apps/common/directory/pruning.h"
+
+#include "apps/common/directory/list_store.h"
+#include "apps/common/directory/open_amounts.h"
+#include "apps/common/retention/hold_events.h"
+#include "apps/common/retention/retention.h"
+#include "base/require.h"
+#include "rules/host/lookup.h"
+
+enum { SEALS_PER_EVENT = 500 };
+
+static const char *text_at(const json_t *array, size_t index)
+{
+    return json_string_value(json_array_get(array, index));
+}
+
+/* ---- what has expired ---- */
+
+static bool is_named(const struct pruning *p, const char *party)
+{
+    return json_object_get(p->texts, party) != NULL ||
+           rules_declares_party(law_today(p->request.law), bytes_text(party));
+}
+
+static void on_person(void *context, const char *party)
+{
+    struct pruning *p = context;
+    const struct index_versions versions = index_versions(p->list.stored.index, party);
+    if (versions.count == 0 ||
+        registry_day(p->request.law, versions.rows[0].kept_s) >= p->request.floor) {
+        return;
+    }
+    const bool listed =
+        index_listed(versions) != NULL || registry_entries_listed(&p->list.entries, party) != NULL;
+    if (!is_named(p, party)) {
+        json_array_append_new(listed ? p->idle : p->people, json_string(party));
+    } else if (!listed) {
+        json_array_append_new(p->former, json_string(party));
+    }
+}
+
+/* Takes those with a balance out of the array, and appends them to `others` unless it is NULL. */
+static err spare_balances(const struct law *law, json_t *people, json_t *others)
+{
+    for (size_t i = json_array_size(people); i-- > 0;) {
+        arena_reset(&law->session->arena);
+        const err owed = open_amounts_check_balances(law, text_at(people, i));
+        if (!err_is(owed, ERR_CONFLICT)) {
+            TRY(owed);
+            continue;
+        }
+        json_array_append(others, json_array_get(people, i));
+        json_array_remove(people, i);
+    }
+    return err_ok();
+}
+
+static err find_people(struct pruning *p)
+{
+    const struct law *law = p->request.law;
+    TRY(stored_list_open(&p->list.stored));
+    TRY(in_force_read_entries(&p->list, NULL));
+    TRY(in_force_check_readable(&p->list));
+    index_each_person(p->list.stored.index, on_person, p);
+    TRY(stored_list_status(&p->list.stored));
+    for (size_t i = 0; i < p->list.entries.count; i++) {
+        const struct registry_entry *entry = p->list.entries.list[i];
+        if (entry->erased && !is_named(p, entry->party) &&
+            registry_day(law, entry->status.changed_s) < p->request.floor) {
+            json_array_append_new(p->marks, json_string(entry->party));
+        }
+    }
+    TRY(spare_balances(law, p->people, p->former));
+    return spare_balances(law, p->idle, NULL);
+}
+
+static err open_directory(struct pruning *p)
+{
+    const struct pruning_request *r = &p->request;
+    struct errtext *why = &r->law->session->why;
+    TRY(list_check_owner(r->law, r->owner));
+    TRY(r->dry_run ? err_ok() : folder_lock(r->folder, why));
+    TRY(in_force_find(r->law, r->folder, r->owner, &p->list));
+    if (in_force_is_inherited(&p->list)) {
+        return err_fail(why, ERR_CONFLICT, "the list is still that of %s; first store it as yours",
+                        p->list.stored.owner);
+    }
+    const struct archive_request request = {.law = r->law,
+                                            .folder = r->folder,
+                                            .issuer = r->owner,
+                                            .registered = p->list.registration.registered};
+    TRY(archive_begin(&request, &p->archive));
+    return p->archive.as_issuer
+               ? err_ok()
+               : err_fail(why, ERR_DENIED, "this profile does not act for %s", r->owner);
+}
+
+/* Having her key does not make a profile read as the owner, and rows that it cannot read would seem
+ * to be gone. A node tries a request only for those who read as its signer. */
+static err check_reads_as_owner(struct pruning *p)
+{
+    struct law *law = p->request.law;
+    const char *owner = p->request.owner;
+    bool reads = true;
+    if (json_object_size(p->hidden) > 0) {
+        TRY(hold_event_may_try(
+            (struct hold_event){law, owner, "place_hold", json_pack("{ss}", "who", owner)},
+            &reads));
+    }
+    return reads ? err_ok()
+                 : err_fail(&law->session->why, ERR_DENIED,
+                            "this profile does not read the rows of %s; its certificate must name "
+                            "her (`concordat certificate new --party`)",
+                            owner);
+}
+
+err pruning_find(const struct pruning_request *request, struct pruning *ret)
+{
+    require(request->floor != NO_DAY);
+    *ret = (struct pruning){
+        .request = *request,
+        .documents = json_array(),
+        .people = json_array(),
+        .marks = json_array(),
+        .idle = json_array(),
+        .former = json_array(),
+        .hidden = json_object(),
+        .entries = {.law = request->law, .folder = request->folder, .floor = request->floor},
+        .texts = json_object()};
+    TRY(open_directory(ret));
+    TRY(expired_documents_begin(&ret->archive, request->floor, &ret->archived));
+    struct text_search search = {ret->texts, ret->hidden, expired_documents_see, &ret->archived};
+    TRY(retention_read_texts(request->law, &search));
+    TRY(check_reads_as_owner(ret));
+    expired_documents_list(&ret->archived, ret->texts, ret->documents);
+    TRY(expired_entries_find(&ret->entries));
+    return find_people(ret);
+}
+
+void pruning_add_idle(struct pruning *p)
+{
+    json_array_extend(p->people, p->idle);
+    json_array_clear(p->idle);
+}
+
+/* ---- legal holds ---- */
+
+struct concerned {
+    json_t *people;      /* set of all whom a deletion would concern */
+    json_t *by_document; /* a set for each of the documents */
+    json_t *held;        /* set */
+    json_t *numbers;     /* set: of the old documents that stay */
+};
+
+static err find_concerned(struct pruning *p, const struct concerned *c)
+{
+    for (size_t i = 0; i < json_array_size(p->documents); i++) {
+        json_t *people = json_object();
+        json_array_append_new(c->by_document, people);
+        TRY(expired_documents_find_people(&p->archive, p->list.stored.index,
+                                          json_array_get(p->documents, i), people));
+        json_object_update(c->people, people);
+    }
+    TRY(stored_list_status(&p->list.stored));
+    for (size_t i = 0; i < json_array_size(p->people); i++) {
+        json_object_set_new(c->people, text_at(p->people, i), json_true());
+    }
+    return expired_entries_find_people(&p->entries, c->people);
+}
+
+/* Whoever the register does not name in its answer counts as held. */
+static err ask_register(struct hold_register *holds, const char *archivist,
+                        const struct concerned *c)
+{
+    json_t *released = json_object();
+    const err e = hold_register_release(holds, archivist, c->people, released);
+    for (void *at = json_object_iter(c->people); at != NULL;
+         at = json_object_iter_next(c->people, at)) {
+        if (json_object_get(released, json_object_iter_key(at)) == NULL) {
+            json_object_set_new(c->held, json_object_iter_key(at), json_true());
+        }
+    }
+    json_decref(released);
+    return e;
+}
+
+static bool has_any(json_t *people, const json_t *held)
+{
+    for (void *at = json_object_iter(people); at != NULL; at = json_object_iter_next(people, at)) {
+        if (json_object_get(held, json_object_iter_key(at)) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void remove_held(json_t *people, const json_t *held)
+{
+    for (size_t i = json_array_size(people); i-- > 0;) {
+        if (json_object_get(held, text_at(people, i)) != NULL) {
+            json_array_remove(people, i);
+        }
+    }
+}
+
+static const char *number_at(const json_t *documents, size_t index)
+{
+    return json_string_value(json_object_get(json_array_get(documents, index), "number"));
+}
+
+static void spare(struct pruning *p, const struct concerned *c)
+{
+    for (size_t i = json_array_size(p->documents); i-- > 0;) {
+        if (has_any(json_array_get(c->by_document, i), c->held)) {
+            json_array_remove(p->documents, i);
+        }
+    }
+    remove_held(p->people, c->held);
+    remove_held(p->idle, c->held);
+    remove_held(p->marks, c->held);
+    for (size_t i = 0; i < json_array_size(p->archived.old); i++) {
+        json_object_set_new(c->numbers, number_at(p->archived.old, i), json_true());
+    }
+    for (size_t i = 0; i < json_array_size(p->documents); i++) {
+        json_object_del(c->numbers, number_at(p->documents, i));
+    }
+    expired_entries_spare(&p->entries, c->held, c->numbers);
+}
+
+err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
+                       const char *archivist)
+{
+    if (json_object_size(held) == 0 && archivist == NULL) {
+        return err_ok();
+    }
+    const struct concerned c = {json_object(), json_array(), json_deep_copy(held), json_object()};
+    err e = find_concerned(p, &c);
+    if (!failed(e) && archivist != NULL && !p->request.dry_run) {
+        e = ask_register(holds, archivist, &c);
+    }
+    if (!failed(e)) {
+        spare(p, &c);
+    }
+    json_decref(c.people);
+    json_decref(c.by_document);
+    json_decref(c.held);
+    json_decref(c.numbers);
+    return e;
+}
+
+/* ---- deleting ---- */
+
+/* Sends the items in events of at most `most`. Takes `fixed`, the other arguments. */
+static err send_items(struct pruning *p, const char *action, json_t *fixed, const char *name,
+                      const json_t *items, size_t most)
+{
+    err e = err_ok();
+    for (size_t first = 0; first < json_array_size(items) && !failed(e); first += most) {
+        json_t *part = json_array();
+        for (size_t i = first; i < first + most && i < json_array_size(items); i++) {
+            json_array_append(part, json_array_get(items, i));
+        }
+        json_t *args = json_copy(fixed);
+        json_object_set_new(args, name, part);
+        e = registry_writer_add(&p->writer, action, args);
+    }
+    json_decref(fixed);
+    return e;
+}
+
+static err unseal(struct pruning *p, const char *issuer)
+{
+    json_t *keys = json_array();
+    for (size_t i = 0; i < json_array_size(p->documents); i++) {
+        const json_t *document = json_array_get(p->documents, i);
+        if (json_is_true(json_object_get(document, "sealed"))) {
+            json_array_append(keys, json_object_get(document, "key"));
+        }
+    }
+    const err e = send_items(
+        p, "unseal", json_pack("{ss ss}", "list_of", p->request.law->name, "issuer", issuer),
+        "numbers", keys, SEALS_PER_EVENT);
+    json_decref(keys);
+    return e;
+}
+
+/* An erased person gets no erasure mark, which would name her for another period. */
+static err remove_entries(struct pruning *p)
+{
+    json_t *parties = json_copy(p->marks);
+    for (size_t i = 0; i < json_array_size(p->people); i++) {
+        if (registry_entries_listed(&p->list.entries, text_at(p->people, i)) != NULL) {
+            json_array_append(parties, json_array_get(p->people, i));
+        }
+    }
+    const err e = send_items(p, "forget", json_pack("{ss}", "list_of", p->request.law->name),
+                             "people", parties, REGISTRY_ITEMS_MAX);
+    json_decref(parties);
+    return e;
+}
+
+static err update_ledger(struct pruning *p)
+{
+    TRY(registry_writer_open(p->request.law->session, p->request.owner, NULL, &p->writer));
+    for (size_t i = 0; i < p->list.line.count; i++) {
+        TRY(unseal(p, p->list.line.parties[i]));
+    }
+    TRY(remove_entries(p));
+    return registry_writer_flush(&p->writer);
+}
+
+static bool reads_all_orders(const struct pruning *p)
+{
+    return program_has_field(p->request.law->programs[0], "bank_item", "batch") &&
+           json_object_get(p->hidden, "bank_item") == NULL;
+}
+
+err pruning_delete(struct pruning *p)
+{
+    const struct pruning_request *r = &p->request;
+    size_t versions = 0;
+    require(!r->dry_run);
+    TRY(p->list.registration.registered ? update_ledger(p) : err_ok());
+    for (size_t i = 0; i < json_array_size(p->documents); i++) {
+        TRY(archive_remove(&p->archive, json_array_get(p->documents, i)));
+    }
+    TRY(expired_entries_delete(&p->entries));
+    TRY(reads_all_orders(p) ? expired_reasons_delete(r->folder, p->texts, &r->law->session->why)
+                            : err_ok());
+    return json_array_size(p->people) == 0 ? err_ok()
+                                           : in_force_forget(&p->list, p->people, &versions);
+}
+
+json_t *pruning_json(const struct pruning *p)
+{
+    char floor[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(p->request.floor, floor);
+    return json_pack("{ss sb sO sO sO sO sI}", "floor", floor, "dry_run", p->request.dry_run,
+                     "documents", p->documents, "people", p->people, "erasure_marks", p->marks,
+                     "listed_without_rows", p->idle, "kept_entries",
+                     (json_int_t)expired_entries_count(&p->entries));
+}
+
+void pruning_done(struct pruning *p)
+{
+    json_t *owned[] = {p->documents, p->people, p->marks, p->idle, p->former, p->hidden, p->texts};
+    for (size_t i = 0; i < sizeof owned / sizeof(json_t *); i++) {
+        json_decref(owned[i]);
+    }
+    expired_documents_done(&p->archived);
+    expired_entries_done(&p->entries);
+    registry_writer_done(&p->writer);
+    archive_done(&p->archive);
+    in_force_done(&p->list);
+}

@@ -1,0 +1,193 @@
+/* Prunes the people lists and the archive that the profile's parties keep for a contract. */
+#include "apps/common/yearly/yearly.h"
+
+#include <unistd.h>
+
+#include "apps/common/directory/folder.h"
+#include "apps/common/directory/pruning.h"
+#include "apps/common/retention/hold_events.h"
+#include "apps/common/retention/sweep.h"
+
+/* A row that the owner cannot read may be anybody's. The sweeps' public counts tell whether an old
+ * one is left; a case that is not old yet is for the owner to know, who took her off the list. */
+static err check_hidden_rows(struct yearly *y, const struct yearly_contract *c, struct pruning *p)
+{
+    const struct law *law = &c->is->law;
+    const size_t count = json_array_size(p->people);
+    struct sweep_outcome outcome;
+    if (json_object_size(p->hidden) == 0 || count == 0) {
+        return err_ok();
+    }
+    TRY(sweep_read_outcome(law, p->request.floor, p->hidden, &outcome));
+    if (outcome.open == 0 && (outcome.is_complete || (y->is_preview && c->would_be_swept))) {
+        return err_ok();
+    }
+    json_array_extend(p->former, p->people);
+    json_array_clear(p->people);
+    if (!sweep_is_supported(law_today(law))) {
+        yearly_tell(y, "waits", c,
+                    "former people stay (%zu), because %s does not read all rows. Once the other "
+                    "roles have forgotten theirs, erase them with `concordat directory prune %s`",
+                    count, p->request.owner, law->name);
+        return err_ok();
+    }
+    json_t *deciders = floors_deciders(law);
+    yearly_tell(y, "waits", c,
+                "former people stay (%zu), because old rows are left that %s does not read, and "
+                "that may be theirs. %s can %s",
+                count, p->request.owner, yearly_join(y, deciders),
+                outcome.open > 0 ? "close those cases" : "finish the sweep");
+    json_decref(deciders);
+    return err_ok();
+}
+
+static void choose_idle(struct yearly *y, const struct yearly_contract *c, struct pruning *p)
+{
+    if (json_object_size(p->hidden) == 0 && given_has(y->given, "remove-listed")) {
+        pruning_add_idle(p);
+        yearly_tell(y, "notes", c, "delete the erased people from your own spreadsheet too");
+    }
+}
+
+static void note_idle(struct yearly *y, const struct yearly_contract *c, const struct pruning *p)
+{
+    if (json_array_size(p->idle) > 0) {
+        yearly_tell(y, "notes", c, "if the people who are still listed have left, %s",
+                    json_object_size(p->hidden) == 0
+                        ? "give --remove-listed"
+                        : "store the list without them; the next run then erases them");
+    }
+}
+
+/* All whom the profile sees held in any contract. */
+static json_t *held_people(const struct yearly *y)
+{
+    json_t *held = json_object();
+    for (size_t i = 0; i < y->survey->count; i++) {
+        json_object_update(held, y->contracts[i].held);
+    }
+    return held;
+}
+
+static bool has_work(const struct pruning *p)
+{
+    return json_array_size(p->documents) + json_array_size(p->people) +
+               expired_entries_count(&p->entries) >
+           0;
+}
+
+static err delete_files(struct yearly *y, const struct yearly_contract *c, struct pruning *p,
+                        bool *ret_done)
+{
+    bool has_holds = false;
+    TRY(hold_register_has_holds(y->holds, &has_holds)); /* again, since sweeps may take hours */
+    json_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
+    json_t *held = held_people(y);
+    const char *archivist = json_string_value(json_array_get(archivists, 0));
+    has_holds = has_holds || (y->is_preview && y->register_has_holds);
+    *ret_done =
+        !has_holds || archivist != NULL || !has_work(p) || given_has(y->given, "holds-checked");
+    err e = err_ok();
+    if (*ret_done) {
+        e = pruning_spare_held(p, held, y->holds, has_holds ? archivist : NULL);
+        e = failed(e) || y->is_preview ? e : pruning_delete(p);
+    } else {
+        yearly_tell(y, "waits", c, PRUNING_NO_ARCHIVIST_FORMAT, y->holds->name, p->request.owner);
+    }
+    json_decref(held);
+    json_decref(archivists);
+    return e;
+}
+
+static err prune(struct yearly *y, const struct yearly_contract *c,
+                 const struct pruning_request *request, struct pruning *p)
+{
+    bool is_done = false;
+    TRY(pruning_find(request, p));
+    const bool has_list = stored_list_exists(request->folder, request->owner);
+    if (!has_list && json_array_size(p->archived.old) == 0 && !has_work(p)) {
+        return err_ok();
+    }
+    choose_idle(y, c, p);
+    TRY(check_hidden_rows(y, c, p));
+    TRY(delete_files(y, c, p, &is_done));
+    if (!is_done) {
+        return err_ok();
+    }
+    note_idle(y, c, p);
+    json_t *report = pruning_json(p);
+    json_object_update_new(report,
+                           json_pack("{ss sI sI}", "owner", request->owner, "old_documents",
+                                     (json_int_t)json_array_size(p->archived.old), "former_people",
+                                     (json_int_t)json_array_size(p->former)));
+    json_array_append_new(json_object_get(c->report, "directories"), report);
+    return err_ok();
+}
+
+/* Sets whether this folder has her files. A registered list that is elsewhere gets a note. */
+static err find_files(struct yearly *y, const struct yearly_contract *c, struct folder *folder,
+                      const char *owner, bool *ret)
+{
+    struct list_in_force list;
+    const err e = in_force_find(&c->is->law, folder, owner, &list);
+    const bool is_elsewhere = !failed(e) && list.registration.registered &&
+                              !stored_list_exists(folder, list.stored.owner);
+    in_force_done(&list);
+    if (is_elsewhere) {
+        yearly_tell(y, "waits", c,
+                    "the people list of %s is not in %s. Run this where it is, or name its folder "
+                    "with --directory",
+                    owner, folder->path);
+    }
+    *ret = !is_elsewhere && access(folder->path, F_OK) == 0;
+    return e;
+}
+
+static err prune_as(struct yearly *y, const struct yearly_contract *c,
+                    const struct pruning_request *request)
+{
+    bool has_files = false;
+    TRY(find_files(y, c, request->folder, request->owner, &has_files));
+    if (!has_files || !holds_step_allows_files(y, c)) {
+        return err_ok();
+    }
+    if (folder_is_foreign(request->folder)) {
+        return err_fail(&y->session->why, ERR_CONFLICT,
+                        "%s belongs to another ledger; name this one's with --directory",
+                        request->folder->path);
+    }
+    struct pruning pruning;
+    const err e = prune(y, c, request, &pruning);
+    pruning_done(&pruning);
+    return e;
+}
+
+/* A preview shows what goes once all have agreed. */
+static int32_t floor_of_files(const struct yearly *y, const struct yearly_contract *c)
+{
+    struct floors floors = c->floors;
+    for (size_t i = 0; i < floors.count && y->is_preview; i++) {
+        floors.at[i].present = floors.at[i].proposed;
+    }
+    return yearly_floors(&floors).earliest;
+}
+
+err files_step(struct yearly *y, struct yearly_contract *c)
+{
+    struct folder folder;
+    struct pruning_request request = {&c->is->law, &folder, NULL, floor_of_files(y, c),
+                                      y->is_preview};
+    if (request.floor == NO_DAY) {
+        return err_ok();
+    }
+    TRY(folder_locate(given_value(y->given, "directory"), y->session, c->is->name, &folder));
+    json_t *owners = hold_header_signers(&c->is->law);
+    err e = err_ok();
+    for (size_t i = 0; i < json_array_size(owners) && !failed(e); i++) {
+        request.owner = json_string_value(json_array_get(owners, i));
+        e = prune_as(y, c, &request);
+    }
+    json_decref(owners);
+    folder_close(&folder);
+    return e;
+}

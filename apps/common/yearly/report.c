@@ -1,0 +1,200 @@
+#include "apps/common/yearly/report.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "apps/common/directory/directory_command.h"
+#include "cli/common/show.h"
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "none" : text;
+}
+
+static long long number_of(const json_t *object, const char *name)
+{
+    return json_integer_value(json_object_get(object, name));
+}
+
+static size_t size_of(const json_t *object, const char *name)
+{
+    return json_array_size(json_object_get(object, name));
+}
+
+static const json_t *item_of(const json_t *object, const char *name, size_t index)
+{
+    return json_array_get(json_object_get(object, name), index);
+}
+
+static void print_joined(const json_t *names)
+{
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        printf("%s%s", i == 0 ? "" : ", ", json_string_value(json_array_get(names, i)));
+    }
+}
+
+/* ---- a contract ---- */
+
+static bool is_to_rise(const json_t *floor)
+{
+    return strcmp(text_of(floor, "previous"), text_of(floor, "proposed")) != 0;
+}
+
+static void print_floor(const json_t *floor, bool is_preview)
+{
+    const bool has_risen = strcmp(text_of(floor, "floor"), text_of(floor, "proposed")) == 0;
+    printf("  floor of %s: %s", text_of(floor, "kind"), text_of(floor, "previous"));
+    if (is_to_rise(floor)) {
+        printf(", %s to %s", has_risen && !is_preview ? "raised" : "to rise",
+               text_of(floor, "proposed"));
+    }
+    if (size_of(floor, "waits_for") > 0) {
+        printf(" with the consent of ");
+        print_joined(json_object_get(floor, "waits_for"));
+    }
+    printf("\n");
+}
+
+static void print_swept(const json_t *contract, bool is_preview)
+{
+    bool has_heading = false;
+    for (size_t i = 0; i < size_of(contract, "tables"); i++) {
+        const json_t *t = item_of(contract, "tables", i);
+        const long long counts[] = {number_of(t, "due"), number_of(t, "open"),
+                                    number_of(t, "waiting"), number_of(t, "older")};
+        if (counts[0] + counts[1] + counts[2] + counts[3] == 0) {
+            continue;
+        }
+        if (!has_heading) {
+            printf("  %-20s %10s %10s %14s %14s\n", "TABLE", is_preview ? "TO DELETE" : "DELETED",
+                   "STILL OPEN", "AFTER OTHERS", "OLD VERSION");
+            has_heading = true;
+        }
+        printf("  %-20s %10lld %10lld %14lld %14lld\n", text_of(t, "table"), counts[0], counts[1],
+               counts[2], counts[3]);
+    }
+    if (!has_heading && size_of(contract, "tables") > 0) {
+        printf("  no row is due\n");
+    }
+}
+
+static void print_forgotten(const json_t *table, bool is_preview)
+{
+    if (number_of(table, "forgotten") > 0) {
+        printf("  %s: %lld %s\n", text_of(table, "table"), number_of(table, "forgotten"),
+               is_preview ? "to delete" : "deleted");
+    }
+    for (size_t i = 0; i < size_of(table, "kept"); i++) {
+        const json_t *group = item_of(table, "kept", i);
+        printf("  %s: %lld kept: %s\n", text_of(table, "table"), number_of(group, "count"),
+               json_is_true(json_object_get(group, "needs_upgrade")) ? "until an upgrade"
+                                                                     : text_of(group, "reason"));
+    }
+}
+
+static void print_directory(const json_t *d, bool is_preview)
+{
+    const long long documents = (long long)size_of(d, "documents");
+    printf("  directory of %s, before %s\n", text_of(d, "owner"), text_of(d, "floor"));
+    printf("    documents %s: %lld", is_preview ? "to delete" : "deleted", documents);
+    if (number_of(d, "old_documents") > documents) {
+        printf(is_preview ? ", and up to %lld more once their rows are gone" : "; %lld stay",
+               number_of(d, "old_documents") - documents);
+    }
+    printf("\n");
+    if (number_of(d, "kept_entries") > 0) {
+        printf("    unbooked bank entries %s: %lld\n", is_preview ? "to delete" : "deleted",
+               number_of(d, "kept_entries"));
+    }
+    directory_print_names("    ", is_preview ? "people to erase" : "people erased",
+                          json_object_get(d, "people"));
+    if (number_of(d, "former_people") > 0) {
+        printf("    former people who stay until their rows are gone: %lld\n",
+               number_of(d, "former_people"));
+    }
+    if (size_of(d, "listed_without_rows") > 0) {
+        directory_print_names("    ", "still listed, although no row names them",
+                              json_object_get(d, "listed_without_rows"));
+    }
+}
+
+static void print_contract(const json_t *contract, bool is_preview)
+{
+    printf("%s\n", text_of(contract, "contract"));
+    for (size_t i = 0; i < size_of(contract, "floors"); i++) {
+        print_floor(item_of(contract, "floors", i), is_preview);
+    }
+    print_swept(contract, is_preview);
+    for (size_t i = 0; i < size_of(contract, "tables_by_row"); i++) {
+        print_forgotten(item_of(contract, "tables_by_row", i), is_preview);
+    }
+    for (size_t i = 0; i < size_of(contract, "directories"); i++) {
+        print_directory(item_of(contract, "directories", i), is_preview);
+    }
+    printf("\n");
+}
+
+/* ---- the end ---- */
+
+static void print_items(const json_t *report, const char *list, const char *heading)
+{
+    if (size_of(report, list) > 0) {
+        printf("%s\n", heading);
+    }
+    for (size_t i = 0; i < size_of(report, list); i++) {
+        const json_t *item = item_of(report, list, i);
+        printf("  - ");
+        print_joined(json_object_get(item, "contracts"));
+        printf("%s%s.\n", size_of(item, "contracts") > 0 ? ": " : "", text_of(item, "text"));
+    }
+    if (size_of(report, list) > 0) {
+        printf("\n");
+    }
+}
+
+static void print_history(const json_t *history)
+{
+    if (number_of(history, "proposal") > 0) {
+        printf("Proposal %lld prunes history, and is open for votes.\n",
+               number_of(history, "proposal"));
+    } else if (history != NULL) {
+        printf("History is due. One institution proposes: concordat history prune --before %s\n",
+               text_of(history, "before"));
+    }
+}
+
+static void print_next_step(const json_t *report, bool is_preview)
+{
+    if (is_preview) {
+        printf("Nothing is deleted yet. The ledger has recorded the passes that counted.\n"
+               "What concerns a held person stays. A floor cannot be lowered, and cases\n"
+               "before it can no longer be corrected.\n");
+        return;
+    }
+    printf("SQL mirrors and mail outboxes follow by themselves when they next run.\n");
+    if (json_is_true(json_object_get(report, "complete"))) {
+        printf("Nothing waits: this profile's part of the year is done.\n");
+    } else {
+        printf("Next: run this again once %s.\n",
+               size_of(report, "problems") > 0 ? "the problems are solved" : "what waits is done");
+    }
+}
+
+void yearly_report_print(const json_t *report)
+{
+    const bool is_preview = json_is_true(json_object_get(report, "dry_run"));
+    show_plain_output();
+    if (number_of(report, "holds_copied") > 0) {
+        printf("legal holds %s into the register: %lld\n\n", is_preview ? "to copy" : "copied",
+               number_of(report, "holds_copied"));
+    }
+    for (size_t i = 0; i < size_of(report, "contracts"); i++) {
+        print_contract(item_of(report, "contracts", i), is_preview);
+    }
+    print_items(report, "notes", "Notes");
+    print_items(report, "problems", "Problems");
+    print_items(report, "waits", is_preview ? "What would still wait" : "What still waits");
+    print_history(json_object_get(report, "history"));
+    print_next_step(report, is_preview);
+}

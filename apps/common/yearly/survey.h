@@ -1,0 +1,42 @@
+/* All contracts of a ledger, and which of them a yearly run works on. Reasons of failures are in
+ * the session's `why`. */
+#ifndef APPS_COMMON_YEARLY_SURVEY_H
+#define APPS_COMMON_YEARLY_SURVEY_H
+
+#include "apps/common/retention/floors.h"
+#include "apps/common/retention/retention.h"
+
+struct surveyed {
+    const char *name;
+    bool has_retention, is_register;
+    bool is_selected; /* the profile has a role in it, and the user has not left it out */
+    json_t *reads;    /* set of the contracts whose tables it uses, directly or not */
+    struct hold_count holds;
+    /* Only if it is selected, reads a selected one, or has holds. */
+    struct law law;
+    struct floors floors;
+};
+
+struct survey {
+    struct surveyed *at; /* readers before the contracts that they read */
+    size_t count;
+    json_t *names; /* owns them */
+};
+
+/* Selects the named contracts, or without names all that have a floor and in whose header the
+ * profile has a party. Free *ret either way. INVALID, CONFLICT: a named one is not such. */
+err survey_make(struct session *s, const char *const *named, size_t named_count,
+                struct survey *ret) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void survey_done(struct survey *survey);
+
+/* NULL if there is none. */
+struct surveyed *survey_find(const struct survey *survey, const char *name);
+
+bool survey_reads(const struct surveyed *reader, const struct surveyed *read);
+
+/* Loads the contract if the survey has not. */
+err survey_load(struct session *s, struct surveyed *c) ERR_MUST_USE;
+
+#endif

@@ -1,0 +1,153 @@
+#include "apps/common/yearly/yearly.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "cli/common/show.h"
+
+enum { TEXT_SIZE = 4096 };
+
+/* ---- for the steps ---- */
+
+bool yearly_ignores_reader(const struct given *g, const struct surveyed *reader)
+{
+    for (size_t i = 0; given_each(g, "ignore-reader", i) != NULL; i++) {
+        if (strcmp(given_each(g, "ignore-reader", i), reader->name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static json_t *find_item(const json_t *items, const json_t *text)
+{
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        if (json_equal(json_object_get(json_array_get(items, i), "text"), text)) {
+            return json_array_get(items, i);
+        }
+    }
+    return NULL;
+}
+
+void yearly_tell(struct yearly *y, const char *list, const struct yearly_contract *c,
+                 const char *format, ...)
+{
+    char words[TEXT_SIZE];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(words, sizeof words, format, arguments);
+    va_end(arguments);
+    json_t *items = json_object_get(y->report, list);
+    json_t *text = show_text(bytes_text(words));
+    json_t *item = find_item(items, text);
+    if (item == NULL) {
+        item = json_pack("{s[] sO}", "contracts", "text", text);
+        json_array_append_new(items, item);
+    }
+    json_decref(text);
+    json_t *contracts = json_object_get(item, "contracts");
+    const char *last = json_string_value(json_array_get(contracts, json_array_size(contracts) - 1));
+    if (c != NULL && (last == NULL || strcmp(last, c->is->name) != 0)) {
+        json_array_append_new(contracts, json_string(c->is->name));
+    }
+}
+
+const char *yearly_join(struct yearly *y, const json_t *names)
+{
+    const size_t count = json_array_size(names);
+    const char *text = "";
+    for (size_t i = 0; i < count; i++) {
+        const char *separator = i == 0 ? "" : i + 1 == count ? " and " : ", ";
+        text = arena_printf(&y->session->arena, "%s%s%s", text, separator,
+                            json_string_value(json_array_get(names, i)));
+    }
+    return text;
+}
+
+struct retention_floors yearly_floors(const struct floors *floors)
+{
+    struct retention_floors found = {NO_DAY, NO_DAY};
+    for (size_t i = 0; i < floors->count; i++) {
+        const int32_t day = floors->at[i].present;
+        found.earliest = i == 0 || day < found.earliest ? day : found.earliest;
+        found.latest = day > found.latest ? day : found.latest;
+    }
+    return found;
+}
+
+json_t *yearly_day_json(int32_t day)
+{
+    char text[CIVIL_DATE_TEXT_MAX];
+    if (day == NO_DAY) {
+        return json_null();
+    }
+    civil_day_print(day, text);
+    return json_string(text);
+}
+
+/* ---- the run ---- */
+
+/* Without an answer from the ledger, no other step would get one. */
+static err note_problem(struct yearly *y, const struct yearly_contract *c, err e)
+{
+    if (failed(e) && !err_is(e, ERR_TIMEOUT) && !err_is(e, ERR_CANCELLED)) {
+        yearly_tell(y, "problems", c, "%s", y->session->why.text);
+        return err_ok();
+    }
+    return e;
+}
+
+static err for_each_selected(struct yearly *y,
+                             err (*step)(struct yearly *, struct yearly_contract *))
+{
+    for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
+        arena_reset(&y->session->arena);
+        TRY(c->is->is_selected ? note_problem(y, c, step(y, c)) : err_ok());
+    }
+    return err_ok();
+}
+
+static err run_steps(struct yearly *y)
+{
+    /* Also of contracts that the user has left out, because their holds count in the others. */
+    for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
+        TRY(note_problem(y, c, holds_step_copy(y, c)));
+    }
+    TRY(holds_step_count(y));
+    TRY(for_each_selected(y, holds_step_check));
+    TRY(for_each_selected(y, floors_step));
+    TRY(for_each_selected(y, rows_step));
+    TRY(for_each_selected(y, files_step));
+    return note_problem(y, NULL, history_step(y));
+}
+
+err yearly_perform(struct yearly *y)
+{
+    y->report = json_pack("{sb si s[] s[] s[] s[]}", "dry_run", y->is_preview, "holds_copied", 0,
+                          "contracts", "waits", "problems", "notes");
+    y->contracts = mem_new(y->survey->count + 1, sizeof *y->contracts);
+    for (size_t i = 0; i < y->survey->count; i++) {
+        struct surveyed *is = &y->survey->at[i];
+        struct yearly_contract *c = &y->contracts[i];
+        *c = (struct yearly_contract){
+            .is = is, .floors = is->floors, .held = json_object(), .waits_for_holds = true};
+        if (is->is_selected) {
+            c->report = json_pack("{ss s[] s[] s[] s[]}", "contract", is->name, "floors", "tables",
+                                  "tables_by_row", "directories");
+            json_array_append_new(json_object_get(y->report, "contracts"), c->report);
+        }
+    }
+    const err e = run_steps(y);
+    json_object_set_new(y->report, "complete",
+                        json_boolean(!failed(e) && !y->is_preview &&
+                                     json_array_size(json_object_get(y->report, "waits")) == 0 &&
+                                     json_array_size(json_object_get(y->report, "problems")) == 0));
+    for (size_t i = 0; i < y->survey->count; i++) {
+        json_decref(y->contracts[i].held);
+    }
+    free(y->contracts);
+    y->contracts = NULL;
+    return e;
+}
