@@ -58,6 +58,18 @@ static err check(struct closing *c)
     return err_ok();
 }
 
+/* With --member, the contract decides for each. */
+static err check_retained(struct closing *c)
+{
+    struct session *session = c->law.session;
+    const err e =
+        given_has(session->given, "member") ? err_ok() : seller_check_retained(&c->seller);
+    return failed(e)
+               ? err_wrapf(&session->why, e,
+                           "only a member under a legal hold can still be billed, with --member")
+               : e;
+}
+
 /* Notes the parties with an issue, and returns their names for a message, or NULL. */
 static const char *find_parties(struct closing *c, enum reading_issue issue)
 {
@@ -122,7 +134,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
     }
     const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
-    TRY(given_has(g, "member") ? err_ok() : seller_check_retained(&c->seller));
+    TRY(check_retained(c));
     TRY(check(c));
     TRY(report_readings(c));
     c->refused = given_has(g, "strict") && json_array_size(c->readings) > 0;

@@ -53,6 +53,7 @@ struct mirror {
     struct arena assumed_arena;
     struct map assumed;        /* rows by key; see mirror_assume */
     struct map assumed_quanta; /* by account; see mirror_assume_postings */
+    struct bytes ignored;      /* a table's prefix; see mirror_ignore */
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     const char *signer;
     err failure;
@@ -185,6 +186,9 @@ static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
     const struct mirror *m = ctx;
     const struct bytes *assumed = map_get(&m->assumed, key);
+    if (m->ignored.size > 0 && bytes_has_prefix(key, m->ignored)) {
+        return false;
+    }
     if (assumed != NULL) {
         *ret_row = *assumed;
         return true;
@@ -490,6 +494,15 @@ void mirror_assume(struct mirror *m, const struct rules_out *out)
             struct bytes *row = arena_new(&m->assumed_arena, 1, sizeof *row);
             *row = arena_copy(&m->assumed_arena, c->row);
             (void)map_put(&m->assumed, c->key, row);
+        }
+    }
+}
+
+void mirror_ignore(struct mirror *m, const char *table)
+{
+    for (size_t i = 0; i < rules_program_facts(m->program)->table_count; i++) {
+        if (bytes_equal(rules_program_table(m->program, i)->name, bytes_text(table))) {
+            m->ignored = m->tables[i];
         }
     }
 }

@@ -39,6 +39,9 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
  * balances stay as the ledger has them. */
 void mirror_assume(struct mirror *m, const struct rules_out *out);
 
+/* From now on, a lookup by full key finds no row of this one table. */
+void mirror_ignore(struct mirror *m, const char *table);
+
 /* From now on, balances include the postings of this accepted event. */
 void mirror_assume_postings(struct mirror *m, const struct rules_out *out);
 

@@ -9,6 +9,7 @@
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
+#include "rules/tools/retention.h"
 
 enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400, YEAR_MIN = 2000, YEAR_MAX = 2200 };
 
@@ -335,26 +336,13 @@ json_t *seller_arguments(struct seller_period period, const char *party)
     return json_pack("{ss si ss}", "period", first, "months", period.months, "who", party);
 }
 
-static err take_draft_row(struct seller *s, const struct rules_program *p, const char *table,
-                          struct bytes json)
-{
-    const bool is_line = strcmp(table, "line") == 0;
-    const struct table_scan rows = {p, table, NULL, ROWS_VISIBLE, is_line ? on_line : on_document,
-                                    s};
-    return source_take_row(&s->source, &rows, json);
-}
-
-static bool is_drafted(const char *table)
-{
-    return strcmp(table, "line") == 0 || strcmp(table, "document") == 0;
-}
-
 static err add_draft_row(struct seller *s, const struct rules_program *p,
                          const struct rules_row_change *c, struct arena *a)
 {
     const char *table = arena_text(a, rules_program_table(p, c->table)->name);
+    const bool is_line = strcmp(table, "line") == 0;
     struct buf json;
-    if (c->removed || !is_drafted(table)) {
+    if (c->removed || (!is_line && strcmp(table, "document") != 0)) {
         return err_ok();
     }
     buf_init_in(&json, a, ROW_JSON_MAX);
@@ -363,7 +351,9 @@ static err add_draft_row(struct seller *s, const struct rules_program *p,
     buf_put_text(&json, ",\"row\":");
     TRY(rules_row_print(p, c->table, c->row, &json));
     buf_put_u8(&json, '}');
-    return take_draft_row(s, p, table, buf_bytes(&json));
+    const struct table_scan rows = {p, table, NULL, ROWS_VISIBLE, is_line ? on_line : on_document,
+                                    s};
+    return source_take_row(&s->source, &rows, buf_bytes(&json));
 }
 
 /* A draft's amounts depend on no balance, and a member may not read the community's. */
@@ -372,11 +362,32 @@ static int64_t no_balance(void *ctx, struct bytes account)
     return 0;
 }
 
+/* Before the floor a legal hold decides, and no client reads the register of holds. So the node is
+ * asked, which then shows no effects, and the draft is computed as if there were no floor. */
+static err pass_floor(struct seller *s, const struct law_event *typed)
+{
+    struct session *session = s->source.session;
+    struct simulate_reply *r = NULL;
+    struct event event = {.contract = bytes_text(s->law->name),
+                          .action = typed->action,
+                          .args = typed->args,
+                          .has_legal_date = true,
+                          .legal_date = typed->legal};
+    const struct bytes signer =
+        typed->facts->signer_count > 0 ? typed->facts->signers[0] : bytes_text(s->organiser);
+    const struct body body = submission_body(session, signer, &event, 1);
+    TRY(submission_try(session, &body, typed->facts, &r));
+    TRY(r->accepted ? err_ok() : seller_check_retained(s));
+    mirror_ignore(s->mirror, RULES_FLOOR_TABLE);
+    return err_ok();
+}
+
 static err evaluate_closing(struct seller *s, struct law_event *typed, struct arena *a)
 {
     struct rules_store store = *mirror_store(s->mirror);
     struct rules_out out;
     TRY(law_type_event(s->law, typed, a));
+    TRY(s->period.first < s->floors.earliest ? pass_floor(s, typed) : err_ok());
     struct rules_event event = {.name = typed->action,
                                 .signers = typed->facts->signers,
                                 .signer_count = typed->facts->signer_count,
@@ -407,65 +418,8 @@ err seller_check_retained(const struct seller *s)
         return err_ok();
     }
     civil_day_print(s->floors.earliest, floor);
-    return err_fail(&s->law->session->why, ERR_CONFLICT,
-                    "%s retains its invoices only from %s; `community close --member` corrects "
-                    "those of a member whose legal hold was placed before the floor passed them",
+    return err_fail(&s->law->session->why, ERR_CONFLICT, "%s retains its invoices only from %s",
                     s->law->name, floor);
-}
-
-/* Each is [put, LINE, TABLE, KEY, ROW] if it writes a row. */
-static err add_draft_effects(struct seller *s, const struct rules_program *p, const json_t *effects)
-{
-    err e = err_ok();
-    for (size_t i = 0; i < json_array_size(effects) && !failed(e); i++) {
-        const char *kind = NULL;
-        const char *table = NULL;
-        json_t *key = NULL;
-        json_t *fields = NULL;
-        int line = 0;
-        if (json_unpack(json_array_get(effects, i), "[sisoo]", &kind, &line, &table, &key,
-                        &fields) == 0 &&
-            strcmp(kind, "put") == 0 && is_drafted(table)) {
-            json_t *row = json_pack("{sO sO}", "key", key, "row", fields);
-            char *json = json_dumps(row, JSON_COMPACT);
-            e = take_draft_row(s, p, table, session_text(json));
-            free(json);
-            json_decref(row);
-        }
-    }
-    return e;
-}
-
-/* Before the floor a legal hold decides, and no client reads the register of holds. */
-static err simulate_closing(struct seller *s, struct law_event *typed, struct arena *a)
-{
-    struct session *session = s->source.session;
-    struct simulate_reply *r = NULL;
-    TRY(law_type_event(s->law, typed, a));
-    struct event event = {.contract = bytes_text(s->law->name),
-                          .action = typed->action,
-                          .args = typed->args,
-                          .has_legal_date = true,
-                          .legal_date = typed->legal};
-    if (typed->facts->signer_count == 0) {
-        return seller_check_retained(s);
-    }
-    const struct body body = submission_body(session, typed->facts->signers[0], &event, 1);
-    TRY(submission_try(session, &body, typed->facts, &r));
-    if (!r->accepted || r->event_count == 0) {
-        return seller_check_retained(s);
-    }
-    const struct simulated *closing = &r->events[r->event_count - 1]; /* after any timers */
-    json_t *effects =
-        json_loadb((const char *)closing->effects.data, closing->effects.size, 0, NULL);
-    s->drafting = true;
-    const err e =
-        effects == NULL || closing->sifted
-            ? err_fail(&session->why, ERR_DENIED,
-                       "this profile does not read the whole dry run; use that of %s", s->organiser)
-            : add_draft_effects(s, typed->program, effects);
-    json_decref(effects);
-    return e;
 }
 
 err seller_draft(struct seller *s, struct seller_period period, const struct seller_member *member)
@@ -478,8 +432,7 @@ err seller_draft(struct seller *s, struct seller_period period, const struct sel
                               .legal = seller_month(period, period.months) - 1};
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
-    const err e = s->period.first < s->floors.earliest ? simulate_closing(s, &typed, &a)
-                                                       : evaluate_closing(s, &typed, &a);
+    const err e = evaluate_closing(s, &typed, &a);
     arena_done(&a);
     free(json);
     json_decref(args);
