@@ -300,6 +300,22 @@ def bill_held_member(c: OldCommunity) -> None:
     check("nothing to bill" in c.close("--member=held").stdout, "only once")
 
 
+def forget_after_handover(c: OldCommunity) -> None:
+    def kept() -> list[str]:
+        report = json.loads(c.run(NEW, "row", "forget", c.name, "--json", code=(0, 1)).stdout)
+        return [group["reason"] for table in report["tables"] if table["table"] == "daily"
+                for group in table["kept"]]
+
+    change = {"name": c.name, "parties": {"organiser": NEW}}
+    upgrade(c.bench, "community", month(0), change, "--repair")
+    [reason] = kept()
+    check("handover" in reason and f"--effective {c.first}" in reason,
+          "the predecessor's readings stay, and `row forget` names the remedy")
+    for _ in range(2):
+        upgrade(c.bench, "community", c.first, change, "--repair")
+    equal(kept(), ["under a legal hold"], "after it, only the held member's stay")
+
+
 def name_kept_roles(bench: Any) -> None:
     for name in "first", "second":
         deploy(bench, "solar", name=name, effective=str(month(0)),
@@ -327,7 +343,9 @@ def main(bench: Any, _options: Any) -> None:
     predecessors_margin(bench)
     for party in OLD, NEW:
         register(bench, party)
-    bill_held_member(OldCommunity(bench))
+    old = OldCommunity(bench)
+    bill_held_member(old)
+    forget_after_handover(old)
     bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
     lists = Path(bench.folder, "lists")
     lists.mkdir(0o700)
