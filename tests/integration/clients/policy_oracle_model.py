@@ -57,13 +57,14 @@ def anyone(condition):
 
 
 EVERYBODY = None, None, None
+RETENTION = "retention_floor floor_consent hold_count retention_count retention_sweep"
 
 
 def care_office(w, _t, _h):
     yield "table cap past_cap holiday seat, emit cap_corrected", EVERYBODY
     yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(w.serves)
     yield "table excuse", anyone(w.serves)
-    yield "table retention_floor hold_count", EVERYBODY
+    yield f"table {RETENTION}", EVERYBODY
 
 
 def care_recovery(w, t, h):
@@ -78,7 +79,7 @@ def care_recovery(w, t, h):
     yield ("table struck, emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated),
            anyone(w.serves))
     yield "table free overdrawn revision", anyone(w.serves)
-    yield "table retention_floor hold_count forgotten", EVERYBODY
+    yield f"table {RETENTION} forgotten", EVERYBODY
 
 
 def ballot(_w, _t, _h):
@@ -124,7 +125,7 @@ def care(w, t, h):
     yield "account expense", to(h.office), to(h.city)
     yield "table credit", to(h.payer)
     yield "table payout", EVERYBODY
-    yield "table retention_floor hold_count forgotten", EVERYBODY
+    yield f"table {RETENTION} forgotten", EVERYBODY
 
 
 def certificates(_w, t, h):
@@ -144,8 +145,7 @@ def community(_w, t, h):
            to(lambda x: t["point"]["made", x.meter].owner))
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
     yield "table vat_paid, account vat_due", to(h.tax_office)
-    yield ("table retention_floor floor_consent hold_count retention_count retention_sweep",
-           EVERYBODY)
+    yield f"table {RETENTION}", EVERYBODY
     yield "table interval", to(h.organiser)
     yield "table carried_forward forgotten", to(h.organiser)
     yield "table interval_total", to(h.grid)
@@ -170,7 +170,7 @@ def documents(w, t, _h):
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
     yield "table document act", to(lambda x: w.successor("documents", t["document"][x.id, x.no]))
     yield "emit changed expired", to(lambda x: x.issuer)
-    yield "table retention_floor hold_count", EVERYBODY
+    yield f"table {RETENTION}", EVERYBODY
 
 
 def local(_w, t, h):
@@ -194,7 +194,7 @@ def mandates(w, t, h):
            to(lambda x: t["attestation"][x.id, ].agent),
            to(lambda x: t["attestation"][x.id, ].issuer), to(successor))
     yield "table attestation", to(lambda x: successor(x) and t["successor"][x.type, x.issuer].who)
-    yield "table retention_floor hold_count", EVERYBODY
+    yield f"table {RETENTION}", EVERYBODY
     yield "table consent identity", to(h.court)
 
 
@@ -252,8 +252,7 @@ def tax(_w, t, h):
     yield f"table payment dunning deferred, emit {notices}", to(h.office), to(h.collector)
     yield "table bank_asked, account office_money", to(h.office)
     yield "table bank_books bank_late", to(h.office), to(h.collector), to(h.controller)
-    yield ("table retention_floor floor_consent hold_count retention_count retention_sweep "
-           "forgotten", EVERYBODY)
+    yield f"table {RETENTION} forgotten", EVERYBODY
     yield "table bank_item bank_entry", to(h.office)
 
 
