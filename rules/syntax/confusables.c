@@ -165,8 +165,13 @@ void stray_refuse_text(struct compile *c)
     if (encoding == STRAY_UTF16_LE || encoding == STRAY_UTF16_BE) {
         compile_fail_at(c, 0, "%s", "the file is UTF-16, a contract is UTF-8" FMT_HINT);
     }
-    for (size_t at = 0; at < c->text.size; at += character_size(rest_of(c->text, at))) {
+    for (size_t at = 0; at < c->text.size;) {
+        if (stray_is_printable_ascii(c->text.data[at])) {
+            at++;
+            continue;
+        }
         refuse_character(c, at, encoding);
+        at += character_size(rest_of(c->text, at));
     }
 }
 

@@ -44,4 +44,10 @@ void stray_refuse_sign(struct compile *c, size_t offset);
 /* the straight quote that nothing closes before `end`. */
 void stray_refuse_unclosed(struct compile *c, size_t offset, size_t end);
 
+/* Nearly all of a contract. No check of its encoding or of hidden characters objects to these. */
+static inline bool stray_is_printable_ascii(uint8_t octet)
+{
+    return octet >= ' ' && octet <= '~';
+}
+
 #endif

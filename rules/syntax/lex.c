@@ -37,8 +37,8 @@ static const char *const reserved[] = {
 bool lex_reserved(bool bare, struct bytes name)
 {
     size_t count = bare ? CEL_WORDS : sizeof reserved / sizeof reserved[0];
-    for (size_t i = 0; i < count; i++) {
-        if (bytes_equal(name, bytes_text(reserved[i]))) {
+    for (size_t i = 0; name.size > 0 && i < count; i++) {
+        if (name.data[0] == (uint8_t)reserved[i][0] && bytes_equal(name, bytes_text(reserved[i]))) {
             return true;
         }
     }
@@ -88,6 +88,9 @@ static void check_text(struct compile *c)
     }
     const uint8_t *t = c->text.data;
     for (size_t i = 0; i < c->text.size && !c->bare; i++) {
+        if (stray_is_printable_ascii(t[i])) {
+            continue;
+        }
         if ((t[i] < 0x20 && t[i] != '\n') || t[i] == 0x7F) {
             compile_fail_at(c, i,
                             "a contract has no tabs, carriage returns or other control "

@@ -10,12 +10,15 @@
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/model/span.h"
+#include "rules/tools/reach.h"
 #include "rules/tools/test_file.h"
 
 /* Tests that are compiled together: the contract's own, or those of a file. */
 struct suite {
     struct bytes file;
     struct rules_test_file unchanged;
+    bool *reached;     /* by token: whether its tests can execute it */
+    bool meets_change; /* they can execute a changed token of the present mutant */
 };
 
 enum { SITES_PER_TOKEN = 2 }; /* it may begin a part of a require, and be swapped itself */
@@ -24,6 +27,7 @@ enum { SITES_PER_TOKEN = 2 }; /* it may begin a part of a require, and be swappe
 struct site {
     struct rules_mutant mutant;
     struct rules_origin origin;
+    size_t token; /* the first that changes */
     bool is_tried;
 };
 
@@ -84,19 +88,27 @@ static enum rules_fate run_suite(struct mutation *x, const struct suite *suite,
     return fate;
 }
 
-/* Runs the tests of a changed text. */
+/* Runs the tests of a changed text. Compiling takes most of the time, so a suite is left out if it
+ * cannot execute the change. One is always compiled, since the compiler may refuse the change. */
 static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
 {
+    bool is_compiled = false;
     for (size_t i = 0; i < x->suite_count; i++) {
         const struct suite suite = x->suites[i];
+        if (!suite.meets_change) {
+            continue;
+        }
         const enum rules_fate fate = run_suite(x, &suite, ret_test);
-        if (fate != RULES_SURVIVED) {
+        if (fate == RULES_KILLED) {
             memmove(x->suites + 1, x->suites, i * sizeof suite);
             x->suites[0] = suite;
+        }
+        if (fate != RULES_SURVIVED) {
             return fate;
         }
+        is_compiled = true;
     }
-    return RULES_SURVIVED;
+    return is_compiled ? RULES_SURVIVED : run_suite(x, &x->suites[0], ret_test);
 }
 
 /* Whether the line with that offset begins with a comment. */
@@ -128,7 +140,8 @@ static void change(struct mutation *x, enum rules_change what, size_t first, siz
                                    (size_t)b->offset + b->size - a->offset),
                    .now = bytes_text(now)},
         .origin = x->origin_of == NULL ? (struct rules_origin){.line = a->line, .column = a->column}
-                                       : x->origin_of(x->to, a->line, a->column)};
+                                       : x->origin_of(x->to, a->line, a->column),
+        .token = first};
 }
 
 static bool is_copy(const struct site *a, const struct site *b)
@@ -144,6 +157,9 @@ static void write_mutant(struct mutation *x, struct site *first)
     const struct bytes text = x->p->facts.text;
     size_t done = 0;
     buf_clear(&x->text);
+    for (size_t i = 0; i < x->suite_count; i++) {
+        x->suites[i].meets_change = false;
+    }
     for (struct site *s = first; s < x->sites + x->site_count; s++) {
         const size_t start = (size_t)(s->mutant.was.data - text.data);
         if (start < done || !is_copy(first, s)) {
@@ -155,6 +171,9 @@ static void write_mutant(struct mutation *x, struct site *first)
             if (text.data[done] == '\n') {
                 buf_put_u8(&x->text, '\n');
             }
+        }
+        for (size_t i = 0; i < x->suite_count; i++) {
+            x->suites[i].meets_change |= x->suites[i].reached[s->token];
         }
         s->is_tried = true;
     }
@@ -256,6 +275,7 @@ static err add_suite(struct mutation *x, struct bytes file, bool own, struct err
     }
     x->suite_count++;
     suite->file = file;
+    suite->reached = reach_of_tests(suite->unchanged.program);
     if (own) {
         suite->unchanged.first_test = suite->unchanged.lines_before = 0;
     }
@@ -342,6 +362,7 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
     free(x.sites);
     for (size_t i = 0; i < x.suite_count; i++) {
         rules_program_free(x.suites[i].unchanged.program);
+        free(x.suites[i].reached);
     }
     free(x.suites);
     buf_done(&x.text);
