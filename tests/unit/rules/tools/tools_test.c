@@ -211,6 +211,36 @@ static void untested_places_are_found(void **state)
     assert_int_equal(rules_mutation_percent(&f.totals), 60);
 }
 
+/* No test names `later` or `is_small`; the second file gets there through a timer. */
+static void a_test_file_kills_what_it_reaches_indirectly(void **state)
+{
+    (void)state;
+    struct law law =
+        law_compile(HEAD "party p = \"x\"\ntable t [k: int] { small: bool }\n"
+                         "define is_small(n: int): bool = n < 5\n"
+                         "on begin(n: int) signed by p dated day(now, \"UTC\") {\n"
+                         "  clause 1 \"t\"\n"
+                         "  schedule later(n: n) at timestamp(\"2026-07-03T00:00:00Z\")\n}\n"
+                         "on later(n: int) signed by clock {\n  clause 2 \"t\"\n"
+                         "  set t[n] = {small: is_small(n)}\n}\n"
+                         "on untested(n?: int) signed by p dated day(now, \"UTC\") {\n"
+                         "  clause 3 \"t\"\n  require has(n) && n == 1 else \"no\"\n}\n");
+    const struct bytes files[] = {
+        bytes_text("test \"idle\" {\n  then !(5 in t)\n}\n"),
+        bytes_text("test \"edge\" {\n  when begin(n: 5) by \"x\"\n"
+                   "  wait timestamp(\"2026-07-04T00:00:00Z\")\n  then !t[5].small\n}\n")};
+    const struct rules_mutation_input input = {
+        .program = law.program, .test_files = files, .test_file_count = 2};
+    struct found f = {0};
+    struct errtext why;
+    assert_false(failed(rules_mutate(&input, &f, note, &f.totals, &why)));
+    assert_string_equal(f.text, "5:35  comparison <><= killed\n"
+                                "16:11 3 require has(n)>true guarded\n"
+                                "16:21 3 require n == 1>true survived\n"
+                                "16:23 3 comparison ==>!= survived\n");
+    law_done(&law);
+}
+
 static void nothing_is_killed_without_tests(void **state)
 {
     (void)state;
@@ -241,6 +271,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(sections_of_keep_are_indented),
         cmocka_unit_test_prestate(contracts_keep_their_code, argv + 1),
         cmocka_unit_test(untested_places_are_found),
+        cmocka_unit_test(a_test_file_kills_what_it_reaches_indirectly),
         cmocka_unit_test(nothing_is_killed_without_tests),
         cmocka_unit_test(a_failing_test_is_said_first),
     };
