@@ -78,6 +78,8 @@ FULL_ONLY = [
     "clients_open_books", "receipts_unsalted",
     "rolling_upgrade_0_*", "policy_upgrade",  # CI builds only the latest release, and opens
     "upgrade", "state_migration",                      # the stored data of all in `compat`
+    "compat_*",                               # CI opens the fixtures of releases
+    "deploy_order_earlier",                   # CI walks the templates of the last release
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "rules_matrix",                           # builds with other compilers
     "office_nodes_*",                         # CI runs the bank files with `office_energy`

@@ -94,8 +94,10 @@ class Lint:
     def run(self, *command):
         """What a tool says of new files. One that fails without a word on them is a finding."""
         need(command[0])
+        # Meson has malloc overwrite memory, to find faults in our programs. It only slows these.
+        environment = dict(os.environ, LC_ALL="C.UTF-8", MALLOC_PERTURB_="0")
         run = subprocess.run(command, cwd=self.root, capture_output=True, text=True,
-                             errors="replace", env=dict(os.environ, LC_ALL="C.UTF-8"))
+                             errors="replace", env=environment)
         output = run.stdout + run.stderr
         found = []
         for name, line, text in PLACE.findall(output):

@@ -249,21 +249,30 @@ def previews(bench):
     equal(upgrade({"title": "Ours"})[:1], preview, "they also agree on the version that is taken")
 
 
-def main(bench, _args):
-    """Versions of delivered contracts."""
+def reach_default_level(bench):
+    while bench.facts()["level"] < harness.lab_module.default_level(bench.cli):
+        bench.raise_level()
+        bench.wait_level()
+
+
+def main(bench, args):
+    """Versions of delivered contracts. --earlier walks the templates of the releases before the
+    last one instead."""
     bench.up()
+    if args.earlier:
+        reach_default_level(bench)
+        for release in RELEASES[:-1]:
+            walk_templates(bench, release)
+        return
     founding(bench)
     edited_files(bench)
     proposed_files(bench)
     rendered_files(bench)
-    while bench.facts()["level"] < harness.lab_module.default_level(bench.cli):
-        bench.raise_level()
-        bench.wait_level()
+    reach_default_level(bench)
     walk_files(bench)
-    for release in RELEASES:
-        walk_templates(bench, release)
+    walk_templates(bench, RELEASES[-1])
     previews(bench)
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main, level=2, earlier=False)

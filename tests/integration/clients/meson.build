@@ -8,6 +8,7 @@ scripts += {
   'cosigners': [files('cosigners.py'), []],
   'decide': [files('decide.py'), []],
   'deploy_order': [files('deploy_order.py'), []],
+  'deploy_order_earlier': [files('deploy_order.py'), ['--earlier']],
   'dry_runs': [files('dry_runs.py'), []],
   'exact_reads': [files('exact_reads.py'), []],
   'exactly_once': [files('exactly_once.py'), []],

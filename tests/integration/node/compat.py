@@ -15,6 +15,8 @@ from harness import check, note
 
 HOUR = 3600
 OLDER_LAYOUTS = {"b4dabbf.tar.xz"}  # than their level allows
+# No release wrote these. Each has a test of its own, in the full tier.
+BETWEEN_RELEASES = {"718e1cc4.tar.xz", "4f9e0c1b.tar.xz", "07ce8761.tar.xz"}
 # What a question says of the moment at which it is asked, and texts that may be worded better.
 MOMENT = {"leader_id", "node_states", "words"}
 
@@ -202,6 +204,8 @@ def main(bench, args):
     """Opens the fixture of each release."""
     fixtures = sorted(glob.glob(os.path.join(harness.ROOT, "tests", "compat",
                                              args.fixture + ".tar.xz")))
+    if args.fixture == "*":
+        fixtures = [path for path in fixtures if os.path.basename(path) not in BETWEEN_RELEASES]
     check(fixtures, "there are fixtures")
     if harness.sanitized(bench.build):
         raise harness.Skip("a sanitizer and a clock both want to be loaded first")
