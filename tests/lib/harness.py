@@ -120,8 +120,16 @@ def sanitized(build):
 
 
 def busy():
-    """Whether over four processes want to run for each core: then times say little."""
-    return os.getloadavg()[0] > 4 * os.cpu_count()
+    """Whether over four threads want to run for each core: then times say little.
+
+    The load average remembers the last minute, but needs as long to notice a new load. So this also
+    counts the threads that want to run now. Ask right after a measurement that missed its limit."""
+    runnable = []
+    for _ in range(20):
+        with open("/proc/loadavg", encoding="ascii") as f:
+            runnable.append(int(f.read().split()[3].partition("/")[0]))
+        time.sleep(0.01)
+    return max(os.getloadavg()[0], sum(runnable) / len(runnable)) > 4 * os.cpu_count()
 
 
 class Bench:

@@ -12,7 +12,7 @@ from harness import check
 MIB = 1 << 20
 CHECKPOINT, TAIL, SEGMENT, RATE = 512 << 10, 128 << 10, MIB, 4 * MIB
 PARTY = "pmo.roquefort"
-ROUNDS_AWAY = 12  # of load, at most
+ROUNDS_MAX = 30   # of load
 NO_BLOCKS = 100   # entries of the log that are none, at most: elections, changes of the nodes
 
 
@@ -42,16 +42,21 @@ def end_load(process):
     return json.loads(out.splitlines()[-1])
 
 
-def wait_cut(bench, names, above, seconds=60):
-    """Waits until the log of each node begins after entry `above`."""
-    deadline = time.time() + seconds
-    while time.time() < deadline:
-        firsts = [first_entry(bench, name) for name in names]
-        if min(firsts) > above:
-            return firsts
-        time.sleep(0.2)
-    raise AssertionError(f"the logs of {names} begin at {firsts} after {seconds} s, "
-                         f"not after {above}")
+def load_until(bench, addresses, seconds, prefix, is_done, what):
+    """Repeats the load, since a busy machine writes less in the same time."""
+    for turn in range(ROUNDS_MAX):
+        end_load(start_load(bench, addresses, seconds, f"{prefix}.{turn}"))
+        time.sleep(1)  # the last checkpoint is written in the background
+        if is_done():
+            return
+    raise AssertionError(f"not after {ROUNDS_MAX} rounds of load: {what}")
+
+
+def load_until_cut(bench, addresses, seconds, prefix, names, above=1):
+    """Until the log of each of these nodes begins after entry `above`."""
+    load_until(bench, addresses, seconds, prefix,
+               lambda: all(first_entry(bench, name) > above for name in names),
+               f"the logs of {names} begin after entry {above}")
 
 
 def first_entry(bench, name):
@@ -95,12 +100,7 @@ def fall_behind(bench, follower, seconds):
     others = [n for n in bench.nodes if n != follower]
     height = transfer_load.height_of(bench.status(follower)[1])
     bench.kill(follower, 9)
-    for turn in range(ROUNDS_AWAY):
-        end_load(start_load(bench, others, seconds, f"away{height}.{turn}"))
-        time.sleep(1)
-        if min(first_entry(bench, n) for n in others) > height + NO_BLOCKS:
-            break
-    wait_cut(bench, others, height + NO_BLOCKS)
+    load_until_cut(bench, others, seconds, f"away{height}", others, height + NO_BLOCKS)
     check(True, "the others have cut their logs beyond it")
 
 

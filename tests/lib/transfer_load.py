@@ -77,14 +77,14 @@ def load_command(bench, addresses, *more):
     return command
 
 
-def start_load(bench, leader, acks):
+def start_load(bench, leader, acks, seconds=LOAD_SECONDS):
     others = [n for n in bench.nodes if n != leader]
     with open(bench.lab.profile, encoding="utf-8") as f:
         key = bench.lab.path(json.load(f)["parties"][PARTY])
     return subprocess.Popen(
         load_command(bench, [leader, *others], "--contract",
                      os.path.join(harness.ROOT, "contracts", "transfer.rules"), "--party-key", key,
-                     "--clients", str(CLIENTS), "--warmup", "1", "--seconds", str(LOAD_SECONDS),
+                     "--clients", str(CLIENTS), "--warmup", "1", "--seconds", str(seconds),
                      "--acks", acks, "--prefix", "drain"),
         stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 

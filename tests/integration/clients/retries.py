@@ -61,11 +61,19 @@ def command(bench):
           "or says that it saved another one")
 
     Path("receipt").write_text("of an earlier request")
-    began = time.monotonic()
-    done = bench.run(*submit, "--receipt=receipt", "--deadline=1")
+    impatient = (*submit, "--receipt=receipt", "--deadline=1")
+    done = bench.run(*impatient)
     check("not cosigned yet" in done.stderr and not Path("receipt").exists(),
           "an earlier receipt is removed")
-    check(time.monotonic() - began < 10, "the deadline ends the wait before the call times out")
+
+    def seconds_waited():
+        began = time.monotonic()
+        bench.run(*impatient)
+        return time.monotonic() - began
+
+    # A busy machine may delay one run, but no run that ignores the deadline is short.
+    check(any(seconds_waited() < 10 for _ in range(5)),
+          "the deadline ends the wait before the call times out")
 
 
 def main(bench, _args):

@@ -58,14 +58,14 @@ def node_tells(bench, node, folder):
 
 def under_load(bench, node, folder):
     """While the node cuts its log every second or so."""
-    load = snapshot_load.start_load(bench, bench.nodes, 6, "load")
-    snapshot_load.wait_cut(bench, [node], 1)
-    made = []
+    snapshot_load.load_until_cut(bench, bench.nodes, 2, "first", [node])
+    load = snapshot_load.start_load(bench, bench.nodes, 4, "load")
+    # The first one takes seconds, in which what it copies is removed by the node.
+    made = [take(bench, node, folder, rate=1)]
     while load.poll() is None and len(made) < 5:
-        # The first one takes seconds, in which what it copies is removed by the node.
-        made.append(take(bench, node, folder, rate=4096 if made else 1))
+        made.append(take(bench, node, folder, rate=4096))
     snapshot_load.end_load(load)
-    check(made and all(m["checkpoint_height"] > 0 for m in made),
+    check(all(m["checkpoint_height"] > 0 for m in made),
           f"{len(made)} backups under load, the last at height {made[-1]['height']}")
     for one in (made[0], made[-1]):
         proved = verify(bench, one["backup"])

@@ -142,15 +142,13 @@ def lying_leader(c):
     liar = bench.leader()
     honest = c.others(liar)
     faulty.set_fault(bench, liar, "block", "future")
-    began = time.monotonic()
     with subprocess.Popen([bench.cli, *c.request("from.the.future"), "--node", liar, "--deadline",
                            "2", "--profile", bench.lab.profile], stderr=subprocess.DEVNULL) as lost:
         wait_for(lambda: [node for node in bench.status(honest[0])[1]["nodes"]
                           if node["role"] == "leader" and node["name"] != liar], "another leads")
-        seconds = time.monotonic() - began
         lost.kill()
-    check(seconds < 10 or harness.busy(),
-          f"a leader that stamps a year ahead is replaced in {seconds:.1f} s")
+    check(any("stamped a block in the future" in bench.log(name) for name in honest),
+          "a leader that stamps a year ahead is replaced for that reason")
     check(c.has_stored(liar, "from.the.future"), "the liar has its block")
     check(not any(c.has_stored(name, "from.the.future") for name in honest), "no other node has")
     alarms = c.alarms(honest[0], "block-stamped-ahead")

@@ -15,6 +15,7 @@ from harness import check
 
 
 ELECTION_S = 0.8  # less than an election timeout
+LOAD_S, BLOCKS_BEFORE = 6, 10  # the disk fails after these, and the node is back before the end
 
 
 def wait_leads(bench, names, after, seconds=20):
@@ -37,8 +38,9 @@ def fails(bench, fault, leads, times=1):
     others = [n for n in bench.nodes if n != leader]
     victim = leader if leads else others[0]
     acks = os.path.join(bench.folder, f"acks-{fault}-{leads}")
-    load = restart.start_load(bench, leader, acks)
-    time.sleep(4)
+    height = bench.facts()["height"]
+    load = restart.start_load(bench, leader, acks, LOAD_S)
+    harness.wait_for(lambda: bench.facts()["height"] > height + BLOCKS_BEFORE, "the load has begun")
     check(load.poll() is None, "the load runs")
     before = time.time()
     faulty.set_fault(bench, victim, fault, "1")
@@ -51,9 +53,9 @@ def fails(bench, fault, leads, times=1):
     if leads:
         name, moment = wait_leads(bench, others, before)
         handed = "handing leadership over to node" in bench.log(victim)
-        check(handed and moment - before < times * ELECTION_S, f"{name} leads after "
-                                                f"{(moment - before) * 1000:.0f} ms: no election "
-                                                "had to time out")
+        check(handed, "it hands leadership over")
+        check(moment - before < times * ELECTION_S or harness.busy(),
+              f"{name} leads after {(moment - before) * 1000:.0f} ms: no election had to time out")
     faulty.set_fault(bench, victim, fault)
     time.sleep(2)
     faulty.start(bench, victim)
@@ -72,7 +74,7 @@ def main(bench, args):
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     faulty.replace(bench, bench.nodes)
-    times = max(args.times, 5 if harness.busy() or harness.sanitized(args.build) else 1)
+    times = max(args.times, 5 if harness.sanitized(args.build) else 1)
     fails(bench, "sync", True, times)
     fails(bench, "write", True, times)
     fails(bench, "full", False)

@@ -22,8 +22,7 @@ def main(bench, _args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     victim = [n for n in bench.nodes if n != bench.leader()][0]
     others = [n for n in bench.nodes if n != victim]
-    snapshot.end_load(snapshot.start_load(bench, others, 6, "sound"))
-    snapshot.wait_cut(bench, bench.nodes, 1)
+    snapshot.load_until_cut(bench, others, 6, "sound", bench.nodes)
     restart.level(bench, 60)
     check(not any("alarm:" in bench.log(n) for n in bench.nodes), "all agree, and no alarm is raised")
     faulty.replace(bench, [victim])
@@ -32,8 +31,7 @@ def main(bench, _args):
     restart.level(bench, 60)  # one block, and its records are the same everywhere
     faulty.set_fault(bench, victim, "state")
     cut = max(snapshot.first_entry(bench, n) for n in bench.nodes)
-    snapshot.end_load(snapshot.start_load(bench, others, 8, "diverged"))
-    snapshot.wait_cut(bench, others, cut + 1)
+    snapshot.load_until_cut(bench, others, 8, "diverged", others, cut + 1)
     facts = bench.wait_alarm(victim, "digest-differs")
     alarm = [a for a in facts["alarms"] if a["code"] == "digest-differs"][0]
     check(alarm["node"] == victim, alarm["text"])

@@ -117,7 +117,6 @@ def drain(bench, limit):
 def main(bench, args):
     """Restart, memory and SIGTERM of nodes with 250,000 readings."""
     slow = harness.sanitized(args.build)
-    limit = SERVE_SECONDS * max(args.times, 10 if slow else 5 if harness.busy() else 1)
     days = args.days or (DAYS_SLOW if slow else DAYS)
     path = os.path.join(bench.folder, "readings.csv")
     community.generate(path, days)
@@ -133,6 +132,7 @@ def main(bench, args):
     check_memory(bench, "after the import", slow)
     leader = bench.leader()
     follower = [n for n in bench.nodes if n != leader][0]
+    limit = SERVE_SECONDS * max(args.times, 10 if slow else 5 if harness.busy() else 1)
     restart(bench, follower, 15, limit)
     restart(bench, follower, 9, limit)
     restart(bench, leader, 15, limit)

@@ -101,8 +101,8 @@ def cut_logs(bench, victim):
     segments = sorted(glob.glob(bench.lab.path(victim, "data", "log", "segment-*")))
     flip(segments[1], 3000)
     bench.wait_alarm(victim, "log-damaged")
-    snapshot.end_load(snapshot.start_load(bench, bench.nodes, 8, "cut"))
-    snapshot.wait_cut(bench, bench.nodes, 1)
+    snapshot.load_until(bench, bench.nodes, 8, "cut", lambda: not os.path.exists(segments[1]),
+                        "the log is cut beyond the damaged segment")
     deadline = time.time() + 60
     while any(a["code"] == "log-damaged" for a in (bench.status(victim)[1] or {"alarms": [
             {"code": "log-damaged"}]})["alarms"]):

@@ -19,7 +19,7 @@ import harness
 import transfer_load as restart
 from harness import check
 from snapshot_load import (CHECKPOINT, MIB, RATE, SEGMENT, TAIL, checkpoints, end_load, fall_behind,
-                           said, same_states, start_load, wait_cut, wait_said, wait_settled)
+                           load_until_cut, said, same_states, start_load, wait_said, wait_settled)
 
 MEMORY_MB = 256
 RECORD_BYTES = 500  # of log, about, for a transfer in a request of a few
@@ -152,10 +152,7 @@ def main(bench, args):
              snapshot_rate=64 * MIB if large else RATE)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     seconds = args.seconds or (12 if slow else 4)
-    result = end_load(start_load(bench, bench.nodes, seconds, "first"))
-    print(f"{result['all_requests']} requests in {seconds} s")
-    firsts = wait_cut(bench, bench.nodes, 1)
-    check(True, f"the logs begin at entries {firsts}")
+    load_until_cut(bench, bench.nodes, seconds, "first", bench.nodes)
     restart.level(bench, 60)
     leader = bench.leader()
     follower = [n for n in bench.nodes if n != leader][0]
