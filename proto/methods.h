@@ -15,6 +15,7 @@
 #define METHOD_CLOSE "/concordat.v1.Persons/Close"
 #define METHOD_LOOKS "/concordat.v1.Persons/Looks"
 #define METHOD_CHECK_NAMES "/concordat.v1.Persons/CheckNames"
+#define METHOD_DEPARTED "/concordat.v1.Persons/Departed"
 #define METHOD_CLASSIFY "/concordat.v1.Persons/Classify"
 #define METHOD_KEYS "/concordat.v1.Persons/Keys"
 #define METHOD_PARTIES "/concordat.v1.Persons/Parties"

@@ -86,6 +86,18 @@ static const struct shape_field FIELDS_parties_reply[] = {
 };
 SHAPE(parties_reply);
 
+static const struct shape_field FIELDS_departed_request[] = {
+    F_VALUE(departed_request, page_token),
+};
+SHAPE(departed_request);
+
+static const struct shape_field FIELDS_departed_reply[] = {
+    F_VALUE(departed_reply, institution),
+    F_ITEMS(departed_reply, parties, party_count),
+    F_VALUE(departed_reply, next_page_token),
+};
+SHAPE(departed_reply);
+
 static const struct shape_field FIELDS_check_names_request[] = {
     F_VALUE(check_names_request, contract),
     F_VALUE(check_names_request, action),

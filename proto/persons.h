@@ -81,6 +81,17 @@ struct parties_reply {
     bool partial;
 };
 
+struct departed_request {
+    struct bytes page_token;
+};
+
+struct departed_reply {
+    struct bytes institution;
+    struct bytes *parties;
+    size_t party_count;
+    struct bytes next_page_token;
+};
+
 enum { CHECK_NAMES_MAX = 128 }; /* the longest names still fit into one query */
 
 struct check_names_request {
@@ -135,6 +146,8 @@ struct classify_reply {
     X(classify_reply)                                                                              \
     X(parties_request)                                                                             \
     X(parties_reply)                                                                               \
+    X(departed_request)                                                                            \
+    X(departed_reply)                                                                              \
     X(keys_request)                                                                                \
     X(keys_reply)
 

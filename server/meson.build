@@ -39,6 +39,7 @@ server_lib = static_library(
     'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/health.c',
     'service/clock_calls.c', 'service/history.c',
     'service/hourly_counts.c', 'service/indexed.c',
+    'service/departed.c',
     'service/classify.c', 'service/keys.c', 'service/names.c', 'service/operator.c',
     'service/pages.c', 'service/proposals.c', 'service/query.c', 'service/read_scheduler.c',
     'service/reads.c', 'service/receipts.c', 'service/reflection.c', 'service/row_search.c', 'service/rows_batch.c', 'service/rows.c',

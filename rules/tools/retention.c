@@ -46,6 +46,19 @@ bool rules_forgetter(const struct rules_program *program, size_t event, struct r
     return true;
 }
 
+bool rules_is_retention_event(struct bytes name)
+{
+    return bytes_has_prefix(name, bytes_text(FORGET_PREFIX)) ||
+           bytes_has_prefix(name, bytes_text(SWEEP_PREFIX));
+}
+
+bool rules_family_is_personal(const struct rules_program *program, size_t family)
+{
+    require(family < program->family_count);
+    const struct family *f = program->families[family];
+    return f->key_count > 0 && f->keys[0].type->kind == TYPE_PARTY;
+}
+
 bool rules_sweeper(const struct rules_program *program, size_t table, struct rules_sweeper *ret)
 {
     require(table < program->table_count);

@@ -26,6 +26,12 @@ struct rules_forgetter {
 bool rules_forgetter(const struct rules_program *program, size_t event,
                      struct rules_forgetter *ret);
 
+/* Whether an event of that name removes expired rows. */
+bool rules_is_retention_event(struct bytes name);
+
+/* Whether the first key of the account family with that index is a party. */
+bool rules_family_is_personal(const struct rules_program *program, size_t family);
+
 /* An event sweep_TABLE, and the kind of the floor that it applies. Views of the program. */
 struct rules_sweeper {
     const struct rules_event_facts *event;

@@ -412,6 +412,7 @@ static const struct query_kind *find_kind(const char *path)
     kind = kind == NULL ? kind_in(&CHARTER_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&CHECK_NAMES_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&CLASSIFY_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&DEPARTED_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&KEYS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&PARTIES_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&SCHEMA_KIND, 1, path) : kind;

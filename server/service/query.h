@@ -102,8 +102,9 @@ extern const struct query_kind ACCOUNTS_KIND, TRIAL_BALANCE_KIND;
 /* That of charter.c. */
 extern const struct query_kind CHARTER_KIND;
 
-/* Those of keys.c, names.c and classify.c. */
-extern const struct query_kind KEYS_KIND, PARTIES_KIND, CHECK_NAMES_KIND, CLASSIFY_KIND;
+/* Those of keys.c, names.c, classify.c and departed.c. */
+extern const struct query_kind KEYS_KIND, PARTIES_KIND, CHECK_NAMES_KIND, CLASSIFY_KIND,
+    DEPARTED_KIND;
 
 /* Those of schema.c. */
 extern const struct query_kind SCHEMA_KIND, SCHEMAS_KIND;

@@ -57,6 +57,7 @@ def reads(paid, given, diet):
     yield "Persons/Keys", {"party": "lea"}, "added_ns", "-xxx---"
     yield "Persons/Keys", {"party": "tom"}, "added_ns", "---h---"
     yield "Persons/Parties", {}, "", "--xx---"
+    yield "Persons/Departed", {}, "", "--xx---"
     yield "Persons/Classify", {"party": "lea"}, "", "-xxx---"
     yield ("Persons/CheckNames", {"contract": PAY, "action": "pay", "names": ["enedis"]}, "enedis",
            "--xx---")

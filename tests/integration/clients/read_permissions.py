@@ -25,6 +25,7 @@ OPEN = ("Archive/Erasure", "Archive/History", "Contracts/Schema", "Contracts/Sch
         "Persons/CheckNames", "Persons/Classify",  # likewise
         "Persons/Close",  # in person_protections.py
         "Persons/Parties",  # in key_changes.py
+        "Persons/Departed",  # in person_reads.py
         "Query/Timers")  # and timers.py this one
 
 

@@ -253,6 +253,7 @@ def cases(tools, request, position, erased):
         "Ledger/SubmitSequence": {"envelopes": [request["envelope"]]},
         "Ledger/GetReceipt": {"position": position}, "Ledger/GetConsistency": {"oldSize": "1"},
         "Ledger/GetPolicy": {}, "Persons/Keys": {"party": PARTY}, "Persons/Parties": {},
+        "Persons/Departed": {},
         "Persons/Classify": {"party": PARTY,
                              "records": [{"position": position, "requestHash": b64(bytes(32))}]},
         "Persons/CheckNames": {"contract": CONTRACT, "action": "put_note", "names": ["enedis"]},

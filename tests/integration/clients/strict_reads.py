@@ -118,7 +118,7 @@ def attempts(d, claimed, request_id):
         ("Contracts/Explain", {"party": "library", "request_id": as_library.request_id}),
         ("Contracts/Get", {"name": DOCUMENTS}), ("Contracts/Schema", {"contract": DOCUMENTS}),
         ("Archive/Erasure", {"position": claimed}), ("Persons/Keys", {"party": KID}),
-        ("Persons/Parties", {}), ("Archive/History", {}),
+        ("Persons/Parties", {}), ("Persons/Departed", {}), ("Archive/History", {}),
         ("Operator/Transfer", {"node": 99}), ("Operator/Status", {"hours": True}),
         *((call, {}) for call in (
             "Query/Timers", "Query/TrialBalance", "Archive/Genesis", "Archive/Heads",
