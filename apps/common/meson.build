@@ -43,7 +43,7 @@ office_dep = declare_dependency(
       'directory/expired_bank_notes.c', 'directory/expired_documents.c', 'directory/pruning.c',
       'yearly/cmd_retention_run.c', 'yearly/files_step.c', 'yearly/history_step.c',
       'yearly/holds_step.c', 'yearly/report.c', 'yearly/rows_step.c', 'yearly/survey.c',
-      'yearly/floors_step.c', 'yearly/yearly.c',
+      'yearly/floors_step.c', 'yearly/parties_step.c', 'yearly/yearly.c',
       'schedule/cmd_retention_schedule.c', 'schedule/schedule.c',
       'schedule/schedule_document.c',
       'retention/hold_events.c', 'retention/hold_list.c', 'retention/hold_register.c',

@@ -1,7 +1,7 @@
 /* Persons.Departed: an institution's parties that can be closed, because they have left. Its
  * officer cannot find that out by reading, and learns nothing about those who stay.
  *
- *   a page of parties with a key > each contract version, for each party > each party's last records
+ *   a page of parties with a key > each party in each contract version > her last records
  *
  * Whoever is in doubt stays. */
 #include <string.h>

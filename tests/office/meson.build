@@ -13,6 +13,7 @@ office_scripts = {
     files('retention_years.py'), ['--rows-only', '--years', '6', '--quarter-hours', '16'],
   ],
   'office_retention_history': [files('retention_years.py'), []],
+  'office_retention_run': [files('retention_run.py'), []],
   'office_tax': [files('tax.py'), ['--years', '1', '--seed', '1']],
 }
 

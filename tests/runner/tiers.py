@@ -85,6 +85,7 @@ FULL_ONLY = [
     "office_nodes_*",                         # CI runs the bank files with `office_energy`
     "office_energy_upgrade",                  # CI runs a story on this release
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
+    "office_retention_run",                   # CI runs the command in `office_retention`
     "catchup", "large_tables", "person_reads_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
     "demo",                                   # CI runs its steps in other tests

@@ -102,7 +102,8 @@ static err check_reads_as_owner(struct pruning *p)
     struct law *law = p->request.law;
     const char *owner = p->request.owner;
     bool reads = true;
-    if (json_object_size(p->hidden) > 0) {
+    if (json_object_size(p->hidden) > 0 &&
+        rules_program_event_find(law_today(law), bytes_text("place_hold")) != NULL) {
         TRY(hold_event_may_try(
             (struct hold_event){law, owner, "place_hold", json_pack("{ss}", "who", owner)},
             &reads));

@@ -1,12 +1,30 @@
 /* Prunes the people lists and the archive that the profile's parties keep for a contract. */
 #include "apps/common/yearly/yearly.h"
 
-#include <unistd.h>
-
 #include "apps/common/directory/folder.h"
+#include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/pruning.h"
 #include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/sweep.h"
+#include "rules/tools/retention.h"
+
+/* Whether the profile misses rows of a table that expires by itself. The other tables, such as a
+ * community's readings, go with rows of those. */
+static bool has_hidden_cases(const struct pruning *p)
+{
+    const struct rules_program *program = law_today(p->request.law);
+    for (size_t i = 0; i < rules_program_facts(program)->event_count; i++) {
+        struct rules_forgetter forgetter;
+        if (!rules_forgetter(program, i, &forgetter)) {
+            continue;
+        }
+        const struct bytes table = rules_program_table(program, forgetter.table)->name;
+        if (json_object_getn(p->hidden, (const char *)table.data, table.size) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* A row that the owner cannot read may be anybody's. The sweeps' public counts tell whether an old
  * one is left; a case that is not old yet is for the owner to know, who took her off the list. */
@@ -15,7 +33,7 @@ static err check_hidden_rows(struct yearly *y, const struct yearly_contract *c, 
     const struct law *law = &c->is->law;
     const size_t count = json_array_size(p->people);
     struct sweep_outcome outcome;
-    if (json_object_size(p->hidden) == 0 || count == 0) {
+    if (!has_hidden_cases(p) || count == 0) {
         return err_ok();
     }
     TRY(sweep_read_outcome(law, p->request.floor, p->hidden, &outcome));
@@ -43,7 +61,8 @@ static err check_hidden_rows(struct yearly *y, const struct yearly_contract *c, 
 
 static void choose_idle(struct yearly *y, const struct yearly_contract *c, struct pruning *p)
 {
-    if (json_object_size(p->hidden) == 0 && given_has(y->given, "remove-listed")) {
+    if (!has_hidden_cases(p) && json_array_size(p->idle) > 0 &&
+        given_has(y->given, "remove-listed")) {
         pruning_add_idle(p);
         yearly_tell(y, "notes", c, "delete the erased people from your own spreadsheet too");
     }
@@ -53,20 +72,10 @@ static void note_idle(struct yearly *y, const struct yearly_contract *c, const s
 {
     if (json_array_size(p->idle) > 0) {
         yearly_tell(y, "notes", c, "if the people who are still listed have left, %s",
-                    json_object_size(p->hidden) == 0
+                    !has_hidden_cases(p)
                         ? "give --remove-listed"
                         : "store the list without them; the next run then erases them");
     }
-}
-
-/* All whom the profile sees held in any contract. */
-static json_t *held_people(const struct yearly *y)
-{
-    json_t *held = json_object();
-    for (size_t i = 0; i < y->survey->count; i++) {
-        json_object_update(held, y->contracts[i].held);
-    }
-    return held;
 }
 
 static bool has_work(const struct pruning *p)
@@ -82,7 +91,7 @@ static err delete_files(struct yearly *y, const struct yearly_contract *c, struc
     bool has_holds = false;
     TRY(hold_register_has_holds(y->holds, &has_holds)); /* again, since sweeps may take hours */
     json_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
-    json_t *held = held_people(y);
+    json_t *held = holds_step_seen(y);
     const char *archivist = json_string_value(json_array_get(archivists, 0));
     has_holds = has_holds || (y->is_preview && y->register_has_holds);
     *ret_done =
@@ -104,10 +113,6 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
 {
     bool is_done = false;
     TRY(pruning_find(request, p));
-    const bool has_list = stored_list_exists(request->folder, request->owner);
-    if (!has_list && json_array_size(p->archived.old) == 0 && !has_work(p)) {
-        return err_ok();
-    }
     choose_idle(y, c, p);
     TRY(check_hidden_rows(y, c, p));
     TRY(delete_files(y, c, p, &is_done));
@@ -115,6 +120,10 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
         return err_ok();
     }
     note_idle(y, c, p);
+    for (size_t i = 0; i < json_array_size(p->people) && !y->is_preview; i++) {
+        json_object_set_new(y->erased, json_string_value(json_array_get(p->people, i)),
+                            json_true());
+    }
     json_t *report = pruning_json(p);
     json_object_update_new(report,
                            json_pack("{ss sI sI}", "owner", request->owner, "old_documents",
@@ -124,30 +133,58 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
     return err_ok();
 }
 
-/* Sets whether this folder has her files. A registered list that is elsewhere gets a note. */
-static err find_files(struct yearly *y, const struct yearly_contract *c, struct folder *folder,
-                      const char *owner, bool *ret)
+static err has_old_documents(const struct pruning_request *r, bool *ret)
+{
+    const struct archive_request request = {.law = r->law, .folder = r->folder, .issuer = r->owner};
+    struct archive archive;
+    json_t *old = NULL;
+    err e = archive_begin(&request, &archive);
+    e = failed(e) ? e : archive_list_before(&archive, r->floor, &old);
+    *ret = json_array_size(old) > 0;
+    json_decref(old);
+    archive_done(&archive);
+    return e;
+}
+
+/* In a folder without any list, the bank's notes are for whichever party comes. */
+static bool has_only_notes(const struct folder *folder)
+{
+    char path[PATH_MAX];
+    json_t *owners = stored_list_owners(folder);
+    const bool has_list = json_array_size(owners) > 0;
+    json_decref(owners);
+    return !has_list && (folder_find(folder, KEPT_ENTRIES_FILE, path) ||
+                         folder_find(folder, REJECTIONS_FILE, path));
+}
+
+/* Sets whether this folder has her files. A registered list that is elsewhere is a wait. */
+static err find_files(struct yearly *y, const struct yearly_contract *c,
+                      const struct pruning_request *r, bool *ret)
 {
     struct list_in_force list;
-    const err e = in_force_find(&c->is->law, folder, owner, &list);
-    const bool is_elsewhere = !failed(e) && list.registration.registered &&
-                              !stored_list_exists(folder, list.stored.owner);
+    const err e = in_force_find(r->law, r->folder, r->owner, &list);
+    const bool is_registered = list.registration.registered;
+    *ret = !failed(e) && stored_list_exists(r->folder, list.stored.owner);
     in_force_done(&list);
-    if (is_elsewhere) {
+    if (failed(e) || *ret) {
+        return e;
+    }
+    if (is_registered) {
         yearly_tell(y, "waits", c,
                     "the people list of %s is not in %s. Run this where it is, or name its folder "
                     "with --directory",
-                    owner, folder->path);
+                    r->owner, r->folder->path);
+        return err_ok();
     }
-    *ret = !is_elsewhere && access(folder->path, F_OK) == 0;
-    return e;
+    *ret = has_only_notes(r->folder);
+    return *ret ? err_ok() : has_old_documents(r, ret);
 }
 
 static err prune_as(struct yearly *y, const struct yearly_contract *c,
                     const struct pruning_request *request)
 {
     bool has_files = false;
-    TRY(find_files(y, c, request->folder, request->owner, &has_files));
+    TRY(find_files(y, c, request, &has_files));
     if (!has_files || !holds_step_allows_files(y, c)) {
         return err_ok();
     }
@@ -185,7 +222,7 @@ err files_step(struct yearly *y, struct yearly_contract *c)
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(owners) && !failed(e); i++) {
         request.owner = json_string_value(json_array_get(owners, i));
-        e = prune_as(y, c, &request);
+        e = yearly_note_problem(y, c, prune_as(y, c, &request));
     }
     json_decref(owners);
     folder_close(&folder);

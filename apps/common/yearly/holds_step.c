@@ -56,6 +56,15 @@ err holds_step_count(struct yearly *y)
     return err_ok();
 }
 
+json_t *holds_step_seen(const struct yearly *y)
+{
+    json_t *held = json_object();
+    for (size_t i = 0; i < y->survey->count; i++) {
+        json_object_update(held, y->contracts[i].held);
+    }
+    return held;
+}
+
 /* ---- holds that could be overlooked ---- */
 
 static bool can_share(const struct yearly *y, const struct yearly_contract *holder)
@@ -138,10 +147,29 @@ static err wait_for_upgrade(struct yearly *y, const struct yearly_contract *c)
     return err_ok();
 }
 
+/* A register that has holds, but is not the run's; or NULL. */
+static const struct surveyed *other_register(const struct yearly *y)
+{
+    for (const struct surveyed *is = y->survey->at; is < y->survey->at + y->survey->count; is++) {
+        if (is->is_register && strcmp(is->name, y->holds->name) != 0 &&
+            (is->holds.holds > 0 || is->holds.is_hidden)) {
+            return is;
+        }
+    }
+    return NULL;
+}
+
 err holds_step_check(struct yearly *y, struct yearly_contract *c)
 {
-    bool waits = y->register_has_holds && !retention_reads(law_today(&c->is->law), y->holds->name);
-    TRY(waits ? wait_for_upgrade(y, c) : err_ok());
+    const bool reads_register = retention_reads(law_today(&c->is->law), y->holds->name);
+    const struct surveyed *other = reads_register ? NULL : other_register(y);
+    bool waits = other != NULL || (y->register_has_holds && !reads_register);
+    if (other != NULL) {
+        yearly_tell(y, "waits", c, "%s has legal holds too; run this with --register %s",
+                    other->name, other->name);
+    } else if (waits) {
+        TRY(wait_for_upgrade(y, c));
+    }
     for (size_t i = 0; i < y->survey->count; i++) {
         waits = could_be_overlooked(y, c, &y->contracts[i]) || waits;
     }
@@ -165,4 +193,23 @@ bool holds_step_allows_files(struct yearly *y, const struct yearly_contract *c)
                 (long long)c->unshared_hidden, yearly_join(y, deciders));
     json_decref(deciders);
     return false;
+}
+
+/* A hold in a contract's own table is a row, which keeps her party open like any other. But a
+ * policy may keep that table secret. */
+bool holds_step_allows_closing(struct yearly *y)
+{
+    const struct surveyed *other = other_register(y);
+    bool allows = other == NULL;
+    if (other != NULL) {
+        yearly_tell(y, "notes", NULL, "No party is closed while a second register, %s, has holds",
+                    other->name);
+    }
+    for (const struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
+        if (c->unshared > 0 && can_share(y, c) && !given_has(y->given, "holds-checked")) {
+            wait_for_sharing(y, NULL, c);
+            allows = false;
+        }
+    }
+    return allows;
 }

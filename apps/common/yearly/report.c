@@ -153,6 +153,24 @@ static void print_items(const json_t *report, const char *list, const char *head
     }
 }
 
+static void print_parties(const json_t *parties, bool is_preview)
+{
+    if (parties == NULL) {
+        return;
+    }
+    printf("parties of %s\n", text_of(parties, "institution"));
+    directory_print_names("  ", is_preview ? "to close" : "closed",
+                          json_object_get(parties, "closed"));
+    if (is_preview) {
+        printf("  and those whose last rows go in this run\n");
+    }
+    if (size_of(parties, "in_doubt") > 0) {
+        directory_print_names("  ", "left open, since they may still be needed",
+                              json_object_get(parties, "in_doubt"));
+    }
+    printf("\n");
+}
+
 static void print_history(const json_t *history)
 {
     if (number_of(history, "proposal") > 0) {
@@ -192,6 +210,7 @@ void yearly_report_print(const json_t *report)
     for (size_t i = 0; i < size_of(report, "contracts"); i++) {
         print_contract(item_of(report, "contracts", i), is_preview);
     }
+    print_parties(json_object_get(report, "parties"), is_preview);
     print_items(report, "notes", "Notes");
     print_items(report, "problems", "Problems");
     print_items(report, "waits", is_preview ? "What would still wait" : "What still waits");

@@ -89,8 +89,7 @@ json_t *yearly_day_json(int32_t day)
 
 /* ---- the run ---- */
 
-/* Without an answer from the ledger, no other step would get one. */
-static err note_problem(struct yearly *y, const struct yearly_contract *c, err e)
+err yearly_note_problem(struct yearly *y, const struct yearly_contract *c, err e)
 {
     if (failed(e) && !err_is(e, ERR_TIMEOUT) && !err_is(e, ERR_CANCELLED)) {
         yearly_tell(y, "problems", c, "%s", y->session->why.text);
@@ -104,7 +103,7 @@ static err for_each_selected(struct yearly *y,
 {
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
         arena_reset(&y->session->arena);
-        TRY(c->is->is_selected ? note_problem(y, c, step(y, c)) : err_ok());
+        TRY(c->is->is_selected ? yearly_note_problem(y, c, step(y, c)) : err_ok());
     }
     return err_ok();
 }
@@ -113,14 +112,15 @@ static err run_steps(struct yearly *y)
 {
     /* Also of contracts that the user has left out, because their holds count in the others. */
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
-        TRY(note_problem(y, c, holds_step_copy(y, c)));
+        TRY(yearly_note_problem(y, c, holds_step_copy(y, c)));
     }
     TRY(holds_step_count(y));
     TRY(for_each_selected(y, holds_step_check));
     TRY(for_each_selected(y, floors_step));
     TRY(for_each_selected(y, rows_step));
     TRY(for_each_selected(y, files_step));
-    return note_problem(y, NULL, history_step(y));
+    TRY(yearly_note_problem(y, NULL, parties_step(y)));
+    return yearly_note_problem(y, NULL, history_step(y));
 }
 
 err yearly_perform(struct yearly *y)
@@ -139,7 +139,9 @@ err yearly_perform(struct yearly *y)
             json_array_append_new(json_object_get(y->report, "contracts"), c->report);
         }
     }
+    y->erased = json_object();
     const err e = run_steps(y);
+    json_decref(y->erased);
     json_object_set_new(y->report, "complete",
                         json_boolean(!failed(e) && !y->is_preview &&
                                      json_array_size(json_object_get(y->report, "waits")) == 0 &&

@@ -34,6 +34,7 @@ struct yearly {
     /* Set by yearly_perform. */
     struct yearly_contract *contracts; /* as in the survey */
     bool register_has_holds;
+    json_t *erased; /* set of the people whom it has erased from a list */
     json_t *report;
 };
 
@@ -46,8 +47,14 @@ err holds_step_copy(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 err holds_step_count(struct yearly *y) ERR_MUST_USE;
 err holds_step_check(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
+/* A new set of all whom the profile sees held in any contract's own table. */
+json_t *holds_step_seen(const struct yearly *y);
+
 /* A contract keeps the rows of its own holds, but their files are kept only by name. */
 bool holds_step_allows_files(struct yearly *y, const struct yearly_contract *c);
+
+/* Whether the register knows every hold of the ledger. Otherwise tells what waits. */
+bool holds_step_allows_closing(struct yearly *y);
 
 /* Proposes the floors of a survey once, so that the run agrees to those of its preview. */
 void floors_step_propose(const struct given *g, const struct survey *survey, int32_t limit,
@@ -56,6 +63,7 @@ err floors_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
 err rows_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 err files_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
+err parties_step(struct yearly *y) ERR_MUST_USE;
 err history_step(struct yearly *y) ERR_MUST_USE;
 
 /* ---- for the steps ---- */
@@ -67,6 +75,9 @@ bool yearly_ignores_reader(const struct given *g, const struct surveyed *reader)
  * text. `c` may be NULL. */
 void yearly_tell(struct yearly *y, const char *list, const struct yearly_contract *c,
                  const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* Turns a failure into a problem, unless the ledger does not answer, which ends the run. */
+err yearly_note_problem(struct yearly *y, const struct yearly_contract *c, err e) ERR_MUST_USE;
 
 /* "a, b and c", in the session's arena. */
 const char *yearly_join(struct yearly *y, const json_t *names);

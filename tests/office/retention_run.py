@@ -1,0 +1,484 @@
+#!/usr/bin/env python3
+"""`retention run` on a ledger with strict reads, where each institution has only its own keys."""
+import argparse
+import datetime
+import hashlib
+import json
+import os
+import pty
+import subprocess
+from datetime import date
+
+import play_bank
+import town
+
+harness = town.harness
+check, equal = harness.check, harness.equal
+
+FIRST_DAY, FLOOR = "2027-01-01", "2029-01-01"
+MANDATES, DOCUMENTS, REGISTERS = "t.mandates", "t.documents", "t.registers"
+CARE, RECOVERY, ENERGY, HOLDS = "t.care", "t.recovery", "solar.t", "registry.holds"
+# Each role's institution, and the parties of its profile.
+ROLES = {"office": ("social", ["office"]), "city": ("ville", ["city", "court", "auditor"]),
+         "payer": ("energie", ["payer"]), "founder": ("energie", ["founder", "grid"]),
+         "manager": ("energie", ["manager"])}
+# Each client's caregiver. The claim of `late` waits for a review, so the payer never reads it.
+CAREGIVERS = {"gone": "els", "held": "bram", "saver": "els", "late": "els"}
+IBANS = {who: play_bank.iban("NL", n) for n, who in enumerate(
+    ["payer", "els", "bram", *CAREGIVERS, "manager", "member", "producer", "applicant"], 1)}
+OFFICER = "office"  # has an officer's certificate, and has registered the people
+QUARTER_HOURS = 400
+LIBRARY, OLD = "t.library", "old.mandates"
+LIBRARY_TEXT = """rules 1
+contract t.library version {} "Loans"
+party desk = "founder"
+define today(): date = day(now, "UTC")
+table fine [id: int] {{ day: date }}
+table loan [id: int] {{ day: date }}
+on lend(id: int, on_day: date) signed by desk dated on_day {{
+  clause 1 "A loan is recorded with its fine"
+  set loan[id] = {{ day: on_day }}
+  set fine[id] = {{ day: on_day }}
+}}
+"""
+LIBRARY_RETENTION = """define may_forget(who: party): bool = who == desk
+define retention_years(kind: "cases"): int = 1
+define retention_least_days(): int = 0
+include retention(signers: desk, deciders: [desk], holders: [desk]) with holds
+keep fine[id] {
+  clause 53 "The deletion of a fine faults, because it reads a loan that does not exist"
+  since loan[id + 100].day
+}
+keep loan[id] {
+  clause 54 "A loan is forgotten"
+  dated this.day
+  since this.day
+}
+"""
+LIBRARY_POLICY = """access 1 for version 2
+allow "Floors and counts are public"
+  on table retention_floor, floor_consent, hold_count, retention_count, retention_sweep
+  to everybody
+"""
+
+
+class Scene:
+    def __init__(self, place):
+        self.town, self.council, self.roles = place, place.council, {}
+        for name, (institution, parties) in ROLES.items():
+            self.roles |= dict.fromkeys(parties, self.enrol(name, institution, parties))
+        for party in "els", "bram", "newcomer", *CAREGIVERS:
+            self.roles[party] = place.enrol(party, "social")
+        self.certify()
+        self.directory = self.roles["payer"].home / "directory" / CARE
+
+    def enrol(self, name, institution, parties):
+        role = town.Role(self.town, name, self.town.folder / name)
+        self.council.run("party", "write-profile", name, "--dir", role.home)
+        for party in parties:
+            self.council.run("key", "new", party, "--out", role.home / f"{party}.key")
+            self.council.run("party", "add", party, "--key", role.home / f"{party}.key.pub", "--as",
+                             f"{institution}.officer")
+        keys = self.town.bench.lab.path(institution, "keys")
+        profile = json.loads((role.home / "profile.json").read_text())
+        del profile["person"]
+        stem = "tls/officer" if name == OFFICER else "tls/client"
+        (role.home / "profile.json").write_text(json.dumps(profile | {
+            "cert": f"{stem}.crt", "key": f"{stem}.key",
+            "parties": {party: f"{party}.key" for party in parties},
+            "officers": {f"{institution}.officer": f"{keys}/officer-officer.key"}}))
+        return role
+
+    def certify(self, only=None, parties=None):
+        for name in [only] if only else ROLES:
+            institution, own = ROLES[name]
+            self.council.run(
+                "certificate", "new", "desk", "--force", "--dir", self.roles[name].home / "tls",
+                "--institution-dir", self.town.bench.lab.path(institution, "keys"),
+                *["--officer"] * (name == OFFICER),
+                *(f"--party={party}" for party in (own if parties is None else parties)))
+
+    def go(self, day):
+        self.town.go(day)
+        self.certify()
+        self.roles["payer"].wait_for_today(CARE)
+
+    def settings(self, **values):
+        path = self.town.folder / f"{values['name']}.yaml"
+        path.write_text(json.dumps(values))
+        return path
+
+    def deploy(self, name, template, release="", **settings):
+        path = self.settings(name=name, effective=FIRST_DAY, **settings)
+        source = path.with_suffix(".rules")
+        self.council.run("contract", "new", f"{harness.ROOT}/contracts/{release}{template}.rules",
+                         "--settings", path, "--out", source)
+        self.council.run("proposal", "new", "contract", source)
+
+    def send(self, signer, contract, events, codes=(0,)):
+        role = self.roles[signer]
+        (role.home / "events.jsonl").write_text("".join(
+            json.dumps({"action": action, "args": args}, default=str) + "\n"
+            for action, args in events))
+        return role.run("submit", contract, "--events=events.jsonl", f"--as={signer}", codes=codes)
+
+    def tell(self, signer, contract, event, /, codes=(0,), **args):
+        return self.send(signer, contract, [(event, args)], codes)
+
+    def keys(self, reader, contract, table):
+        return [row["key"] for row in self.roles[reader].lines("row", "list", contract, table)]
+
+    def store(self, owner, contract, people):
+        role = self.roles[owner]
+        (role.home / "people.csv").write_text("party,name,address,iban\n" + "".join(
+            f'{who},Name {who},"Weg 1, 1011 AB Dam",{IBANS[who]}\n' for who in [owner, *people]))
+        role.run("directory", "store", contract, "people.csv", "--register", "--remove-missing")
+
+    def run(self, role, *words, codes=(0,)):
+        [report] = self.roles[role].lines("retention", "run", *words, codes=codes)
+        return report
+
+    def archived(self):
+        records = [json.loads(path.read_text())["record"]
+                   for path in (self.directory / "issued").glob("*.json")]
+        return sorted((record["kind"], record["who"]) for record in records)
+
+    def files_naming(self, who):
+        return [path.name for path in self.directory.rglob("*")
+                if path.is_file() and f"Name {who}".encode() in path.read_bytes()]
+
+    def has_keys(self, who):
+        return bool(self.roles["office"].lines("key", "list", who)[0]["keys"])
+
+
+def of(report, contract):
+    return next(one for one in report["contracts"] if one["contract"] == contract)
+
+
+def due(report, contract, table):
+    return next(one["due"] for one in of(report, contract)["tables"] if one["table"] == table)
+
+
+def waits(report, contract):
+    return " ".join(one["text"] for one in report["waits"] if contract in one["contracts"])
+
+
+def deploy_all(scene):
+    funders = {"office": "office", "city": "city"}
+    mandates = {HOLDS: HOLDS, "registry.mandates": MANDATES}
+    registers = mandates | {"care.office": REGISTERS}
+    terms = {"keep_years": 1}
+    scene.deploy(HOLDS, "holds", parties={"custodian_1": "office", "custodian_2": "city",
+                                          "archivist_1": "payer", "archivist_2": "office"})
+    scene.council.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+    scene.deploy(MANDATES, "mandates", parties={"council": "city", "court": "court"},
+                 uses={HOLDS: HOLDS}, terms=terms | {"longest_years": 1})
+    scene.deploy(DOCUMENTS, "documents", uses=mandates, terms=terms,
+                 parties={"council": "city", "court": "court", "office": "office"})
+    scene.deploy(REGISTERS, "care-office", parties=funders | {"auditor": "auditor"}, uses=mandates,
+                 terms=terms)
+    scene.deploy(CARE, "care", parties=funders | {"payer": "payer"}, exact_reads=True, terms=terms,
+                 uses=registers | {"documents.care": DOCUMENTS})
+    scene.deploy(RECOVERY, "care-recovery", parties=funders | {"payer": "payer"}, terms=terms,
+                 uses=registers | {"care.pgb": CARE})
+    scene.deploy("t.wallets", "transfer", parties={"office": "city"})
+    scene.deploy(ENERGY, "community", parties={"organiser": "founder", "grid": "grid"},
+                 terms={"keep_readings_years": 2, "keep_invoices_years": 2})
+
+
+def claim(scene, who, hours):
+    since, before = date(2027, 1, 1), date(2027, 2, 1)
+    scene.tell(who, DOCUMENTS, "register", id=f"A-{who}", no=1, type="agreement", since=since,
+               seal=hashlib.sha256(who.encode()).hexdigest())
+    scene.tell("office", DOCUMENTS, "agree", id=f"A-{who}", no=1, holder=who, kind="formal",
+               caregiver=CAREGIVERS[who], rate="20 EUR/h", functions=["care"], top_up=False,
+               since=since, until=before - datetime.timedelta(1))
+    scene.tell("office", CARE, "grant", id=f"B-{who}", holder=who, law="Wlz", since=since,
+               before=before, amount="900 EUR", any_period=False, short="full",
+               late="hold", hours="cut", review_above="100 EUR")
+    scene.tell(who, CARE, "submit", agreement_id=f"A-{who}", budget_id=f"B-{who}", no=1, attempt=1,
+               since=since, before=before, handed_over=scene.town.today,
+               lines=[{"day": since, "minutes": 60 * hours, "rate": "20 EUR/h", "care": "care"}])
+
+
+def work_in_care(scene):
+    payer, today = scene.roles["payer"], scene.town.today
+    scene.store("payer", CARE, ["els", "bram", *CAREGIVERS])
+    for who in "gone", "held", "saver":
+        claim(scene, who, 1)
+    claim(scene, "late", 20)
+    scene.tell("office", RECOVERY, "account_free", ref="F", holder="gone", annual="20000 EUR",
+               since=FIRST_DAY, before="2027-02-01", drawn="5 EUR")
+    scene.tell("city", "t.wallets", "pay", debtor="saver", creditor="mill", amount="1 EUR")
+    [export] = payer.lines("bank", "export", CARE, "--out", "bank", "--due",
+                           today + datetime.timedelta(3))
+    [batch] = export["batches"]
+    payer.run("letter", "write", "remittance", CARE, "--out", "advices")
+    scene.send("payer", CARE, [
+        ("bank_paid", {"ref": order["id"], "who": order["who"], "amount": order["amount"],
+                       "booked": today, "batch": order["id"].rpartition("-")[0]})
+        for order in batch["orders"]])
+    (payer.home / "bank.csv").write_text("date;amount;name;text\n" + "".join(
+        f"{today};-1.0{n};Name {who};Unknown\n" for n, who in enumerate(["held", "nobody"])))
+    payer.run("bank", "import", CARE, "bank.csv", "--save-mapping=bank.yaml", codes=(1,))
+    (scene.directory / "bank-rejections.json").write_text(json.dumps(
+        {"version": 1, "orders": {batch["orders"][0]["id"]: "AC04", "FORGOTTEN-1": "AC04"}}))
+    scene.tell("office", CARE, "place_hold", who="held")
+
+
+def work_in_energy(scene):
+    start = datetime.datetime(2027, 1, 5, tzinfo=datetime.timezone.utc)
+    scene.send("founder", ENERGY, [
+        ("admit", {"owner": "producer", "meter": "roof", "price": "0.10 EUR/kWh",
+                   "since": FIRST_DAY}),
+        ("admit", {"owner": "member", "meter": "flat", "since": FIRST_DAY})])
+    readings = [("metering", {"start": f"{start + datetime.timedelta(minutes=15 * n):%FT%TZ}",
+                              "made": [{"meter": "roof", "energy": "1 kWh"}],
+                              "used": [{"meter": "flat", "energy": "1 kWh"}]})
+                for n in range(QUARTER_HOURS)]
+    for first in range(0, QUARTER_HOURS, 50):
+        scene.send("grid", ENERGY, readings[first:first + 50])
+    scene.roles["founder"].run("community", "close", ENERGY, "2027-01")
+
+
+def hand_over_energy(scene):
+    scene.council.run("proposal", "new", "upgrades", "community", "--effective=2028-01-01",
+                      "--settings", scene.settings(name=ENERGY, parties={"organiser": "manager"}))
+
+
+def deploy_older_texts(scene):
+    """The library's first version has no retention, and governs 2027."""
+    for name, court in (OLD, "grid"), ("old.joint", "newcomer"):
+        scene.deploy(name, "mandates", release="released/0.4/",
+                     parties={"council": "founder", "court": court},
+                     terms={"keep_years": 1, "longest_years": 1})
+    source = scene.town.folder / "library.rules"
+    source.write_text(LIBRARY_TEXT.format(f"1 effective {FIRST_DAY}"))
+    scene.council.run("contract", "deploy", source)
+    source.write_text(LIBRARY_TEXT.format("2 effective 2028-01-01 replaces 1") + LIBRARY_RETENTION)
+    source.with_suffix(".access").write_text(LIBRARY_POLICY)
+    scene.council.run("contract", "deploy", source)
+
+
+def check_older_texts(scene):
+    scene.send("founder", LIBRARY, [("lend", {"id": n, "on_day": f"{2026 + n}-06-01"})
+                                    for n in (1, 2)])
+    report = scene.run("founder", OLD, "old.joint", LIBRARY, "--yes", "--holds-checked", "--before",
+                       "2028-07-01", codes=(1,))
+    equal(of(report, OLD)["floors"][0]["floor"], "2028-07-01",
+          "a text of 0.4 gets its floor if the profile has all signers, and --before limits it")
+    check("founder and newcomer must sign" in waits(report, "old.joint"), "otherwise it says how")
+    [problem] = report["problems"]
+    check("the sweep of fine stopped" in problem["text"], "a fault is reported, with exit code 1")
+    equal(scene.keys("founder", LIBRARY, "loan"), [[1]],
+          "the other tables go on, and keep the rows of a version without retention")
+    check(f"--repair --effective {FIRST_DAY}" in waits(report, LIBRARY), "the run names the repair")
+
+
+def check_guards(scene):
+    office = scene.roles["office"]
+    refused = office.run("retention", "run", REGISTERS, codes=(1,))
+    check("give --yes" in refused.stderr, "without a terminal, a run needs --yes")
+    check("cannot be lowered" in refused.stdout, "the preview warns that a floor is final")
+    equal(scene.keys("office", REGISTERS, "floor_consent"), [], "a preview agrees to nothing")
+    clock = scene.town.folder / "own-clock"
+    clock.write_text(f"{int((scene.town.folder / 'clock').read_text()) - 86400:<20}")
+    behind = subprocess.run([scene.town.bench.cli, "retention", "run", "--yes", "--profile",
+                             office.home / "profile.json"], text=True, capture_output=True,
+                            env=os.environ | {"CLOCK": str(clock)})
+    check("but this machine's is" in behind.stderr, "a run refuses a ledger that is a day ahead")
+
+
+def check_handover_without_sweeps(scene):
+    """H4: the forget_ events of the predecessor's days are decided by her version."""
+    report = scene.run("manager", "--yes", "--holds-checked")
+    equal([floor["floor"] for floor in of(report, ENERGY)["floors"]], ["2028-01-01"] * 2,
+          "a community's two floors rise in one run")
+    check("before the handover" in waits(report, ENERGY)
+          and f"--repair --effective {FIRST_DAY}" in waits(report, ENERGY),
+          f"the run names the remedy for a predecessor's rows: {waits(report, ENERGY)}")
+    check(any("may remain" in note["text"] for note in report["notes"]),
+          "a run without sweeps says that it may miss rows")
+
+
+def check_floors_and_holds(scene):
+    first = scene.run("city", "--yes")
+    check("not in registry.holds" in waits(first, MANDATES),
+          "another funder's hold in one contract stops the others")
+    equal(of(first, MANDATES)["floors"][0]["floor"], None, "no floor passes an unshared hold")
+    equal(of(first, CARE)["floors"][0]["waits_for"], ["office"], "the run says who must agree")
+
+    preview = scene.run("office", "--dry-run")
+    equal((preview["holds_copied"], due(preview, CARE, "claim")), (1, 2),
+          "a preview counts before the floor rises, and leaves the held claim out")
+    equal(len(scene.keys("payer", CARE, "credit")), 3, "a preview deletes nothing")
+    equal(scene.run("office", "--yes", "--keep-floors")["holds_copied"], 1,
+          "the placer's run copies her hold into the register")
+    equal(scene.keys("office", CARE, "retention_floor"), [], "--keep-floors raises none")
+    scene.tell("office", CARE, "agree_floor", kind="cases", before=FLOOR)
+
+
+def check_unread_rows(scene):
+    """The payer reads no claim."""
+    report = scene.run("payer", "--yes")
+    check("t.recovery reads it" in waits(report, CARE), "a contract waits for its reader")
+    scene.tell("office", RECOVERY, "agree_floor", kind="cases", before=FLOOR)
+    scene.certify("payer", parties=[])
+    report = scene.run("payer", "--yes", codes=(1,))
+    equal((due(report, RECOVERY, "free"), due(report, CARE, "claim")), (1, 2),
+          "a profile that reads nothing deletes all expired rows")
+    check("does not read the rows of payer" in report["problems"][0]["text"],
+          "but no file, since it cannot tell that their rows are gone")
+    equal(len(scene.archived()), 3, "so the archive is whole")
+    scene.certify("payer")
+
+    report = scene.run("payer", "--yes")
+    check("may be theirs" in waits(report, CARE),
+          "an open claim that she cannot read is anybody's")
+    check(scene.files_naming("late") != [], "so its client is not erased")
+    scene.tell("city", HOLDS, "place", who="late")
+
+
+def check_files(scene):
+    [directory] = of(scene.run("payer", "--yes"), CARE)["directories"]
+    equal(directory["people"], ["gone", "saver"],
+          "former people are erased, apart from one whom only the register holds")
+    equal(scene.archived(), [("bank", "payer"), ("remittance", "bram")],
+          "H2: the advice and the bank file of the held client's claim stay; the other advice goes")
+    equal(len(scene.keys("bram", CARE, "bank_item")), 1, "H2: so does the order that paid it")
+    equal(scene.files_naming("gone"), [], "E1: no file names the client who left")
+    kept = (scene.directory / "bank-kept.json").read_text()
+    equal(("Name held" in kept, "Name nobody" in kept), (True, False),
+          "of the unbooked entries, only the held person's stays")
+    rejections = json.loads((scene.directory / "bank-rejections.json").read_text())["orders"]
+    check(len(rejections) == 1 and "FORGOTTEN-1" not in rejections,
+          "a rejection goes with its batch")
+    scene.roles["payer"].run("directory", "verify", CARE)
+
+
+def check_rest_of_the_year(scene):
+    leader, follower = pty.openpty()
+    os.write(leader, b"yes\n")
+    asked = subprocess.run([scene.town.bench.cli, "retention", "run", "--profile", "profile.json"],
+                           cwd=scene.roles["office"].home, stdin=follower, text=True,
+                           capture_output=True)
+    check("raised to " + FLOOR in asked.stdout, "a run goes on when it is confirmed on a terminal")
+    check(scene.has_keys("gone"), "her party stays open while an agreement names her")
+    report = scene.run("city", "--yes")
+    equal((report["complete"], due(report, DOCUMENTS, "document")), (True, 2),
+          "the second run of the last institution ends the year")
+    equal(report["history"]["before"], str(scene.town.today - datetime.timedelta(400)),
+          "it names the day for `history prune`")
+    scene.council.run("history", "prune", "--before", report["history"]["before"], "--dry-run")
+
+
+def check_late_hold(scene):
+    """`late` was held after the floor had risen, and `held` before."""
+    refused = scene.tell("office", CARE, "amend", id="B-late", amount="950 EUR", codes=(1,))
+    check("before the retention floor" in refused.stdout, "a later hold reopens nothing")
+    scene.tell("office", CARE, "amend", id="B-held", amount="950 EUR")
+
+
+def check_parties(scene):
+    """The payer has erased them, and another institution has registered them."""
+    scene.tell("city", HOLDS, "place", who="gone")
+    parties = scene.run("office", "--yes")["parties"]
+    equal((parties["closed"], parties["in_doubt"]), ([], ["gone"]),
+          "a held party stays open, although her rows are gone")
+    scene.tell("city", HOLDS, "lift", who="gone")
+    equal(scene.run("office", "--yes")["parties"]["closed"], ["gone"],
+          "of all parties, only the one is closed whose rows have expired and who has no balance")
+    equal([who for who in ("gone", "saver", "newcomer") if scene.has_keys(who)],
+          ["saver", "newcomer"], "her keys are revoked")
+    key = scene.town.folder / "again.key"
+    scene.council.run("key", "new", "gone", "--out", key)
+    scene.council.run("key", "add", "gone", "--key", f"{key}.pub", "--as", "social.officer")
+    equal(scene.run("office", "--yes")["parties"]["closed"], [], "a reopened party stays open")
+    notes = scene.run("city", "--yes")["notes"]
+    check(any("officer's certificate" in note["text"] for note in notes),
+          "under strict reads, only an officer learns who has left")
+
+
+def check_interrupted_sweep(scene):
+    manager = scene.roles["manager"]
+    check("does not read registry.holds" in waits(scene.run("manager", "--yes"), ENERGY),
+          "a contract that ignores the register is skipped while that has holds")
+    check("does not read" in manager.run("row", "forget", ENERGY).stdout,
+          "`row forget` keeps its rows too")
+    scene.council.run("proposal", "new", "upgrades", "community", "--uses", HOLDS, "--effective",
+                      scene.town.today + datetime.timedelta(1))
+    scene.go(scene.town.today + datetime.timedelta(1))
+
+    def pages():
+        rows = manager.lines("row", "list", ENERGY, "retention_sweep")
+        return next(row["row"]["pages"] for row in rows if row["key"] == ["interval"])
+
+    # An unfinished pass, wherever the signal happens to stop the next one.
+    scene.tell("manager", ENERGY, "sweep_interval", kind="readings", before="2028-01-01",
+               deletes=True, governed_from="0001-01-01", restart=True)
+    stopped = manager.start(["retention", "run", "--yes"])
+    harness.wait_for(lambda: pages() > 1 or stopped.poll() is not None, "the pass is resumed")
+    stopped.kill()
+    stopped.communicate()
+    both = [manager.start(["retention", "run", "--yes"]) for _ in range(2)]
+    for run in both:
+        run.communicate()
+    equal([run.returncode for run in both], [0, 0],
+          "after a SIGKILL, two runs at once do no harm")
+    equal(scene.keys("manager", ENERGY, "interval"), [],
+          "H4: a sweep deletes the predecessor's readings without a repair")
+    check(scene.run("manager", "--yes")["complete"], "and a further run finds nothing that waits")
+
+
+def check_listed_people(scene):
+    """The manager reads all rows that her list serves."""
+    manager = scene.roles["manager"]
+    scene.store("manager", ENERGY, ["member", "producer", "applicant"])
+    for year in 2031, 2032, 2033:
+        scene.go(date(year, 1, 7))
+    report = scene.run("manager", "--yes", "--remove-listed")
+    check("only its archivists" in waits(report, ENERGY),
+          "no file goes unless the register allows")
+    check("only its archivists" in manager.run("directory", "prune", ENERGY, codes=(1,)).stderr,
+          "nor by `directory prune`")
+    scene.council.run("proposal", "new", "upgrades", "holds", "--effective", scene.town.today,
+                      "--settings", scene.settings(name=HOLDS, parties={"archivist_3": "manager"}))
+    [directory] = of(scene.run("manager", "--yes"), ENERGY)["directories"]
+    equal((directory["people"], directory["listed_without_rows"]), ([], ["applicant"]),
+          "a listed person without rows is only reported")
+    [directory] = of(scene.run("manager", "--yes", "--remove-listed"), ENERGY)["directories"]
+    equal(directory["people"], ["applicant"], "--remove-listed erases her, but not the members")
+    manager.run("directory", "verify", ENERGY)
+
+
+def main():
+    options = argparse.ArgumentParser(description=__doc__)
+    options.add_argument("--verbose", action="store_true", help="print each command")
+    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
+    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=5))
+    with town.founded(date(2027, 2, 3), args) as place:
+        scene = Scene(place)
+        deploy_all(scene)
+        deploy_older_texts(scene)
+        place.keep_history(400)
+        work_in_energy(scene)
+        hand_over_energy(scene)
+        work_in_care(scene)
+        for year in 2028, 2029, 2030:
+            scene.go(date(year, 1, 7))
+        scene.store("payer", CARE, ["els", "bram"])
+        check_guards(scene)
+        check_handover_without_sweeps(scene)
+        check_older_texts(scene)
+        check_floors_and_holds(scene)
+        check_unread_rows(scene)
+        check_files(scene)
+        check_rest_of_the_year(scene)
+        check_late_hold(scene)
+        check_parties(scene)
+        check_interrupted_sweep(scene)
+        check_listed_people(scene)
+
+
+if __name__ == "__main__":
+    main()
