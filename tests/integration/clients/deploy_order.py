@@ -75,10 +75,11 @@ def founding(bench):
         return Path(path).read_bytes() in out.read_bytes()
 
     check(NOTICE in found([MANDATES, OFFICE, RECOVERY], "--level", "2"),
-          "a genesis of level 2, which deploys mandates last, warns of an earlier version")
-    check(has(CONTRACTS / "released/0.2/care-recovery.rules"), "and has the one without mandates")
+          "a genesis of level 2, which deploys texts in byte order, warns of an earlier version")
+    check(has(CONTRACTS / "released/0.4/care-recovery.rules"), "and has one that follows mandates")
     found([OFFICE, RECOVERY])
-    check(has(CONTRACTS / "released/0.2/care-recovery.rules"), "so has a genesis without mandates")
+    check(has(CONTRACTS / "released/0.2/care-recovery.rules"),
+          "a genesis without mandates has the one that does not read them")
     care = [f"{CONTRACTS}/care.rules", f"{CONTRACTS}/documents.rules", OFFICE]
     check("'registry.mandates' is not on the ledger" in found(care, code=2),
           "a genesis is refused if no version fits")
