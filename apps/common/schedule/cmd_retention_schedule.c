@@ -154,7 +154,7 @@ const struct command RETENTION_SCHEDULE = {
     "[CONTRACT...]",
     0,
     ARGUMENTS_MAX,
-    "Print how long each table is kept, for a data protection officer\n\n"
+    "Print how long each table is kept\n\n"
     "Derives the time limits for erasure (GDPR art. 30(1)(f)) from the deployed\n"
     "contracts: their periods and floors, and for each table the clause that deletes\n"
     "it, or why it stays. Any profile can run it, and it shows no personal data.\n"

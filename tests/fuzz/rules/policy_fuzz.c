@@ -25,8 +25,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     /* A node must tell from the source alone whether a policy removes rights. */
     const uint32_t language = rules_policy_language(text);
     for (size_t i = 0; compiled && i < policy->target_count; i++) {
-        require(!policy->targets[i]->only || language == RULES_POLICY_REMOVING);
+        require(!policy->targets[i]->only || language >= RULES_POLICY_REMOVING);
+        require(!policy->targets[i]->secret || language >= RULES_POLICY_HIDING);
     }
+    /* Apply looks for secret tables in any text that was voted, also one that does not compile. */
+    require(!rules_policy_source_hides(text, bytes_text("member")) ||
+            language >= RULES_POLICY_HIDING);
     int64_t steps = RULES_TESTS_STEPS_MAX / 10;
     for (size_t i = 0; compiled && i < rules_policy_facts(policy)->test_count; i++) {
         struct rules_test_result result;
