@@ -215,11 +215,14 @@ static void write_forget(struct writer *w)
 {
     const struct keep *k = w->k;
     outline_line(&w->o, "on forget_%s(%s)", w->table, w->typed);
-    outline_continue(&w->o, "signed by anyone as signer dated %s {",
+    outline_continue(&w->o, "signed %s dated %s {",
+                     keep_has(k->signers) ? quote(w, k->signers) : "by anyone as signer",
                      keep_has(k->dated) ? quote(w, k->dated) : "retention_today()");
     outline_line(&w->o, "clause %s %s", quote_piece(w, k->clause),
                  quote_piece(w, piece_next(k->clause)));
-    outline_line(&w->o, "require may_forget(signer) else \"not a custodian of this data\"");
+    if (!keep_has(k->signers) || piece_is(piece_next(k->signers.first), "anyone")) {
+        outline_line(&w->o, "require may_forget(signer) else \"not a custodian of this data\"");
+    }
     outline_line(&w->o, "let floor = floor_of(%s)", w->kind);
     outline_line(&w->o, "require %s_is_past_floor(%s, floor)", w->table, w->names);
     outline_continue(&w->o, "else \"the retention period is not over\"");

@@ -90,7 +90,7 @@ static bool is_section_word(const struct piece *p)
 {
     static const char *const WORDS[] = {"clause", "under", "dated", "since",     "of",
                                         "while",  "after", "with",  "gradually", "prepare",
-                                        "then",   "page",  "batch"};
+                                        "then",   "page",  "batch", "signed"};
     bool found = false;
     for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
         found = found || piece_is(p, WORDS[i]);
@@ -247,6 +247,7 @@ static bool is_repeated(const struct piece *word, const struct keep *k)
 {
     return (piece_is(word, "clause") && k->clause != NULL) ||
            (piece_is(word, "under") && keep_has(k->kind)) ||
+           (piece_is(word, "signed") && keep_has(k->signers)) ||
            (piece_is(word, "dated") && keep_has(k->dated)) ||
            (piece_is(word, "prepare") && keep_has(k->prepare)) ||
            (piece_is(word, "gradually") && keep_has(k->gradually)) ||
@@ -262,8 +263,8 @@ static err read_section(struct expander *x, const struct piece *word, struct kee
     if (!is_section_word(word) || !keep_has(section)) {
         return expander_fail(
             x, word,
-            "expected a section of `keep` with its content: clause, under, dated, since, of, "
-            "prepare, while, after, gradually, with, then, page or batch");
+            "expected a section of `keep` with its content: clause, under, signed by, dated, "
+            "since, of, prepare, while, after, gradually, with, then, page or batch");
     }
     if (is_repeated(word, k)) {
         return expander_fail(x, word, "`%.*s` is given twice", BYTES_ARG(word->text));
@@ -292,7 +293,9 @@ static err read_section(struct expander *x, const struct piece *word, struct kee
     if (piece_is(word, "clause")) {
         return read_clause(x, section, k);
     }
-    *(piece_is(word, "under") ? &k->kind : &k->dated) = section;
+    *(piece_is(word, "under")   ? &k->kind
+      : piece_is(word, "dated") ? &k->dated
+                                : &k->signers) = section;
     return err_ok();
 }
 

@@ -57,6 +57,7 @@ struct keep {
     struct span row;                          /* TABLE[KEY, …] */
     const struct piece *keys[RULES_KEYS_MAX]; /* each a name or a literal */
     const struct piece *clause;               /* its number; the title follows */
+    struct span signers;                      /* `by …`, of forget_TABLE */
     struct span kind, dated, prepare, gradually, until, then;
     struct keep_items since, of, with;
     struct keep_dependent dependents[KEEP_ITEMS_MAX]; /* of the items of `with` */

@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-static const char *const SECTIONS[] = {"clause",  "under", "dated", "since",     "of",
-                                       "prepare", "while", "after", "gradually", "until",
-                                       "with",    "then",  "page",  "batch",     NULL};
+static const char *const SECTIONS[] = {"clause",  "under", "dated", "since",     "of",    "signed",
+                                       "prepare", "while", "after", "gradually", "until", "with",
+                                       "then",    "page",  "batch", NULL};
 
 struct bracket {
     const struct token *token;

@@ -106,6 +106,16 @@ static const struct example EXPANSIONS[] = {
     {/* A table without a period leaves its reason in the text. */
      "table a { n: int }\ntable b { n: int }\nkeep a,\n    b forever \"sums\"\n", NULL,
      "table a { n: int }\ntable b { n: int }\n// Kept forever: a, b \"sums\"\n"},
+    {/* A named signer needs no further check. */
+     "table t [k: date] {}\ndefine floor_of(): int = 1\n"
+     "keep t[k] { clause 5 \"c\" signed by boss dated k since k }\n",
+     NULL,
+     "table t [k: date] {}\ndefine floor_of(): int = 1\n\n"
+     "define t_is_past_floor(k: date,\n    floor: date): bool = has(t[k])\n    && k < floor\n"
+     "on forget_t(k: date)\n    signed by boss dated k {\n  clause 5 \"c\"\n"
+     "  let floor = floor_of(\"cases\")\n  require t_is_past_floor(k, floor)\n"
+     "      else \"the retention period is not over\"\n"
+     "  add 1 to retention_count.deletions\n  remove t[k]\n}\n"},
     {/* Section words are names too. Rows go at once, by a scan, or a few at a time. */
      "table t [since: date] { of: party }\ntable s [d: date, n: int] max 9 {}\n"
      "table u [d: date, n: int] {}\ndefine floor_of(): int = 1\n"
