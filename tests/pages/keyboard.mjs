@@ -8,7 +8,6 @@ import { expect } from "./expect.mjs";
 import { ROOT } from "./lab.mjs";
 
 const TABS_MAX = 400;
-const TABS_PER_SEARCH = 20;
 const IN_ACCOUNT_MENU = [
   ...["shell.sign_out", "keys.title", "accounts.title", "looks.title", "directory.title"],
   ...["invite.title", "cosign.title", "forms.title"],
@@ -33,26 +32,12 @@ function pattern(text) {
 
 /** In the page: the key that brings the focus nearer to an element; null once it is there. */
 function keyTowards(element) {
-  if (!element.isConnected) return undefined;
   const focus = document.activeElement;
   if (focus === element) return null;
   const radios = [element, focus].every((one) => one?.type === "radio");
   if (radios && element.name === focus.name) return "ArrowDown";
   const before = focus?.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING;
   return before ? "Shift+Tab" : "Tab";
-}
-
-/**
- * Presses keys until the element has the focus, has left the page, or may no longer be the one that
- * was searched for. Returns how many.
- */
-async function tabTowards(page, element, first) {
-  let count = 0;
-  for (let key = first; key && count < TABS_PER_SEARCH; count++) {
-    await page.keyboard.press(key);
-    key = await element.evaluate(keyTowards).catch(() => undefined);
-  }
-  return count;
 }
 
 /** In the page: an object that records whether the next key goes to another element. */
@@ -95,12 +80,10 @@ const person = {
   async reach(target) {
     const control = this.control(target);
     await control.and(this.locator(":not(:disabled, [aria-disabled=true])")).waitFor();
-    // A search by role costs far more than a key, so it is not repeated after each.
-    for (let count = 0; count < TABS_MAX; ) {
-      const element = await control.elementHandle();
-      const key = await element.evaluate(keyTowards).catch(() => undefined);
+    for (let count = 0; count < TABS_MAX; count++) {
+      const key = await control.evaluate(keyTowards);
       if (key === null) return control;
-      count += Math.max(1, await tabTowards(this, element, key));
+      await this.keyboard.press(key);
     }
     assert.fail(`the keyboard does not reach ${control}`);
   },
