@@ -32,7 +32,8 @@
       "power; tests of emitted events")                                                            \
     X(5, "0.5.0", true,                                                                            \
       "pausing a contract, and cancelling its timers; timers fire within a budget, and yield to "  \
-      "other contracts' requests; contracts page through tables with first")
+      "other contracts' requests; contracts page through tables with first; secret tables in "     \
+      "read policies")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
