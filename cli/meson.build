@@ -3,7 +3,8 @@ cli_deps = [apps_deps, audit_dep, backup_dep, server_dep]
 cli_lib = static_library(
   'cli',
   files(
-    'authoring/add_bank.c', 'authoring/add_retention.c', 'authoring/addition.c',
+    'authoring/add_bank.c', 'authoring/add_bank_retention.c', 'authoring/add_retention.c',
+    'authoring/addition.c',
     'authoring/normalize.c', 'authoring/repl.c', 'authoring/repl_parse.c', 'authoring/sandbox.c',
     'authoring/sandbox_save.c', 'authoring/sandbox_show.c', 'authoring/schema_show.c',
     'authoring/stubs.c', 'authoring/stubs_python.c', 'authoring/stubs_typescript.c',

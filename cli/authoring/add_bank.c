@@ -1,11 +1,15 @@
 #include "cli/authoring/add_bank.h"
 
+#include "base/limits.h"
+#include "cli/authoring/add_bank_retention.h"
 #include "cli/authoring/addition.h"
 #include "cli/common/source_map.h"
 #include "cli/common/source_notes.h"
 #include "cli/template/tokens.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
+
+enum { MODULE_CLAUSES = 24 };
 
 static err check_arguments(const struct addition *add, struct errtext *reterr)
 {
@@ -98,11 +102,26 @@ static int add_to(const struct given *g, struct addition *add)
     if (failed(check_arguments(add, &why)) || failed(check_names(add, &why))) {
         return complain(EXIT_USAGE, "%s: %s", add->file->path, why.text);
     }
-    const char *source =
-        arena_printf(add->arena, "%.*s\n%s", BYTES_ARG(add->source), include_line(add));
-    const int code = addition_write(g, add, bytes_text(source));
+    const bool has_retention =
+        program_definition(add->file->program, bytes_text("floor_of")) != NULL;
+    const size_t at = has_retention ? addition_end_of_rules(add) : add->source.size;
+    struct buf out;
+    buf_init_in(&out, add->arena, (size_t)4 * CONTRACT_BYTES_MAX);
+    buf_put(&out, add->source.data, at);
+    buf_printf(&out, "\n%s", include_line(add));
+    if (has_retention) {
+        bank_retention_put(&(struct bank_choice){.debt = add->account,
+                                                 .collects = true,
+                                                 .clause = add->first_clause + MODULE_CLAUSES},
+                           &out);
+    }
+    buf_put(&out, add->source.data + at, add->source.size - at);
+    const int code = addition_write(g, add, buf_bytes(&out));
     if (code == EXIT_DONE) {
         advise(add);
+    }
+    if (code == EXIT_DONE && has_retention) {
+        bank_retention_advise();
     }
     return code;
 }

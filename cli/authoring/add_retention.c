@@ -1,6 +1,7 @@
 #include "cli/authoring/add_retention.h"
 
 #include "base/limits.h"
+#include "cli/authoring/add_bank_retention.h"
 #include "cli/authoring/addition.h"
 #include "cli/template/tokens.h"
 #include "rules/model/compile.h"
@@ -19,103 +20,184 @@ static void put_module(const struct addition *add, struct buf *out)
     if (program_definition(p, bytes_text("today")) == NULL) {
         buf_printf(out, "define today(): date = day(now, \"%.*s\")\n", BYTES_ARG(add->zone));
     }
-    buf_printf(out,
-               "define may_forget(who: party): bool = who in [%s]\n"
-               "define retention_years(kind: \"cases\"): int = keep_years\n"
-               "define retention_least_days(): int = 0  // the longest that objections can take\n"
-               "include retention(signers: %s, deciders: [%s], holders: [%s]) from clause %u\n",
-               add->signer, add->signer, add->signer, add->signer, add->first_clause);
+    buf_printf(
+        out,
+        "// Who may delete. Named in `may_forget` itself, they would read all that is examined.\n"
+        "define custodians(): list<party, max 8> = [%s]\n"
+        "define may_forget(who: party): bool = who in custodians()\n"
+        "define retention_years(kind: \"cases\"): int = keep_years\n"
+        "define retention_least_days(): int = 0  // the longest that objections can take\n"
+        "include retention(signers: %s, deciders: [%s], holders: [%s]) from clause %u\n",
+        add->signer, add->signer, add->signer, add->signer, add->first_clause);
+}
+
+/* `// WORDS this.FIELD`, under the condition that an optional field is there. */
+static void put_item(const char *words, const struct field *f, struct buf *out)
+{
+    buf_printf(out, "//   %s this.%.*s", words, BYTES_ARG(f->name));
+    if (f->optional) {
+        buf_printf(out, " if has(this.%.*s)", BYTES_ARG(f->name));
+    }
+    buf_put_text(out, "\n");
+}
+
+/* They keep too much rather than too little: a row is open while any of its dates is missing. */
+static void put_sections(const struct field *fields, const struct field *end, struct buf *out)
+{
+    for (const struct field *f = fields; f < end; f++) {
+        if (f->type->kind == TYPE_DATE) {
+            put_item("since", f, out);
+        }
+    }
+    for (const struct field *f = fields; f < end; f++) {
+        const bool is_list = f->type->kind == TYPE_LIST;
+        if ((is_list ? f->type->item : f->type)->kind == TYPE_PARTY) {
+            put_item(is_list ? "of each" : "of", f, out);
+        }
+    }
+    for (const struct field *f = fields; f < end; f++) {
+        if (f->type->kind == TYPE_DATE && f->optional) {
+            buf_printf(out, "//   while !has(this.%.*s)\n", BYTES_ARG(f->name));
+        }
+    }
+    buf_put_text(out, "//   // Incomplete: add a `while` for all that keeps a row open, such as a "
+                      "debt.\n");
 }
 
 /* A commented `keep` with a period, if the table has keys and a day from which it could run. */
 static void put_suggestion(const struct table *t, unsigned clause, struct buf *out)
 {
     const struct field *fields = t->row->fields;
-    const struct field *day = NULL;
+    bool has_day = false;
     for (uint32_t i = 0; i < t->row->field_count; i++) {
-        day = fields[i].type->kind == TYPE_DATE && !fields[i].optional ? &fields[i] : day;
+        has_day = has_day || fields[i].type->kind == TYPE_DATE;
     }
-    if (day == NULL || t->key_count == 0) {
+    if (!has_day || t->key_count == 0) {
         return;
     }
     buf_printf(out, "// keep %.*s[", BYTES_ARG(t->name));
     for (uint32_t i = 0; i < t->key_count; i++) {
         buf_printf(out, "%s%.*s", i == 0 ? "" : ", ", BYTES_ARG(fields[i].name));
     }
-    buf_printf(out,
-               "] {\n//   clause %u \"A closed row of %.*s is forgotten after its period\"\n"
-               "//   since this.%.*s\n",
-               clause, BYTES_ARG(t->name), BYTES_ARG(day->name));
-    for (const struct field *f = fields; f < fields + t->row->field_count; f++) {
-        if (f->type->kind == TYPE_PARTY) {
-            buf_printf(out, "//   of this.%.*s", BYTES_ARG(f->name));
-            if (f->optional) {
-                buf_printf(out, " if has(this.%.*s)", BYTES_ARG(f->name));
-            }
-            buf_put_text(out, "\n");
-        }
-    }
+    buf_printf(out, "] {\n//   clause %u \"A closed row of %.*s is forgotten after its period\"\n",
+               clause, BYTES_ARG(t->name));
+    put_sections(fields, fields + t->row->field_count, out);
     buf_put_text(out, "// }\n");
 }
 
-static void put_keeps(const struct addition *add, struct buf *out)
+/* The index of the next `KEYWORD NAME` from i on, or the count. */
+static size_t find_declaration(const struct source_tokens *k, size_t i, const char *keyword,
+                               const char *name)
+{
+    while (i < k->count && !(token_is(&k->at[i], keyword) && token_is(&k->at[i + 1], name))) {
+        i = tokens_skip(k, i);
+    }
+    return i;
+}
+
+/* `debt` is NULL unless the source includes the module `bank` or `bank_wallet`. */
+static struct bank_choice find_bank(const struct addition *add)
+{
+    const struct source_tokens *k = &add->tokens;
+    const struct rules_program *p = add->file->program;
+    const size_t wallet = find_declaration(k, 0, "include", "bank_wallet");
+    const size_t at = wallet < k->count ? wallet : find_declaration(k, 0, "include", "bank");
+    struct bank_choice bank = {.collects = program_table(p, bytes_text("bank_asked")) != NULL,
+                               .writes_off =
+                                   program_definition(p, bytes_text("bank_written_off")) != NULL};
+    const size_t end = at < k->count ? tokens_skip(k, at + 2) : at;
+    for (size_t i = at; i < end; i++) {
+        if (token_is(&k->at[i], wallet < k->count ? "wallet" : "debt") &&
+            token_is(&k->at[i + 1], ":")) {
+            bank.debt = arena_text(add->arena, k->at[i + 2].text);
+        }
+    }
+    return bank;
+}
+
+static void put_keeps(const struct addition *add, struct bank_choice bank, struct buf *out)
 {
     enum { MODULE_CLAUSES = 3 };
     const struct rules_program *p = add->file->program;
     unsigned clause = add->first_clause + MODULE_CLAUSES;
     for (size_t i = 0; i < p->table_count; i++) {
         const struct table *t = p->tables[i];
-        if (!t->uses && !t->parameter) {
+        if (!t->uses && !t->parameter &&
+            !(bank.debt != NULL && bank_retention_covers(&bank, t->name))) {
             buf_put_text(out, "\n");
             put_suggestion(t, clause++, out);
             buf_printf(out, "keep %.*s forever \"no period has been decided\"\n",
                        BYTES_ARG(t->name));
         }
     }
+    if (bank.debt != NULL) {
+        bank.clause = clause;
+        bank_retention_put(&bank, out);
+    }
 }
 
-/* Where the line after the last declaration before the first test begins, since each `keep` must
- * stand above the tests. */
-static size_t end_of_rules(struct bytes source, struct arena *a)
+/* As early as possible, since only what follows can call `is_closed_for`: before the first
+ * definition, event or module that follows all that the new lines use. */
+static size_t place_of_module(const struct addition *add)
 {
-    struct source_tokens k = {0};
+    const struct source_tokens *k = &add->tokens;
+    const char *const used[][2] = {
+        {"party", add->signer}, {"term", "keep_years"}, {"define", "today"}};
+    if (program_definition(add->file->program, bytes_text("today")) != NULL &&
+        find_declaration(k, 0, "define", "today") == k->count) {
+        return add->source.size; /* some module has it */
+    }
     size_t i = 0;
-    if (failed(tokens_read(source, a, &k, NULL))) {
-        return source.size;
+    for (size_t u = 0; u < sizeof used / sizeof *used; u++) {
+        const size_t found = find_declaration(k, i, used[u][0], used[u][1]);
+        i = found < k->count ? found + 2 : i;
     }
-    while (i < k.count && tokens_test_end(&k, i) == 0) {
-        i = tokens_skip(&k, i);
+    while (i < k->count && !token_is(&k->at[i], "on") &&
+           !((token_is(&k->at[i], "define") || token_is(&k->at[i], "include")) &&
+             k->at[i + 1].kind == TOKEN_NAME && token_is(&k->at[i + 2], "("))) {
+        i = tokens_skip(k, i);
     }
-    if (i == 0 || i == k.count) {
-        return source.size;
-    }
-    size_t at = (size_t)k.at[i - 1].offset + k.at[i - 1].size;
-    while (at < k.at[i].offset && source.data[at++] != '\n') {
-    }
-    return at;
+    return addition_line_before(add, i);
+}
+
+static void advise(const struct addition *add)
+{
+    complain(EXIT_DONE, "note: your own tables lose no row yet. Give each its period or its "
+                        "reason, as docs/reference/contracts/retention.md describes");
+    complain(EXIT_DONE, "note: add to its read policy: " RULES_RETENTION_ALLOW,
+             RULES_RETENTION_PUBLIC);
+    complain(
+        EXIT_DONE,
+        "note: to test it, put this line into a file of the contract's test folder: include "
+        "retention_tests(one: \"%.*s\", two: false, years: keep_years[effective]) from clause %u",
+        BYTES_ARG(add->party), add->first_clause);
 }
 
 static int add_to(const struct given *g, struct addition *add)
 {
-    const size_t at = end_of_rules(add->source, add->arena);
+    const struct bank_choice bank = find_bank(add);
+    const size_t keeps = addition_end_of_rules(add);
+    const size_t earliest = place_of_module(add);
+    const size_t module = earliest < keeps ? earliest : keeps;
     struct buf out;
     if (program_table(add->file->program, bytes_text(RULES_FLOOR_TABLE)) != NULL) {
         return complain(EXIT_USAGE, "%s has a table " RULES_FLOOR_TABLE " already",
                         add->file->path);
     }
     buf_init_in(&out, add->arena, (size_t)4 * CONTRACT_BYTES_MAX);
-    buf_put(&out, add->source.data, at);
+    buf_put(&out, add->source.data, module);
     buf_put_text(&out, "\n");
     put_module(add, &out);
-    put_keeps(add, &out);
-    buf_put(&out, add->source.data + at, add->source.size - at);
+    buf_put_text(&out, module < keeps && add->source.data[module] != '\n' ? "\n" : "");
+    buf_put(&out, add->source.data + module, keeps - module);
+    put_keeps(add, bank, &out);
+    buf_put(&out, add->source.data + keeps, add->source.size - keeps);
     const int code = addition_write(g, add, buf_bytes(&out));
     if (code == EXIT_DONE) {
-        complain(EXIT_DONE,
-                 "note: it deletes nothing yet. Give each table its period or its reason, "
-                 "as docs/reference/language/keep.md describes");
-        complain(EXIT_DONE, "note: let everybody read retention_floor, floor_consent, hold_count, "
-                            "retention_count and retention_sweep in its read policy");
+        advise(add);
+    }
+    if (code == EXIT_DONE && bank.debt != NULL) {
+        bank_retention_advise();
     }
     return code;
 }

@@ -50,6 +50,27 @@ static bool compiles(struct addition *add, struct bytes source)
     return true;
 }
 
+size_t addition_line_before(const struct addition *add, size_t i)
+{
+    const struct source_tokens *k = &add->tokens;
+    if (i == 0 || i == k->count) {
+        return add->source.size;
+    }
+    size_t at = (size_t)k->at[i - 1].offset + k->at[i - 1].size;
+    while (at < k->at[i].offset && add->source.data[at++] != '\n') {
+    }
+    return at;
+}
+
+size_t addition_end_of_rules(const struct addition *add)
+{
+    size_t i = 0;
+    while (i < add->tokens.count && tokens_test_end(&add->tokens, i) == 0) {
+        i = tokens_skip(&add->tokens, i);
+    }
+    return addition_line_before(add, i);
+}
+
 int addition_write(const struct given *g, struct addition *add, struct bytes source)
 {
     struct errtext why;
@@ -92,7 +113,8 @@ static int prepare(struct addition *add)
     const bool ends_line = own.text.size > 0 && own.text.data[own.text.size - 1] == '\n';
     add->source =
         bytes_text(arena_printf(add->arena, "%.*s%s", BYTES_ARG(own.text), ends_line ? "" : "\n"));
-    return EXIT_DONE;
+    const err read = tokens_read(add->source, add->arena, &add->tokens, &why);
+    return failed(read) ? complain_err(read, &why) : EXIT_DONE;
 }
 
 int addition_run(const struct given *g, const char *what, addition_make *make)

@@ -303,6 +303,7 @@ static int run_check(const struct given *g)
     generated_warn(map.loaded, SOURCE_CONTRACT);
     warn_of_timers(t.program, &map);
     variants_warn_of_labels(&t, NULL);
+    policy_file_warn_retention_beside(&t, &map.arena);
     if (given_has(g, "against")) {
         code = check_against(g, &t, &map);
         code = code == EXIT_DONE ? variants_visit(&t, NULL, NULL) : code;

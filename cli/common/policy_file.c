@@ -1,5 +1,6 @@
 #include "cli/common/policy_file.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include "rules/access/policy_model.h"
 #include "rules/model/compile.h"
 #include "rules/tools/policy_tests.h"
+#include "rules/tools/retention.h"
 
 bool policy_file_named(const char *path)
 {
@@ -89,6 +91,61 @@ void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_c
     }
 }
 
+static bool publishes(const struct rules_policy *policy, struct bytes table)
+{
+    for (size_t i = 0; policy != NULL && i < rules_policy_facts(policy)->route_count; i++) {
+        const struct rules_route *route = rules_policy_route(policy, i);
+        if (route->kind == RULES_ROUTE_PUBLIC && route->subject.kind == RULES_SUBJECT_TABLE &&
+            bytes_equal(route->subject.name, table)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void policy_file_warn_retention(const struct rules_program *program,
+                                const struct rules_policy *policy)
+{
+    char lacking[sizeof RULES_RETENTION_PUBLIC] = "";
+    if (rules_retention_kinds(program).count == 0) {
+        return;
+    }
+    for (const char *rest = RULES_RETENTION_PUBLIC; *rest != '\0'; rest += strspn(rest, ", ")) {
+        const struct bytes table = bytes_of((const uint8_t *)rest, strcspn(rest, ","));
+        const size_t size = strlen(lacking);
+        if (program_table(program, table) != NULL && !publishes(policy, table)) {
+            (void)snprintf(lacking + size, sizeof lacking - size, "%s%.*s", size > 0 ? ", " : "",
+                           BYTES_ARG(table));
+        }
+        rest += table.size;
+    }
+    if (lacking[0] != '\0') {
+        complain(EXIT_DONE,
+                 "warning: %.*s has retention, but no read policy publishes all that `concordat "
+                 "retention run` reads, so that may wait, also in other contracts. Add to its "
+                 "policy: " RULES_RETENTION_ALLOW,
+                 BYTES_ARG(program->facts.contract), lacking);
+    }
+}
+
+void policy_file_warn_retention_beside(const struct law_file *contract, struct arena *a)
+{
+    const char *path = policy_file_beside(contract->path, a);
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    struct errtext why;
+    struct bytes text;
+    if (rules_retention_kinds(contract->program).count == 0) {
+        return;
+    }
+    if (path != NULL && (failed(policy_file_read(path, a, &text, &why)) ||
+                         failed(rules_policy_compile(contract->program, text, &policy, &diag)))) {
+        return; /* its own check says why */
+    }
+    policy_file_warn_retention(contract->program, policy);
+    rules_policy_free(policy);
+}
+
 static int open_contract(const struct law_file *env, const char *path, struct arena *a,
                          struct law_file *ret)
 {
@@ -147,6 +204,7 @@ static int run_on(const struct law_file *env, const char *path, enum policy_file
         policy != NULL && (action == POLICY_FILE_CHECK || run_tests(policy, file, true, NULL));
     if (good && action == POLICY_FILE_CHECK) {
         policy_show_bounds(policy);
+        policy_file_warn_retention(contract.program, policy);
     }
     rules_policy_free(policy);
     struct policy_job job = {file, action};

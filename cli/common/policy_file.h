@@ -28,6 +28,12 @@ int policy_file_compiles(const struct law_file *env, struct source_file file, st
 void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control,
                                 const char *remedy);
 
+/* For a contract with retention: says which of its public tables the policy, which may be NULL,
+ * does not open to everybody. The second reads the policy beside the contract's file. */
+void policy_file_warn_retention(const struct rules_program *program,
+                                const struct rules_policy *policy);
+void policy_file_warn_retention_beside(const struct law_file *contract, struct arena *a);
+
 /* `contract check` and `contract test` for the policy in the first argument; returns the exit
  * code. */
 enum policy_file_action { POLICY_FILE_CHECK, POLICY_FILE_TEST };

@@ -37,7 +37,8 @@ static bool is_included(struct source_place place)
     return via != NULL;
 }
 
-static void note_other_name(const struct mistake *m)
+/* Returns whether there is one. */
+static bool note_other_name(const struct mistake *m)
 {
     for (const struct token *t = m->first; t->kind != TOKEN_END; t++) {
         const struct token *name = declared_name(t);
@@ -47,9 +48,10 @@ static void note_other_name(const struct mistake *m)
             source_print_note(
                 place, arena_printf(m->arena, "'%.*s' is declared here%s", BYTES_ARG(name->text),
                                     is_own ? "; rename it, since the module uses that name" : ""));
-            return;
+            return true;
         }
     }
+    return false;
 }
 
 static void note_other_clause(const struct mistake *m)
@@ -97,7 +99,12 @@ static void print_notes(const struct mistake *m)
     if (token_is(m->at - 1, "clause")) {
         note_other_clause(m);
     } else if (is_name && is_new_name(m->at)) {
-        note_other_name(m);
+        /* Apart from a repeated name, only an event's cost is reported at its name. */
+        if (!note_other_name(m) && token_is(m->at - 1, "on") &&
+            bytes_has_prefix(m->at->text, bytes_text("sweep_"))) {
+            fputs("      = to make a sweep cheaper, lower `page` or `batch` in its `keep`\n",
+                  stderr);
+        }
     } else if (is_name && is_call_as_statement(m->at)) {
         fprintf(stderr, "      = to call a procedure, write `do %.*s(…)`\n",
                 BYTES_ARG(m->at->text));

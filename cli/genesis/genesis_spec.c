@@ -319,6 +319,9 @@ static err check_policy(const struct genesis *g, uint32_t index,
                    (const char *)name.data);
     struct rules_policy *policy = policy_file_tested(program, g->policies[index], label);
     const bool valid = policy != NULL;
+    if (valid) {
+        policy_file_warn_retention(program, policy);
+    }
     if (valid && !g->strict_reads) {
         policy_file_warn_sensitive(policy, true, "add --strict-reads");
     }

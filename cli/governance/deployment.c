@@ -132,6 +132,7 @@ static err put_policy(struct session *s, const struct rules_program *program,
                                    "run `concordat proposal new action setting_change --arg "
                                    "name=strict_reads --arg value=true`");
     }
+    policy_file_warn_retention(program, policy);
     generated_warn((struct source_file){path, text}, SOURCE_POLICY);
     source_report_expansion((struct source_file){path, text}, SOURCE_POLICY);
     rules_args_put_text(args, "policy", text);
@@ -160,6 +161,7 @@ static err put_policy_if_any(struct session *s, const struct rules_program *prog
     struct status_reply *status = NULL;
     if (source->path == NULL) {
         warn_dropped_policy(s, rules_program_facts(program));
+        policy_file_warn_retention(program, NULL);
         return err_ok();
     }
     TRY(ask_status(s, &status));

@@ -19,12 +19,13 @@ err expand_source(const struct expand_request *request, struct arena *a, struct 
     if (result.is_generated) {
         struct expander x = {.request = request, .arena = a, .error = reterr};
         struct span text;
+        struct span with_calls;
         const struct keep *keeps = NULL;
         TRY(read_pieces(&x, source, NULL, &text));
         TRY(includes_insert(&x, text, &text));
-        TRY(keeps_expand(&x, text, &text, &keeps));
-        TRY(procedures_insert(&x, text, &text));
-        TRY(keeps_check_tables(&x, text, keeps));
+        TRY(keeps_expand(&x, text, &with_calls, &keeps));
+        TRY(procedures_insert(&x, with_calls, &text));
+        TRY(keeps_check(&x, with_calls, text, keeps));
         TRY(write_expansion(&x, text, &result));
     }
     *ret = result;

@@ -4,6 +4,7 @@
 
 #include "rules/model/compile.h"
 #include "rules/modules/keep_events.h"
+#include "rules/modules/needs.h"
 
 /* ---- replacing ---- */
 
@@ -56,7 +57,6 @@ static err add_reason(struct expander *x, const struct keep *k, struct pieces *o
 {
     struct piece comment = *k->site;
     comment.kind = PIECE_COMMENT;
-    comment.use = USE_FIXED;
     comment.text = bytes_text(
         arena_printf(x->arena, "// Kept %s:", k->form == KEEP_FOREVER ? "forever" : "until"));
     for (const struct piece *p = k->names.first; p < k->names.end; p = piece_next(p)) {
@@ -189,7 +189,7 @@ static bool is_cursor(struct span text, const struct piece *name)
            find_remover(text, name->text, "sweep_") != NULL;
 }
 
-err keeps_check_tables(struct expander *x, struct span text, const struct keep *keeps)
+static err check_tables(struct expander *x, struct span text, const struct keep *keeps)
 {
     for (const struct piece *p = text.first; keeps != NULL && p < text.end; p = piece_after(p)) {
         if (piece_is(p, "table") && piece_next(p)->kind == PIECE_NAME &&
@@ -198,4 +198,76 @@ err keeps_check_tables(struct expander *x, struct span text, const struct keep *
         }
     }
     return err_ok();
+}
+
+/* ---- `prepare` changes nothing ---- */
+
+/* Whether the `add` at p has a tally of the same `prepare` as its target. */
+static bool adds_to_tally(struct span text, const struct piece *p)
+{
+    const struct piece *to = p;
+    while (to->kind != PIECE_END && !piece_closes(to) &&
+           !(piece_is(to, "to") && !piece_is(to - 1, "."))) {
+        to = piece_after(to);
+    }
+    for (; p > text.first && p->is_read_only; p--) {
+        if (piece_is(p, "tally") && bytes_equal(piece_next(p)->text, piece_next(to)->text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err check_read_only(struct expander *x, struct span text)
+{
+    static const char *const WRITES[] = {"set",    "add",  "remove",   "transfer", "issue",
+                                         "retire", "emit", "schedule", NULL};
+    const struct piece *before = text.first;
+    for (const struct piece *p = text.first; p < text.end; before = p, p = piece_next(p)) {
+        if (!p->is_read_only || !piece_is_one_of(p, WRITES) || p->use != USE_FIXED ||
+            piece_is(before, ".")) {
+            continue;
+        }
+        TRY(expander_spend(x, p, (uint64_t)(text.end - text.first)));
+        if (!piece_is(p, "add") || !adds_to_tally(text, p)) {
+            return expander_fail(x, p,
+                                 "`prepare` also runs in a preview, and for rows that stay, so it "
+                                 "changes nothing but a tally; move this `%.*s` to `then`",
+                                 BYTES_ARG(p->text));
+        }
+    }
+    return err_ok();
+}
+
+/* ---- what a module needs once its rows are forgotten ---- */
+
+static err check_need(struct expander *x, struct span source, struct span text,
+                      const struct need *n)
+{
+    struct span tables = n->unless_forgotten;
+    for (struct span table; keep_has(tables) && span_take_item(&tables, &table);) {
+        TRY(expander_spend(x, n->name, 2 * (uint64_t)(text.end - text.first)));
+        const struct piece *forgetter = find_remover(text, table.first->text, "forget_");
+        if (forgetter != NULL && span_find_declared(source, "procedure", n->name->text) == NULL) {
+            const struct span heading = {n->name, piece_after(n->parameters)};
+            return expander_fail(x, forgetter,
+                                 "this forgets rows of '%.*s', which prevent repeats, so their "
+                                 "module needs `procedure %s` to reject days before the floor",
+                                 BYTES_ARG(table.first->text), span_text(heading, x->arena));
+        }
+    }
+    return err_ok();
+}
+
+err keeps_check(struct expander *x, struct span source, struct span text, const struct keep *keeps)
+{
+    TRY(check_read_only(x, text));
+    for (const struct piece *p = source.first; p < source.end; p = piece_after(p)) {
+        struct need n;
+        if (p->use == USE_NEEDS) {
+            TRY(need_read(x, p, &n));
+            TRY(check_need(x, source, text, &n));
+        }
+    }
+    return check_tables(x, text, keeps);
 }

@@ -13,7 +13,9 @@ err keeps_expand(struct expander *x, struct span text, struct span *ret,
                  const struct keep **ret_keeps) ERR_MUST_USE;
 
 /* INVALID if there is a `keep`, but nothing says what becomes of some table, or the events
- * contradict it. The text has its procedures inserted. */
-err keeps_check_tables(struct expander *x, struct span text, const struct keep *keeps) ERR_MUST_USE;
+ * contradict it; if a `prepare` writes; or if rows are forgotten without a procedure that their
+ * module then needs. `text` is `source` with its procedures inserted. */
+err keeps_check(struct expander *x, struct span source, struct span text,
+                const struct keep *keeps) ERR_MUST_USE;
 
 #endif

@@ -90,12 +90,16 @@ static bool is_section_word(const struct piece *p)
 {
     static const char *const WORDS[] = {"clause", "under", "dated", "since",     "of",
                                         "while",  "after", "with",  "gradually", "prepare",
-                                        "then",   "page",  "batch", "signed"};
-    bool found = false;
-    for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
-        found = found || piece_is(p, WORDS[i]);
-    }
-    return found;
+                                        "then",   "page",  "batch", "signed",    NULL};
+    return piece_is_one_of(p, WORDS);
+}
+
+/* A name that cannot continue the operand before it, such as a misspelt section word. */
+static bool is_stray(const struct piece *operand, const struct piece *p)
+{
+    static const char *const LINKS[] = {"in", "if", "else", "by", "and", "as", "until", NULL};
+    return p->kind == PIECE_NAME && operand->kind != PIECE_NUMBER && !piece_is_one_of(p, LINKS) &&
+           !piece_is_one_of(operand, LINKS);
 }
 
 static bool ends_operand(const struct piece *p)
@@ -108,12 +112,12 @@ static bool ends_operand(const struct piece *p)
 static struct span section_from(const struct piece *first)
 {
     struct span s = {first, first};
-    bool follows_operand = false;
+    const struct piece *operand = NULL; /* the previous piece, if it ends one */
     for (const struct piece *p = first; p->kind != PIECE_END; p = piece_code(s.end)) {
-        if (follows_operand && is_section_word(p)) {
+        if (operand != NULL && (is_section_word(p) || is_stray(operand, p))) {
             break;
         }
-        follows_operand = ends_operand(p);
+        operand = ends_operand(p) ? p : NULL;
         s.end = piece_after(p);
     }
     return s;
@@ -260,11 +264,15 @@ static err read_section(struct expander *x, const struct piece *word, struct kee
 {
     const struct span section = section_from(piece_next(word));
     *ret_end = section.end;
-    if (!is_section_word(word) || !keep_has(section)) {
-        return expander_fail(
-            x, word,
-            "expected a section of `keep` with its content: clause, under, signed by, dated, "
-            "since, of, prepare, while, after, gradually, with, then, page or batch");
+    if (!is_section_word(word)) {
+        return expander_fail(x, word,
+                             "`%.*s` is no section of `keep`; expected clause, under, signed by, "
+                             "dated, since, of, prepare, while, after, gradually, with, then, page "
+                             "or batch",
+                             BYTES_ARG(word->text));
+    }
+    if (!keep_has(section)) {
+        return expander_fail(x, word, "expected the content of `%.*s`", BYTES_ARG(word->text));
     }
     if (is_repeated(word, k)) {
         return expander_fail(x, word, "`%.*s` is given twice", BYTES_ARG(word->text));
@@ -320,6 +328,80 @@ static err replace_this(struct expander *x, const struct keep *k, struct span *b
     return pieces_finish(x, &out, body->end, body);
 }
 
+/* The mark passes to all that a `do` inserts, so that keeps_check sees it. */
+static err mark_read_only(struct expander *x, struct span *block)
+{
+    struct pieces out = {0};
+    for (const struct piece *p = block->first; p < block->end; p++) {
+        struct piece copy = *p;
+        copy.is_read_only = true;
+        TRY(pieces_add(x, &out, copy));
+    }
+    return pieces_finish(x, &out, block->end, block);
+}
+
+/* ---- whose hold keeps it ---- */
+
+/* Whether a key or field of the table or record of that name can hold a party. */
+static err names_party(struct expander *x, struct span text, const struct piece *name, size_t depth,
+                       bool *ret)
+{
+    const struct piece *fields = name;
+    while (fields->kind != PIECE_END && !piece_is(fields, "{")) {
+        fields = piece_after(fields);
+    }
+    const struct piece *end = fields->kind == PIECE_END ? fields : piece_after(fields);
+    *ret = false;
+    for (const struct piece *p = name; p < end && !*ret; p = piece_next(p)) {
+        const struct piece *type = piece_next(p);
+        if (!(piece_is(p, ":") || piece_is(p, "<")) || type->kind != PIECE_NAME) {
+            continue;
+        }
+        TRY(expander_spend(x, type, (uint64_t)(text.end - text.first)));
+        const struct piece *record = span_find_declared(text, "record", type->text);
+        *ret = piece_is(type, "party");
+        if (record != NULL && depth < EXPAND_DEPTH_MAX) {
+            TRY(names_party(x, text, record, depth + 1, ret));
+        }
+    }
+    return err_ok();
+}
+
+/* `of nobody`, unless the contract has given that word a meaning. */
+static bool is_of_nobody(struct span text, const struct keep *k)
+{
+    const struct keep_item *item = &k->of.at[0];
+    const struct bytes word = bytes_text("nobody");
+    return k->of.count == 1 && piece_is(item->value.first, "nobody") &&
+           item->value.first + 1 == item->value.end && !item->is_list &&
+           !keep_has(item->condition) && !span_mentions(k->row, word, USE_VALUE) &&
+           span_find_declared(text, "party", word) == NULL &&
+           span_find_declared(text, "term", word) == NULL;
+}
+
+static err check_people(struct expander *x, struct span text, struct keep *k)
+{
+    if (is_of_nobody(text, k)) {
+        k->of.count = 0;
+        return err_ok();
+    }
+    for (size_t i = 0; k->of.count == 0 && i <= k->with.count; i++) {
+        const struct piece *table = i == 0 ? k->table.name : k->dependents[i - 1].table.name;
+        bool is_personal = false;
+        TRY(names_party(x, text, table, 0, &is_personal));
+        if (is_personal) {
+            return expander_fail(x, k->site,
+                                 "rows of '%.*s' name a party, but no legal hold would keep them; "
+                                 "say with `of` whose hold does, or write `of nobody` if these "
+                                 "parties are only offices",
+                                 BYTES_ARG(table->text));
+        }
+    }
+    return err_ok();
+}
+
+/* ---- the declaration ---- */
+
 static err read_period(struct expander *x, struct span text, struct keep *k)
 {
     TRY(read_row(x, text, k));
@@ -350,7 +432,8 @@ static err read_period(struct expander *x, struct span text, struct keep *k)
         TRY(read_dependent(x, text, k->with.at[i].value, &k->dependents[i]));
     }
     k->batch = k->batch < k->page ? k->batch : k->page;
-    return err_ok();
+    TRY(keep_has(k->prepare) ? mark_read_only(x, &k->prepare) : err_ok());
+    return check_people(x, text, k);
 }
 
 err keep_read(struct expander *x, struct span text, const struct piece *site, struct keep *ret)

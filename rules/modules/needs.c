@@ -59,6 +59,17 @@ err need_read(struct expander *x, const struct piece *needs, struct need *ret)
         }
         n.end = end_of_type(piece_next(piece_code(n.end)));
     }
+    if (n.is_optional && piece_is(piece_code(n.end), "for")) {
+        n.unless_forgotten.first = piece_next(piece_code(n.end));
+        do {
+            const struct piece *table = piece_next(piece_code(n.end));
+            if (table->kind != PIECE_NAME) {
+                return expander_fail(x, table, "expected the name of a table");
+            }
+            n.end = table + 1;
+        } while (piece_is(piece_code(n.end), ","));
+        n.unless_forgotten.end = n.end;
+    }
     *ret = n;
     return err_ok();
 }
@@ -79,6 +90,14 @@ static err check_need(struct expander *x, struct span text, const struct need *n
     require(n->kind->place.via != NULL);
     TRY(expander_spend(x, n->kind, (uint64_t)(text.end - text.first)));
     const struct piece *found = find_declared(x, text, n);
+    struct span tables = n->unless_forgotten;
+    for (struct span table; tables.first != NULL && span_take_item(&tables, &table);) {
+        TRY(expander_spend(x, n->kind, (uint64_t)(text.end - text.first)));
+        if (span_find_declared(text, "table", table.first->text) == NULL) {
+            return expander_fail(x, table.first, "the contract has no table '%.*s' of its own",
+                                 BYTES_ARG(table.first->text));
+        }
+    }
     if (found == NULL && n->is_optional) {
         return err_ok();
     }

@@ -4,12 +4,13 @@
 
 #include "rules/modules/pieces.h"
 
-/* needs KIND[?] NAME [(PARAMETERS)] [: TYPE] */
+/* needs KIND[?] NAME [(PARAMETERS)] [: TYPE | for TABLE, …] */
 struct need {
     const struct piece *kind, *name;
     const struct piece *parameters; /* the `(`; NULL unless it is a definition or procedure */
     const struct piece *end;
     bool is_optional; /* a procedure that the contract may leave out; its calls then vanish */
+    struct span unless_forgotten; /* the tables whose `forget_` events make it required */
 };
 
 /* Reads the declaration that begins at `needs`. INVALID. */

@@ -56,6 +56,14 @@ bool piece_is(const struct piece *p, const char *text)
            bytes_equal(p->text, bytes_text(text));
 }
 
+bool piece_is_one_of(const struct piece *p, const char *const *words)
+{
+    while (*words != NULL && !piece_is(p, *words)) {
+        words++;
+    }
+    return *words != NULL;
+}
+
 bool piece_opens(const struct piece *p)
 {
     return p->kind == PIECE_OPERATOR && strchr("([{", p->text.data[0]) != NULL;
@@ -282,6 +290,7 @@ err pieces_add_at_site(struct expander *x, struct pieces *list, struct span body
     const uint32_t indent = site->indent + (leaves_line ? PIECES_INDENT : 0);
     for (const struct piece *p = body.first; p < body.end; p++) {
         struct piece copy = shifted(*p, indent_of(body), indent);
+        copy.is_read_only = copy.is_read_only || site->is_read_only;
         if (p == body.first) {
             copy.breaks = leaves_line ? 1 : site->breaks;
             copy.blanks = site->blanks;
@@ -303,16 +312,21 @@ err pieces_add_at_site(struct expander *x, struct pieces *list, struct span body
     return err_ok();
 }
 
+static bool is_authors_comment(const struct piece *p)
+{
+    return p->kind == PIECE_COMMENT && p->use != USE_KEEP;
+}
+
 const struct piece *pieces_omit(struct pieces *list, const struct piece *site,
                                 const struct piece *end)
 {
     uint32_t breaks = site->breaks > list->next_breaks ? site->breaks : list->next_breaks;
-    while (breaks == 1 && list->count > 0 && list->at[list->count - 1].kind == PIECE_COMMENT &&
+    while (breaks == 1 && list->count > 0 && is_authors_comment(&list->at[list->count - 1]) &&
            list->at[list->count - 1].breaks > 0) {
         breaks = list->at[--list->count].breaks;
     }
     list->next_breaks = breaks;
-    return end->kind == PIECE_COMMENT && end->breaks == 0 ? end + 1 : end;
+    return is_authors_comment(end) && end->breaks == 0 ? end + 1 : end;
 }
 
 err piece_keep_place(struct expander *x, const struct piece *site, const struct source_place **ret)

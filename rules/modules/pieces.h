@@ -26,7 +26,7 @@ enum name_use {
     USE_COMPARISON, /* the `needs` of `needs a == b` */
     USE_PROCEDURE,
     USE_DO,
-    USE_KEEP,
+    USE_KEEP, /* also of the comment that a `keep` without a period leaves behind */
 };
 
 struct piece {
@@ -40,6 +40,7 @@ struct piece {
     uint32_t mark;       /* on an optional line: the blanks before the mark */
     struct bytes option; /* that mark, such as "//+ "; empty on other lines */
     bool is_argument;    /* it has replaced a parameter */
+    bool is_read_only;   /* it stands in a `prepare`, or has been inserted there */
 };
 
 struct span {
@@ -103,6 +104,9 @@ struct span piece_inside(const struct piece *p);
 
 /* The first `{` from p on that opens a block, or else the end of the enclosing bracket or list. */
 const struct piece *piece_find_block(const struct piece *p);
+
+/* The piece is one of the names or operators, whose list ends with NULL. */
+bool piece_is_one_of(const struct piece *p, const char *const *words);
 
 /* Removes the first of the comma-separated items from *list. False: there is none. */
 bool span_take_item(struct span *list, struct span *ret);

@@ -15,6 +15,13 @@ struct rules_retention_kinds {
 
 struct rules_retention_kinds rules_retention_kinds(const struct rules_program *program);
 
+/* The tables that the retention commands read, so that a read policy must publish them. */
+#define RULES_RETENTION_PUBLIC                                                                     \
+    "retention_floor, floor_consent, hold_count, retention_count, retention_sweep"
+
+/* A read policy's statement that publishes the tables in the argument. */
+#define RULES_RETENTION_ALLOW "allow \"Floors and counts are public\" on table %s to everybody"
+
 /* An event forget_TABLE, whose arguments are that table's first keys. Views of the program. */
 struct rules_forgetter {
     const struct rules_event_facts *event;

@@ -46,8 +46,9 @@ define retention_years(kind: "cases"): int = 1
 define retention_least_days(): int = 0
 include retention(signers: desk, deciders: [desk], holders: [desk]) with holds
 keep fine[id] {
-  clause 53 "The deletion of a fine faults, because it reads a loan that does not exist"
+  clause 53 "The deletion of the second fine faults, because it reads a loan that does not exist"
   since loan[id + 100].day
+  page 1
 }
 keep loan[id] {
   clause 54 "A loan is forgotten"
@@ -163,6 +164,11 @@ def waits(report, contract):
     return " ".join(one["text"] for one in report["waits"] if contract in one["contracts"])
 
 
+def check_hold_without_retention(scene):
+    said = scene.roles["payer"].run("retention", "hold", "gone", codes=(1,)).stderr
+    check("nothing on this ledger deletes data" in said, f"a needless hold says why: {said}")
+
+
 def deploy_all(scene):
     funders = {"office": "office", "city": "city"}
     mandates = {HOLDS: HOLDS, "registry.mandates": MANDATES}
@@ -256,13 +262,25 @@ def deploy_older_texts(scene):
     source.write_text(LIBRARY_TEXT.format(f"1 effective {FIRST_DAY}"))
     scene.council.run("contract", "deploy", source)
     source.write_text(LIBRARY_TEXT.format("2 effective 2028-01-01 replaces 1") + LIBRARY_RETENTION)
-    source.with_suffix(".access").write_text(LIBRARY_POLICY)
-    scene.council.run("contract", "deploy", source)
+    source.with_suffix(".access").write_text(LIBRARY_POLICY.replace(" hold_count,", ""))
+    deployed = scene.council.run("contract", "deploy", source)
+    check("on table hold_count to everybody" in deployed.stderr,
+          "a deployment warns of a count that its policy does not publish")
+
+
+def check_hidden_count(scene):
+    said = waits(scene.run("city", MANDATES, "--dry-run"), MANDATES)
+    check(f"cannot read {LIBRARY}/hold_count" in said, f"a run names a hidden count: {said}")
+    check("on table hold_count to everybody" in said, "and the statement that publishes it")
+    check(f"{LIBRARY} has legal holds" not in said, "it claims no hold there")
+    policy = scene.town.folder / "library.access"
+    policy.write_text(LIBRARY_POLICY)
+    scene.council.run("contract", "set-policy", LIBRARY, policy)
 
 
 def check_older_texts(scene):
-    scene.send("founder", LIBRARY, [("lend", {"id": n, "on_day": f"{2026 + n}-06-01"})
-                                    for n in (1, 2)])
+    scene.send("founder", LIBRARY, [("lend", {"id": n, "on_day": f"{2026 + n % 100}-06-01"})
+                                    for n in (1, 2, 101)])
     report = scene.run("founder", OLD, "old.joint", LIBRARY, "--yes", "--holds-checked", "--before",
                        "2028-07-01", codes=(1,))
     equal(of(report, OLD)["floors"][0]["floor"], "2028-07-01",
@@ -270,9 +288,16 @@ def check_older_texts(scene):
     check("founder and newcomer must sign" in waits(report, "old.joint"), "otherwise it says how")
     [problem] = report["problems"]
     check("the sweep of fine stopped" in problem["text"], "a fault is reported, with exit code 1")
-    equal(scene.keys("founder", LIBRARY, "loan"), [[1]],
+    check(f"row forget {LIBRARY} --dry-run" in problem["text"], "with the way to find the row")
+    again = scene.run("founder", LIBRARY, "--yes", "--holds-checked", "--keep-floors", codes=(1,))
+    equal((due(report, LIBRARY, "fine"), due(again, LIBRARY, "fine")), (1, 0),
+          "a resumed pass does not count an earlier run's deletions")
+    printed = scene.roles["founder"].run("retention", "run", LIBRARY, "--dry-run", codes=(1,))
+    check("fine: its sweep stopped" in printed.stdout, "a table that faulted is not shown as done")
+    equal(scene.keys("founder", LIBRARY, "loan"), [[1], [101]],
           "the other tables go on, and keep the rows of a version without retention")
-    check(f"--repair --effective {FIRST_DAY}" in waits(report, LIBRARY), "the run names the repair")
+    check(f"its source that says `effective {FIRST_DAY}`" in waits(report, LIBRARY),
+          "the run names the repair of a contract that has no template")
 
 
 def check_guards(scene):
@@ -458,6 +483,7 @@ def main():
     args = options.parse_args(namespace=argparse.Namespace(prune=False, level=5))
     with town.founded(date(2027, 2, 3), args) as place:
         scene = Scene(place)
+        check_hold_without_retention(scene)
         deploy_all(scene)
         deploy_older_texts(scene)
         place.keep_history(400)
@@ -467,6 +493,7 @@ def main():
         for year in 2028, 2029, 2030:
             scene.go(date(year, 1, 7))
         scene.store("payer", CARE, ["els", "bram"])
+        check_hidden_count(scene)
         check_guards(scene)
         check_handover_without_sweeps(scene)
         check_older_texts(scene)

@@ -32,6 +32,7 @@ struct holding {
     struct hold_register holds;
     char custodian[NAME_BYTES_MAX + 1]; /* of the register */
     bool known;
+    bool has_retention;  /* some contract of the ledger has */
     json_t *placed;      /* [{contract, by, register}] */
     json_t *unprotected; /* names of contracts */
 };
@@ -60,6 +61,25 @@ static err choose_custodian(struct holding *h)
                           "%s is no custodian of %s, or lacks that key; `concordat contract "
                           "show %s` lists the roles",
                           named == NULL ? "this profile" : named, h->holds.name, h->holds.name);
+}
+
+static err note_retention(void *ctx, struct law *law)
+{
+    struct holding *h = ctx;
+    bool covered = false; /* without a register: no version has a floor */
+    TRY(h->has_retention ? err_ok() : hold_register_covers(&h->holds, law, &covered));
+    h->has_retention = !covered;
+    return err_ok();
+}
+
+static err require_retention(struct holding *h)
+{
+    TRY(hold_each_contract(&h->session, h, note_retention));
+    return h->has_retention
+               ? err_ok()
+               : err_fail(&h->session.why, ERR_DENIED,
+                          "no hold was placed: nothing on this ledger deletes data, since no "
+                          "contract has a retention period, and it has no register of holds");
 }
 
 /* ---- whether the ledger knows the name ---- */
@@ -177,32 +197,22 @@ static err place_own(struct holding *h, struct law *law, const char *placer)
         (struct hold_event){law, placer, "share_hold", json_pack("{ss}", "who", h->who)}, NULL);
 }
 
-static int32_t first_day(const struct law *law)
+static err warn_uncovered(const struct holding *h, struct law *law, bool placed)
 {
-    int32_t first = INT32_MAX;
-    for (size_t i = 0; i < law->date_count; i++) {
-        first = law->dates[i].effective < first ? law->dates[i].effective : first;
-    }
-    return first;
-}
-
-static void warn_uncovered(const struct holding *h, const struct law *law, bool placed)
-{
-    const char *contract = law->name;
-    char day[CIVIL_DATE_TEXT_MAX];
-    civil_day_print(first_day(law), day);
+    char repair[RETENTION_REPAIR_SIZE];
     const char *consequence = placed ? "so it has its own hold, which she and its custodians read"
                                      : "and this profile cannot place a hold there, so her rows "
                                        "there are not kept until one of its custodians does";
     if (h->holds.found) {
+        TRY(retention_repair_command(law, h->holds.name, repair));
         complain(EXIT_DONE,
-                 "warning: a version of %s does not read %s, %s. To fix that, upgrade it from its "
-                 "first day: `concordat proposal new upgrades TEMPLATE --contract %s --uses "
-                 "registry.holds=%s --repair --effective %s`",
-                 contract, h->holds.name, consequence, contract, h->holds.name, day);
+                 "warning: a version of %s does not read %s, %s. To fix that, replace it from its "
+                 "first day with %s",
+                 law->name, h->holds.name, consequence, repair);
     } else if (!placed) {
-        complain(EXIT_DONE, "warning: %s keeps its own holds, %s", contract, consequence);
+        complain(EXIT_DONE, "warning: %s keeps its own holds, %s", law->name, consequence);
     }
+    return err_ok();
 }
 
 static err place_if_uncovered(void *ctx, struct law *law)
@@ -228,8 +238,7 @@ static err place_if_uncovered(void *ctx, struct law *law)
     if (!placed) {
         json_array_append_new(h->unprotected, json_string(law->name));
     }
-    warn_uncovered(h, law, placed);
-    return err_ok();
+    return warn_uncovered(h, law, placed);
 }
 
 static void report(const struct holding *h)
@@ -256,7 +265,7 @@ static err hold(struct holding *h)
         return err_fail(&s->why, ERR_INVALID, "'%s' is not a party name", h->who);
     }
     TRY(hold_register_find(s, given_value(h->given, "register"), &h->holds));
-    TRY(h->holds.found ? choose_custodian(h) : err_ok());
+    TRY(h->holds.found ? choose_custodian(h) : require_retention(h));
     TRY(given_has(h->given, "force") ? err_ok() : require_known(h));
     TRY(h->holds.found ? place_in_register(h) : err_ok());
     TRY(hold_each_contract(s, h, place_if_uncovered));

@@ -83,9 +83,12 @@ static void take_outcome(struct pass *p, uint32_t index, const struct event_outc
                          uint32_t *accepted)
 {
     if (o->end != END_ACCEPTED && is_before_handover(p, o)) {
-        keep_for_upgrade(p, p->places[index],
-                         "the version of its date is from before the handover; name the new holder "
-                         "in the --settings of");
+        keep_for_upgrade(
+            p, p->places[index],
+            arena_printf(
+                &p->arena,
+                "the version of its date is from before the handover; name the new holder in%s",
+                retention_has_template(p->request->law) ? " the --settings of" : ""));
         return;
     }
     if (o->end != END_ACCEPTED) {
@@ -192,9 +195,9 @@ static const char *obstacle_of(struct pass *p, const struct rules_program *versi
     }
     if (r->hold_register != NULL && !retention_reads(version, r->hold_register)) {
         return arena_printf(&p->arena,
-                            "%s has legal holds, which the version of its date does not read; add "
-                            "--uses registry.holds=%s to",
-                            r->hold_register, r->hold_register);
+                            "%s has legal holds, which the version of its date does not read; "
+                            "replace it with",
+                            r->hold_register);
     }
     return NULL;
 }
@@ -261,7 +264,7 @@ static err run_pass(struct pass *p)
                                      .view = ROWS_OPTIONAL};
     struct rows rows;
     err e = err_ok();
-    TRY(retention_repair_command(p->request->law, p->repair));
+    TRY(retention_repair_command(p->request->law, p->request->hold_register, p->repair));
     rows_open(&rows, p->session, &query);
     while (!failed(e) && rows_next(&rows)) {
         e = take_row(p, &rows.row);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "cli/template/header.h"
 #include "clients/core/rows.h"
 #include "rules/model/civil.h"
 #include "rules/tools/retention.h"
@@ -38,14 +39,45 @@ static int32_t next_version_day(const struct law *law, int32_t after)
     return next;
 }
 
-err retention_repair_command(struct law *law, char ret[RETENTION_REPAIR_SIZE])
+/* Its name, as `proposal new upgrades` takes it. False: it was not made from a template. */
+static bool find_template(const struct law *law, char ret[TEMPLATE_NAME_MAX + 1])
 {
+    struct arena a;
+    struct template_header header;
+    arena_init(&a, TEMPLATE_ARENA_MAX);
+    const bool found =
+        template_header_read(rules_program_facts(law->programs[0])->text, &a, &header);
+    snprintf(ret, TEMPLATE_NAME_MAX + 1, "%s",
+             found && header.delivered ? header.name : "TEMPLATE");
+    arena_done(&a);
+    return found;
+}
+
+bool retention_has_template(const struct law *law)
+{
+    char name[TEMPLATE_NAME_MAX + 1];
+    return find_template(law, name);
+}
+
+err retention_repair_command(struct law *law, const char *hold_register,
+                             char ret[RETENTION_REPAIR_SIZE])
+{
+    const bool reads = hold_register != NULL;
+    char template_name[TEMPLATE_NAME_MAX + 1];
     char first_day[CIVIL_DATE_TEXT_MAX];
     TRY(fetch_dates(law));
     civil_day_print(next_version_day(law, NO_DAY), first_day);
-    snprintf(ret, RETENTION_REPAIR_SIZE,
-             "`concordat proposal new upgrades TEMPLATE --contract %s --repair --effective %s`",
-             law->name, first_day);
+    if (!find_template(law, template_name)) {
+        snprintf(ret, RETENTION_REPAIR_SIZE,
+                 "a new version of its source that says `effective %s`%s (`concordat proposal new "
+                 "contract FILE`)",
+                 first_day, reads ? " and `include retention(…) with holds`" : "");
+    } else {
+        snprintf(ret, RETENTION_REPAIR_SIZE,
+                 "`concordat proposal new upgrades %s --contract %s%s%s --repair --effective %s`",
+                 template_name, law->name, reads ? " --uses registry.holds=" : "",
+                 reads ? hold_register : "", first_day);
+    }
     return err_ok();
 }
 
@@ -237,7 +269,8 @@ err retention_require_floor(const struct law *law, int32_t floor, bool of_all_ki
     if (!retention_is_supported(law_today(law))) {
         return err_fail(why, ERR_CONFLICT,
                         "%s has no retention period; for a delivered template, upgrade it with "
-                        "`concordat proposal new upgrades --repair`",
+                        "`concordat proposal new upgrades --repair`, and for a source of your own, "
+                        "see `concordat contract new --add retention`",
                         law->name);
     }
     if (floor == NO_DAY) {

@@ -35,8 +35,9 @@ struct swept_table {
     struct rules_bound bound;
     int32_t before;
     struct pass last;
-    int64_t due;     /* in all passes */
-    int64_t changes; /* the sweep's, when its last pass ended */
+    int64_t due;            /* in all passes */
+    int64_t deleted_before; /* by its last pass, before this command resumed that */
+    int64_t changes;        /* the sweep's, when its last pass ended */
     size_t passes, restarts;
     bool was_resumed; /* its last pass began before this command, so it may have missed rows */
     json_t *fault;
@@ -227,6 +228,7 @@ static err send_pass(struct sweep *s, struct swept_table *t, struct progress *pr
         .deletes = r->deletes, .before = t->before, .governed_from = r->governed_from};
     TRY(read_pass(r->law, t->name, &t->last));
     t->was_resumed = is_same_pass(&t->last, &wanted) && !t->last.done;
+    t->deleted_before = t->was_resumed && r->deletes ? t->last.due : 0;
     bool restart = !t->was_resumed;
     for (uint32_t events = 1; t->restarts <= RESTARTS_MAX;) {
         TRY(send_events(s, t, &wanted, restart, restart ? 1 : events));
@@ -234,6 +236,7 @@ static err send_pass(struct sweep *s, struct swept_table *t, struct progress *pr
         restart = !is_same_pass(&t->last, &wanted);
         if (restart) { /* its counts are not ours */
             t->last = (struct pass){.exists = false};
+            t->deleted_before = 0;
         }
         if (t->fault != NULL || t->last.done) {
             break;
@@ -255,7 +258,8 @@ static err run_pass(struct sweep *s, struct swept_table *t)
     progress_end(&progress, (size_t)t->last.pages, "");
     TRY(e);
     t->passes++;
-    t->due += t->last.due;
+    /* It is less if another institution has begun the same pass anew. */
+    t->due += t->last.due >= t->deleted_before ? t->last.due - t->deleted_before : t->last.due;
     s->changes += s->request->deletes ? t->last.due + t->last.unfinished : 0;
     t->changes = s->changes;
     return err_ok();

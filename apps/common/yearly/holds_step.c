@@ -1,6 +1,8 @@
 /* Makes each legal hold count in every contract, and finds those that could be overlooked. */
 #include "apps/common/yearly/yearly.h"
 
+#include "rules/tools/retention.h"
+
 static bool has_own_holds(const struct surveyed *is)
 {
     return !is->is_register && (is->holds.holds > 0 || is->holds.is_hidden);
@@ -30,6 +32,7 @@ static err count_holds(struct yearly *y, struct yearly_contract *c)
     const bool was_loaded = c->is->law.count > 0;
     TRY(survey_load(y->session, c->is));
     TRY(retention_count_holds(&c->is->law, &count));
+    c->count_is_hidden = count.is_hidden;
     if (count.holds == 0 && !count.is_hidden) {
         c->unshared = 0;
         if (!was_loaded) {
@@ -86,9 +89,23 @@ static const char *held_only_there(const struct yearly_contract *here,
     return NULL;
 }
 
+static void wait_for_count(struct yearly *y, const struct yearly_contract *c,
+                           const struct yearly_contract *holder)
+{
+    yearly_tell(y, "waits", c,
+                "this profile cannot read %s/hold_count, so a legal hold there could be "
+                "overlooked. Add `" RULES_RETENTION_ALLOW "` to that contract's read policy "
+                "(`concordat proposal new policy`), or ask its custodians and give --holds-checked",
+                holder->is->name, "hold_count");
+}
+
 static void wait_for_sharing(struct yearly *y, const struct yearly_contract *c,
                              const struct yearly_contract *holder)
 {
+    if (holder->count_is_hidden) {
+        wait_for_count(y, c, holder);
+        return;
+    }
     json_t *deciders = floors_deciders(&holder->is->law);
     yearly_tell(y, "waits", c,
                 "%s has legal holds that are not in %s (%lld). Whoever placed them (ask %s) must "
@@ -101,6 +118,10 @@ static void wait_for_sharing(struct yearly *y, const struct yearly_contract *c,
 static void wait_for_check(struct yearly *y, const struct yearly_contract *c,
                            const struct yearly_contract *holder)
 {
+    if (holder->count_is_hidden) {
+        wait_for_count(y, c, holder);
+        return;
+    }
     json_t *deciders = floors_deciders(&holder->is->law);
     yearly_tell(y, "waits", c,
                 "%s has legal holds that this profile cannot read (%lld). Ask %s whether each is "
@@ -140,10 +161,9 @@ static bool could_be_overlooked(struct yearly *y, const struct yearly_contract *
 static err wait_for_upgrade(struct yearly *y, const struct yearly_contract *c)
 {
     char repair[RETENTION_REPAIR_SIZE];
-    TRY(retention_repair_command(&c->is->law, repair));
-    yearly_tell(y, "waits", c,
-                "it does not read %s, which has legal holds. Add --uses registry.holds=%s to %s",
-                y->holds->name, y->holds->name, repair);
+    TRY(retention_repair_command(&c->is->law, y->holds->name, repair));
+    yearly_tell(y, "waits", c, "it does not read %s, which has legal holds. Replace it with %s",
+                y->holds->name, repair);
     return err_ok();
 }
 
@@ -182,7 +202,7 @@ bool holds_step_allows_files(struct yearly *y, const struct yearly_contract *c)
     if (c->waits_for_holds || c->unshared_hidden <= 0 || given_has(y->given, "holds-checked")) {
         return !c->waits_for_holds;
     }
-    if (can_share(y, c)) {
+    if (can_share(y, c) || c->count_is_hidden) {
         wait_for_sharing(y, c, c);
         return false;
     }

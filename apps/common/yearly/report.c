@@ -74,7 +74,15 @@ static void print_swept(const json_t *contract, bool is_preview)
         printf("  %-20s %10lld %10lld %14lld %14lld\n", text_of(t, "table"), counts[0], counts[1],
                counts[2], counts[3]);
     }
-    if (!has_heading && size_of(contract, "tables") > 0) {
+    bool has_stopped = false;
+    for (size_t i = 0; i < size_of(contract, "tables"); i++) {
+        const json_t *t = item_of(contract, "tables", i);
+        if (json_object_get(t, "fault") != NULL || json_object_get(t, "contested") != NULL) {
+            printf("  %s: its sweep stopped, so more may be due\n", text_of(t, "table"));
+            has_stopped = true;
+        }
+    }
+    if (!has_heading && !has_stopped && size_of(contract, "tables") > 0) {
         printf("  no row is due\n");
     }
 }

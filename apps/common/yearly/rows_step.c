@@ -80,10 +80,13 @@ static void tell_of_table(struct yearly *y, const struct yearly_contract *c, con
 {
     const json_t *fault = json_object_get(table, "fault");
     if (json_object_get(fault, "position") != NULL) {
-        yearly_tell(y, "problems", c, "the sweep of %s stopped at record %lld, by clause %s: %s",
-                    text_of(table, "table"),
-                    (long long)json_integer_value(json_object_get(fault, "position")),
-                    text_of(fault, "clause"), text_of(fault, "reason"));
+        yearly_tell(
+            y, "problems", c,
+            "the sweep of %s stopped at record %lld, by clause %s: %s. To find the row, run "
+            "`concordat row forget %s --dry-run` with a profile that reads the table",
+            text_of(table, "table"),
+            (long long)json_integer_value(json_object_get(fault, "position")),
+            text_of(fault, "clause"), text_of(fault, "reason"), c->is->name);
     } else if (fault != NULL) {
         yearly_tell(y, "problems", c, "the sweep of %s stopped: %s", text_of(table, "table"),
                     text_of(fault, "reason"));
@@ -104,7 +107,7 @@ static err sweep(struct yearly *y, const struct yearly_contract *c, const char *
     json_t *tables = json_object_get(c->report, "tables");
     char repair[RETENTION_REPAIR_SIZE];
     int32_t governed_from = NO_DAY;
-    TRY(retention_repair_command(&c->is->law, repair));
+    TRY(retention_repair_command(&c->is->law, NULL, repair));
     TRY(retention_governed_from(&c->is->law, &governed_from));
     const struct sweep_request request = {.law = &c->is->law,
                                           .signer = signer,
@@ -165,15 +168,18 @@ static bool tell_of_kept(struct yearly *y, const struct yearly_contract *c, cons
 
 static void note_unread_rows(struct yearly *y, const struct yearly_contract *c)
 {
-    yearly_tell(y, "notes", c,
-                "%s examined only as far as this profile reads, so expired rows may remain for "
-                "other roles' runs. %s",
-                sweep_is_supported(law_today(&c->is->law)) ? "the tables without a sweep were"
-                                                           : "it has no sweeps, and was",
-                sweep_is_supported(law_today(&c->is->law))
-                    ? "A `keep` in place of their forget_ events ends that"
-                    : "At feature level 5, `concordat proposal new upgrades TEMPLATE --uses "
-                      "registry.holds` ends that");
+    yearly_tell(
+        y, "notes", c,
+        "%s examined only as far as this profile reads, so expired rows may remain for "
+        "other roles' runs. %s",
+        sweep_is_supported(law_today(&c->is->law)) ? "the tables without a sweep were"
+                                                   : "it has no sweeps, and was",
+        sweep_is_supported(law_today(&c->is->law))
+            ? "A `keep` in place of their forget_ events ends that"
+        : retention_has_template(&c->is->law)
+            ? "At feature level 5, `concordat proposal new upgrades TEMPLATE --uses "
+              "registry.holds` ends that"
+            : "At feature level 5, a version with `include retention(…) with holds` ends that");
 }
 
 static err forget_by_row(struct yearly *y, const struct yearly_contract *c, const char *signer,

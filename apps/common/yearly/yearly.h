@@ -19,6 +19,7 @@ struct yearly_contract {
     json_t *report;       /* part of the run's; NULL unless it is selected */
     /* Its own legal holds that are not in the register. */
     int64_t unshared, unshared_hidden;
+    bool count_is_hidden; /* so it counts as having one */
     json_t *held;         /* set of the people whom the profile sees held in it */
     bool waits_for_holds; /* one could be overlooked, so nothing is deleted */
     bool would_be_swept;  /* in a preview */

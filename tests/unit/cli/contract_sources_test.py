@@ -13,6 +13,7 @@ from pathlib import Path
 CONCORDAT = os.path.abspath(sys.argv[1])
 CONTRACTS = Path(__file__).resolve().parents[3] / "contracts"
 BANK_PAGE = CONTRACTS.parent / "docs/reference/bank.md"
+RETENTION_PAGE = CONTRACTS.parent / "docs/reference/contracts/retention.md"
 HEAD = """rules 1
 contract a.b version 1 effective 2026-07-01
 measure EUR to 0.01
@@ -225,6 +226,79 @@ def test_add_retention():
     write("a.rules", source.replace("// keep", "keep").replace("//   ", "  ").replace("// }", "}"))
     assert "loan" not in run("check", "a.rules", "--retention").stdout
     has(run("check", "a.rules").stdout, '"event":"sweep_loan"')
+
+
+ADD_RETENTION = "new", "a.rules", "--add", "retention", "--signer", "office"
+LEASES = WALLETS + """party warden = "w"
+table lease [id: int] { tenant: party, start: date, ended?: date }
+define today(): date = day(now, "UTC")
+on sign(id: int, tenant: party, start: date) signed by office dated start { clause 2 "Sign"
+  set lease[id] = { tenant: tenant, start: start }
+}
+"""
+
+
+def edit(path, old, new):
+    has(read(path), old)
+    write(path, read(path).replace(old, new))
+
+
+def take_suggestion(table):
+    edit("a.rules", f'// }}\nkeep {table} forever "no period has been decided"', "}")
+    edit("a.rules", "// keep", "keep")
+    edit("a.rules", "//   ", "  ")
+
+
+def test_retention_steps_of_the_manual():
+    write("a.rules", LEASES)
+    said = run(*ADD_RETENTION).stderr
+    has(read("a.rules"), "//   since this.ended if has(this.ended)\n")
+    has(read("a.rules"), "//   while !has(this.ended)\n")
+    take_suggestion("lease")
+    edit("a.rules", "  set lease", '  require !is_closed_for("cases", tenant, start)\n  set lease')
+    policy = re.search(r"allow .*", said)[0]
+    has(" ".join(read(RETENTION_PAGE).split()), policy)
+    has(run("check", "a.rules").stderr, policy)
+    write("a.access", "access 1 for version 1\n" + policy.replace(" hold_count,", "") + "\n")
+    for path in "a.rules", "a.access":
+        has(run("check", path).stderr, "on table hold_count to everybody")
+    write("a.access", f"access 1 for version 1\n{policy}\n")
+    equal(run("check", "a.rules").stderr, "")
+    edit("a.rules", "from clause 10", "from clause 10 with holds")
+    write("a.tests/a.test", re.search(r"include retention_tests.*", said)[0] + " with holds\n")
+    has(tested("a.rules")[-1], "retention: a hold in the register keeps her rows")
+    edit("a.rules", "  of this.tenant", "  of this.tenant page 10000 batch 10000")
+    has(run("check", "a.rules", code=1).stderr, "lower `page` or `batch`")
+
+
+def test_a_custodian_reads_nothing_more():
+    write("a.rules", LEASES)
+    run(*ADD_RETENTION)
+    take_suggestion("lease")
+    before = run("show", "a.rules", "--rights").stdout
+    write("a.rules", read("a.rules").replace("[office]\n", "[office, warden]\n", 1))
+    has(read("a.rules"), "warden]")
+    equal(run("show", "a.rules", "--rights").stdout, before)
+
+
+def test_bank_with_retention():
+    for first, second, clause in (ADD_BANK, ADD_RETENTION, 10), (ADD_RETENTION, ADD_BANK, 20):
+        write("a.rules", WALLETS + paying("pays"))
+        run(*first)
+        has(run(*second).stderr, "on table forgotten to everybody")
+        has(run("check", "a.rules").stdout, '"event":"forget_bank_entry"')
+        write("a.tests/a.test", 'include bank_retention_tests(orderer: "x", '
+                                f'booker: "x", credit: wallet) from clause {clause}\n')
+        has(tested("a.rules")[-1], "nothing is booked or ordered before the floor")
+    # The floor of the entries need not be the main one.
+    edit("a.rules", 'years(kind: "cases")', 'years(kind: "cases" | "bank")')
+    edit("a.rules", "include retention(", 'include retention(kinds: "cases" | "bank", ')
+    edit("a.rules", "include bank_retention(", 'include bank_retention(floor_kind: "bank", ')
+    edit("a.tests/a.test", "orderer:", 'floor_kind: "bank", orderer:')
+    run("test", "a.rules")
+    write("a.rules", re.sub("include bank_retention.*", 'keep bank_entry[ref] { clause 99 "Own" '
+                            "since this.booked of this.who }", read("a.rules")))
+    has(run("check", "a.rules", code=1).stderr, "needs `procedure check_floor(d)`")
 
 
 def test_bank_wallet_writes_off():

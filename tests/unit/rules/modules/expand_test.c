@@ -106,6 +106,23 @@ static const struct example EXPANSIONS[] = {
     {/* A table without a period leaves its reason in the text. */
      "table a { n: int }\ntable b { n: int }\nkeep a,\n    b forever \"sums\"\n", NULL,
      "table a { n: int }\ntable b { n: int }\n// Kept forever: a, b \"sums\"\n"},
+    {/* The reason does not go with a declaration below it. */
+     "table a { n: int }\nkeep a forever \"sums\"\nprocedure p() { }\n"
+     "on e() signed by x dated d() { do p() }\n",
+     NULL, "table a { n: int }\n// Kept forever: a \"sums\"\non e() signed by x dated d() {}\n"},
+    {/* Nor with a `keep`. No hold counts for an office, and `prepare` may add to a tally. */
+     "table a { n: int }\ntable t [k: date] { by: party }\ndefine floor_of(): int = 1\n"
+     "keep a forever \"sums\"\nkeep t[k] {\n  clause 5 \"c\" signed by boss dated k since k of "
+     "nobody\n"
+     "  prepare { tally s: int do count(s) }\n}\nprocedure count(sum) { add a.to to sum }\n",
+     NULL,
+     "table a { n: int }\ntable t [k: date] { by: party }\ndefine floor_of(): int = 1\n"
+     "// Kept forever: a \"sums\"\n\n"
+     "define t_is_past_floor(k: date,\n    floor: date): bool = has(t[k])\n    && k < floor\n"
+     "on forget_t(k: date)\n    signed by boss dated k {\n  clause 5 \"c\"\n"
+     "  let floor = floor_of(\"cases\")\n  require t_is_past_floor(k, floor)\n"
+     "      else \"the retention period is not over\"\n  tally s: int add a.to to s\n"
+     "  add 1 to retention_count.deletions\n  remove t[k]\n}\n"},
     {/* A named signer needs no further check. */
      "table t [k: date] {}\ndefine floor_of(): int = 1\n"
      "keep t[k] { clause 5 \"c\" signed by boss dated k since k }\n",
@@ -164,7 +181,24 @@ static const struct example MISTAKES[] = {
     {TABLE "keep t[k] { clause 1 \"c\" }\n", NULL, "s.rules:3:1: this `keep` needs `since`"},
     {"table t [k: int] {}\nkeep t[k] { clause 1 \"c\" since d }\n", NULL,
      "s.rules:2:1: a `keep` with a period needs `include retention"},
-    {KEEP("  of"), NULL, "s.rules:6:3: expected a section of `keep`"},
+    {KEEP("  of"), NULL, "s.rules:6:3: expected the content of `of`"},
+    {KEEP("  of a\n  whlie !b"), NULL, "s.rules:7:3: `whlie` is no section of `keep`"},
+    {KEEP("  while a > 0 EUR wiht t[k]"), NULL, "s.rules:6:19: `wiht` is no section of `keep`"},
+    {"table t [k: party] {}\nkeep t[k] { clause 1 \"c\" since d }\n", NULL,
+     "s.rules:2:1: rows of 't' name a party, but no legal hold"},
+    {KEEP("  with u[k]") "table u [k: int] { who?: party }\n", NULL,
+     "s.rules:3:1: rows of 'u' name a party"},
+    {KEEP("  with u[k]") "record R { who: party }\ntable u [k: int] { all: list<R, max 3> }\n",
+     NULL, "s.rules:3:1: rows of 'u' name a party"},
+    {KEEP("  prepare { transfer x from a to b }"), NULL, "s.rules:6:13: `prepare` also runs"},
+    {KEEP("  prepare { tally s: int add 1 to t[k].n }"), NULL, "s.rules:6:26: `prepare` also runs"},
+    {KEEP("  prepare { do p() }") "procedure p() { do q() }\nprocedure q() { emit e { } }\n", NULL,
+     "s.rules:9:17: `prepare` also runs"},
+    {KEEP("") "include m()\n", "module m()\nneeds procedure? check(d) for t\n",
+     "s.rules:3:1: this forgets rows of 't', which prevent repeats, so their module needs "
+     "`procedure check(d)`"},
+    {"include m()\n", "module m()\nneeds procedure? check(d) for t\n",
+     "m.rules:2:31: the contract has no table 't'"},
     {KEEP("  of a if"), NULL, "s.rules:6:8: an expression is missing"},
     {KEEP("  dated a\n  dated b"), NULL, "s.rules:7:3: `dated` is given twice"},
     {KEEP("  with t[k, 2]"), NULL, "s.rules:6:8: expected the first keys of 't'"},
