@@ -20,10 +20,6 @@ RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d
             "0.4": "ab91f7fc5f8a56f93452cde6f30355c9d4ac70ddccc14a0ae43f2cd5c3e3f25f"}
 # Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
 EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
-# Since 0.5 these check their signer in a clause, and still accept the organiser's request.
-EXCEPTIONS |= {f"0.4/community.rules: events.forget_{table}: other signers" for table in (
-    "adjustment", "bank_entry", "bank_item", "charged", "closed", "document", "extra",
-    "member", "monthly", "reminder", "series", "unshared", "vat_paid")}
 SAMPLE = """rules 1 contract a.b version 1 effective 2026-01-01
 measure EUR to 0.01
 party p = "p"

@@ -38,6 +38,13 @@ void random_law_init(struct random_law *r, const struct rules_program *program, 
             r->parties[r->party_count++] = event->signers[s];
         }
     }
+    /* Where no event names a signer, only the header says whom the conditions accept. */
+    const bool names_signers = r->party_count > 4;
+    for (size_t p = 0; !names_signers && p < program->party_count; p++) {
+        if (r->party_count < RANDOM_PARTIES) {
+            r->parties[r->party_count++] = program->parties[p]->text;
+        }
+    }
 }
 
 static struct bytes random_text(struct random_law *r, const struct type *t, struct arena *a)
