@@ -268,8 +268,9 @@ class Tries:
 
     def _end_round(self) -> None:
         failures, self._round = list(self._round.values()), {}
-        errors = [f.error for f in failures if f.error]
-        if 2 * len(errors) > len(failures) and not any(f.reason and not f.error for f in failures):
+        asked = [f for f in failures if f.reason != AWAY]  # the others would never serve an officer
+        errors = [f.error for f in asked if f.error]
+        if 2 * len(errors) > len(asked) and not any(f.reason and not f.error for f in asked):
             raise errors[0]
         pause_s = max(self._pause_s * random.uniform(0.5, 1), *(f.pause_s for f in failures))
         self._pause_s = min(2 * self._pause_s, PAUSE_MAX_S)

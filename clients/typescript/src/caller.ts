@@ -159,7 +159,9 @@ export class Attempts {
       ? retry === "never" || SETTLED.includes(reason)
       : FINAL_STATUS.includes(status);
     if (settled && !isElsewhere(miss)) return refusedBy(link, miss);
-    const hopeless = misses.every((one) => one && (isElsewhere(one) || !one.facts.reason));
+    const hopeless = misses.every(
+      (one) => one && (isElsewhere(one) || !one.facts.reason || one.facts.reason === AWAY),
+    );
     const [by, why] = [...this.#last].find(([, one]) => isElsewhere(one)) ?? [];
     return hopeless && by && why ? refusedBy(by, why) : undefined;
   }
