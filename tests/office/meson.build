@@ -10,10 +10,12 @@ office_scripts = {
     files('energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
   ],
   'office_retention': [
-    files('retention_years.py'), ['--rows-only', '--years', '6', '--quarter-hours', '16'],
+    files('retention_years.py'),
+    ['--rows-only', '--years', '5', '--quarter-hours', '2', '--seed', '6'],
   ],
   'office_retention_history': [files('retention_years.py'), []],
   'office_retention_run': [files('retention_run.py'), []],
+  'office_retention_upgrade': [files('retention_upgrade.py'), []],
   'office_tax': [files('tax.py'), ['--years', '1', '--seed', '1']],
 }
 

@@ -1,88 +1,38 @@
 #!/usr/bin/env python3
-"""Twelve equal years of care and energy, with two years of history and three of rows, beside a twin
-ledger that keeps everything. Both must give the same amounts, and only the twin may grow.
+"""Twelve equal years of care, energy and tax, with two years of rows and of history, beside a twin
+ledger that keeps everything. Legal holds are placed and lifted at random.
 
-Taxes are assessed in the first year, or with --rows-only in each: a year's revenue stays."""
+Both ledgers must give the same amounts, a held person must lose nothing, the others must go, and
+only the twin may grow. With --rows-only, the twin has feature level 4, and ends by deleting as
+release 0.4 did."""
 import argparse
 import collections
-import json
+import random
 import signal
 from concurrent.futures import ProcessPoolExecutor
 from datetime import date, timedelta
 from pathlib import Path
 
 import town
-from retention import cases, search
-from retention.cases import CARE, ENERGY, HELD, MARKED, YEARS_KEPT
+from retention import cases, copies, evidence, growth, holds, released_way, search, yearly_run
+from retention.cast import (CARE, ENERGY, FIRST_YEAR, HOLDS, INSTITUTIONS, OFFICE, PAYER, TAX,
+                            people_of)
 
 harness = town.harness
 check, equal = harness.check, harness.equal
 
-FIRST_YEAR = 2027
-HISTORY_DAYS = 730
-STEADY_YEAR = 7
-PERMANENT = {"tree", "requests", "heads", "meta"}
-# These vary by a few entries, with the calendar, elections and the rotation of the authorities.
-VARYING = {"blocks", "records"}
-RENEWAL_OF_AUTHORITIES = 8  # they last ten years
+HISTORY_DAYS = 720           # so that a run's pruning covers the run of two years ago
+RENEWAL_OF_AUTHORITIES = 8   # they last ten years
+QUIET_YEARS = 4              # at the end, without a change of holds, to show that nothing grows
 
-Year = collections.namedtuple("Year", "amounts entries data_bytes backup_bytes")
+Year = collections.namedtuple("Year", "amounts inventory size")
 
 
-def yearly_run(office, history):
-    """As the guides say: raise the floors, forget, prune the directory, and propose the pruning."""
-    today = office.town.today
-    floor = date(today.year - YEARS_KEPT, 1, 1)
-    if floor.year > FIRST_YEAR:
-        office.raise_floors(floor)
-        if floor.year == FIRST_YEAR + 1:
-            check_guards(office)
-        office.forget()
-        office.close_forgotten_parties()
-    if history and today.year - FIRST_YEAR > HISTORY_DAYS / 365:
-        office.go(today + timedelta(7))  # so that the cut is after the run of two years ago
-        office.town.propose_pruning()
-
-
-def check_guards(office):
-    manager, size = office.role(cases.MANAGER), office.ledger_size()
-    [preview] = manager.lines("row", "forget", ENERGY, "--dry-run")
-    tables = {table["table"]: table for table in preview["tables"]}
-    equal((tables["document"]["forgotten"], tables["document"]["kept"][0]["reason"],
-           office.ledger_size()), (4, "under a legal hold", size),
-          "a preview counts, says what stays, and submits nothing")
-    check("under a legal hold" in manager.run("directory", "forget", HELD, "--contract", ENERGY,
-                                              "--force", codes=(1,)).stderr,
-          "a held person is not erased from the people list")
-    office.tell(cases.MANAGER, ENERGY, "place_hold", who="mistyped")
-    warnings = manager.run("row", "forget", ENERGY, "--dry-run").stderr
-    check("mistyped is under" in warnings and HELD not in warnings, "a mistyped hold is noticed")
-    office.tell(cases.MANAGER, ENERGY, "lift_hold", who="mistyped")
-    office.tell(cases.OFFICE, CARE, "place_hold", who="only.in.care")
-    for party, contract, words in ((cases.OFFICE, cases.DOCUMENTS, "only.in.care is under a legal"),
-                                   (cases.COURT, cases.MANDATES, "cannot read (2)")):
-        check(words in office.role(party).run("row", "forget", contract, codes=(1,)).stderr,
-              f"{contract} waits while a contract that reads it may have another hold")
-    office.tell(cases.OFFICE, CARE, "lift_hold", who="only.in.care")
-
-
-def measure(office, amounts):
-    place = office.town
-    bench = place.bench
-    bench.wait_level()
-    harness.wait_for(lambda: not place.pruned_records() or all(
-        place.council.lines("history", "show", "--node", name)[0]["purged"]
-        for name in bench.nodes), "the nodes have rewritten their files")
-    backups = place.folder / "backups"
-    made = place.council.lines("backup", "new", backups, "--keep=1", "--rate=4096", "--config",
-                               bench.lab.path("ville", "node.yaml"))[-1]["backup"]
-    place.council.run("backup", "verify", made, "--from", place.folder / "audit")
-    data = Path(bench.lab.path("ville", "data"))
-    bench.kill("ville", signal.SIGTERM)  # a running node has entries that are in no file yet
-    year = Year(amounts, search.entries(data), search.size_of(data), search.size_of(Path(made)))
-    bench.start("ville")
-    bench.wait_well()
-    return year
+def horizon_of(args):
+    last = FIRST_YEAR + args.years - 1
+    if not args.history:
+        return holds.Horizon(last, last, last)
+    return holds.Horizon(last, last - QUIET_YEARS, last - QUIET_YEARS - holds.PASSED)
 
 
 def rotate_authorities(office):
@@ -94,88 +44,201 @@ def rotate_authorities(office):
         for path in new.glob("ca.*"):
             path.replace(keys / path.name)
     place.renew_certificates()
+    office.renew_certificates()
 
 
-def check_nothing_is_left(office):
-    place = office.town
-    bench = place.bench
-    for name in bench.nodes:  # RocksDB's MANIFEST names deleted keys until it is reopened
-        bench.kill(name, signal.SIGTERM)
-        bench.start(name)
-        bench.wait_well()
-    office.follow_with_mirror()
-    # Copies of RocksDB's MANIFEST, in snapshots and backups, go when later ones replace them.
-    for _ in range(2):
-        office.go(place.today + timedelta(300))
-        place.propose_pruning()
-        office.go(place.today + timedelta(15))
-        measure(office, None)
-    equal(search.holders(office.places(), office.marks), [],
-          f"no node, mirror, backup, audit or directory has {MARKED}")
+def delete_expired(office, draw, args):
+    order = draw.sample(INSTITUTIONS, len(INSTITUTIONS))
+    first_claims = office.town.today.year == FIRST_YEAR + holds.EXPIRED
+    if first_claims:  # the second funder to agree deletes the claims
+        order.sort(key="social".__eq__)
+        equal([office.rows(party, CARE, "claim") for party in (OFFICE, PAYER)], [[], []],
+              "neither the care office nor the payer reads a claim")
+    deleted = yearly_run.run(office, order, prunes=args.history)
+    if first_claims:
+        check(deleted["social"][CARE, "claim"], "yet the office's run deletes claims")
 
 
-def live(args, prunes):
-    years = []
+def work(office, plan, args, deletes):
+    """The short form rests after the last people who may be held. A year's revenue stays, so
+    taxes always end then."""
+    year, last = office.town.today.year, plan.people[-1].year
+    if year <= last or args.history:
+        office.begin_cases(taxes=year <= last)
+        if deletes and year == FIRST_YEAR:
+            send_mail(office)  # the first run only notes what exists
+        office.settle_cases(args.quarter_hours)
+    if year == last and not args.history:
+        office.empty_lists()
+    office.go(date(year, 6, 1))
+    for won in plan.won:
+        if won.year == year:
+            (office.reopen_claim if won.case == "claim" else office.reopen_bill)(won.person)
+
+
+def send_mail(office):
+    return [copies.send_mail(office, contract) for contract in (ENERGY, CARE)]
+
+
+def run_services(office):
+    copies.use_gateway(office, office.members[-1])
+    check(all(send_mail(office)), "messages wait in both outboxes")
+
+
+def change_holds(office, plan, inventory):
+    year = office.town.today.year
+    for hold in plan.holds:
+        if hold.lifted == year:
+            office.role(hold.custodian).run("retention", "lift", hold.person.name)
+    for hold in plan.holds:
+        if hold.placed == year:
+            may_be_gone = year >= hold.person.year + holds.PASSED
+            [held] = office.role(hold.custodian).lines("retention", "hold", hold.person.name,
+                                                       *["--force"] * may_be_gone)
+            equal([one["contract"] for one in held["placed"]], [HOLDS],
+                  f"{year}: {hold.custodian} holds {hold.person}, in the register alone")
+    for dispute in plan.refused:
+        if dispute.year == year:
+            who = dispute.person
+            if dispute.case == "claim":
+                said = office.enter_correction(who, 2, 10, codes=(1,))
+                row = evidence.Item(CARE, "claim", (cases.claim_of(who),))
+            else:
+                said = office.correct_bill(who.name, 1, codes=(1,))
+                row = evidence.Item(TAX, "bill", (f"T-{who.name}",))
+            reason = "retention floor" if row in inventory else "no such"
+            check(reason in said.stdout, f"a late hold does not reopen {row.key[0]}: {reason}")
+
+
+def people_until(year):
+    return [person for one in range(FIRST_YEAR, year + 1) for person in people_of(one)]
+
+
+def take_stock(office, reader, plan, args, deletes):
+    year = office.town.today.year
+    return Year(office.amounts() if args.history or year == plan.horizon.run else None,
+                reader.inventory(people_until(year) if deletes else plan.people),
+                growth.measure(office.town) if args.history else None)
+
+
+def check_files(office, reader, plan, args):
+    """Records name a person until they are pruned, so without a pruning only the places that hold
+    no records are searched."""
+    place, last = office.town, plan.horizon.run
+    if args.history:
+        for name in place.bench.nodes:  # RocksDB's MANIFEST names deleted keys until it is reopened
+            place.bench.kill(name, signal.SIGTERM)
+            place.bench.start(name)
+            place.bench.wait_well()
+        # Copies of the MANIFEST, in snapshots and backups, go when later ones replace them.
+        for _ in range(2):
+            office.go(place.today + timedelta(300))
+            place.propose_pruning()
+            office.go(place.today + timedelta(15))
+            growth.measure(place)
+            reader.follow()
+            copies.follow_as_funder(office)
+        last -= 1  # those prunings end before the last run
+    else:
+        send_mail(office)
+    gone = [person.name for person in people_until(last) if plan.gone_by(person) <= last]
+    marks = [name.encode() for name in gone] + search.marked_keys(office)
+    for name, paths in search.places(office, args.history).items():
+        equal(search.holders(paths, marks), [], f"{name}: no trace of {len(gone)} people")
+
+
+def live(args, plan, deletes):
+    years, draw = {}, random.Random(args.seed)
+    ends_as_released = not deletes and not args.history
+    args.level = 4 if ends_as_released else 5
     with town.founded(date(FIRST_YEAR, 1, 4), args) as place:
-        office = cases.Office(place, counts_entries=args.history)
-        if prunes and args.history:
+        office = cases.Office(place, counts_records=args.history)
+        reader = evidence.Reader(office)
+        if deletes and args.history:
             place.keep_history(HISTORY_DAYS)
-        for n in range(args.years):
-            office.go(date(FIRST_YEAR + n, 1, 5))
-            if n == RENEWAL_OF_AUTHORITIES:
+        for year in range(FIRST_YEAR, plan.horizon.run + 1):
+            office.go(date(year, 1, 5))
+            if year == FIRST_YEAR + RENEWAL_OF_AUTHORITIES:
                 rotate_authorities(office)
-            if prunes:
-                yearly_run(office, args.history)
-            amounts = office.work_a_year(args.quarter_hours)
-            years.append(measure(office, amounts) if args.history else Year(amounts, {}, 0, 0))
-            if prunes:
-                office.follow_with_mirror()
-            if n == 0 and prunes:
-                found = {Path(path).relative_to(place.folder).parts[0]
-                         for path in search.holders(office.places(), office.marks)}
-                check(found >= {"lab", "mirror", cases.MANAGER}, "at first, the search finds her")
-        if prunes:
-            office.repeat_first_year()
-            equal(office.amounts(), years[-1].amounts, "the first year's files book nothing again")
-            rows = office.rows_naming(HELD), office.rows_naming(MARKED)
-            equal(rows, (office.rows_of_held, []), "the held person's rows stay, and only hers")
-            if args.history:
-                check_nothing_is_left(office)
+            if deletes and year >= FIRST_YEAR + holds.PASSED:
+                delete_expired(office, draw, args)
+            work(office, plan, args, deletes)
+            if deletes and (args.history or year == FIRST_YEAR):
+                run_services(office)
+            if deletes and args.history:
+                copies.follow_as_funder(office)
+            if args.history or year >= FIRST_YEAR + holds.PASSED:
+                years[year] = take_stock(office, reader, plan, args, deletes)
+            if deletes and year == FIRST_YEAR:
+                search.check_found(office, args.history)
+            if deletes and year in years:
+                check_gone(people_until(year), plan, year, years[year].inventory)
+            if deletes:
+                change_holds(office, plan, years[year].inventory if year in years else None)
+        if deletes:
+            office.repeat_first_year([person.name for person in people_of(FIRST_YEAR)
+                                      if plan.gone_by(person) <= year])
+            equal(office.amounts(), years[year].amounts,
+                  "the first year's files book nothing again")
+            check_files(office, reader, plan, args)
+        if ends_as_released:
+            released_way.run(office, reader, years[year].inventory)
+        print("deleting:" if deletes else "twin:", place.cost(), flush=True)
     return years
 
 
-def compare_growth(pruned, twin):
-    for n, year in enumerate(pruned, 1):
-        print(json.dumps({"year": n, **year.entries, "data_bytes": year.data_bytes,
-                          "backup_bytes": year.backup_bytes, "twin": twin[n - 1][2:]}))
-    for what in "data_bytes", "backup_bytes":
-        ours, theirs = (getattr(years[-1], what) - getattr(years[STEADY_YEAR - 1], what)
-                        for years in (pruned, twin))
-        check(ours < theirs / 10, f"{what} grow by {ours}, and the twin's by {theirs}")
-    for family in sorted(pruned[-1].entries.keys() - PERMANENT):
-        counts = [year.entries[family] for year in pruned[STEADY_YEAR - 1:]]
-        half = len(counts) // 2
-        gains = (min(counts[half:]) > max(counts[:half]) if family in VARYING
-                 else max(counts) > counts[0])
-        check(not gains, f"{family} does not grow: {counts}; the twin has "
-                         f"{twin[-1].entries[family]}")
+def check_gone(people, plan, year, inventory):
+    gone = [person for person in people if plan.gone_by(person) <= year]
+    left = {person: evidence.tables(items) for person in gone
+            if (items := evidence.mentioning(person.name, inventory))}
+    if gone:
+        equal(left, {}, f"{year}: no row, list, archive or party has any of {len(gone)} people")
+
+
+def check_kept(plan, ours, twin):
+    """What was deleted before her hold began is no longer her case."""
+    compared = set()
+    for year in ours:
+        for person in plan.people:
+            if since := plan.held_since(person.name, year):
+                too_late = (twin[since].inventory.keys() - ours[since].inventory.keys()
+                            if since >= FIRST_YEAR + holds.PASSED else set())
+                expected = {item: content for item, content in twin[year].inventory.items()
+                            if item not in too_late}
+                equal(evidence.losses(person.name, expected, ours[year].inventory), {},
+                      f"{year}: {person}, held since {since}, has lost nothing")
+                if year >= person.year + holds.PASSED:
+                    compared |= {item.table for item in evidence.case_of(person.name, expected)}
+    equal(evidence.PROOFS - compared, set(), "each kind of proof was compared below a floor")
 
 
 def main():
     options = argparse.ArgumentParser(description=__doc__)
+    options.add_argument("--seed", type=int, default=1, help="of the holds and the order of runs")
     options.add_argument("--years", type=int, default=12)
     options.add_argument("--rows-only", dest="history", action="store_false",
-                         help="prune no history; six years are then enough")
+                         help="prune no history; five years are then enough")
     options.add_argument("--quarter-hours", type=int, default=960, help="read in a year")
     options.add_argument("--verbose", action="store_true", help="print each command")
     options.add_argument("--keep", action="store_true", help="leave the ledgers and the files")
-    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=4))
+    args = options.parse_args(namespace=argparse.Namespace(prune=False))
+    if args.years < (12 if args.history else 5):
+        options.error("too few years for every kind of hold")
+    plan = holds.invent(args.seed, horizon_of(args))
+    print(f"seed {args.seed}:\n{plan}", flush=True)
     with ProcessPoolExecutor(2) as pool:  # each town's calendar is in the environment
-        pruned, twin = pool.map(live, (args, args), (True, False))
-    for n, (ours, theirs) in enumerate(zip(pruned, twin), 1):
-        equal(ours.amounts, theirs.amounts, f"year {n} gives the twin's amounts")
+        ours, twin = pool.map(live, (args, args), (plan, plan), (True, False))
+    for year in ours:
+        if ours[year].amounts:
+            equal(ours[year].amounts, twin[year].amounts, f"{year} gives the twin's amounts")
+    check_kept(plan, ours, twin)
     if args.history:
-        compare_growth(pruned, twin)
+        for year in ours.values():  # each floor that was ever raised stays, for the holds
+            year.size.entries["rows"] -= sum(item.table == "former_floor"
+                                             for item in year.inventory)
+        sizes = [[year.size for year in years.values()] for years in (ours, twin)]
+        growth.report(*sizes)
+        growth.check(*sizes, settled=plan.horizon.lift - FIRST_YEAR + 1)
 
 
 if __name__ == "__main__":

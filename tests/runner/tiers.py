@@ -84,6 +84,7 @@ FULL_ONLY = [
     "rules_matrix",                           # builds with other compilers
     "office_nodes_*",                         # CI runs the bank files with `office_energy`
     "office_energy_upgrade",                  # CI runs a story on this release
+    "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "office_retention_run",                   # CI runs the command in `office_retention`
     "catchup", "large_tables", "person_reads_cost",       # costs at size
