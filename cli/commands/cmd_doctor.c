@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "apps/common/directory/folder.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
@@ -56,6 +57,14 @@ static const char *node_profile(struct doctor *d, const char *node_config, const
     return node_config != NULL && access(path, F_OK) == 0 ? path : NULL;
 }
 
+static const char *own_directory(struct doctor *d, const struct profile *p)
+{
+    char path[PATH_MAX];
+    return folder_default_directory(p, path) && may_exist(path)
+               ? arena_text(&d->arena, bytes_text(path))
+               : NULL;
+}
+
 static void check_ledger(const struct given *g, struct doctor *d)
 {
     const struct diagnosis part = doctor_part(d, "profile");
@@ -76,6 +85,7 @@ static void check_ledger(const struct given *g, struct doctor *d)
         return;
     }
     d->profile = arena_text(&d->arena, bytes_text(p.path));
+    d->own_directory = profile_available(g) ? own_directory(d, &p) : NULL;
     addresses_find(&p, NULL);
     doctor_find_removal(d, config_of(g, &SERVICES[0]), &p);
     doctor_check_ledger(d, &p);
@@ -141,6 +151,7 @@ static int run(const struct given *g)
             SERVICES[i].check(&d, config);
         }
     }
+    doctor_check_own_directory(&d);
     const bool good = count_level(d.findings, DIAGNOSIS_PROBLEM) == 0;
     if (g->json) {
         show_json_line(json_pack("{sb sO}", "good", good, "findings", d.findings));
@@ -160,8 +171,9 @@ const struct command DOCTOR = {
     "Try each part of an installation, and name the remedies\n\n"
     "Checks credentials, nodes, clock, gateway, proxy, sign-up, backups, lists and\n"
     "mail, and lists the protections that are off. Run it as root on the server. It\n"
-    "checks the installed services, or only those whose files you name. The exit code\n"
-    "is 1 if there is a problem.",
+    "checks the installed services, or only those whose files you name. Without a\n"
+    "gateway, it checks the profile's directory. The exit code is 1 if there is a\n"
+    "problem.",
     OPTIONS,
     "  concordat doctor\n"
     "  concordat doctor --gateway-config gateway.yaml --profile founding/profile.json --json\n",

@@ -1,4 +1,4 @@
-/* The ledger's backups, and the gateway's directory with its lists, archive and backup. */
+/* The ledger's backups, and the directory with its lists, archive and backup. */
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,7 +16,6 @@
 enum { HOUR_S = 3600, BACKUP_HOURS_MAX = 72 };
 
 #define SEE_BACKUP_LOG "see `journalctl -u concordat-backup`, then start that service"
-#define SEE_DIRECTORY_LOG "see `journalctl -u concordat-directory-backup`"
 
 static void report_backup(struct doctor *d, const struct backup *b)
 {
@@ -116,7 +115,11 @@ static void report_lists(struct doctor *d, const char *contract, const json_t *l
 static struct tool_result run_verify(struct doctor *d, const char *directory, const char *contract)
 {
     enum { SETPRIV_WORDS = 4 };
-    const char *profile = d->lists_profile != NULL ? d->lists_profile : d->profile;
+    const char *profile =
+        d->has_gateway_directory && d->lists_profile != NULL ? d->lists_profile : d->profile;
+    /* Only a directory that is not named leads to this ledger's subdirectory. */
+    const char *option =
+        d->has_gateway_directory ? arena_printf(&d->arena, "--directory=%s", directory) : NULL;
     char *self = realpath("/proc/self/exe", NULL);
     struct stat owner;
     struct stat readers;
@@ -131,9 +134,9 @@ static struct tool_result run_verify(struct doctor *d, const char *directory, co
                                     "directory",
                                     "verify",
                                     contract,
-                                    arena_printf(&d->arena, "--directory=%s", directory),
                                     arena_printf(&d->arena, "--profile=%s", profile),
                                     "--json",
+                                    option,
                                     NULL};
         result = doctor_run(d, owner.st_uid == geteuid() ? argv + SETPRIV_WORDS : argv, 0);
     }
@@ -143,7 +146,9 @@ static struct tool_result run_verify(struct doctor *d, const char *directory, co
 
 static void verify_contract(struct doctor *d, const char *directory, const char *contract)
 {
-    const char *remedy = "run the doctor as root, and name the list's owner under `managers`";
+    const char *remedy = d->has_gateway_directory
+                             ? "run the doctor as root, and name the list's owner under `managers`"
+                             : "run the doctor as the list's owner, with her profile";
     if (d->level == 0) {
         diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, "let the ledger answer first",
                       "%s: lists and archive were not verified", contract);
@@ -159,15 +164,23 @@ static void verify_contract(struct doctor *d, const char *directory, const char 
     json_decref(report);
 }
 
+static const char *late_backup_remedy(struct doctor *d)
+{
+    return d->has_gateway_directory
+               ? "see `journalctl -u concordat-directory-backup`"
+               : arena_printf(&d->arena, "run `concordat-directory-backup run %s`",
+                              d->own_directory);
+}
+
 static void report_directory_check(struct doctor *d, struct backup_reading check)
 {
     const struct diagnosis backups = doctor_part(d, "backups");
     const long long hours = check.seconds / HOUR_S;
     if (check.overdue && check.seconds < 0) {
-        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_DIRECTORY_LOG,
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, late_backup_remedy(d),
                       "no check of the directory's backup has finished");
     } else if (check.overdue) {
-        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_DIRECTORY_LOG,
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, late_backup_remedy(d),
                       "the directory's backup has not been read for %lld days", hours / 24);
     } else if (check.seconds < 0) {
         diagnosis_add(backups, DIAGNOSIS_SKIPPED,
@@ -185,7 +198,11 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
     struct folder folder = {.path = ""};
     snprintf(folder.path, sizeof folder.path, "%s", folder_path);
     const struct backup_age age = backup_age_read(&folder);
-    if (!age.configured) {
+    if (!age.configured && !d->has_gateway_directory) {
+        /* An office may back its machine up by other means. */
+        diagnosis_add(backups, DIAGNOSIS_OFF, "see docs/how-to/operate/back-up-the-directory.md",
+                      "concordat-directory-backup is not set up for %s", d->own_directory);
+    } else if (!age.configured) {
         diagnosis_add(backups, DIAGNOSIS_PROBLEM,
                       "set `directory` under `backups` in settings.yaml",
                       "people lists and issued documents are in no backup");
@@ -194,7 +211,7 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
                       "the directory's backup was damaged when it was read %lld hours ago",
                       (long long)age.check.seconds / HOUR_S);
     } else if (age.overdue) {
-        diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_DIRECTORY_LOG,
+        diagnosis_add(backups, DIAGNOSIS_PROBLEM, late_backup_remedy(d),
                       "the backup of people lists and issued documents is overdue");
     } else {
         diagnosis_add(backups, DIAGNOSIS_OK, NULL, "the directory's backup is %lld minutes old",
@@ -227,7 +244,7 @@ static int is_contract_folder(const struct dirent *entry)
     return name_party_valid(bytes_text(entry->d_name));
 }
 
-void doctor_check_directory(struct doctor *d, const char *directory)
+static void check_directory(struct doctor *d, const char *directory)
 {
     struct dirent **entries = NULL;
     const int count = scandir(directory, &entries, is_contract_folder, alphasort);
@@ -244,4 +261,17 @@ void doctor_check_directory(struct doctor *d, const char *directory)
         free(entries[i]);
     }
     free((void *)entries);
+}
+
+void doctor_check_directory(struct doctor *d, const char *directory)
+{
+    d->has_gateway_directory = true;
+    check_directory(d, directory);
+}
+
+void doctor_check_own_directory(struct doctor *d)
+{
+    if (!d->has_gateway_directory && d->own_directory != NULL) {
+        check_directory(d, d->own_directory);
+    }
 }

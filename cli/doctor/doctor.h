@@ -11,8 +11,10 @@ struct doctor {
     struct arena arena;
     const char *profile;       /* the file with which the ledger was asked; NULL: none */
     const char *lists_profile; /* one that reads as the lists' owners; NULL: none */
-    uint32_t level;            /* the ledger's feature level; 0: no node has answered */
-    bool is_removed;           /* this machine's node was removed from the ledger */
+    const char *own_directory; /* that of the user's profile; NULL: it has none */
+    bool has_gateway_directory;
+    uint32_t level;  /* the ledger's feature level; 0: no node has answered */
+    bool is_removed; /* this machine's node was removed from the ledger */
 };
 
 static inline struct diagnosis doctor_part(const struct doctor *d, const char *part)
@@ -33,6 +35,9 @@ void doctor_check_backups(struct doctor *d, const struct config *c);
 /* This machine's gateway, with its proxy, sign-up and directory. */
 void doctor_check_gateway(struct doctor *d, const char *config);
 void doctor_check_directory(struct doctor *d, const char *directory);
+
+/* The directory of the user's profile, unless a gateway has one. Call it after the gateway. */
+void doctor_check_own_directory(struct doctor *d);
 
 void doctor_check_mail(struct doctor *d, const char *config);
 

@@ -116,6 +116,14 @@ bool folder_is_foreign(const struct folder *f)
     return !f->in_job && f->claimant[0] == '\0';
 }
 
+bool folder_default_directory(const struct profile *profile, char ret[PATH_MAX])
+{
+    struct directory d;
+    const bool fits = find_directory(NULL, profile, &d);
+    snprintf(ret, PATH_MAX, "%s", d.root);
+    return fits;
+}
+
 static void add_contracts(const char *root, json_t *contracts)
 {
     struct dirent **files = NULL;

@@ -35,6 +35,9 @@ err folder_open(const char *option, struct session *s, const char *contract,
 /* Whether the user has named a directory in which this folder belongs to another ledger. */
 bool folder_is_foreign(const struct folder *f);
 
+/* The directory of commands that name none. False if its path is too long. */
+bool folder_default_directory(const struct profile *profile, char ret[PATH_MAX]);
+
 /* The contracts for which this ledger may have a folder, as the keys of a new object. */
 json_t *folder_contracts(const char *option, const struct profile *profile);
 

@@ -214,6 +214,10 @@ def stored_data(it):
     checked.touch()
     (damaged := marker.with_name(".damaged")).touch()
     it.names("backups", "was damaged when it was read", "new repository")
+    done = it.bench.run("doctor", profile=it.bench.role(OWN), code=1)
+    check("was damaged when it was read" in done.stdout,
+          "without a gateway, the directory beside the profile is checked")
+    check(f"archive of {OWN} are intact" in done.stdout, "with its lists")
     damaged.unlink()
     with it.keeping(index := it.office.stored.with_suffix(".db")):
         os.truncate(index, 5000)
