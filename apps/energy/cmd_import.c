@@ -133,7 +133,10 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "corrected", json_integer((json_int_t)c->corrected));
     json_object_set_new(all, "differ", json_integer((json_int_t)im->summary.change_count));
     json_object_set_new(all, "changes", summary_changes_json(&im->summary));
+    json_t *expired = reasons_json(&im->expired);
     json_object_set_new(all, "not_sent", reasons_json(&im->kept));
+    json_array_extend(json_object_get(all, "not_sent"), expired);
+    json_decref(expired);
     json_object_set_new(all, "waiting", reasons_json(&im->waits));
     json_object_set_new(all, "stopped", json_boolean(im->plan->fault_count > 0));
     json_object_set_new(all, "shares", json_string(im->by_operator ? "operator" : "ledger"));
@@ -186,6 +189,10 @@ static void show_table(const struct import *im)
     if (im->kept.count > 0) {
         puts("\nSettled otherwise, and the contract takes no such correction; not sent:");
         print_reasons(&im->kept, "slots");
+    }
+    if (im->expired.count > 0) {
+        puts("\nBefore the retention floor; not sent:");
+        print_reasons(&im->expired, "slots");
     }
     if (im->waits.count > 0) {
         puts("\nNot complete; not sent before all readings are there:");

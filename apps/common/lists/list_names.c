@@ -51,6 +51,24 @@ static bool is_only_registered(const struct check_names_reply *r, struct bytes n
     return false;
 }
 
+/* A contract that has deleted a member cannot tell her name from a stranger's. */
+static void tell_taken(const struct list_import *m, unsigned long long line, const char *name,
+                       bool deletes_members)
+{
+    if (deletes_members) {
+        complain(EXIT_REFUSED,
+                 "%s:%llu: %s is known to the ledger, but is no member of %s. If `retention run` "
+                 "has deleted this former member, delete her line; otherwise choose another name, "
+                 "or confirm with --same-person %s",
+                 m->path, line, name, m->law->name, name);
+    } else {
+        complain(EXIT_REFUSED,
+                 "%s:%llu: the name %s is already in use outside %s; choose another name, or "
+                 "confirm with --same-person %s",
+                 m->path, line, name, m->law->name, name);
+    }
+}
+
 static err check_batch(struct list_import *m, struct batch *b)
 {
     struct check_names_reply *r = NULL;
@@ -70,13 +88,7 @@ static err check_batch(struct list_import *m, struct batch *b)
                 continue;
             }
             json_array_append_new(m->taken, json_string(name));
-            complain(EXIT_REFUSED,
-                     "%s:%llu: the name %s is already in use outside %s; choose another name, or "
-                     "confirm with --same-person %s%s",
-                     m->path, (unsigned long long)b->lines[i], name, m->law->name, name,
-                     floors.earliest == NO_DAY
-                         ? ""
-                         : ". If `row forget` has removed this member, delete her line");
+            tell_taken(m, b->lines[i], name, floors.earliest != NO_DAY);
         }
     }
     b->count = 0;

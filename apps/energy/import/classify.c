@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/retention/retention.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -16,6 +17,7 @@ enum { EVENT_JSON_MAX = 4 << 20, NAMES_MAX = 160 };
 struct judging {
     struct import *im;
     size_t cancelled;
+    int32_t floor; /* of the readings, or NO_DAY */
     struct import_reasons untyped;
     struct import_reason before; /* the contract's first day */
 };
@@ -212,6 +214,19 @@ static err find_correction(struct import *im, const struct slot_event *e,
     return err_ok();
 }
 
+/* What is left of the slot, such as a held member's reading, says nothing about the rest. */
+static void keep_expired(struct judging *j, const struct slot_event *e, struct unit *ret)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(j->floor, day);
+    const char *why = arena_printf(
+        &j->im->arena,
+        "%s retains its readings only from %s; earlier ones cannot be compared or corrected",
+        j->im->law->name, day);
+    import_reason(&j->im->expired, bytes_text(""), bytes_text(why), e->start_s);
+    ret->state = UNIT_KEPT;
+}
+
 /* Rows of this slot are still at hand: this asks nobody. */
 static err note_changes(struct import *im, const struct slot_event *e)
 {
@@ -332,6 +347,8 @@ static err judge_event(struct judging *j, const struct slot_event *e)
         unit.state = UNIT_KNOWN;
     } else if (c.same) {
         unit.state = UNIT_SAME;
+    } else if (e->day < j->floor) {
+        keep_expired(j, e, &unit);
     } else {
         TRY(find_correction(im, e, &c, &unit));
         TRY(note_changes(im, e));
@@ -397,10 +414,13 @@ void import_note_outside(struct import *im)
 
 err import_judge(struct import *im)
 {
+    struct retention_floors floors;
+    TRY(retention_read_floors(im->law, "readings", &floors));
     struct judging *j = mem_new(1, sizeof *j);
     struct slot_event e;
     err r = err_ok();
     j->im = im;
+    j->floor = floors.earliest;
     arena_init(&im->arena, IMPORT_ARENA);
     summary_init(&im->summary, im->plan, im->meter);
     import_begin(im);

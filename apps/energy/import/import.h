@@ -94,6 +94,7 @@ struct import {
     struct law_event foreign; /* the first event that --as cannot sign; or no facts */
     struct import_counts counts;
     struct import_reasons refused, kept, waits; /* by the ledger; not sent */
+    struct import_reasons expired;              /* not sent either: before the retention floor */
     struct errtext why;
     /* A pass over the files: */
     struct slots slots;

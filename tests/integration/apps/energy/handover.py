@@ -314,6 +314,16 @@ def forget_after_handover(c: OldCommunity) -> None:
     for _ in range(2):
         upgrade(c.bench, "community", c.first, change, "--repair")
     equal(kept(), ["under a legal hold"], "after it, only the held member's stay")
+    path = write(c.bench, "old.csv", "start,roof,free.flat,held.flat\n" + "".join(
+        f"{c.first}T10:{minute}:00Z,200,200,200\n" for minute in ("00", "15")))
+    said = c.run(OLD, "community", "import", "readings", path, "--contract", c.name, "--as", OLD,
+                 "--unit=kWh", "--plausible", "--dry-run", code=1).stdout
+    check(f"retains its readings only from {month(-29)}" in said,
+          "an old file's import names the floor")
+    path = write(c.bench, "old.csv", "owner,meter\nenedis,new.flat\n")
+    said = c.run(NEW, "community", "import", "members", path, "--contract", c.name, code=1).stderr
+    check("If `retention run` has deleted this former member" in said,
+          "a name in use may be that of a deleted member")
 
 
 def name_kept_roles(bench: Any) -> None:
