@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_floor.h"
 #include "apps/common/bank/bank_mentions.h"
 #include "apps/common/bank/bank_origins.h"
 #include "apps/common/bank/bank_rejections.h"
@@ -283,6 +284,17 @@ static void set_hints(struct bank_account *a, struct match *m)
     }
 }
 
+static err read_floors(struct bank_account *a, struct match *m)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        struct retention_floors own;
+        TRY(forward(a, i, bank_floor_read(&a->tables[i], &own)));
+        m->floor = i == 0 || own.earliest < m->floor ? own.earliest : m->floor;
+        m->latest_floor = i == 0 || own.latest > m->latest_floor ? own.latest : m->latest_floor;
+    }
+    return err_ok();
+}
+
 err bank_account_read(struct bank_account *a, struct match *m)
 {
     size_t order_count = 0;
@@ -298,6 +310,7 @@ err bank_account_read(struct bank_account *a, struct match *m)
     a->others = json_array();
     TRY(a->orders_only ? err_ok() : read_elsewhere(a));
     TRY(bank_account_read_bookings(a));
+    TRY(read_floors(a, m));
     m->orders = arena_new(&a->tables->arena, order_count + 1, sizeof *m->orders);
     for (size_t i = 0; i < a->count; i++) {
         for (size_t k = 0; k < a->tables[i].order_count; k++) {

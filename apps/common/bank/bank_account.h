@@ -27,7 +27,7 @@ struct bank_account {
 };
 
 /* Reads what the statements and words of `m` need from the ledger, and sets its orders, bookings,
- * contracts and hints. */
+ * contracts, floors and hints. */
 err bank_account_read(struct bank_account *a, struct match *m) ERR_MUST_USE;
 
 /* Reads `bookings` again. */

@@ -4,6 +4,8 @@
 
 #include "apps/common/bank/bank_late.h"
 #include "apps/common/bank/bank_repeated.h"
+#include "apps/common/retention/retention.h"
+#include "apps/formats/bank/match_floor.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -15,7 +17,7 @@ struct report {
     const struct camt_statement *last; /* the latest, preferably with balances */
     json_t *booked, *left, *kept, *strays;
     int64_t unbooked_cents; /* left or kept, up to the statements' last day */
-    int64_t ledger_cents;   /* booked on the days of the statements */
+    int64_t ledger_cents;   /* booked on the days of the statements, from the floor on */
     int64_t ledger_balance; /* booked up to their last day */
 };
 
@@ -40,11 +42,24 @@ static json_t *tell_left(struct report *u, const struct match_booking *k,
     return j;
 }
 
+/* Only with several floors: before all of them, nothing is matched. */
+static const char *with_expiry(struct report *u, const struct movement *v,
+                               const struct camt_payment *p, const char *why)
+{
+    const struct match *m = u->of.match;
+    return v->entry->day < m->floor || match_floor_may_keep(m, v, p)
+               ? why
+               : arena_printf(&u->books->arena,
+                              "%s; it is not kept, since a contract may have deleted its booking",
+                              why);
+}
+
 static void tell_question(struct report *u, const struct match_left *left)
 {
     json_t *choices =
         left->choices[0] == NULL ? NULL : json_pack("[s,s]", left->choices[0], left->choices[1]);
-    json_object_update_new(tell_left(u, &left->booking, left->payment, left->why, left->kept),
+    const char *why = with_expiry(u, left->movement, left->payment, left->why);
+    json_object_update_new(tell_left(u, &left->booking, left->payment, why, left->kept),
                            json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "waits_for",
                                      left->waits_for, "duplicate_of", left->duplicate_of, "cause",
                                      left->cause, "debit_of", left->debit_of, "return_of",
@@ -58,7 +73,7 @@ static void tell_refusal(struct report *u, const struct match_step *s, const cha
     if (hint != NULL && s->booking.cents < 0 && s->batch == NULL && s->of == NULL) {
         why = arena_printf(&u->books->arena, "%s; %s", why, hint);
     }
-    tell_left(u, &s->booking, s->payment, why, s->kept);
+    tell_left(u, &s->booking, s->payment, with_expiry(u, s->movement, s->payment, why), s->kept);
 }
 
 static json_t *report_doubles(struct report *u)
@@ -113,6 +128,43 @@ static json_t *report_superfluous(const struct match *m)
     return refs;
 }
 
+static json_t *report_like_orders(struct report *u)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < u->of.match->step_count; i++) {
+        const struct match_step *s = &u->of.match->steps[i];
+        if (s->like_order != NULL && u->of.events[i].refusal == NULL) {
+            json_array_append_new(
+                all, json_pack("{s:s,s:s}", "ref", s->assigned_as, "order", s->like_order->id));
+            complain(EXIT_DONE,
+                     "warning: %s has the amount of the order %s of %s, which stays open; if it is "
+                     "that order, import its statement with --assign '%s=%s'",
+                     s->assigned_as, s->like_order->id, s->booking.who, s->assigned_as,
+                     s->like_order->id);
+        }
+    }
+    return all;
+}
+
+/* Without names or accounts, which may be those of erased people. */
+static json_t *report_before_floor(struct report *u)
+{
+    const struct match *m = u->of.match;
+    json_t *entries = json_array();
+    for (size_t i = 0; i < m->expired_count; i++) {
+        json_array_append_new(entries, booking_json(u->books, &m->expired[i]));
+    }
+    if (m->expired_count > 0) {
+        complain(EXIT_DONE,
+                 "entries before the retention floor %s are neither booked nor kept; their "
+                 "bookings may have been deleted",
+                 bank_tables_day(u->books, m->floor));
+    }
+    return json_pack("{s:s?,s:s,s:o}", "day",
+                     m->floor == NO_DAY ? NULL : bank_tables_day(u->books, m->floor), "net",
+                     bank_tables_amount(u->books, m->before_floor_cents), "entries", entries);
+}
+
 static json_t *report_transfers(struct report *u)
 {
     json_t *all = json_array();
@@ -140,7 +192,7 @@ static json_t *report_correctable(struct report *u)
         struct match_booking k = bookings->list[i];
         const size_t size = strcspn(k.ref, "#");
         const bool whole = k.ref[size] == '\0' || k.ref[size + 1] == 'r';
-        if (whole && !k.undone && match_explains(m, &k) &&
+        if (whole && !k.undone && match_explains(m, &k) && k.day >= m->floor &&
             map_get(&ordered, bytes_text(k.ref)) == NULL) {
             k.ref = arena_text(&u->books->arena, bytes_of(k.ref, size));
             json_array_append_new(all, booking_json(u->books, &k));
@@ -192,6 +244,9 @@ static void count_booking(struct report *u, const struct match_booking *k)
     if (explained || k->day <= u->last->closing_day) {
         u->ledger_balance += k->cents;
     }
+    if (match_is_before_floor(u->of.match, k)) {
+        return;
+    }
     const bool expected = k->account != MATCH_OTHER_ACCOUNT && is_covered(c, k->day);
     if (explained || expected) {
         u->ledger_cents += k->cents;
@@ -219,13 +274,21 @@ static json_t *report_assumed(const struct match *m, bool balanced)
 static bool movements_agree(const struct report *u)
 {
     const struct match *m = u->of.match;
-    return u->ledger_cents + m->skipped_cents + m->cancelled_cents == m->in_cents + m->out_cents;
+    return u->ledger_cents + m->skipped_cents + m->cancelled_cents + m->before_floor_cents ==
+           m->in_cents + m->out_cents;
+}
+
+/* Deleted bookings leave one sum, without days. All of them precede the floor, since none counts
+ * before the bank's day, so that sum belongs to every balance from the floor's eve on. */
+static bool knows_balance(const struct report *u)
+{
+    return (int64_t)u->last->closing_day + 1 >= u->of.match->latest_floor;
 }
 
 /* By how much the bank's closing balance exceeds the ledger's; 0 if it is not known. */
 static int64_t balance_difference(const struct report *u)
 {
-    return u->last->has_balances ? u->last->closing - u->ledger_balance : 0;
+    return u->last->has_balances && knows_balance(u) ? u->last->closing - u->ledger_balance : 0;
 }
 
 static json_t *make_report(struct report *u)
@@ -258,13 +321,14 @@ static json_t *make_report(struct report *u)
     u->ledger_balance += u->of.account->unread_cents;
     /* If all that was ever booked is the balance, other statements of these days had the rest. */
     int64_t bank = m->in_cents + m->out_cents;
-    bool whole = last->has_balances && u->ledger_balance + m->skipped_cents == last->closing;
+    bool whole = last->has_balances && knows_balance(u) &&
+                 u->ledger_balance + m->skipped_cents == last->closing;
     bool equal = json_array_size(u->left) == 0 && (movements_agree(u) || whole || partial);
     if (equal) {
         json_array_clear(u->strays);
     }
     return json_pack(
-        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s},s:s,s:b,s:O*,s:o}",
+        "{s:b,s:I,s:I,s:I,s:O,s:O,s:O,s:{s:s,s:s,s:s,s:s?,s:s?},s:{s:s,s:s?},s:s,s:b,s:O*,s:o}",
         "dry_run", u->of.dry, "statements", (json_int_t)camt_read_count(m->camt), "there",
         (json_int_t)m->there, "pending", (json_int_t)pending, "booked", u->booked, "left", u->left,
         "ledger_only", u->strays, "bank", "in", bank_tables_amount(b, m->in_cents), "out",
@@ -272,7 +336,7 @@ static json_t *make_report(struct report *u)
         last->has_balances ? bank_tables_amount(b, last->closing) : NULL, "day",
         last->has_balances || last->count > 0 ? bank_tables_day(b, last->closing_day) : NULL,
         "ledger", "net", bank_tables_amount(b, u->ledger_cents), "balance",
-        bank_tables_amount(b, u->ledger_balance), "skipped",
+        knows_balance(u) ? bank_tables_amount(b, u->ledger_balance) : NULL, "skipped",
         bank_tables_amount(b, m->skipped_cents), "equal", equal, "mapping", u->of.mapping,
         "assumed_duplicates", report_assumed(m, whole));
 }
@@ -299,8 +363,10 @@ static void print_unbooked(const json_t *list, const char *label)
     }
 }
 
-static void print_lines(const struct report *u, const json_t *transfers)
+static void print_lines(const struct report *u, const json_t *r)
 {
+    const json_t *transfers = json_object_get(r, "own_transfers");
+    const json_t *expired = json_object_get(json_object_get(r, "before_floor"), "entries");
     size_t i;
     json_t *one;
     json_array_foreach(u->booked, i, one)
@@ -313,6 +379,11 @@ static void print_lines(const struct report *u, const json_t *transfers)
     {
         printf("%s %16s  skipped   %s, a transfer between this and the contract's account %s\n",
                field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "iban"));
+    }
+    json_array_foreach(expired, i, one)
+    {
+        printf("%s %16s  before the retention floor  %s\n", field(one, "day"), field(one, "amount"),
+               field(one, "ref"));
     }
     print_unbooked(u->left, "NOT BOOKED");
     print_unbooked(u->kept, "STILL NOT BOOKED");
@@ -336,8 +407,11 @@ static void print_difference(const struct report *u)
     }
     if (rest != 0) {
         printf("    %s is skipped money, a rejected order that is taken back on another day, money "
-               "from before the contract or of another account, or on a missing statement\n",
-               bank_tables_amount(b, rest));
+               "from before the contract or of another account, or on a missing statement%s\n",
+               bank_tables_amount(b, rest),
+               u->of.match->latest_floor == NO_DAY
+                   ? ""
+                   : "; or it was still unbooked when `retention run` deleted its entry");
     }
 }
 
@@ -354,6 +428,18 @@ static void print_sums(const struct report *u, const json_t *r)
     }
     if (u->of.match->cancelled_cents != 0) {
         printf("%-8s %18s\n", "rejected", field(r, "cancelled"));
+    }
+    if (u->of.match->before_floor_cents != 0) {
+        printf("%-8s %18s\n", "too old", field(json_object_get(r, "before_floor"), "net"));
+    }
+    if (!knows_balance(u)) {
+        printf("the ledger has no balance for %s: of the bookings before the retention floor %s, "
+               "only the sum is retained\n",
+               bank_tables_day(u->books, u->last->closing_day),
+               bank_tables_day(u->books, u->of.match->latest_floor));
+    }
+    if (!knows_balance(u) && u->last->closing_day < u->of.match->floor) {
+        return; /* nothing was compared */
     }
     if (equal && !movements_agree(u)) {
         printf("the movements differ, %s\n",
@@ -375,9 +461,12 @@ static void print_report(const struct report *u, const json_t *r)
 {
     json_int_t pending = json_integer_value(json_object_get(r, "pending"));
     bank_status_print(r);
-    print_lines(u, json_object_get(r, "own_transfers"));
+    print_lines(u, r);
     printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
            u->of.dry ? "would be booked" : "booked", u->of.match->there, json_array_size(u->left));
+    if (u->of.match->expired_count > 0) {
+        printf(", %zu before the retention floor", u->of.match->expired_count);
+    }
     if (pending > 0) {
         printf(", %lld pending at the bank", (long long)pending);
     }
@@ -424,6 +513,8 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_object_set_new(report, "double_bookings", report_doubles(&u));
     json_object_set_new(report, "not_skipped", report_not_skipped(outcome->match));
     json_object_set_new(report, "superfluous", report_superfluous(outcome->match));
+    json_object_set_new(report, "like_orders", report_like_orders(&u));
+    json_object_set_new(report, "before_floor", report_before_floor(&u));
     json_object_set_new(report, "own_transfers", report_transfers(&u));
     json_object_set_new(report, "repeated_orders",
                         bank_repeated_report(outcome->account, outcome->match, outcome->events));

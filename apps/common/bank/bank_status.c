@@ -25,7 +25,7 @@ void bank_status_apply(struct bank_account *a, struct match *m, struct bank_stat
         .match = m,
         .was_open = arena_new(arena, m->order_count + 1, sizeof(bool)),
         .events = arena_new(arena, m->order_count + 1, sizeof(struct bank_tables_event *))};
-    status_match_run(m->camt, m->orders, m->order_count, &ret->reports);
+    status_match_run(m->camt, m->orders, m->order_count, m->latest_floor, &ret->reports);
     for (size_t i = 0; i < m->order_count; i++) {
         struct match_order *o = &m->orders[i];
         if (o->rejection != NULL && o->state == MATCH_OPEN) {
@@ -123,11 +123,10 @@ static bool add_rejections(const struct bank_status *s, bool everything, json_t 
 /* An archive of statements may hold reports on other users of the account. */
 static bool add_notes(const struct bank_status *s, json_t *list)
 {
-    static const char *const KINDS[] = {[STATUS_NOTE_PROGRESS] = "progress",
-                                        [STATUS_NOTE_REJECTED] = "rejected",
-                                        [STATUS_NOTE_PAYEE] = "payee",
-                                        [STATUS_NOTE_FOREIGN] = "unknown",
-                                        [STATUS_NOTE_UNCLEAR] = "unclear"};
+    static const char *const KINDS[] = {
+        [STATUS_NOTE_PROGRESS] = "progress",    [STATUS_NOTE_REJECTED] = "rejected",
+        [STATUS_NOTE_PAYEE] = "payee",          [STATUS_NOTE_FOREIGN] = "unknown",
+        [STATUS_NOTE_EXPIRED] = "before_floor", [STATUS_NOTE_UNCLEAR] = "unclear"};
     bool done = true;
     for (size_t i = 0; i < s->reports.note_count; i++) {
         const struct status_note *n = &s->reports.notes[i];
@@ -185,8 +184,9 @@ void bank_status_print(const json_t *report)
     for (size_t i = 0; i < json_array_size(notes); i++) {
         const json_t *note = json_array_get(notes, i);
         const char *kind = field(note, "kind");
-        const bool is_open = strcmp(kind, "unclear") == 0 || strcmp(kind, "unknown") == 0;
-        printf("%s: %s%s%s%s\n", field(note, "file"), is_open ? "NOT APPLIED: " : "",
+        const bool is_unapplied = strcmp(kind, "unclear") == 0 || strcmp(kind, "unknown") == 0 ||
+                                  strcmp(kind, "before_floor") == 0;
+        printf("%s: %s%s%s%s\n", field(note, "file"), is_unapplied ? "NOT APPLIED: " : "",
                field(note, "who"), field(note, "who")[0] == '\0' ? "" : ": ", field(note, "why"));
     }
     for (size_t i = 0; i < json_array_size(rejections); i++) {

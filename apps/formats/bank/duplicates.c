@@ -296,6 +296,7 @@ static void absorb(struct search *s, struct movement *to, const struct movement 
     const bool kept = from->statement->kept; /* then `to` has all its payments, or is new */
     to->repeated |= !kept && (to->booked || to->entry != NULL);
     to->certain |= from->certain;
+    to->kept_entry = from->kept_entry != NULL ? from->kept_entry : to->kept_entry;
     if (to->entry == NULL) {
         s->listed[s->listed_count++] = to;
         to->statement = from->statement;
@@ -323,7 +324,8 @@ static void add_statement(struct search *s, const struct camt_statement *stateme
     const bool final = statement->format == CAMT_053 || statement->format == CAMT_MT940;
     for (size_t i = statement->first; i < statement->first + statement->count; i++) {
         const struct camt_entry *e = &s->match->camt->entries[i];
-        struct movement seen = {.entry = e, .statement = statement};
+        struct movement seen = {
+            .entry = e, .kept_entry = statement->kept ? e : NULL, .statement = statement};
         seen.listings = arena_new(&s->match->arena, 1, sizeof *seen.listings);
         seen.listings->first = s->first;
         seen.from_start =

@@ -33,6 +33,7 @@ struct movement {
     bool explained;     /* the statements show its money */
     bool from_start, whole_day;             /* how much of its day a statement lists */
     const struct camt_entry *entry;         /* the most detailed one; NULL: only in the ledger */
+    const struct camt_entry *kept_entry;    /* what an earlier import has kept of it, or NULL */
     const struct camt_statement *statement; /* the first that lists it */
     const struct match_order *order;        /* that it is booked as, or names; may be NULL */
     const struct match_order *settled;      /* one of the orders that are booked under it */

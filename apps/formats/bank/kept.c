@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "apps/formats/bank/duplicates.h"
+#include "apps/formats/bank/match_floor.h"
 #include "apps/formats/bank/statement.h"
 #include "base/require.h"
 #include "rules/model/civil.h"
@@ -153,6 +153,9 @@ static json_t *entry_of(struct keeping *k, const struct movement *v)
 static void keep(struct keeping *k, const struct movement *v, const struct camt_payment *p,
                  const struct match_booking *part, const char *why)
 {
+    if (!match_floor_may_keep(k->match, v, p)) {
+        return;
+    }
     json_t *payment = map_get(&k->by_payment, ADDRESS(p));
     if (payment == NULL) {
         const ptrdiff_t index = p - &k->match->camt->payments[v->entry->first];

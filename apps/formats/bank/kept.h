@@ -11,7 +11,8 @@
 #include "apps/formats/bank/match.h"
 
 /* A new array of statements with what is left, and with the payment of each step for which `whys`
- * has a text. `whys` may be NULL. After match_run. */
+ * has a text. `whys` may be NULL. Nothing from before a retention floor is added.
+ * After match_run. */
 json_t *kept_statements(const struct match *m, const char *const *whys);
 
 /* Adds one of them, before camt_finish. False if it is damaged, or if c is full; c must then not be

@@ -3,8 +3,10 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/match_batch.h"
+#include "apps/formats/bank/match_candidates.h"
 #include "apps/formats/bank/match_documents.h"
 #include "apps/formats/bank/match_doubles.h"
+#include "apps/formats/bank/match_floor.h"
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_rejected.h"
 #include "apps/formats/bank/match_steps.h"
@@ -330,7 +332,7 @@ static void take_unnamed(struct match *m, const struct line *l)
                                  like->batch, l->ref, like->batch));
     } else if (l->cents > 0 && !ordered) {
         take_receipt(m, l);
-    } else {
+    } else if (named || !match_candidates_ask(m, l)) {
         match_ask(m, l, "no open order of this contract fits it", m->own_hint);
     }
 }
@@ -351,7 +353,8 @@ static void take_word(struct match *m, const struct line *l, const char *to)
     struct match_order *batch = map_get(&m->by_batch, bytes_text(to));
     const struct camt_payment *p = l->payment;
     struct match_order *back = return_is_claimed(p) ? find_returned(m, l, to) : NULL;
-    struct match_order *open = l->cents < 0 || p->ordered ? find_open(m, l, to) : NULL;
+    const bool is_debit = p->mandate[0] != '\0' && p->end_to_end[0] == '\0';
+    struct match_order *open = l->cents < 0 || p->ordered || is_debit ? find_open(m, l, to) : NULL;
     struct match_order *named = map_get(&m->by_id, bytes_text(to));
     if (batch != NULL) {
         match_batch_take(m, l, batch, true);
@@ -559,29 +562,37 @@ static void expect_take_back(struct match *m, const struct line *l)
 {
     const struct match_order *o = order_named(m, l);
     if (o != NULL && o->state == MATCH_WITHDRAWN && (o->cents > 0) != (l->cents > 0) &&
-        return_is_proven(l->payment, o->cents) && match_booked(m, l->ref) == NULL) {
+        l->day >= m->floor && return_is_proven(l->payment, o->cents) &&
+        match_booked(m, l->ref) == NULL) {
         match_rejected_expect(m, o);
     }
 }
 
-/* The totals are compared with those of the files. */
-static void take_kept_line(struct match *m, struct line *l)
+/* The totals are compared with those of the files, from the floor on. */
+static void take_uncounted_line(struct match *m, struct line *l)
 {
     const int64_t totals[] = {m->in_cents, m->out_cents, m->skipped_cents};
     const size_t there = m->there;
-    take_line(m, l);
+    if (l->day >= m->floor || !match_floor_take(m, l)) {
+        take_line(m, l);
+    }
     m->in_cents = totals[0];
     m->out_cents = totals[1];
     m->skipped_cents = totals[2];
-    m->there = there;
+    m->there = line_is_kept(l) ? there : m->there;
+    m->before_floor_cents += line_is_kept(l) ? 0 : l->cents;
 }
 
 static void take_any_line(struct match *m, struct line *l)
 {
     const struct match_word *w = match_word_on(m, l);
-    const size_t results = m->step_count + m->left_count;
+    const size_t steps = m->step_count;
+    const size_t results = steps + m->left_count;
     const size_t there = m->there;
-    (line_is_kept(l) ? take_kept_line : take_line)(m, l);
+    (line_is_kept(l) || l->day < m->floor ? take_uncounted_line : take_line)(m, l);
+    for (size_t i = steps; i < m->step_count && w != NULL && w->to != NULL; i++) {
+        m->steps[i].assigned_as = w->ref;
+    }
     if (w != NULL && (w->to != NULL || w->share_count > 0 || w->distinct)) {
         m->words[w - m->words].superfluous =
             m->there > there && m->step_count + m->left_count == results;
@@ -602,6 +613,7 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
         }
     }
     match_rejected_finish(m);
+    match_candidates_mark(m);
 }
 
 #define MAPS_OF(m)                                                                                 \
@@ -620,9 +632,10 @@ void match_run(struct match *m)
     }
     index_books(m);
     m->assumed = (const char **)arena_new(&m->arena, c->entry_count + 1, sizeof *m->assumed);
+    m->expired = arena_new(&m->arena, c->payment_count + 1, sizeof *m->expired);
     for (struct movement **v = duplicates_merge(m); *v != NULL; v++) {
         count += add_lines(m, *v, lines + count);
-        if ((*v)->repeated && !(*v)->certain) {
+        if ((*v)->repeated && !(*v)->certain && (*v)->entry->day >= m->floor) {
             m->assumed[m->assumed_count++] = (*v)->ref;
         }
     }
@@ -636,6 +649,12 @@ bool match_explains(const struct match *m, const struct match_booking *b)
 {
     const struct movement *v = duplicates_find(m, match_doubles_ref(m, b->who, b->ref));
     return v != NULL && v->explained;
+}
+
+bool match_is_before_floor(const struct match *m, const struct match_booking *b)
+{
+    const struct movement *v = duplicates_find(m, match_doubles_ref(m, b->who, b->ref));
+    return (v != NULL && v->entry != NULL ? v->entry->day : b->day) < m->floor;
 }
 
 bool match_was_kept(const struct match_step *s)

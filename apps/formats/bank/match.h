@@ -53,14 +53,16 @@ struct movement;
 
 struct match_step {
     struct match_booking booking;
-    const char *batch;                   /* the order that it carries out; NULL: none */
-    const char *part;                    /* with `batch`: the name that the contract has for it */
-    const char *of;                      /* the booking that it undoes; NULL: none */
-    const struct match_order *withdrawn; /* the bank has executed it all the same; or NULL */
-    bool with_next;                      /* both steps or none */
-    bool surplus;                        /* `of` repeats the booking of another contract */
-    bool removal;                        /* the user takes `of` out of the books */
-    bool kept;                           /* its entry is on none of the files */
+    const char *batch;                    /* the order that it carries out; NULL: none */
+    const char *part;                     /* with `batch`: the name that the contract has for it */
+    const char *of;                       /* the booking that it undoes; NULL: none */
+    const struct match_order *withdrawn;  /* the bank has executed it all the same; or NULL */
+    const char *assigned_as;              /* the reference in the user's assignment, or NULL */
+    const struct match_order *like_order; /* with that: her open one of this amount, or NULL */
+    bool with_next;                       /* both steps or none */
+    bool surplus;                         /* `of` repeats the booking of another contract */
+    bool removal;                         /* the user takes `of` out of the books */
+    bool kept;                            /* its entry is on none of the files */
     const struct camt_payment *payment;
     const struct movement *movement;
 };
@@ -162,10 +164,12 @@ struct match {
     const char *const *own_ibans; /* the contract's other accounts, which are nobody else's */
     size_t own_iban_count;
     int64_t earlier_cents; /* the sum of older bookings that `bookings` leaves out */
-    const char *own_hint;  /* how to book the office's own money; may be NULL */
-    const char *fee_hint;  /* the same for fees */
-    const char *fees;      /* who pays the bank's fees; NULL: they are left */
-    bool skips_fees;       /* they are not the contract's money */
+    /* No contract books a day before `floor`, and one has deleted bookings up to `latest_floor`. */
+    int32_t floor, latest_floor;
+    const char *own_hint; /* how to book the office's own money; may be NULL */
+    const char *fee_hint; /* the same for fees */
+    const char *fees;     /* who pays the bank's fees; NULL: they are left */
+    bool skips_fees;      /* they are not the contract's money */
 
     /* Results; owned. */
     struct match_step *steps;
@@ -174,11 +178,13 @@ struct match {
     struct match_double *doubles;
     struct match_decision *decisions; /* that are not among `decided` */
     struct match_transfer *transfers; /* they count as skipped */
-    size_t transfer_count;
+    struct match_booking *expired;    /* payments before the floor without a booking; who: NULL */
+    size_t transfer_count, expired_count;
     size_t step_count, left_count, assumed_count, double_count, decision_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */
     int64_t skipped_cents;
+    int64_t before_floor_cents; /* of all entries of those days, booked or not */
     int64_t cancelled_cents; /* of rejected orders; 0 if the statements have both entries of each */
 
     /* Private. */
@@ -194,6 +200,9 @@ void match_run(struct match *m);
 
 /* Whether a booking is of an entry of the statements. After match_run. */
 bool match_explains(const struct match *m, const struct match_booking *b);
+
+/* Whether the booking, or its entry if the statements have that, lies before the floor. */
+bool match_is_before_floor(const struct match *m, const struct match_booking *b);
 
 /* Whether an earlier import has kept the step's entry, which the files may have too. */
 bool match_was_kept(const struct match_step *s);

@@ -105,11 +105,20 @@ void match_payer_done(struct match *m)
     }
 }
 
+static const struct sepa_holder *holder_of(const struct match *m, const struct match_order *o)
+{
+    return map_get(&m->contracts[match_contract_of(m, o->who)].by_party, bytes_text(o->holder));
+}
+
+bool match_payer_lists_holder(const struct match *m, const struct match_order *o)
+{
+    return holder_of(m, o) != NULL;
+}
+
 bool match_payer_holds(const struct match *m, const struct camt_payment *p,
                        const struct match_order *o)
 {
-    const struct match_contract *c = &m->contracts[match_contract_of(m, o->who)];
-    const struct sepa_holder *h = map_get(&c->by_party, bytes_text(o->holder));
+    const struct sepa_holder *h = holder_of(m, o);
     if (h == NULL) {
         return false;
     }

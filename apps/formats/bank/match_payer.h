@@ -18,6 +18,8 @@ void match_payer_done(struct match *m);
 bool match_payer_holds(const struct match *m, const struct camt_payment *p,
                        const struct match_order *o);
 
+bool match_payer_lists_holder(const struct match *m, const struct match_order *o);
+
 /* For whom money came in, by its text and its account. */
 struct payer match_payer(struct match *m, const struct camt_payment *p);
 

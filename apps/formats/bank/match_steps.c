@@ -287,17 +287,35 @@ static void find_standing(struct match *m, const struct line *l, struct standing
                               strchr(ref, '#') == NULL);
 }
 
-/* Its order would stay booked, and a return could no longer be matched. */
-static bool settles_order(const struct match *m, const struct line *l)
+/* The order that the payment has carried out, at first or by a correction; or NULL. */
+static const struct match_order *settled_order(const struct match *m, const struct line *l,
+                                               const struct standing *s)
 {
-    for (size_t i = 0; i < m->order_count; i++) {
-        const struct match_order *o = &m->orders[i];
-        if (strcmp(o->id, l->payment->end_to_end) == 0 ||
-            (o->state == MATCH_BOOKED && strcmp(o->ref, l->ref) == 0)) {
-            return true;
+    for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+        if (o->state == MATCH_BOOKED &&
+            (strcmp(o->ref, l->ref) == 0 ||
+             (s->count == 1 && strcmp(o->ref, s->bookings[0]->ref) == 0))) {
+            return o;
         }
     }
-    return false;
+    return NULL;
+}
+
+/* Its order would stay booked, and a return could no longer be matched. */
+static bool settles_order(const struct match *m, const struct line *l, const struct standing *s)
+{
+    return map_get(&m->by_id, bytes_text(l->payment->end_to_end)) != NULL ||
+           settled_order(m, l, s) != NULL;
+}
+
+/* The caller books the payment again, in the same request. */
+static void undo_standing(struct match *m, const struct line *l, const struct standing *s)
+{
+    struct line one = *l;
+    for (size_t k = 0; k < s->count; k++) {
+        one.ref = s->undo_refs[k];
+        match_undo(m, one, s->bookings[k])->with_next = true;
+    }
 }
 
 static void match_split(struct match *m, const struct line *l, const struct match_share *shares,
@@ -324,16 +342,13 @@ static void match_split(struct match *m, const struct line *l, const struct matc
     } else if (same == count) {
         m->there++;
     } else if ((booked && s.cents != l->cents) || s.last_share + count > CORRECTIONS_MAX ||
-               settles_order(m, l)) {
+               settles_order(m, l, &s)) {
         match_leave(
             m, l,
             "an order, a batch, a return or a payment that has had 99 shares cannot be split");
     } else {
         struct line one = *l;
-        for (size_t k = 0; k < s.count; k++) {
-            one.ref = s.undo_refs[k];
-            match_undo(m, one, s.bookings[k])->with_next = true;
-        }
+        undo_standing(m, l, &s);
         for (size_t i = 0; i < count; i++) {
             one.ref = match_ref(m, l->ref, "s", ++s.last_share);
             one.cents = l->cents < 0 ? -shares[i].cents : shares[i].cents;
@@ -342,11 +357,50 @@ static void match_split(struct match *m, const struct line *l, const struct matc
     }
 }
 
+/* ---- payments that turn out to be orders ---- */
+
+/* A batch of one order stands for that order. NULL: the name is neither. */
+static struct match_order *single_order(const struct match *m, const char *name)
+{
+    struct match_order *first = map_get(&m->by_batch, bytes_text(name));
+    if (first == NULL) {
+        return map_get(&m->by_id, bytes_text(name));
+    }
+    const bool has_more =
+        first + 1 < m->orders + m->order_count && strcmp(first[1].batch, name) == 0;
+    return has_more ? NULL : first;
+}
+
+/* False unless the payment was booked for a party, or taken out, and can be the order `to`. */
+static bool rebook_as_order(struct match *m, const struct line *l, const struct standing *s,
+                            const char *to)
+{
+    struct match_order *o = single_order(m, to);
+    if (o == NULL || o->cents != l->cents || (!s->removed && s->cents != l->cents)) {
+        return false;
+    }
+    const struct match_order *settled = settled_order(m, l, s);
+    const bool was_split = s->last_share > 0;
+    const uint32_t no = was_split ? s->last_share + 1 : s->next_correction;
+    if (settled == o && was_split) {
+        m->there++;
+        return true;
+    }
+    if (settled != NULL || o->state != MATCH_OPEN || no > CORRECTIONS_MAX) {
+        return false;
+    }
+    struct line again = *l;
+    again.ref = match_ref(m, l->ref, was_split ? "s" : "r", no);
+    undo_standing(m, l, s);
+    match_carry_out(m, &again, o);
+    return true;
+}
+
 /* ---- payments that are taken out ---- */
 
 static void take_out(struct match *m, const struct line *l, const struct standing *s)
 {
-    if (s->cents != l->cents || settles_order(m, l) || s->next_correction > CORRECTIONS_MAX) {
+    if (s->cents != l->cents || settles_order(m, l, s) || s->next_correction > CORRECTIONS_MAX) {
         match_leave(m, l,
                     "an order, a batch, a return or a returned payment cannot be taken out; omit "
                     "this --undo, or move a single payment with --assign");
@@ -362,15 +416,22 @@ static void take_out(struct match *m, const struct line *l, const struct standin
     m->skipped_cents += l->cents;
 }
 
+static bool names_orders(const struct match *m, const char *name)
+{
+    return map_get(&m->by_id, bytes_text(name)) != NULL ||
+           map_get(&m->by_batch, bytes_text(name)) != NULL;
+}
+
 /* It stays out until the user assigns it. `to` may be NULL. */
 static void take_removed(struct match *m, const struct line *l, const struct standing *s,
                          const char *to)
 {
     if (to == NULL) {
         m->skipped_cents += l->cents;
-    } else if (map_get(&m->by_id, bytes_text(to)) != NULL ||
-               map_get(&m->by_batch, bytes_text(to)) != NULL) {
-        match_leave(m, l, "it was taken out with --undo, and can be assigned only to a party");
+    } else if (names_orders(m, to)) {
+        match_leave(m, l,
+                    "it was taken out with --undo, and can be assigned only to a party, or to an "
+                    "open order of its amount");
     } else if (s->last_share > 0) {
         match_split(m, l, &(struct match_share){to, llabs(l->cents)}, 1);
     } else {
@@ -390,6 +451,9 @@ bool match_take_change(struct match *m, const struct line *l, const struct match
         duplicates_find(m, w->ref) == l->movement) {
         m->words[w - m->words].stays_booked = true;
     }
+    if (w != NULL && w->to != NULL && w->share_count == 0 && rebook_as_order(m, l, &s, w->to)) {
+        return true;
+    }
     if (w != NULL && w->share_count > 0) {
         match_split(m, l, w->shares, w->share_count);
     } else if (s.removed) {
@@ -398,6 +462,10 @@ bool match_take_change(struct match *m, const struct line *l, const struct match
         take_out(m, l, &s);
     } else if (s.last_share == 0) {
         return false;
+    } else if (w != NULL && w->to != NULL && names_orders(m, w->to)) {
+        match_leave(m, l,
+                    "it is split, and can be assigned only to a party, or to an open order of its "
+                    "amount");
     } else if (w != NULL && w->to != NULL) {
         match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);
     } else {

@@ -67,8 +67,9 @@ const struct match_booking *match_current(struct match *m, const char *ref);
 /* Assigns a booked payment to another party. */
 void match_correct(struct match *m, struct line l, const char *to);
 
-/* Books a payment as the shares of `w`, which may be NULL, or takes it out of the books. What is
- * booked of it otherwise is undone, atomically. False if neither was or is to be done to it. */
+/* Books a payment as the shares of `w`, which may be NULL, books it again as the open order that
+ * `w` names, or takes it out of the books. What is booked of it otherwise is undone, atomically.
+ * False if none of this was or is to be done to it. */
 bool match_take_change(struct match *m, const struct line *l, const struct match_word *w);
 
 #endif

@@ -8,7 +8,7 @@ bank_lib = static_library(
     'match_payer.c', 'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c',
     'pain_compare.c', 'statement.c',
     'kept.c', 'match_batch.c', 'match_rejected.c', 'match_transfers.c', 'namesakes.c',
-    'status.c', 'status_match.c',
+    'match_candidates.c', 'match_floor.c', 'status.c', 'status_match.c',
   ),
   include_directories: root_inc,
   dependencies: bank_deps,

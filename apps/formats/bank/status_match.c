@@ -1,12 +1,15 @@
 #include "apps/formats/bank/status_match.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/returns.h"
 #include "apps/formats/table/words.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "rules/model/civil.h"
 
 #define STATUS_ARENA ((size_t)1 << 30)
 enum { GROWTH = 64 };
@@ -15,6 +18,7 @@ struct matching {
     struct status_match *result;
     struct match_order *orders, *end;
     struct map by_id, by_batch;
+    int32_t floor;
     int64_t rejected_count; /* of orders that the current report has named or covered */
 };
 
@@ -318,6 +322,55 @@ static bool find_batch(const struct matching *s, struct block *b)
     return of_group == NULL || of_group == b->first;
 }
 
+/* ---- files from before the retention floor ---- */
+
+/* An export names a batch by its due date, as in DD260817-1-3FA9C1, and its orders by the batch. */
+static bool is_named_before(const char *id, int32_t floor)
+{
+    enum { WAY_LENGTH = 2, DAY_LENGTH = 6 };
+    char text[CIVIL_DATE_TEXT_MAX];
+    int32_t due = 0;
+    if (strncasecmp(id, "DD", WAY_LENGTH) != 0 && strncasecmp(id, "CT", WAY_LENGTH) != 0) {
+        return false;
+    }
+    const char *day = id + WAY_LENGTH;
+    if (strspn(day, "0123456789") != DAY_LENGTH || day[DAY_LENGTH] != '-') {
+        return false;
+    }
+    (void)snprintf(text, sizeof text, "20%.2s-%.2s-%.2s", day, day + 2, day + 4);
+    return civil_day_parse(bytes_text(text), &due) == NUM_OK && due < floor;
+}
+
+static bool is_before_floor(const struct matching *s, const struct block *b)
+{
+    if (b->first != NULL) {
+        return b->first->due < s->floor;
+    }
+    bool is_old = is_named_before(b->group->id, s->floor) || is_named_before(b->head->id, s->floor);
+    for (const struct status_item *line = b->lines; line < b->lines_end; line++) {
+        is_old |= is_named_before(line->id, s->floor);
+    }
+    return is_old;
+}
+
+static void take_expired(struct matching *s, const struct block *b)
+{
+    const char *cause =
+        arena_printf(&s->result->arena, "the file '%s' was due before the retention floor",
+                     b->first != NULL ? b->first->batch : b->group->id);
+    bool open = false;
+    for (const struct match_order *o = b->first; o != NULL && o < b->end; o++) {
+        open |= o->state == MATCH_OPEN;
+    }
+    if (open) {
+        ask(s, b->head, NULL, arena_printf(&s->result->arena, "%s, but has open orders", cause));
+    } else {
+        note(s, STATUS_NOTE_EXPIRED, b->head, NULL, cause);
+    }
+}
+
+/* ---- reports ---- */
+
 static void take_block(struct matching *s, struct block *b)
 {
     struct arena *a = &s->result->arena;
@@ -328,6 +381,10 @@ static void take_block(struct matching *s, struct block *b)
     if (!find_batch(s, b)) {
         ask(s, b->head, NULL,
             arena_printf(a, "the report is about both %s and %s", b->group->id, b->head->id));
+        return;
+    }
+    if (is_before_floor(s, b)) {
+        take_expired(s, b);
         return;
     }
     for (const struct status_item *line = b->lines; line < b->lines_end; line++) {
@@ -373,7 +430,7 @@ static const struct status_item *take_report(struct matching *s, const struct st
         }
         b.lines_end = at;
         take_block(s, &b);
-        known |= b.first != NULL;
+        known |= b.first != NULL && !is_before_floor(s, &b);
     } while (at < end && at->level != STATUS_GROUP);
     counted = group->rejected_count > counted ? group->rejected_count : counted;
     if (known && counted > s->rejected_count) {
@@ -385,10 +442,10 @@ static const struct status_item *take_report(struct matching *s, const struct st
     return at;
 }
 
-void status_match_run(const struct camt *c, struct match_order *orders, size_t count,
+void status_match_run(const struct camt *c, struct match_order *orders, size_t count, int32_t floor,
                       struct status_match *ret)
 {
-    struct matching s = {.result = ret, .orders = orders, .end = orders + count};
+    struct matching s = {.result = ret, .orders = orders, .end = orders + count, .floor = floor};
     *ret = (struct status_match){0};
     arena_init(&ret->arena, STATUS_ARENA);
     ret->rejected_by = arena_new(&ret->arena, count + 1, sizeof(struct status_item *));

@@ -16,6 +16,7 @@ enum status_note_kind {
     STATUS_NOTE_REJECTED, /* a whole file, with the bank's reason */
     STATUS_NOTE_PAYEE,    /* verification of payee could not confirm a name */
     STATUS_NOTE_FOREIGN,  /* about a file that these contracts have not ordered */
+    STATUS_NOTE_EXPIRED,  /* about a file from before the retention floor */
     STATUS_NOTE_UNCLEAR,  /* somebody must decide */
 };
 
@@ -34,8 +35,10 @@ struct status_match {
     struct arena arena;
 };
 
-/* Sets `rejection` in the orders that the reports of c reject. Their state stays. */
-void status_match_run(const struct camt *c, struct match_order *orders, size_t count,
+/* Sets `rejection` in the orders that the reports of c reject. Their state stays. Nothing is
+ * applied to a batch that was due before `floor`: an order's id is its place in the batch, which
+ * changes when others are deleted. */
+void status_match_run(const struct camt *c, struct match_order *orders, size_t count, int32_t floor,
                       struct status_match *ret);
 
 /* Accepts an all-zero struct. */

@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void apply_reports(const struct camt *c, struct match_order *orders, size_t count)
 {
     struct status_match reports;
-    status_match_run(c, orders, count, &reports);
+    status_match_run(c, orders, count, 0, &reports);
     require((reports.report_count > 0) == (c->status_count > 0));
     for (size_t i = 0; i < count; i++) {
         require(reports.rejected_by[i] == NULL || return_code_is_valid(orders[i].rejection));

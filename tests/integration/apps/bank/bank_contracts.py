@@ -1,16 +1,20 @@
 """Every delivered contract that holds money meets a bank: what is due is ordered, comes back, is
 ordered again, and the bank's balance is the ledger's. bank.py has solar, and what goes wrong."""
+import dataclasses
 import datetime
 import glob
 import json
 import os
 import time
+from pathlib import Path
 from typing import Any
 
+import contract_versions
 import harness
 import play_bank
 from bank_desk import Desk, ordered, read
-from harness import check, equal
+from contract_versions import month
+from harness import check, equal, wait_for
 from wall_clock import Clock
 
 TEXTS = ("market", "trigger", "local", "tax", "solar-keys", "solar-shares", "solar-bill",
@@ -152,6 +156,103 @@ def care(bench: Any) -> None:
     own_money(desk, "bank")
 
 
+def collect_without_id(desk: Desk, day: datetime.date, *options: str) -> tuple[str, str, str]:
+    """The bank shows the one debit like a transfer, and the user assigns it to its payer.
+    Returns the statement, the entry's reference and the order."""
+    [batch] = desk.export("--only", "collect", *options)["batches"]
+    [order] = batch["orders"]
+    [debit] = desk.bank.read(batch["file"])[0].payments
+    ref = desk.bank.receive(day, debit.cents, play_bank.iban("NL", 9)).ref
+    statement, assign = desk.statement(), f"--assign={ref}={order['who']}"
+    for preview in ["--dry-run"], []:
+        said = desk.run("import", statement, assign, *preview, code=(0, 1)).stderr
+        check(f"--assign '{ref}={order['id']}'" in said, f"the open order is named {preview}")
+    return statement, ref, order["id"]
+
+
+def order_states(desk: Desk, who: str) -> list[str]:
+    orders = desk.bench.lines("row", "list", desk.contract, "bank_item")
+    return [one["row"]["state"] for one in orders if one["key"][1] == who]
+
+
+def community(bench: Any) -> None:
+    contract_versions.deploy(bench, "community", name="old.sun", effective=str(month(-30)),
+                             parties={"organiser": "pmo.bourg", "grid": "pmo.bourg"},
+                             terms={"keep_readings_years": 2, "keep_invoices_years": 2})
+    desk = Desk(bench, "old.sun", "pmo.bourg", ["ann", "bob", "cat"])
+    desk.submit(desk.own, *(("admit", {"owner": who, "meter": who + ".flat"})
+                            for who in ("ann", "bob", "cat")))
+    old_statements(desk)
+    desk.submit(desk.own, ("adjust", {"who": "cat", "day": str(month(0)), "kind": "opening",
+                                      "amount": "12.48 EUR", "reason": "Carried over"}))
+    statement, ref, order = collect_without_id(desk, desk.day)
+    desk.book(statement, f"--undo={ref}")
+    equal(desk.book(statement, f"--assign={ref}={order}")["balance_difference"], "0.00 EUR",
+          "a payment that was taken out is booked as its order")
+    equal((order_states(desk, "cat"), desk.balance("wallet[cat]")), (["booked"], 0),
+          "which settles the order and her debt")
+    equal(ordered(desk.export("--only", "collect")), {}, "and nothing is collected again")
+
+
+def old_statements(desk: Desk) -> None:
+    """Ann's entry is deleted, and Bob's stays under a hold. A stranger's was never booked."""
+    first, floor, day = month(-30), month(-29), datetime.timedelta(1)
+    gone = desk.bank.receive(first, 1000, desk.ibans["ann"], name="Ann Erased")
+    desk.bank.receive(first, 2000, desk.ibans["bob"])
+    stray = desk.bank.receive(first, 500, play_bank.iban("NL", 7))
+    late = desk.bank.receive(first + 9 * day, 300, desk.ibans["ann"])
+    stray.payments += [dataclasses.replace(gone.payments[0], cents=100)]  # booked, unlike the first
+    desk.bank.receive(floor, 700, desk.ibans["ann"])
+    early, both = desk.statement(first=first, last=first + day), desk.statement(first=first)
+    desk.book(both, code=1)
+    [kept] = glob.glob(f"{desk.bench.folder}/**/{desk.contract}/bank-kept.json", recursive=True)
+    Path(kept).with_name("bank-rejections.json").write_text(
+        json.dumps({"version": 1, "orders": {"OLD-1": "AC04"}}))
+    desk.submit(desk.own, *(("refund", {"who": who}) for who in ("ann", "bob")),
+                ("bank_order", {"batch": "OLD", "way": "pay", "due": str(first),
+                                "whom": ["ann", "bob"]}),
+                ("bank_withdraw", {"batch": "OLD", "who": "ann"}), ("place_hold", {"who": "bob"}),
+                *(("raise_floor", {"kind": kind, "before": str(floor)})
+                  for kind in ("readings", "invoices")))
+    desk.bench.run("row", "forget", desk.contract, "--as", desk.own, code=(0, 1))
+    unbooked = stray.ref + "#1"
+    report = desk.book(both, code=1)
+    equal([one["ref"] for one in report["before_floor"]["entries"]],
+          [gone.ref, stray.ref + "#2", late.ref], "deleted entries are listed as before the floor")
+    equal([one["ref"] for one in report["left"]], [unbooked], "only the stranger's is unbooked")
+    equal((order_states(desk, "ann"), order_states(desk, "bob")), ([], ["open"]),
+          "Bob's order now has the id of Ann's, but not her rejection")
+    check(desk.ibans["ann"].encode() not in read(kept), "Ann's account is not kept")
+    equal([one["ref"] for one in desk.book(code=1)["kept"]], [unbooked], "the stranger's still is")
+    desk.submit(desk.own, ("bank_received", {"ref": "stranger", "who": desk.own, "amount": "5 EUR",
+                                             "booked": str(floor + day)}))
+    equal(desk.book(f"--skip={unbooked}")["kept"], [], "until it is skipped")
+    equal(desk.book(early)["ledger"]["balance"], None, "a day before the floor has no balance")
+    check("the ledger has no balance" in desk.run("import", early).stdout, "which the report says")
+    equal(desk.book(both)["ledger"]["balance"], "41.00 EUR", "a later one includes deleted entries")
+    eve = desk.bank.write(desk.path("eve.xml"), first, floor - day)
+    equal(desk.book(eve)["ledger"]["balance"], "34.00 EUR", "as does the floor's eve")
+    desk.bank.told = floor + day
+
+
+def punctual_debit(desk: Desk, clock: Any, since: str) -> None:
+    """The banks were closed on the due day, and the statement is imported after the reminder."""
+    desk.submit("tax.office", ("assess", {"id": "Y-1", "payer": "ann", "kind": "waste",
+                                          "base_day": since, "base": "1000 EUR", "object": "Y"}))
+    [due] = [datetime.date.fromisoformat(one["row"]["due"]) for one
+             in desk.bench.lines("row", "list", desk.contract, "bill") if one["key"] == ["Y-1"]]
+    desk.bank, desk.day = play_bank.Bank(desk.bank.iban), due
+    desk.next_day()
+    statement, ref, order = collect_without_id(desk, due + datetime.timedelta(2), "--except=X-2")
+    clock.go((due - datetime.date.today()).days + 20)
+    desk.bench.wait_for_time(due + datetime.timedelta(19), desk.contract, desk.own)
+    wait_for(lambda: desk.balance("owed[Y-1, costs]") == -800, "the reminder fee")
+    desk.book(statement, f"--assign={ref}={order}", code=(0, 1))
+    equal(order_states(desk, "Y-1"), ["booked"], "a booked payment is assigned to its order")
+    equal([desk.balance(f"owed[Y-1, {part}]") for part in ("costs", "principal")], [0, 0],
+          "which was in time, so the fee is reversed")
+
+
 def only_bill(desk: Desk, since: str) -> None:
     bills = {"X-1": "ann", "X-2": "bob", "X-3": "bob"}
     desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
@@ -200,13 +301,14 @@ def tax(bench: Any, clock: Any) -> None:
     left = desk.book(desk.statement(), code=1)["left"][0]
     check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),
           "without the number of a bill nothing is booked")
+    punctual_debit(desk, clock, since)
 
 
 def main(bench: Any, _args: object) -> None:
     clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=SIGNERS)
     deploy(bench)
-    for contract in (market, trigger, local, solar_bill, care):
+    for contract in (market, trigger, local, solar_bill, care, community):
         contract(bench)
     tax(bench, clock)
     bench.auditor()

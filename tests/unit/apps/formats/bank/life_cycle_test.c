@@ -150,7 +150,7 @@ static void import(const char *file)
     }
     camt_finish(&c);
     assert_int_equal(f.fault_count, 0);
-    status_match_run(&c, office.orders, ORDERS, &reports);
+    status_match_run(&c, office.orders, ORDERS, 0, &reports);
     for (struct match_order *o = office.orders; o < office.orders + ORDERS; o++) {
         o->state = o->state == MATCH_OPEN && o->rejection != NULL ? MATCH_WITHDRAWN : o->state;
     }

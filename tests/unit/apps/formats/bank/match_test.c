@@ -7,149 +7,13 @@
 
 #include <cmocka.h>
 
-#include "apps/formats/bank/match.h"
-#include "tests/unit/apps/formats/bank/statement.h"
-
-enum { BOOKINGS_MAX = 32, ORDERS = 3 };
+#include "tests/unit/apps/formats/bank/match_books.h"
 
 #define FILE_OF(closing, entries) DOCUMENT(STATEMENT(closing, entries))
 #define ALONE(amount, day, ref, more) FILE_OF(amount, ENTRY(amount, day, ref, more))
 #define DEBITS ALONE(IN("30"), "17", "BATCH001", DETAILS(BATCH("DD1")))
 #define COLLECTED "BATCH001#1 c01 1000 DD1;BATCH001#2 c02 2000 DD1;"
 #define CHARGES(amount) TAG(Chrgs, AMOUNT(amount))
-
-/* c02 and p02 are one household. */
-static const struct sepa_holder HOLDERS[] = {{.party = "c01", .iban = ANN, .mandate = "M-1"},
-                                             {.party = "c02", .iban = BOB, .mandate = "M-2"},
-                                             {.party = "p02", .iban = BOB},
-                                             {.party = "home"}};
-static const struct match_document INVOICES[] = {
-    {.number = "RE-2027-0005", .who = "c02", .cents = 1000},
-    {.number = "RE-2027-0006", .who = "c02", .cents = 700},
-    {.number = "RE-2027-0105", .who = "c03", .cents = 700},
-    {.number = "solar.au/roof/12", .who = "c03", .cents = 700}};
-static const char *const KNOWN[] = {"c01", "c02", "c03", "home", "p02"};
-
-static struct {
-    struct match_order orders[ORDERS];
-    struct match_booking bookings[BOOKINGS_MAX];
-    size_t count;
-    struct match_word word;
-    const char *fees;
-    struct arena arena;
-} books;
-
-static int begin(void **state)
-{
-    const struct match_order orders[ORDERS] = {OPEN_ORDER("CT1", 1, "p02", -700),
-                                               OPEN_ORDER("DD1", 1, "c01", 1000),
-                                               OPEN_ORDER("DD1", 2, "c02", 2000)};
-    arena_done(&books.arena);
-    memset(&books, 0, sizeof books);
-    memcpy(books.orders, orders, sizeof orders);
-    arena_init(&books.arena, 1 << 20);
-    return 0;
-}
-
-static const char *kept(const char *text)
-{
-    return text == NULL ? NULL : arena_text(&books.arena, bytes_text(text));
-}
-
-static void keep_step(const struct match_step *s, struct buf *out)
-{
-    for (size_t i = 0; i < books.count; i++) {
-        assert_string_not_equal(books.bookings[i].ref, s->booking.ref);
-        books.bookings[i].undone |= s->of != NULL && strcmp(books.bookings[i].ref, s->of) == 0;
-    }
-    assert_true(books.count < BOOKINGS_MAX);
-    struct match_booking *b = &books.bookings[books.count++];
-    *b = s->booking;
-    b->ref = kept(b->ref);
-    b->undone = s->of != NULL;
-    buf_printf(out, "%s %s %lld%s%s%s%s;", b->ref, b->who, (long long)b->cents,
-               s->batch == NULL ? "" : " ", s->batch == NULL ? "" : s->batch,
-               s->of == NULL ? "" : " undoes ", s->of == NULL ? "" : s->of);
-}
-
-/* The steps, then why the rest is left. A form feed separates files. */
-static const char *import_once(const char *xml)
-{
-    struct findings f = {0};
-    struct camt c;
-    struct buf out;
-    struct match_contract contract = {.holders = HOLDERS,
-                                      .holder_count = sizeof HOLDERS / sizeof *HOLDERS,
-                                      .known = KNOWN,
-                                      .known_count = sizeof KNOWN / sizeof *KNOWN,
-                                      .holders_pay = true,
-                                      .documents = INVOICES,
-                                      .document_count = sizeof INVOICES / sizeof *INVOICES};
-    struct match m = {.contracts = &contract,
-                      .contract_count = 1,
-                      .camt = &c,
-                      .orders = books.orders,
-                      .order_count = ORDERS,
-                      .bookings = books.bookings,
-                      .booking_count = books.count,
-                      .words = &books.word,
-                      .word_count = books.word.ref != NULL,
-                      .fees = books.fees};
-    camt_init(&c, OWN, &f);
-    for (const char *at = xml; *at != '\0'; at += *at != '\0') {
-        read_bytes(&c, at, strcspn(at, "\f"));
-        at += strcspn(at, "\f");
-    }
-    books.word.alias = NULL;
-    camt_finish(&c);
-    assert_int_equal(f.fault_count, 0);
-    match_run(&m);
-    buf_init_in(&out, &books.arena, 1 << 12);
-    for (size_t i = 0; i < m.step_count; i++) {
-        keep_step(&m.steps[i], &out);
-    }
-    for (size_t i = 0; i < m.left_count; i++) {
-        buf_printf(&out, "left %s: %s", m.left[i].booking.ref, m.left[i].why);
-        if (m.left[i].debit_of != NULL) {
-            buf_printf(&out, " [debit of %s]", m.left[i].debit_of);
-        }
-    }
-    for (size_t i = 0; i < ORDERS; i++) {
-        books.orders[i].ref = kept(books.orders[i].ref);
-    }
-    match_done(&m);
-    camt_done(&c);
-    findings_done(&f);
-    return arena_text(&books.arena, buf_bytes(&out));
-}
-
-/* What is left is compared as far as it is given. */
-static void import(const char *xml, const char *expected)
-{
-    const char *told = import_once(xml);
-    size_t count = books.count;
-    if (strstr(expected, "left ") == NULL ? strcmp(told, expected) != 0
-                                          : strncmp(told, expected, strlen(expected)) != 0) {
-        fail_msg("'%s', not '%s'", told, expected);
-    }
-    (void)import_once(xml);
-    assert_int_equal(books.count, count);
-    books.word.ref = NULL;
-}
-
-static int64_t total(const char *who)
-{
-    int64_t cents = 0;
-    for (size_t i = 0; i < books.count; i++) {
-        cents += strcmp(books.bookings[i].who, who) == 0 ? books.bookings[i].cents : 0;
-    }
-    return cents;
-}
-
-static void say(const char *ref, const char *to)
-{
-    books.word = (struct match_word){.ref = ref, .to = to};
-}
 
 static void a_batch_is_found_however_it_is_shown(void **state)
 {
@@ -491,6 +355,78 @@ static void a_person_assigns_skips_and_corrects(void **state)
     import(xml, "");
 }
 
+static void an_unmatched_debit_names_the_orders_of_its_amount(void **state)
+{
+    const char *xml = FROM(MANDATE("M-9"));
+    books.orders[1].holder = "gone";
+    import(xml, "left CREDIT01: it has the amount of an open order: DD1-1 (c01, 2026-08-17); if it "
+                "is that order, give --assign 'CREDIT01=DD1-1'");
+    say("CREDIT01", "c01");
+    import(xml, "CREDIT01 c01 1000 DD1;");
+
+    /* Two bills of one payer. */
+    begin(state);
+    books.orders[2].holder = "c01";
+    books.orders[2].cents = 1000;
+    books.orders[1].due += 60;
+    import(FROM(MANDATE("M-1")), "left CREDIT01: it has the amount of an open order: DD1-2 (c02, "
+                                 "2026-08-17), DD1-1 (c01, 2026-10-16); if it is that order, give "
+                                 "--assign 'CREDIT01=ORDER'");
+}
+
+static void undo(const char *ref)
+{
+    books.word = (struct match_word){.ref = ref, .undo = true};
+}
+
+static void a_payment_turns_out_to_be_an_order(void **state)
+{
+    struct match_share shares[] = {{"c01", 400}, {"c02", 600}};
+    const char *xml = FROM(DEBTOR(ANN));
+    import(xml, "CREDIT01 c01 1000;");
+    say("CREDIT01", "DD1-2");
+    import(xml, "left CREDIT01: it is already booked in another way");
+    say("CREDIT01", "DD1-1");
+    import(xml, "CREDIT01#u1 c01 -1000 undoes CREDIT01;CREDIT01#r1 c01 1000 DD1;");
+    import(xml, "");
+    undo("CREDIT01");
+    import(xml, "left CREDIT01: an order, a batch");
+    import(DEBIT("10", ONE(ID("DD1-1") RETURNED)), "RETURN01 c01 -1000 undoes CREDIT01#r1;");
+    import(xml, "");
+
+    begin(state);
+    import(xml, "CREDIT01 c01 1000;");
+    undo("CREDIT01");
+    import(xml, "CREDIT01#u1 c01 -1000 undoes CREDIT01;");
+    say("CREDIT01", "DD1-1");
+    import(xml, "CREDIT01#r1 c01 1000 DD1;");
+
+    begin(state);
+    books.word = (struct match_word){.ref = "CREDIT01", .shares = shares, .share_count = 2};
+    import(xml, "CREDIT01#s1 c01 400;CREDIT01#s2 c02 600;");
+    say("CREDIT01", "DD1-2");
+    import(xml, "left CREDIT01: it is split");
+    say("CREDIT01", "DD1-1");
+    import(xml, "CREDIT01#v1 c01 -400 undoes CREDIT01#s1;CREDIT01#v2 c02 -600 undoes "
+                "CREDIT01#s2;CREDIT01#s3 c01 1000 DD1;");
+
+    begin(state);
+    say("RETURN01", "c03");
+    import(DEBIT("7", ""), "RETURN01 c03 -700;");
+    say("RETURN01", "CT1");
+    import(DEBIT("7", ""), "RETURN01#u1 c03 700 undoes RETURN01;RETURN01#r1 p02 -700 CT1;");
+}
+
+static void an_entry_before_the_floor_is_not_taken_for_a_later_order(void **state)
+{
+    const char *xml = FILE_OF(IN("20"), ENTRY(IN("10"), "16", "OLDDEBIT", ONE(MANDATE("M-1")))
+                                            ENTRY(IN("10"), "17", "NEWDEBIT", ONE(MANDATE("M-1"))));
+    books.floor = AUGUST_17;
+    import(xml, "NEWDEBIT c01 1000 DD1;expired OLDDEBIT;");
+    say("OLDDEBIT", "c01");
+    import(xml, "left OLDDEBIT: it lies before the retention floor");
+}
+
 static void references_that_are_missing_or_used_again(void **state)
 {
 #define ANNS(amount, day, ref) ENTRY(IN(amount), day, ref, ONE(DEBTOR(ANN)))
@@ -688,6 +624,9 @@ int main(void)
         cmocka_unit_test(a_batch_is_returned_only_in_full),
         cmocka_unit_test_setup(transfers_of_members_are_not_guessed, begin),
         cmocka_unit_test_setup(a_person_assigns_skips_and_corrects, begin),
+        cmocka_unit_test_setup(an_unmatched_debit_names_the_orders_of_its_amount, begin),
+        cmocka_unit_test_setup(a_payment_turns_out_to_be_an_order, begin),
+        cmocka_unit_test_setup(an_entry_before_the_floor_is_not_taken_for_a_later_order, begin),
         cmocka_unit_test_setup(what_was_entered_by_hand_counts_once, begin),
         cmocka_unit_test_setup(references_that_are_missing_or_used_again, begin)};
     int failures = cmocka_run_group_tests(tests, NULL, NULL);

@@ -21,9 +21,12 @@ enum { ORDERS = 4 };
 #define PARTLY(lines) REPORT("DD1", GROUP("PART"), BLOCK("DD1", STATUS("PART") lines))
 #define ALL(code) "DD1-1 " code ";DD1-2 " code ";DD1-3 " code ";rejected;"
 
+static int32_t floor_day;
+
 static const char *apply(const char *xml, enum match_state second)
 {
-    static const char *const KINDS[] = {"progress", "rejected", "payee", "foreign", "unclear"};
+    static const char *const KINDS[] = {"progress", "rejected", "payee",
+                                        "foreign",  "expired",  "unclear"};
     static char text[256];
     struct match_order orders[ORDERS] = {
         OPEN_ORDER("CT1", 1, "dan", -700), OPEN_ORDER("DD1", 1, "ann", 1200),
@@ -37,7 +40,7 @@ static const char *apply(const char *xml, enum match_state second)
     camt_init(&c, OWN, &f);
     read_bytes(&c, xml, strlen(xml));
     assert_int_equal(f.fault_count, 0);
-    status_match_run(&c, orders, ORDERS, &s);
+    status_match_run(&c, orders, ORDERS, floor_day, &s);
     for (const struct match_order *o = orders; o < orders + ORDERS; o++) {
         if (o->rejection != NULL) {
             size +=
@@ -178,12 +181,28 @@ static void a_german_return_has_its_reason_in_the_text_key(void **state)
     }
 }
 
+static void nothing_is_applied_before_the_retention_floor(void **state)
+{
+    static const char *const CASES[][2] = {
+        {PARTLY(CLOSED), "unclear;"}, /* its orders are still open */
+        {REPORT("DD260817-1-3FA9C1", GROUP("RJCT"), ""), "expired;"},
+        {REPORT("DD260818-1-3FA9C1", GROUP("RJCT"), ""), "foreign;"},
+        {REPORT("BANK7", GROUP("PART"),
+                BLOCK("BANK7", STATUS("PART") ORDER_LINE("ct260817-1-3fa9c1-2", "RJCT", ""))),
+         "expired;"},
+    };
+    floor_day = AUGUST_17 + 1;
+    CHECK_ALL(CASES, MATCH_OPEN);
+    floor_day = 0;
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lines_reject_their_orders_in_any_state),
         cmocka_unit_test(a_file_is_rejected_as_a_whole),
         cmocka_unit_test(a_reissued_file_is_told_from_its_original),
+        cmocka_unit_test(nothing_is_applied_before_the_retention_floor),
         cmocka_unit_test(other_statuses_reject_nothing),
         cmocka_unit_test(what_is_in_doubt_is_reported_and_rejects_nothing),
         cmocka_unit_test(a_german_return_has_its_reason_in_the_text_key),

@@ -1,0 +1,106 @@
+#include "apps/formats/bank/match_candidates.h"
+
+#include <stdlib.h>
+
+#include "apps/formats/bank/match_payer.h"
+#include "apps/formats/bank/match_twins.h"
+#include "rules/model/civil.h"
+
+enum { NAMED_MAX = 5 };
+
+enum likelihood { IMPOSSIBLE, SAME_DAYS, HOLDER_UNLISTED, SAME_HOLDER };
+
+static enum likelihood likelihood_of(const struct match *m, const struct line *l,
+                                     const struct match_order *o)
+{
+    if (o->state != MATCH_OPEN || o->cents != l->cents) {
+        return IMPOSSIBLE;
+    }
+    if (match_payer_holds(m, l->payment, o)) {
+        return SAME_HOLDER;
+    }
+    if (!match_payer_lists_holder(m, o)) {
+        return HOLDER_UNLISTED;
+    }
+    /* Her account or mandate may have changed since the order. */
+    return abs(l->day - o->due) <= LATE_DAYS ? SAME_DAYS : IMPOSSIBLE;
+}
+
+static bool is_nearer(int32_t day, const struct match_order *o, const struct match_order *than)
+{
+    return than == NULL || abs(day - o->due) < abs(day - than->due);
+}
+
+/* Keeps `named` sorted by the distance from that day. */
+static void insert(const struct match_order *named[NAMED_MAX], const struct match_order *o,
+                   int32_t day)
+{
+    size_t at = NAMED_MAX;
+    for (; at > 0 && is_nearer(day, o, named[at - 1]); at--) {
+        if (at < NAMED_MAX) {
+            named[at] = named[at - 1];
+        }
+    }
+    if (at < NAMED_MAX) {
+        named[at] = o;
+    }
+}
+
+bool match_candidates_ask(struct match *m, const struct line *l)
+{
+    const struct match_order *named[NAMED_MAX] = {NULL};
+    enum likelihood best = IMPOSSIBLE;
+    size_t count = 0;
+    for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+        const enum likelihood own = likelihood_of(m, l, o);
+        if (own > best) {
+            best = own;
+            count = 0;
+            memset((void *)named, 0, sizeof named);
+        }
+        if (own == best && own != IMPOSSIBLE) {
+            insert(named, o, l->day);
+            count++;
+        }
+    }
+    if (count == 0) {
+        return false;
+    }
+    const char *list = "";
+    for (size_t i = 0; i < NAMED_MAX && named[i] != NULL; i++) {
+        char due[CIVIL_DATE_TEXT_MAX];
+        civil_day_print(named[i]->due, due);
+        list = arena_printf(&m->arena, "%s%s%s (%s, %s)", list, i == 0 ? "" : ", ", named[i]->id,
+                            named[i]->who, due);
+    }
+    const char *cause = arena_printf(&m->arena, "it has the amount of an open order: %s%s", list,
+                                     count > NAMED_MAX ? ", ..." : "");
+    const char *advice =
+        arena_printf(&m->arena, "%s; if it is that order, give --assign '%s=%s'; otherwise", cause,
+                     l->ref, count == 1 ? named[0]->id : "ORDER");
+    struct match_left *left = match_leave(
+        m, l,
+        arena_printf(&m->arena, "%s --assign '%s=WHO' books it, --skip '%s' does not%s%s", advice,
+                     l->ref, l->ref, m->own_hint == NULL ? "" : "; ",
+                     m->own_hint == NULL ? "" : m->own_hint));
+    left->cause = cause;
+    left->debit_of = l->cents > 0 ? named[0]->id : NULL;
+    return true;
+}
+
+void match_candidates_mark(struct match *m)
+{
+    for (size_t i = 0; i < m->step_count; i++) {
+        struct match_step *s = &m->steps[i];
+        if (s->assigned_as == NULL || s->batch != NULL || s->of != NULL || s->withdrawn != NULL) {
+            continue;
+        }
+        for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+            if (o->state == MATCH_OPEN && o->cents == s->booking.cents &&
+                strcmp(o->who, s->booking.who) == 0 &&
+                is_nearer(s->booking.day, o, s->like_order)) {
+                s->like_order = o;
+            }
+        }
+    }
+}

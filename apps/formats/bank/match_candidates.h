@@ -1,0 +1,13 @@
+/* The open orders that a payment without an id may carry out (apps/formats/bank/match.h). */
+#ifndef APPS_FORMATS_BANK_MATCH_CANDIDATES_H
+#define APPS_FORMATS_BANK_MATCH_CANDIDATES_H
+
+#include "apps/formats/bank/match_steps.h"
+
+/* Leaves the payment, and names the likeliest orders that have its amount. False if none has. */
+bool match_candidates_ask(struct match *m, const struct line *l);
+
+/* After the last payment: sets `like_order` in the steps that the user has assigned. */
+void match_candidates_mark(struct match *m);
+
+#endif
