@@ -135,8 +135,8 @@ static err read_part(struct bank_tables *b, const struct bank_tables_batch *batc
     return bank_tables_query(b, q, take_item, NULL);
 }
 
-/* Both tables come in the order of the batches' names. Rows of a batch are never added or
- * removed, so their numbers stay, even if another part is recorded later. */
+/* Both tables come in the order of the batches' names. Rows of a batch are never added, so their
+ * numbers stay, even if another part is recorded later, until retention removes some. */
 static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     size_t *next = ctx;

@@ -50,7 +50,8 @@ static struct match_order *order_named(const struct match *m, const struct line 
     const struct camt_payment *p = l->payment;
     struct match_order *o =
         find_named(&m->by_id, p->end_to_end, return_is_claimed(p) || p->ordered ? p->text : "");
-    return o != NULL ? o : match_rejected_order_of(m, l);
+    /* An id is a place in a batch, which moves when retention deletes others of its orders. */
+    return o != NULL && o->due >= m->latest_floor ? o : match_rejected_order_of(m, l);
 }
 
 /* ---- results ---- */

@@ -427,6 +427,14 @@ static void an_entry_before_the_floor_is_not_taken_for_a_later_order(void **stat
     import(xml, "left OLDDEBIT: it lies before the retention floor");
 }
 
+static void the_id_of_an_order_before_the_floor_may_be_that_of_a_deleted_one(void **state)
+{
+    books.floor = AUGUST_17 + 1;
+    import(FILE_OF(IN("10"), ENTRY(IN("10"), "20", "SOMEBODY", ONE(ID("DD1-1")))), "left SOMEBODY");
+    import(FILE_OF(IN("10"), ENTRY(IN("10"), "21", "HERDEBIT", ONE(MANDATE("M-1")))),
+           "HERDEBIT c01 1000 DD1;");
+}
+
 static void references_that_are_missing_or_used_again(void **state)
 {
 #define ANNS(amount, day, ref) ENTRY(IN(amount), day, ref, ONE(DEBTOR(ANN)))
@@ -627,6 +635,8 @@ int main(void)
         cmocka_unit_test_setup(an_unmatched_debit_names_the_orders_of_its_amount, begin),
         cmocka_unit_test_setup(a_payment_turns_out_to_be_an_order, begin),
         cmocka_unit_test_setup(an_entry_before_the_floor_is_not_taken_for_a_later_order, begin),
+        cmocka_unit_test_setup(the_id_of_an_order_before_the_floor_may_be_that_of_a_deleted_one,
+                               begin),
         cmocka_unit_test_setup(what_was_entered_by_hand_counts_once, begin),
         cmocka_unit_test_setup(references_that_are_missing_or_used_again, begin)};
     int failures = cmocka_run_group_tests(tests, NULL, NULL);
