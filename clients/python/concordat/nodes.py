@@ -272,6 +272,10 @@ class Tries:
         errors = [f.error for f in asked if f.error]
         if 2 * len(errors) > len(asked) and not any(f.reason and not f.error for f in asked):
             raise errors[0]
+        # Only her own institution's nodes get the question, so it needs no majority if one is down.
+        denied = [f.error for f in failures if f.error and f.reason == "OTHERS_DATA"]
+        if denied and any(f.reason == AWAY for f in failures):
+            raise denied[0]
         pause_s = max(self._pause_s * random.uniform(0.5, 1), *(f.pause_s for f in failures))
         self._pause_s = min(2 * self._pause_s, PAUSE_MAX_S)
         self.stop.wait(max(min(pause_s, self.deadline - time.monotonic()), 0))

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import * as c from "concordat";
-import { all, fails, KINDS, open, operator, path, profile, profileWith } from "./lab.mjs";
+import { all, CLUB, fails, KINDS, open, operator, path, profile, profileWith } from "./lab.mjs";
 
 const [first, second, third] = profile.nodes.map(({ name }) => name);
 const payment = { debtor: "anna", creditor: "faults", amount: "1 EUR" };
@@ -27,6 +27,10 @@ test("an officer's watch leaves another institution's node when the books are cl
   await set("head_interval_ms", "101"); // every node shows this one
   assert.deepEqual([await next(), await next()], [1n, 2n]);
   await watch.return();
+  // The other nodes are not asked, so the refusal of her own is the answer.
+  await set("strict_reads", "true");
+  await fails(all(officer.rows(CLUB, "trip")), c.OthersData);
+  await set("strict_reads", "false");
 });
 
 test("a node of an authority that the profile lacks is trusted once that is proved", async () => {
