@@ -119,6 +119,16 @@ static err keep_history(const struct template_setting *old, int32_t effective, s
     return err_ok();
 }
 
+/* Whether a role has its party only because it was omitted. It must then move with its stand-in, or
+ * a replaced party would keep it. */
+static bool follows_stand_in(const struct contract_template *old,
+                             const struct template_setting *had, const struct template_setting *d)
+{
+    return had != NULL && same_text(had->stand_in, d->stand_in) &&
+           same_text(had->values[0].text,
+                     template_settings_text(&old->defaults, SETTING_PARTY, had->stand_in));
+}
+
 err template_inherit_settings(const struct contract_template *t,
                               const struct contract_template *old,
                               const struct template_settings *recorded,
@@ -130,7 +140,9 @@ err template_inherit_settings(const struct contract_template *t,
         const struct template_setting *had =
             template_settings_find(&old->defaults, d->kind, d->name);
         const bool became_optional = had != NULL && d->is_optional && !had->is_optional;
-        if (set != NULL || became_optional || (had != NULL && !setting_equal(had, d))) {
+        const bool differs =
+            had != NULL && !setting_equal(had, d) && !follows_stand_in(old, had, d);
+        if (set != NULL || became_optional || differs) {
             struct template_setting kept = set != NULL ? *set : *had;
             kept.line = 0;
             TRY(template_settings_put(ret, kept, reterr));
@@ -183,11 +195,12 @@ static const struct template_setting *or_default(const struct template_settings 
     return s != NULL ? s : preset;
 }
 
-/* An optional contract has no default: it is read only if the settings name it. */
+/* An optional contract has no default: it is read only if the settings name it. Nor has a role
+ * with a stand-in. */
 static bool goes_without(const struct template_settings *settings,
                          const struct template_setting *preset)
 {
-    return preset->is_optional &&
+    return (preset->is_optional || preset->stand_in != NULL) &&
            template_settings_find(settings, preset->kind, preset->name) == NULL;
 }
 

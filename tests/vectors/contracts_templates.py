@@ -320,6 +320,9 @@ def omitted_role():
         assert 'party controller = "hill.office"' in read("out.rules")
         assert "audit.quartier" not in read("out.rules") + done.stderr
         assert "without a second person, for: correct_pay_in" in done.stderr, done.stderr
+    new("market", older, out="omitted.rules")
+    new("market", {**upgrade, "parties": {"operator": "heir"}}, "--replaces", "omitted.rules")
+    assert 'party controller = "heir"' in read("out.rules"), "a replaced party keeps no omitted role"
     new("market", {**upgrade, "parties": {"controller": "hill.audit"}}, "--replaces", "old.rules")
     assert 'party controller = "hill.audit"' in read("out.rules")
 
