@@ -220,7 +220,11 @@ void sight_table(const struct sight *s, const struct ledger_place *place, bool *
     const enum rules_reach reach = view_reach(&a, &table);
     *ret_whole = reach == RULES_REACH_ALL;
     if (reach == RULES_REACH_NONE) {
-        *no = of_others(s, "this table concerns");
+        *no = rules_filter_is_secret(&a.book, &table)
+                  ? refusal_of(REASON_OTHERS_DATA,
+                               "this table is secret; `concordat contract show --rights` says "
+                               "who reads it, if anybody does")
+                  : of_others(s, "this table concerns");
     }
 }
 

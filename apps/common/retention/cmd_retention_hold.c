@@ -1,5 +1,5 @@
-/* concordat retention hold: places a legal hold in the register, and in each contract that may
- * delete rows without reading the register. */
+/* concordat retention hold: places a legal hold in the register. Without one, or on request, it
+ * places one in each contract that may delete rows without reading the register. */
 #include "apps/common/commands.h"
 
 #include <stdio.h>
@@ -19,6 +19,9 @@
 static const struct option OPTIONS[] = {
     {"grounds", "TEXT", "a case number, which only you read; needs the register", false},
     {"as", "PARTY", "signer; default: the profile's custodian", false},
+    {"in-contracts", NULL,
+     "also hold her in each contract that does not read the register; she can read those holds",
+     false},
     {"force", NULL, "hold a name that the ledger does not know", false},
     HOLD_REGISTER_OPTION,
     SESSION_OPTIONS,
@@ -197,12 +200,29 @@ static err place_own(struct holding *h, struct law *law, const char *placer)
         (struct hold_event){law, placer, "share_hold", json_pack("{ss}", "who", h->who)}, NULL);
 }
 
+/* The person and the other custodians read a contract's own hold, and the history keeps it. */
+static bool places_own(const struct holding *h)
+{
+    return !h->holds.found || given_has(h->given, "in-contracts");
+}
+
+static const char *consequence_for(const struct holding *h, bool placed)
+{
+    if (!places_own(h)) {
+        return "so the hold does not count there yet. `retention run` and `row forget` leave those "
+               "rows alone while the register has holds, but a forget_ event that is sent by other "
+               "means deletes hers, and a raise_floor ends her corrections. --in-contracts adds a "
+               "hold there, which she and the other custodians can read for good";
+    }
+    return placed ? "so it has its own hold, which she and its custodians read"
+                  : "and this profile cannot place a hold there, so her rows there are not kept "
+                    "until one of its custodians does";
+}
+
 static err warn_uncovered(const struct holding *h, struct law *law, bool placed)
 {
     char repair[RETENTION_REPAIR_SIZE];
-    const char *consequence = placed ? "so it has its own hold, which she and its custodians read"
-                                     : "and this profile cannot place a hold there, so her rows "
-                                       "there are not kept until one of its custodians does";
+    const char *consequence = consequence_for(h, placed);
     if (h->holds.found) {
         TRY(retention_repair_command(law, h->holds.name, repair));
         complain(EXIT_DONE,
@@ -225,7 +245,7 @@ static err place_if_uncovered(void *ctx, struct law *law)
         return err_ok();
     }
     json_t *signers = hold_header_signers(law);
-    err e = find_placer(h, law, signers, &placer);
+    err e = places_own(h) ? find_placer(h, law, signers, &placer) : err_ok();
     e = failed(e) || placer == NULL ? e : place_own(h, law, placer);
     const bool placed = placer != NULL && !failed(e);
     json_decref(signers);
@@ -300,9 +320,9 @@ const struct command RETENTION_HOLD = {
     1,
     1,
     "Place a legal hold, which keeps a person's rows and files\n\n"
-    "The hold goes into the register of holds, where only you read it. A contract that\n"
-    "does not read the register gets a hold of its own, which she can read; if you are\n"
-    "not its custodian, a warning names it. It is safe to run this again.",
+    "The hold goes into the register of holds, where only you read it. A warning names\n"
+    "each contract that does not read the register. On a ledger without a register, each\n"
+    "contract gets a hold of its own, which she can read. It is safe to run this again.",
     OPTIONS,
     "  concordat retention hold lea.martin --grounds 2027/114\n",
     run};

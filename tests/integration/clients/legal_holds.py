@@ -123,8 +123,10 @@ def open_register(t):
     check(f"--contract {REGISTERS} --uses registry.holds={HOLDS} --repair "
           f"--effective {FIRST_DAY}" in said,
           "the warning names the upgrade of a contract that does not read the register")
+    equal(t.holds(CITY), [("bob", HOLDS)], "no hold is placed that he could read")
+    t.run(CITY, "retention", "hold", "bob", "--in-contracts")
     equal(t.holds(CITY), [("bob", REGISTERS), ("bob", MANDATES), ("bob", HOLDS)],
-          "and such a contract gets its own hold")
+          "on request, such a contract gets its own hold")
     t.run(CITY, "retention", "lift", "bob")
     equal(t.holds(CITY), [], "one command lifts them all")
     t.bench.run("proposal", "new", "upgrades", "care-office", "--uses=registry.holds", "--repair",
@@ -151,6 +153,8 @@ def reads(t, placed):
         seen = t.watch(party, from_position=placed.position)
         check(seen and "ann" not in str(seen), f"{party} sees that a hold is placed, not on whom")
         check("ann" not in str(t.explain(party, placed.position)), "nor does it explain that")
+    check("this table is secret" in t.run(CITY, "row", "list", HOLDS, "on_hold", code=1).stderr,
+          "the refusal does not blame the certificate")
     equal(t.rows(CITY, REGISTERS, "legal_hold").count(["ann", OFFICE]), 0,
           "the contract has no hold on her that the city could read")
     equal(t.watch(OFFICE, parties=["ann"]), [], "the record matches no watch for her")
@@ -258,6 +262,8 @@ def successor(t):
     equal(t.holds("heir"), [], "and gives its custodian nothing")
     t.go(2)
     equal(t.holds("heir"), [("ann", HOLDS)], "a successor reads the role's holds")
+    check("is no custodian" in t.run(OFFICE, "retention", "hold", "bob", code=1).stderr,
+          "the omitted roles have gone with the one that they fall back to")
     t.run("heir", "retention", "lift", "ann")
     equal(t.holds("heir"), [], "and lifts them")
 
