@@ -45,6 +45,43 @@ static struct bytes kind_of_event(const struct rules_program *p, const struct ev
     return kind;
 }
 
+/* ---- reasons ---- */
+
+/* `comment` is `TABLE, TABLE "reason"`. Empty unless it names the table. */
+static struct bytes reason_in(struct bytes comment, struct bytes table, struct arena *a)
+{
+    struct tokenized words;
+    struct rules_diag diag;
+    bool is_named = false;
+    if (memmem(comment.data, comment.size, table.data, table.size) == NULL ||
+        failed(tokenize(comment, a, &words, &diag))) {
+        return (struct bytes){0};
+    }
+    const struct token *t = words.at;
+    for (; t->kind == TOKEN_NAME || token_is(t, ","); t++) {
+        is_named = is_named || bytes_equal(t->text, table);
+    }
+    return is_named && t->kind == TOKEN_STRING ? t->text : (struct bytes){0};
+}
+
+static struct bytes find_reason(struct bytes text, const char *opening, struct bytes table,
+                                struct arena *a)
+{
+    const uint8_t *end = text.data + text.size;
+    struct bytes reason = {0};
+    for (const uint8_t *at = text.data; reason.size == 0;) {
+        at = memmem(at, (size_t)(end - at), opening, strlen(opening));
+        if (at == NULL) {
+            break;
+        }
+        at += strlen(opening);
+        const uint8_t *line_end = memchr(at, '\n', (size_t)(end - at));
+        reason =
+            reason_in(bytes_of(at, (size_t)((line_end == NULL ? end : line_end) - at)), table, a);
+    }
+    return reason;
+}
+
 /* ---- removers ---- */
 
 static struct bytes title_of(const struct rules_program *p, const struct stmt *clause)
@@ -115,49 +152,17 @@ static struct rules_table_end find_removers(const struct rules_program *p,
         end.remover_count = fate < end.fate ? 0 : end.remover_count;
         end.fate = fate;
         found.event = e->name;
-        found.kind = fate == RULES_TABLE_EXPIRES ? kind_of_event(p, e) : (struct bytes){0};
+        if (fate == RULES_TABLE_EXPIRES) {
+            const size_t size = strlen("forget_");
+            found.kind = kind_of_event(p, e);
+            found.start = find_reason(p->facts.text, "// Period starts: ",
+                                      bytes_of(e->name.data + size, e->name.size - size), a);
+        }
         const size_t at = has_name(e->name, "forget_", table->name) ? 0 : end.remover_count;
         memmove(list + at + 1, list + at, (end.remover_count++ - at) * sizeof *list);
         list[at] = found;
     }
     return end;
-}
-
-/* ---- reasons ---- */
-
-/* `comment` is `TABLE, TABLE "reason"`. Empty unless it names the table. */
-static struct bytes reason_in(struct bytes comment, struct bytes table, struct arena *a)
-{
-    struct tokenized words;
-    struct rules_diag diag;
-    bool is_named = false;
-    if (memmem(comment.data, comment.size, table.data, table.size) == NULL ||
-        failed(tokenize(comment, a, &words, &diag))) {
-        return (struct bytes){0};
-    }
-    const struct token *t = words.at;
-    for (; t->kind == TOKEN_NAME || token_is(t, ","); t++) {
-        is_named = is_named || bytes_equal(t->text, table);
-    }
-    return is_named && t->kind == TOKEN_STRING ? t->text : (struct bytes){0};
-}
-
-static struct bytes find_reason(struct bytes text, const char *opening, struct bytes table,
-                                struct arena *a)
-{
-    const uint8_t *end = text.data + text.size;
-    struct bytes reason = {0};
-    for (const uint8_t *at = text.data; reason.size == 0;) {
-        at = memmem(at, (size_t)(end - at), opening, strlen(opening));
-        if (at == NULL) {
-            break;
-        }
-        at += strlen(opening);
-        const uint8_t *line_end = memchr(at, '\n', (size_t)(end - at));
-        reason =
-            reason_in(bytes_of(at, (size_t)((line_end == NULL ? end : line_end) - at)), table, a);
-    }
-    return reason;
 }
 
 struct rules_table_end rules_table_end(const struct rules_program *program, size_t table,

@@ -16,6 +16,8 @@ enum rules_table_fate {
 struct rules_remover {
     struct bytes event, clause, title;
     struct bytes kind; /* of the floor that a forget_ event reads; empty if that is not known */
+    struct bytes
+        start; /* of its period, by the comment `// Period starts: TABLE "…"`; may be empty */
 };
 
 struct rules_table_end {

@@ -46,6 +46,9 @@ def check(path):
     wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))
     if path.stem.startswith(("solar", "community", "certificates", "local", "transfer")):
         wanted |= set(re.findall(r'clause [\d.]+\s+"([^"]+)"', source))
+    starts = dict(re.findall(r'// Period starts: (\w+) "(.+)"', path.read_text()))
+    assert set(starts) == set(re.findall(r"(?m)^on forget_(\w+)", path.read_text())), path
+    wanted |= set(starts.values())
     wanted |= {keys[0] for keys in view_labels(FILES[path.stem].get("view", []))
                if known.isdisjoint(keys)}
     assert wanted <= known, f"{path.stem}.ui.json lacks {sorted(wanted - known)}"

@@ -24,7 +24,8 @@ COST_UNIT_BYTES = 16  # a longer argument costs more steps, whatever the state
 # Whether an identifier is in use is not secret, so these arguments always name an existing row.
 # By contract: the table, the arguments for its first keys, and the events.
 IDENTIFIERS = {
-    "care": [("claim", "id", "propose confirm withdraw object flag report_mistake forget_claim"),
+    "care": [("claim", "id", "propose confirm withdraw object flag report_mistake forget_claim "
+              "forget_overpaid"),
              ("agreement", "agreement_id", "submit hand_over send_back")],
     "care-recovery": [("recovery", "ref", "object")],
     "certificates": [("range", "lot_day id first", "move claim_for")],
@@ -36,7 +37,7 @@ IDENTIFIERS = {
 }
 # Clients sign the first day of the claim as the legal date, so a rejection has it too.
 DATED_BY_CLAIM = {"care.propose", "care.confirm", "care.withdraw", "care.object",
-                  "care.forget_claim"}
+                  "care.forget_claim", "care.forget_overpaid"}
 # These concern only the signer, and accept a stranger.
 OWN_DATA = {"solar-bill.set_tariff", "solar-bill.set_vat", "directory.open", "directory.seal",
             "requests.ask"}

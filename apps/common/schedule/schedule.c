@@ -184,6 +184,16 @@ static err add_kinds(const struct subject *c, json_t *contract)
 
 /* ---- tables ---- */
 
+/* A presentation may give the reason that the source lacks, which needs no new version. */
+static json_t *reason_json(const struct subject *c, struct bytes source, const char *how,
+                           size_t table)
+{
+    const char *key =
+        arena_printf(c->locale->arena, "%s.%.*s", how, BYTES_ARG(c->program->tables[table]->name));
+    const char *label = labels_find(&c->labels, c->locale, key);
+    return source.size == 0 && label != NULL ? json_string(label) : phrase_json(c, source);
+}
+
 static json_t *table_json(const struct subject *c, size_t index)
 {
     static const char *const FATES[] = {[RULES_TABLE_EXPIRES] = "expires",
@@ -193,16 +203,20 @@ static json_t *table_json(const struct subject *c, size_t index)
     const struct rules_table_end end = rules_table_end(c->program, index, c->locale->arena);
     json_t *removers = json_array();
     for (const struct rules_remover *r = end.removers; r < end.removers + end.remover_count; r++) {
-        json_array_append_new(removers,
-                              json_pack("{s:o,s:o,s:o,s:o}", "event", show_text(r->event), "clause",
-                                        show_text(r->clause), "title", phrase_json(c, r->title),
-                                        "kind", text_or_null(r->kind)));
+        json_array_append_new(
+            removers, json_pack("{s:o,s:o,s:o,s:o,s:o}", "event", show_text(r->event), "clause",
+                                show_text(r->clause), "title", phrase_json(c, r->title), "kind",
+                                text_or_null(r->kind), "period_starts", phrase_json(c, r->start)));
     }
-    return json_pack("{s:o,s:b,s:s,s:o,s:o,s:o}", "table",
-                     show_text(c->program->tables[index]->name), "names_parties",
-                     (int)rules_table_is_personal(c->program, index), "fate", FATES[end.fate],
-                     "removed_by", removers, "kept_forever", phrase_json(c, end.forever),
-                     "kept_until", phrase_json(c, end.until));
+    return json_pack(
+        "{s:o,s:b,s:s,s:o,s:o,s:o}", "table", show_text(c->program->tables[index]->name),
+        "names_parties", (int)rules_table_is_personal(c->program, index), "fate", FATES[end.fate],
+        "removed_by", removers, "kept_forever",
+        end.fate == RULES_TABLE_EXPIRES ? json_null()
+                                        : reason_json(c, end.forever, "kept_forever", index),
+        "kept_until",
+        end.fate == RULES_TABLE_STAYS ? json_null()
+                                      : reason_json(c, end.until, "kept_until", index));
 }
 
 /* ---- contracts ---- */

@@ -121,6 +121,9 @@ static void add_table(struct document *d, const json_t *contract, const json_t *
                    text_of(r, "title") == NULL
                        ? WORDS(d, SCHEDULE_EVENT, text_of(r, "event"))
                        : WORDS(d, SCHEDULE_CLAUSE, text_of(r, "clause"), text_of(r, "title")));
+        if (text_of(r, "period_starts") != NULL) {
+            end = join(d, end, "\n", WORDS(d, SCHEDULE_STARTS, text_of(r, "period_starts")));
+        }
     }
     const bool names_parties = json_is_true(json_object_get(table, "names_parties"));
     DOCUMENT_ROW(d, STYLE_NORMAL, text_of(table, "table"),
@@ -181,8 +184,9 @@ static void add_ledger(struct document *d, const json_t *schedule)
     static const struct translation *const ROWS[][2] = {
         {SCHEDULE_PARTIES, SCHEDULE_PARTIES_END}, {SCHEDULE_ACCOUNTS, SCHEDULE_ACCOUNTS_END},
         {SCHEDULE_LOG, SCHEDULE_LOG_END},         {SCHEDULE_LISTS, SCHEDULE_LISTS_END},
-        {SCHEDULE_ARCHIVE, SCHEDULE_ARCHIVE_END}, {SCHEDULE_OUTBOX, SCHEDULE_OUTBOX_END},
-        {SCHEDULE_MIRRORS, SCHEDULE_MIRRORS_END}, {SCHEDULE_BACKUPS, SCHEDULE_BACKUPS_END}};
+        {SCHEDULE_ARCHIVE, SCHEDULE_ARCHIVE_END}, {SCHEDULE_HELD_FILES, SCHEDULE_HELD_FILES_END},
+        {SCHEDULE_OUTBOX, SCHEDULE_OUTBOX_END},   {SCHEDULE_MIRRORS, SCHEDULE_MIRRORS_END},
+        {SCHEDULE_BACKUPS, SCHEDULE_BACKUPS_END}};
     const char *days = number_of(d, schedule, "history_days");
     document_text(d, STYLE_HEADING, WORD(d, SCHEDULE_OTHER_DATA));
     document_table(d, "ll");

@@ -22,6 +22,7 @@ include retention(signers: desk, deciders: [desk], holders: [desk], kinds: "case
 table visit [who: party, day: date] {}
 table note  [who: party, day: date] {}
 table honour [who: party] {}
+// Period starts: visit "on its day"
 keep visit[who, day] {
   clause 60 "A visit is forgotten"
   under "visits"
@@ -93,8 +94,9 @@ def own_schedule(bench, club):
     equal(contract["deciders"], [MANAGER], "the floor's signers decide")
     found = tables(contract)
     equal(found["note"]["removed_by"], [{"event": "forget_visit", "clause": "60", "kind": "visits",
-                                         "title": "A visit is forgotten"}],
-          "a dependent table cites the clause that deletes it")
+                                         "title": "A visit is forgotten",
+                                         "period_starts": "on its day"}],
+          "a dependent table cites the clause that deletes it, and the start of its period")
     equal((found["honour"]["fate"], found["honour"]["kept_forever"]),
           ("stays", "the statutes say so"), "a table that stays has its reason")
     equal(found["swept_visit"]["fate"], "cursor", "a cursor is not listed as data")
@@ -118,6 +120,9 @@ def released_schedules(bench):
     bench.run("contract", "new", f"{old}/0.4/community.rules", "--replaces", first, "--effective",
               "2025-01-01", "--out", second)
     bench.run("contract", "deploy", second)
+    bench.run("contract", "deploy", f"{old}/0.4/directory.rules")
+    equal(schedule(bench, "registry.directory", "registry.holds")["names_without_period"], [],
+          "the product's own registers have reasons, also in the version of 0.4")
     whole = schedule(bench, "old.solar", "old.community")
     solar, community = whole["contracts"]
     equal(solar["kinds"], [], "a contract without retention has no period")
