@@ -6,10 +6,13 @@ import hashlib
 import json
 import os
 import pty
+import sqlite3
 import subprocess
+import sys
 from datetime import date
 
 import play_bank
+import python_package
 import town
 
 harness = town.harness
@@ -139,6 +142,15 @@ class Scene:
         [report] = self.roles[role].lines("retention", "run", *words, codes=codes)
         return report
 
+    def mirrored_budgets(self):
+        """By the officer's profile, which may not read every table."""
+        home = self.roles[OFFICER].home
+        subprocess.run([sys.executable, "-B", "-m", "concordat", "mirror", "care.db", "--partial",
+                        "--contract", CARE, "--profile", "profile.json"], cwd=home, check=True,
+                       env=os.environ | {"PYTHONPATH": python_package.wheel(self.town.bench.build)})
+        rows = sqlite3.connect(home / "care.db").execute("select id from partial_t_care_budget")
+        return sorted(name for name, in rows)
+
     def archived(self):
         records = [json.loads(path.read_text())["record"]
                    for path in (self.directory / "issued").glob("*.json")]
@@ -162,6 +174,10 @@ def due(report, contract, table):
 
 def waits(report, contract):
     return " ".join(one["text"] for one in report["waits"] if contract in one["contracts"])
+
+
+def notes(report):
+    return " ".join(one["text"] for one in report["notes"])
 
 
 def check_hold_without_retention(scene):
@@ -230,6 +246,11 @@ def work_in_care(scene):
     (scene.directory / "bank-rejections.json").write_text(json.dumps(
         {"version": 1, "orders": {batch["orders"][0]["id"]: "AC04", "FORGOTTEN-1": "AC04"}}))
     scene.tell("office", CARE, "place_hold", who="held")
+    for funder, officer in ("office", "founder"), ("city", "grid"):
+        scene.tell(funder, REGISTERS, "appoint", who=officer, until="2027-12-31")
+    scene.tell("founder", CARE, "correct_claim", id="A-gone/1/1", no=1, grounds="Half", lines=[
+        {"day": FIRST_DAY, "minutes": 30, "rate": "20 EUR/h", "care": "care"}])
+    scene.tell("grid", CARE, "confirm_correction", id="A-gone/1/1", no=1, after="10 EUR")
 
 
 def work_in_energy(scene):
@@ -322,8 +343,7 @@ def check_handover_without_sweeps(scene):
     check("before the handover" in waits(report, ENERGY)
           and f"--repair --effective {FIRST_DAY}" in waits(report, ENERGY),
           f"the run names the remedy for a predecessor's rows: {waits(report, ENERGY)}")
-    check(any("may remain" in note["text"] for note in report["notes"]),
-          "a run without sweeps says that it may miss rows")
+    check("may remain" in notes(report), "a run without sweeps says that it may miss rows")
 
 
 def check_floors_and_holds(scene):
@@ -336,6 +356,12 @@ def check_floors_and_holds(scene):
     preview = scene.run("office", "--dry-run")
     equal((preview["holds_copied"], due(preview, CARE, "claim")), (1, 2),
           "a preview counts before the floor rises, and leaves the held claim out")
+    check("claims with an overpayment would go: 1" in notes(preview), "it warns of a lost recovery")
+    check("row forget CONTRACT --dry-run" in notes(preview), "it says how to find an open case")
+    check("stays behind --before 2029-06-01"
+          in notes(scene.run("office", REGISTERS, "--dry-run", "--before=2029-06-01")),
+          "a day that the period does not allow is not lowered silently")
+    check("B-gone" in scene.mirrored_budgets(), "an officer's mirror has the old cases")
     equal(len(scene.keys("payer", CARE, "credit")), 3, "a preview deletes nothing")
     equal(scene.run("office", "--yes", "--keep-floors")["holds_copied"], 1,
           "the placer's run copies her hold into the register")
@@ -366,8 +392,10 @@ def check_unread_rows(scene):
 
 def check_files(scene):
     [directory] = of(scene.run("payer", "--yes"), CARE)["directories"]
-    equal(directory["people"], ["gone", "saver"],
+    equal(directory["people"], ["els", "gone", "saver"],
           "former people are erased, apart from one whom only the register holds")
+    equal(directory["still_named"], ["els"], "the report says whom the kept bank file still names")
+    equal(scene.mirrored_budgets(), ["B-held", "B-late"], "an officer's mirror follows")
     equal(scene.archived(), [("bank", "payer"), ("remittance", "bram")],
           "H2: the advice and the bank file of the held client's claim stay; the other advice goes")
     equal(len(scene.keys("bram", CARE, "bank_item")), 1, "H2: so does the order that paid it")
@@ -419,8 +447,7 @@ def check_parties(scene):
     scene.council.run("key", "new", "gone", "--out", key)
     scene.council.run("key", "add", "gone", "--key", f"{key}.pub", "--as", "social.officer")
     equal(scene.run("office", "--yes")["parties"]["closed"], [], "a reopened party stays open")
-    notes = scene.run("city", "--yes")["notes"]
-    check(any("officer's certificate" in note["text"] for note in notes),
+    check("officer's certificate" in notes(scene.run("city", "--yes")),
           "under strict reads, only an officer learns who has left")
 
 
@@ -459,9 +486,15 @@ def check_listed_people(scene):
     """The manager reads all rows that her list serves."""
     manager = scene.roles["manager"]
     scene.store("manager", ENERGY, ["member", "producer", "applicant"])
+    scene.tell("grid", ENERGY, "metering", start="2030-01-07T00:00:00Z",
+               made=[{"meter": "roof", "energy": "1 kWh"}],
+               used=[{"meter": "flat", "energy": "1 kWh"}])
+    scene.tell("city", HOLDS, "place", who="member")
     for year in 2031, 2032, 2033:
         scene.go(date(year, 1, 7))
     report = scene.run("manager", "--yes", "--remove-listed")
+    equal({one["table"]: one["in_part"] for one in of(report, ENERGY)["tables"] if one["in_part"]},
+          {"interval": 1}, "a quarter-hour is reported of which only a held member's reading stays")
     check("only its archivists" in waits(report, ENERGY),
           "no file goes unless the register allows")
     check("only its archivists" in manager.run("directory", "prune", ENERGY, codes=(1,)).stderr,
@@ -492,7 +525,7 @@ def main():
         work_in_care(scene)
         for year in 2028, 2029, 2030:
             scene.go(date(year, 1, 7))
-        scene.store("payer", CARE, ["els", "bram"])
+        scene.store("payer", CARE, ["bram"])
         check_hidden_count(scene)
         check_guards(scene)
         check_handover_without_sweeps(scene)

@@ -94,6 +94,9 @@ static void report(const struct prune_command *command)
     printf("documents archived before %s, %s: %zu\n", floor, dry_run ? "to delete" : "deleted",
            json_array_size(p->documents));
     directory_print_names("", dry_run ? "people to erase" : "people erased", p->people);
+    if (json_array_size(p->named) > 0) {
+        directory_print_names("", PRUNING_STILL_NAMED, p->named);
+    }
     if (json_array_size(p->idle) > 0) {
         directory_print_names("", "still listed, although no row names them", p->idle);
         puts("If they have left, store the list without them and run this again.");

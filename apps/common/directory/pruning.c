@@ -122,6 +122,7 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret)
         .request = *request,
         .documents = json_array(),
         .people = json_array(),
+        .named = json_array(),
         .marks = json_array(),
         .idle = json_array(),
         .former = json_array(),
@@ -228,8 +229,8 @@ static void spare(struct pruning *p, const struct concerned *c)
     expired_entries_spare(&p->entries, c->held, c->numbers);
 }
 
-err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
-                       const char *archivist)
+static err spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
+                      const char *archivist)
 {
     if (json_object_size(held) == 0 && archivist == NULL) {
         return err_ok();
@@ -247,6 +248,43 @@ err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_regist
     json_decref(c.held);
     json_decref(c.numbers);
     return e;
+}
+
+static const char *key_at(const json_t *documents, size_t index)
+{
+    return json_string_value(json_object_get(json_array_get(documents, index), "key"));
+}
+
+/* A bank file names all its payees, and stays whole as long as one of them needs it. */
+static err find_still_named(struct pruning *p)
+{
+    json_t *going = json_object();
+    json_t *named = json_object();
+    err e = err_ok();
+    for (size_t i = 0; i < json_array_size(p->documents); i++) {
+        json_object_set_new(going, key_at(p->documents, i), json_true());
+    }
+    for (size_t i = 0; i < json_array_size(p->archived.old) && !failed(e); i++) {
+        if (json_object_get(going, key_at(p->archived.old, i)) == NULL) {
+            e = expired_documents_find_people(&p->archive, p->list.stored.index,
+                                              json_array_get(p->archived.old, i), named);
+        }
+    }
+    for (size_t i = 0; i < json_array_size(p->people); i++) {
+        if (json_object_get(named, text_at(p->people, i)) != NULL) {
+            json_array_append(p->named, json_array_get(p->people, i));
+        }
+    }
+    json_decref(going);
+    json_decref(named);
+    return failed(e) ? e : stored_list_status(&p->list.stored);
+}
+
+err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
+                       const char *archivist)
+{
+    TRY(spare_held(p, held, holds, archivist));
+    return json_array_size(p->people) == 0 ? err_ok() : find_still_named(p);
 }
 
 /* ---- deleting ---- */
@@ -336,15 +374,16 @@ json_t *pruning_json(const struct pruning *p)
 {
     char floor[CIVIL_DATE_TEXT_MAX];
     civil_day_print(p->request.floor, floor);
-    return json_pack("{ss sb sO sO sO sO sI}", "floor", floor, "dry_run", p->request.dry_run,
-                     "documents", p->documents, "people", p->people, "erasure_marks", p->marks,
-                     "listed_without_rows", p->idle, "kept_entries",
+    return json_pack("{ss sb sO sO sO sO sO sI}", "floor", floor, "dry_run", p->request.dry_run,
+                     "documents", p->documents, "people", p->people, "still_named", p->named,
+                     "erasure_marks", p->marks, "listed_without_rows", p->idle, "kept_entries",
                      (json_int_t)expired_entries_count(&p->entries));
 }
 
 void pruning_done(struct pruning *p)
 {
-    json_t *owned[] = {p->documents, p->people, p->marks, p->idle, p->former, p->hidden, p->texts};
+    json_t *owned[] = {p->documents, p->people, p->named,  p->marks,
+                       p->idle,      p->former, p->hidden, p->texts};
     for (size_t i = 0; i < sizeof owned / sizeof(json_t *); i++) {
         json_decref(owned[i]);
     }

@@ -19,6 +19,9 @@
     "%s has legal holds, and only its archivists learn whose files may go; make %s one with "      \
     "`concordat proposal new upgrades holds --settings FILE`"
 
+/* The heading of `named`. It does not say why a document stays, which could reveal a hold. */
+#define PRUNING_STILL_NAMED "of these, still named in documents that stay"
+
 struct pruning_request {
     struct law *law;
     struct folder *folder;
@@ -32,6 +35,7 @@ struct pruning {
     struct pruning_request request;
     json_t *documents; /* to delete; see archive_list_before */
     json_t *people;    /* to erase */
+    json_t *named;     /* those of them whom an old document names that stays */
     json_t *marks;     /* erasure marks to remove from the ledger */
     json_t *idle;      /* still listed, although no row names them */
     json_t *former;    /* no longer listed, but a row or a balance names them */
@@ -53,13 +57,15 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret) ERR
 void pruning_add_idle(struct pruning *p);
 
 /* Takes out all that concerns a held person: one in the set, or one whom the register does not
- * release to the archivist. Give a NULL archivist only if the register need not be asked. */
+ * release to the archivist. Give a NULL archivist only if the register need not be asked. Sets
+ * `named`. */
 err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
                        const char *archivist) ERR_MUST_USE;
 
 err pruning_delete(struct pruning *p) ERR_MUST_USE;
 
-/* A new {floor, dry_run, documents, people, erasure_marks, listed_without_rows, kept_entries}. */
+/* A new {floor, dry_run, documents, people, still_named, erasure_marks, listed_without_rows,
+ * kept_entries}. */
 json_t *pruning_json(const struct pruning *p);
 
 /* Accepts an all-zero struct. */

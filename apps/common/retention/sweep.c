@@ -38,6 +38,7 @@ struct swept_table {
     int64_t due;            /* in all passes */
     int64_t deleted_before; /* by its last pass, before this command resumed that */
     int64_t changes;        /* the sweep's, when its last pass ended */
+    int64_t in_part;        /* rows that an earlier pass left unfinished, and whose rest stays */
     size_t passes, restarts;
     bool was_resumed; /* its last pass began before this command, so it may have missed rows */
     json_t *fault;
@@ -254,12 +255,15 @@ static err run_pass(struct sweep *s, struct swept_table *t)
     progress_begin(&progress,
                    arena_printf(&s->names, "pages of %s/%s", s->request->law->name, t->name), 0,
                    s->request->silent);
+    const int64_t unfinished = t->last.unfinished;
     const err e = send_pass(s, t, &progress);
     progress_end(&progress, (size_t)t->last.pages, "");
     TRY(e);
     t->passes++;
     /* It is less if another institution has begun the same pass anew. */
     t->due += t->last.due >= t->deleted_before ? t->last.due - t->deleted_before : t->last.due;
+    const int64_t left = unfinished - t->last.unfinished - t->last.due;
+    t->in_part += left > 0 ? left : 0;
     s->changes += s->request->deletes ? t->last.due + t->last.unfinished : 0;
     t->changes = s->changes;
     return err_ok();
@@ -302,10 +306,11 @@ static json_t *table_json(const struct swept_table *t)
 {
     char before[CIVIL_DATE_TEXT_MAX];
     civil_day_print(t->before, before);
-    json_t *table = json_pack("{ss ss sI sI sI sI sO*}", "table", t->name, "before", before, "due",
-                              (json_int_t)t->due, "open", (json_int_t)t->last.open, "waiting",
-                              (json_int_t)t->last.waiting, "older", (json_int_t)t->last.older,
-                              "fault", t->fault);
+    json_t *table =
+        json_pack("{ss ss sI sI sI sI sI sO*}", "table", t->name, "before", before, "due",
+                  (json_int_t)t->due, "in_part", (json_int_t)(t->in_part + t->last.unfinished),
+                  "open", (json_int_t)t->last.open, "waiting", (json_int_t)t->last.waiting, "older",
+                  (json_int_t)t->last.older, "fault", t->fault);
     if (t->restarts > RESTARTS_MAX) {
         json_object_set_new(table, "contested", json_true());
     }

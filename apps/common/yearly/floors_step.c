@@ -66,6 +66,19 @@ static err raise_floor(struct yearly *y, const struct yearly_contract *c, struct
     return e;
 }
 
+static void note_lowered(struct yearly *y, const struct yearly_contract *c,
+                         const struct floor *floor)
+{
+    const char *given = given_value(y->given, "before");
+    int32_t before = NO_DAY;
+    if (given != NULL && rules_day_parse(bytes_text(given), &before) && floor->proposed < before) {
+        yearly_tell(y, "notes", c,
+                    "the floor of %s stays behind --before %s, which its retention period, or that "
+                    "of a contract that reads it, does not allow",
+                    floor->kind, given);
+    }
+}
+
 err floors_step(struct yearly *y, struct yearly_contract *c)
 {
     for (struct floor *floor = c->floors.at; floor < c->floors.at + c->floors.count; floor++) {
@@ -74,6 +87,7 @@ err floors_step(struct yearly *y, struct yearly_contract *c)
         TRY(retention_read_floors(&c->is->law, floor->kind, &found));
         floor->present = found.latest;
         floor->proposed = floor->proposed > floor->present ? floor->proposed : floor->present;
+        note_lowered(y, c, floor);
         TRY(raise_floor(y, c, floor));
     }
     return err_ok();

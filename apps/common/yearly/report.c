@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "apps/common/directory/directory_command.h"
+#include "apps/common/directory/pruning.h"
 #include "cli/common/show.h"
 
 static const char *text_of(const json_t *object, const char *name)
@@ -58,7 +59,7 @@ static void print_floor(const json_t *floor, bool is_preview)
 
 static void print_swept(const json_t *contract, bool is_preview)
 {
-    bool has_heading = false;
+    bool has_lines = false;
     for (size_t i = 0; i < size_of(contract, "tables"); i++) {
         const json_t *t = item_of(contract, "tables", i);
         const long long counts[] = {number_of(t, "due"), number_of(t, "open"),
@@ -66,23 +67,26 @@ static void print_swept(const json_t *contract, bool is_preview)
         if (counts[0] + counts[1] + counts[2] + counts[3] == 0) {
             continue;
         }
-        if (!has_heading) {
+        if (!has_lines) {
             printf("  %-20s %10s %10s %14s %14s\n", "TABLE", is_preview ? "TO DELETE" : "DELETED",
                    "STILL OPEN", "AFTER OTHERS", "OLD VERSION");
-            has_heading = true;
+            has_lines = true;
         }
         printf("  %-20s %10lld %10lld %14lld %14lld\n", text_of(t, "table"), counts[0], counts[1],
                counts[2], counts[3]);
     }
-    bool has_stopped = false;
     for (size_t i = 0; i < size_of(contract, "tables"); i++) {
         const json_t *t = item_of(contract, "tables", i);
+        if (number_of(t, "in_part") > 0) {
+            printf("  %s: %lld deleted in part\n", text_of(t, "table"), number_of(t, "in_part"));
+            has_lines = true;
+        }
         if (json_object_get(t, "fault") != NULL || json_object_get(t, "contested") != NULL) {
             printf("  %s: its sweep stopped, so more may be due\n", text_of(t, "table"));
-            has_stopped = true;
+            has_lines = true;
         }
     }
-    if (!has_heading && !has_stopped && size_of(contract, "tables") > 0) {
+    if (!has_lines && size_of(contract, "tables") > 0) {
         printf("  no row is due\n");
     }
 }
@@ -117,6 +121,9 @@ static void print_directory(const json_t *d, bool is_preview)
     }
     directory_print_names("    ", is_preview ? "people to erase" : "people erased",
                           json_object_get(d, "people"));
+    if (size_of(d, "still_named") > 0) {
+        directory_print_names("    ", PRUNING_STILL_NAMED, json_object_get(d, "still_named"));
+    }
     if (number_of(d, "former_people") > 0) {
         printf("    former people who stay until their rows are gone: %lld\n",
                number_of(d, "former_people"));

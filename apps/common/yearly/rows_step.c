@@ -75,6 +75,26 @@ static err check_readers(struct yearly *y, const struct yearly_contract *c, bool
 
 /* ---- sweeps ---- */
 
+static void note_counts(struct yearly *y, const struct yearly_contract *c, const json_t *table)
+{
+    const long long due = json_integer_value(json_object_get(table, "due"));
+    if (json_integer_value(json_object_get(table, "open")) > 0) {
+        yearly_tell(
+            y, "notes", c,
+            "STILL OPEN counts old rows whose case is undecided, unpaid or still running, or "
+            "has changed since the floor. `concordat row forget CONTRACT --dry-run` names "
+            "some, with the reason, once the floor has risen");
+    }
+    /* Care cannot read the recovery contract, so only its funders can tell. */
+    if (due > 0 && strcmp(text_of(table, "table"), "overpaid") == 0) {
+        yearly_tell(y, "notes", c,
+                    "claims with an overpayment %s: %lld. A recovery that has been proposed stays, "
+                    "but no other can be proposed afterwards%s",
+                    y->is_preview ? "would go" : "have gone", due,
+                    y->is_preview ? "; check the table `overpaid` before you agree" : "");
+    }
+}
+
 static void tell_of_table(struct yearly *y, const struct yearly_contract *c, const json_t *table,
                           const char *repair)
 {
@@ -118,6 +138,7 @@ static err sweep(struct yearly *y, const struct yearly_contract *c, const char *
     TRY(sweep_contract(&request, tables));
     for (size_t i = 0; i < json_array_size(tables); i++) {
         tell_of_table(y, c, json_array_get(tables, i), repair);
+        note_counts(y, c, json_array_get(tables, i));
     }
     return err_ok();
 }
