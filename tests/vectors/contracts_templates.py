@@ -322,7 +322,7 @@ def omitted_role():
         assert "without a second person, for: correct_pay_in" in done.stderr, done.stderr
     new("market", older, out="omitted.rules")
     new("market", {**upgrade, "parties": {"operator": "heir"}}, "--replaces", "omitted.rules")
-    assert 'party controller = "heir"' in read("out.rules"), "a replaced party keeps no omitted role"
+    assert 'party controller = "heir"' in read("out.rules"), "an omitted role follows"
     new("market", {**upgrade, "parties": {"controller": "hill.audit"}}, "--replaces", "old.rules")
     assert 'party controller = "hill.audit"' in read("out.rules")
 

@@ -308,7 +308,7 @@ static json_t *table_json(const struct swept_table *t)
     civil_day_print(t->before, before);
     json_t *table =
         json_pack("{ss ss sI sI sI sI sI sO*}", "table", t->name, "before", before, "due",
-                  (json_int_t)t->due, "in_part", (json_int_t)(t->in_part + t->last.unfinished),
+                  (json_int_t)t->due, "in_part", (json_int_t)t->in_part + t->last.unfinished,
                   "open", (json_int_t)t->last.open, "waiting", (json_int_t)t->last.waiting, "older",
                   (json_int_t)t->last.older, "fault", t->fault);
     if (t->restarts > RESTARTS_MAX) {
