@@ -138,7 +138,7 @@ def check_files(office, reader, plan, args):
             growth.measure(place)
             reader.follow()
             copies.follow_as_funder(office)
-        last -= 1  # those prunings end before the last run
+        last -= 2  # the records of later runs were not pruned before the restart
     else:
         send_mail(office)
     gone = [person.name for person in people_until(last) if plan.gone_by(person) <= last]

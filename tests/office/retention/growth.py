@@ -40,7 +40,7 @@ def report(pruned, twin):
 
 def check(pruned, twin, settled):
     """`settled`: the number of the last year in which a hold is placed or lifted. What the holds
-    have kept drains after it, so each year is compared with the one before."""
+    have kept is pruned three years later, so only the last two years are alike."""
     for what in "data_bytes", "backup_bytes":
         ours, theirs = (getattr(years[-1], what) - getattr(years[STEADY_YEAR - 1], what)
                         for years in (pruned, twin))
@@ -49,6 +49,6 @@ def check(pruned, twin, settled):
         counts = [year.entries[family] for year in pruned[settled:]]
         half = len(counts) // 2
         gains = (min(counts[half:]) > max(counts[:half]) if family in VARYING
-                 else counts != sorted(counts, reverse=True))
+                 else counts[-1] > counts[-2])
         harness.check(not gains, f"{family} does not grow: {counts}; the twin has "
                                  f"{twin[-1].entries[family]}")
