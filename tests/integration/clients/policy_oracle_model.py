@@ -147,7 +147,6 @@ def community(_w, t, h):
     yield "table vat_paid, account vat_due", to(h.tax_office)
     yield f"table {RETENTION}", EVERYBODY
     yield "table interval", to(h.organiser)
-    yield "table carried_forward forgotten", to(h.organiser)
     yield "table interval_total", to(h.grid)
 
 
