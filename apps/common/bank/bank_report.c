@@ -134,13 +134,13 @@ static json_t *report_like_orders(struct report *u)
     for (size_t i = 0; i < u->of.match->step_count; i++) {
         const struct match_step *s = &u->of.match->steps[i];
         if (s->like_order != NULL && u->of.events[i].refusal == NULL) {
-            json_array_append_new(
-                all, json_pack("{s:s,s:s}", "ref", s->assigned_as, "order", s->like_order->id));
+            const char *ref = s->assigned_as != NULL ? s->assigned_as : s->booking.ref;
+            json_array_append_new(all,
+                                  json_pack("{s:s,s:s}", "ref", ref, "order", s->like_order->id));
             complain(EXIT_DONE,
                      "warning: %s has the amount of the order %s of %s, which stays open; if it is "
                      "that order, import its statement with --assign '%s=%s'",
-                     s->assigned_as, s->like_order->id, s->booking.who, s->assigned_as,
-                     s->like_order->id);
+                     ref, s->like_order->id, s->booking.who, ref, s->like_order->id);
         }
     }
     return all;

@@ -58,7 +58,7 @@ struct match_step {
     const char *of;                       /* the booking that it undoes; NULL: none */
     const struct match_order *withdrawn;  /* the bank has executed it all the same; or NULL */
     const char *assigned_as;              /* the reference in the user's assignment, or NULL */
-    const struct match_order *like_order; /* with that: her open one of this amount, or NULL */
+    const struct match_order *like_order; /* her open one of this amount, or NULL */
     bool with_next;                       /* both steps or none */
     bool surplus;                         /* `of` repeats the booking of another contract */
     bool removal;                         /* the user takes `of` out of the books */

@@ -92,12 +92,15 @@ void match_candidates_mark(struct match *m)
 {
     for (size_t i = 0; i < m->step_count; i++) {
         struct match_step *s = &m->steps[i];
-        if (s->assigned_as == NULL || s->batch != NULL || s->of != NULL || s->withdrawn != NULL) {
+        const bool is_assigned = s->assigned_as != NULL;
+        const bool is_whole_entry = strchr(s->booking.ref, '#') == NULL;
+        if (!(is_assigned || is_whole_entry) || s->batch != NULL || s->of != NULL ||
+            s->withdrawn != NULL) {
             continue;
         }
         for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
             if (o->state == MATCH_OPEN && o->cents == s->booking.cents &&
-                strcmp(o->who, s->booking.who) == 0 &&
+                strcmp(o->who, s->booking.who) == 0 && (is_assigned || o->due <= s->booking.day) &&
                 is_nearer(s->booking.day, o, s->like_order)) {
                 s->like_order = o;
             }

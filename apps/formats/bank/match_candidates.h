@@ -7,7 +7,8 @@
 /* Leaves the payment, and names the likeliest orders that have its amount. False if none has. */
 bool match_candidates_ask(struct match *m, const struct line *l);
 
-/* After the last payment: sets `like_order` in the steps that the user has assigned. */
+/* After the last payment: sets `like_order` in the steps that the user has assigned, and in
+ * others if the order was due. */
 void match_candidates_mark(struct match *m);
 
 #endif

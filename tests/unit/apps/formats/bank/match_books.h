@@ -26,6 +26,7 @@ static struct {
     struct match_word word;
     const char *fees;
     int32_t floor;
+    const struct match_order *like_order; /* of the last step */
     struct arena arena;
 } books;
 
@@ -99,6 +100,7 @@ static const char *import_once(const char *xml)
     buf_init_in(&out, &books.arena, 1 << 12);
     for (size_t i = 0; i < m.step_count; i++) {
         keep_step(&m.steps[i], &out);
+        books.like_order = m.steps[i].like_order;
     }
     for (size_t i = 0; i < m.left_count; i++) {
         buf_printf(&out, "left %s: %s", m.left[i].booking.ref, m.left[i].why);

@@ -435,6 +435,17 @@ static void the_id_of_an_order_before_the_floor_may_be_that_of_a_deleted_one(voi
            "HERDEBIT c01 1000 DD1;");
 }
 
+static void her_own_payment_is_compared_with_an_order_that_is_due(void **state)
+{
+    import(FILE_OF(IN("10"), ENTRY(IN("10"), "16", "TOOEARLY", ONE(DEBTOR(ANN)))),
+           "TOOEARLY c01 1000;");
+    assert_null(books.like_order);
+    begin(state);
+    import(FILE_OF(IN("10"), ENTRY(IN("10"), "17", "ONTHEDAY", ONE(DEBTOR(ANN)))),
+           "ONTHEDAY c01 1000;");
+    assert_ptr_equal(books.like_order, &books.orders[1]);
+}
+
 static void references_that_are_missing_or_used_again(void **state)
 {
 #define ANNS(amount, day, ref) ENTRY(IN(amount), day, ref, ONE(DEBTOR(ANN)))
@@ -635,6 +646,7 @@ int main(void)
         cmocka_unit_test_setup(an_unmatched_debit_names_the_orders_of_its_amount, begin),
         cmocka_unit_test_setup(a_payment_turns_out_to_be_an_order, begin),
         cmocka_unit_test_setup(an_entry_before_the_floor_is_not_taken_for_a_later_order, begin),
+        cmocka_unit_test_setup(her_own_payment_is_compared_with_an_order_that_is_due, begin),
         cmocka_unit_test_setup(the_id_of_an_order_before_the_floor_may_be_that_of_a_deleted_one,
                                begin),
         cmocka_unit_test_setup(what_was_entered_by_hand_counts_once, begin),
