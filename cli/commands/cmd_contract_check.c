@@ -24,6 +24,8 @@ static const struct option OPTIONS[] = {
      "running OLD would not accept the upgrade",
      false},
     {"retention", NULL, "list the tables that name a party and from which no event removes", false},
+    {"optional", NULL, "also list the events or risks that optional lines add, marked `with`",
+     false},
     FILE_REGISTRY_OPTION,
     LEDGER_REGISTRY_OPTION,
     LANGUAGE_LEVEL_OPTION,
@@ -146,13 +148,15 @@ static bool is_news(const json_t *line, const struct rules_program *plain, struc
 struct plain_text {
     const struct rules_program *program;
     struct source_map *map; /* its lines are those of each variant too */
+    bool lists_variants;    /* otherwise scripts would find events that the text lacks */
 };
 
 static int print_variant(void *ctx, const struct variant *v)
 {
     const struct plain_text *plain = ctx;
     const struct rules_program *p = v->file.program;
-    for (size_t i = 0; v->is_single && i < rules_program_facts(p)->event_count; i++) {
+    for (size_t i = 0;
+         plain->lists_variants && v->is_single && i < rules_program_facts(p)->event_count; i++) {
         json_t *line = event_json(p, i, plain->map);
         if (is_news(line, plain->program, rules_program_event(p, i)->name, plain->map)) {
             json_object_set_new(line, "with", json_string(v->contracts));
@@ -311,7 +315,8 @@ static int run_check(const struct given *g)
         print_permanent(t.program, &map.arena);
     } else {
         print_facts(&t, &map);
-        code = variants_visit(&t, &(struct plain_text){t.program, &map}, print_variant);
+        struct plain_text plain = {t.program, &map, given_has(g, "optional")};
+        code = variants_visit(&t, &plain, print_variant);
     }
     source_map_close(&map);
     return law_file_close(&t, code);
@@ -323,7 +328,7 @@ static int run_check(const struct given *g)
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
     "required feature level, if above 1. Warns if a timer schedules itself in a loop,\n"           \
     "and if a generated file was edited or is older than its source or a module.\n"                \
-    "Also compiles the optional lines; `with` marks the events or risks that they add."
+    "Also compiles the optional lines."
 
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",

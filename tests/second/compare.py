@@ -60,7 +60,9 @@ class Comparison:
     def test(self) -> list[list[Line]]:
         examples = [Example(self.contract, test) for test in self.contract.tests]
         if examples:
-            self.same("test", self.product("test"), (example.run() for example in examples))
+            # Optional lines are comments to the language.
+            plain = (line for line in self.product("test") if "with" not in json.loads(line))
+            self.same("test", plain, (example.run() for example in examples))
         return [example.lines for example in examples if example.lines]
 
     def play(self, run: Run, lines: Iterable[str]) -> None:

@@ -96,7 +96,9 @@ def testing():
     found = [(line["test"], line.get("with")) for line in lines("contract", "test", "club.rules")]
     assert found == [("plain", None), ("card", "city.cards"), ("plain", "city.bans"),
                      ("ban", "city.bans"), ("card", "city.cards, city.bans")], found
-    checked = lines("contract", "check", "club.rules", "--level", "1")
+    plain = lines("contract", "check", "club.rules", "--level", "1")
+    assert [line["event"] for line in plain[1:]] == ["join"], plain
+    checked = lines("contract", "check", "club.rules", "--level", "1", "--optional")
     assert [(line["event"], line.get("with")) for line in checked[1:]] == [
         ("join", None), ("purge", "city.bans")], checked
     mutants = lines("contract", "mutate", "--json", "club.rules")
