@@ -20,8 +20,8 @@ EXAMPLE = re.compile(r"^```rules(?: (file|frame)=\S+)?\n(.*?)^```", re.M | re.S)
 def page_texts() -> dict[str, str]:
     """The valid examples, put together as tests/vectors/docs_examples.py tells. Those of modules
     and `keep` are left out, since no compiler gets them unexpanded."""
-    blocks = [(page, block) for page in language_pages()
-              if page.name not in ("modules.md", "keep.md") for block in EXAMPLE.finditer(page.read_text())]
+    pages = [page for page in language_pages() if page.name not in ("modules.md", "keep.md")]
+    blocks = [(page, block) for page in pages for block in EXAMPLE.finditer(page.read_text())]
     texts: dict[str, str] = {}
     current = frame = ""
     for page, block in blocks:

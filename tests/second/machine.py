@@ -199,7 +199,10 @@ class Machine:
             self.state.rows[table][key] = row
 
     def write(self, table: Table, key: Key, row: Row | None) -> None:
-        self.old_rows.setdefault((table, key), self.read(table, key))
+        old = self.read(table, key)
+        if row is None and old is None:
+            return
+        self.old_rows.setdefault((table, key), old)
         self.lines[table, key] = self.line
         self.store(table, key, row)
 
