@@ -363,8 +363,9 @@ def retention(mail: Mail) -> None:
     story, outbox = mail.story, mail.story.folder / "mail/outbox.db"
     folder, marker = story.folder / "directory" / SOLAR, story.folder / "directory/.backup"
     index, away = folder / f"{MANAGER}.db", story.folder / "away"
-    lost, archived = sorted(path.stem for path in folder.glob("issued/*.json"))[:2]
-    (folder / f"issued/{lost}.json").unlink()
+    records = {path.stem: path for path in folder.glob("issued/*/*.json")}
+    lost, archived = sorted(records)[:2]
+    records[lost].unlink()
     with contextlib.closing(sqlite3.connect(outbox)) as db, db:
         for name, number in ("invoice-pruned", 1), (lost, 2), (archived, 150):
             db.execute("INSERT INTO item VALUES (?, ?, 'post', 'document', ?, ?, ?, 0, 0, '')",
