@@ -194,9 +194,15 @@ class Contract:
 
     def lacks_document(self, key: str) -> bool:
         """False also if the archive cannot be read."""
+        folders = self._archive_folders()
+        return (all(os.path.isdir(path) and os.access(path, os.R_OK | os.X_OK) for path in folders)
+                and not os.path.lexists(archived_path(self._folder, f"{key}.json")))
+
+    def _archive_folders(self) -> list[Path]:
+        """The archive, and its subfolders if it is split."""
         archive = self._folder / "issued"
-        return (os.path.isdir(archive) and os.access(archive, os.R_OK | os.X_OK)
-                and not os.path.lexists(archive / os.path.basename(f"{key}.json")))
+        subfolders = (archive / f"{byte:02x}" for byte in range(256))
+        return [archive, *(path for path in subfolders if os.path.lexists(path))]
 
     def has_backup(self) -> bool:
         return os.path.exists(self._folder.parent / ".backup")
@@ -204,7 +210,7 @@ class Contract:
     def stamp(self) -> list[object]:
         """Changes when a list is stored, a document is added or removed, or a restore ends."""
         stamps: list[object] = [self.has_backup()]
-        for path in self._folder / "issued", *sorted(self._folder.glob("*.db")):
+        for path in *self._archive_folders(), *sorted(self._folder.glob("*.db")):
             with contextlib.suppress(OSError):
                 stamps.append((path, path.stat().st_ctime_ns))
         return stamps
