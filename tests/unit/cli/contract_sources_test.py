@@ -225,7 +225,7 @@ def test_add_retention():
     source = read("a.rules").replace('keep loan forever "no period has been decided"\n', "")
     write("a.rules", source.replace("// keep", "keep").replace("//   ", "  ").replace("// }", "}"))
     assert "loan" not in run("check", "a.rules", "--retention").stdout
-    has(run("check", "a.rules").stdout, '"event":"sweep_loan"')
+    has(run("check", "a.rules", "--optional").stdout, '"event":"sweep_loan"')
 
 
 ADD_RETENTION = "new", "a.rules", "--add", "retention", "--signer", "office"
