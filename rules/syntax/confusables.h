@@ -45,9 +45,9 @@ void stray_refuse_sign(struct compile *c, size_t offset);
 void stray_refuse_unclosed(struct compile *c, size_t offset, size_t end);
 
 /* Nearly all of a contract. No check of its encoding or of hidden characters objects to these. */
-static inline bool stray_is_printable_ascii(uint8_t octet)
+static inline bool stray_is_printable_ascii(uint8_t byte)
 {
-    return octet >= ' ' && octet <= '~';
+    return byte >= ' ' && byte <= '~';
 }
 
 #endif

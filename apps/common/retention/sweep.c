@@ -260,7 +260,7 @@ static err run_pass(struct sweep *s, struct swept_table *t)
     progress_end(&progress, (size_t)t->last.pages, "");
     TRY(e);
     t->passes++;
-    /* It is less if another institution has begun the same pass anew. */
+    /* It is less if another institution has restarted the same pass. */
     t->due += t->last.due >= t->deleted_before ? t->last.due - t->deleted_before : t->last.due;
     const int64_t left = unfinished - t->last.unfinished - t->last.due;
     t->in_part += left > 0 ? left : 0;
