@@ -25,6 +25,7 @@ energy_app_dep = declare_dependency(
       'import/meter_holders.c',
       'import/meter_options.c', 'import/operator_shares.c', 'import/plan.c', 'import/roster.c',
       'import/settled.c', 'import/slots.c', 'import/summary.c',
+      'import/recorded_days.c',
     ),
     dependencies: energy_app_deps,
   ),
