@@ -1,7 +1,6 @@
 /* concordat community import members: a member list as admissions and changes. */
 #include "apps/energy/commands.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -124,17 +123,7 @@ static err finish_storing(struct session *session, struct storing *s)
 {
     TRY(list_store_commit(&s->store));
     s->done = true;
-    if (s->unsent.count == 0) {
-        return err_ok();
-    }
-    const char *path = given_value(session->given, "out");
-    FILE *file = fopen(path, "ae");
-    const bool written =
-        file != NULL && fwrite(s->unsent.lines.data, s->unsent.lines.size, 1, file) == 1;
-    if (file == NULL || fclose(file) != 0 || !written) {
-        return err_fail(&session->why, ERR_IO, "cannot write %s: %s", path, strerror(errno));
-    }
-    return err_ok();
+    return unsigned_append(&s->unsent, session);
 }
 
 static err import(const struct given *g, struct list_command *c, json_t *names,

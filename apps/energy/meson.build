@@ -20,6 +20,7 @@ energy_app_dep = declare_dependency(
       'import/import.c', 'import/intake.c', 'import/intake_days.c', 'import/mapping_file.c',
       'import/member_list.c', 'import/member_points.c',
       'import/billed_months.c',
+      'cmd_community_settle.c', 'import/settle.c', 'import/settle_causes.c',
       'import/member_changes.c', 'import/member_prices.c', 'import/membership.c',
       'import/member_trial.c', 'import/consumer_prices.c', 'import/opening_balances.c',
       'import/meter_holders.c',

@@ -27,6 +27,7 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_TEST,
     &CONTRACT_NEW,
     &COMMUNITY_NEW,
+    &COMMUNITY_SETTLE,
     &COMMUNITY_CLOSE,
     &COMMUNITY_REPORT,
     &CONTRACT_DEPLOY,

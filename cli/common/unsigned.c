@@ -1,5 +1,7 @@
 #include "cli/common/unsigned.h"
 
+#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/hex.h"
@@ -87,6 +89,20 @@ err unsigned_write(const struct unsigned_requests *u, struct session *s)
     return path == NULL
                ? err_ok()
                : proofs_write(path, u->count == 0 ? bytes_text("") : buf_bytes(&u->lines), &s->why);
+}
+
+err unsigned_append(const struct unsigned_requests *u, struct session *s)
+{
+    const char *path = unsigned_path(s->given);
+    if (path == NULL || u->count == 0) {
+        return err_ok();
+    }
+    FILE *file = fopen(path, "ae");
+    const bool written = file != NULL && fwrite(u->lines.data, u->lines.size, 1, file) == 1;
+    if (file == NULL || fclose(file) != 0 || !written) {
+        return err_fail(&s->why, ERR_IO, "cannot write %s: %s", path, strerror(errno));
+    }
+    return err_ok();
 }
 
 void unsigned_done(struct unsigned_requests *u)

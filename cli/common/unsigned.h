@@ -35,6 +35,9 @@ err unsigned_add_mixed(struct unsigned_requests *u, const struct law *const *law
 /* Writes the file of --unsigned, also an empty one; nothing without that option. LIMIT, IO. */
 err unsigned_write(const struct unsigned_requests *u, struct session *s) ERR_MUST_USE;
 
+/* Adds them at the end of that file, which unsigned_write has written. IO. */
+err unsigned_append(const struct unsigned_requests *u, struct session *s) ERR_MUST_USE;
+
 void unsigned_done(struct unsigned_requests *u);
 
 #endif

@@ -105,7 +105,7 @@ MONTHS_AHEAD = 15
 APPLICATIONS = [
     # applications
     "bank*", "bills", "bridge", "care", "collective", "community_3", "community_year",
-    "member_dates", "community_books",
+    "member_dates", "community_books", "community_prices",
     "import_files", "list_import", "manager_input", "own_community", "residents", "seller",
     "handover", "pending_versions",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",

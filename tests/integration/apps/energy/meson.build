@@ -6,6 +6,7 @@ scripts += {
   'community_7': [files('community.py'), ['--nodes', '7', '--days', '2']],
   'community_books': [files('community_books.py'), []],
   'community_faults': [files('community.py'), ['--nodes', '3', '--days', '20', '--faults']],
+  'community_prices': [files('community_prices.py'), []],
   'community_year': [files('community_year.py'), []],
   'demo_energy': [files('demo_energy.py'), []],
   'demo_energy_day': [files('demo_energy.py'), ['--data', 'day']],
