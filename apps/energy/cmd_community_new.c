@@ -122,11 +122,19 @@ static err choose_country(struct setup *s)
                     "--country: expected AT or FR; elsewhere, give --zone and --vat instead");
 }
 
-static err build(struct setup *s, const struct template_settings *settings)
+/* A build takes tens of megabytes, and each answer is tried, so it has an arena of its own. */
+static err try_build(struct setup *s, const struct template_settings *settings)
 {
-    template_close(&s->built.compiled);
-    return template_build(&s->input.from, settings, bytes_of(NULL, 0), &s->input.env, &s->built,
-                          &s->why);
+    struct arena scratch;
+    struct template_build built;
+    struct contract_template from = s->input.from;
+    arena_init(&scratch, TEMPLATE_ARENA_MAX);
+    from.arena = &scratch;
+    const err e =
+        template_build(&from, settings, bytes_of(NULL, 0), &s->input.env, &built, &s->why);
+    template_close(&built.compiled);
+    arena_done(&scratch);
+    return e;
 }
 
 /* Keeps the value only if the contract compiles with it. */
@@ -155,7 +163,7 @@ static err try_value(struct setup *s, const struct question *q, const char *valu
     }
     TRY(template_settings_put(&settings, setting_of(q->kind, q->name, text, &s->input.arena),
                               &s->why));
-    TRY(build(s, &settings));
+    TRY(try_build(s, &settings));
     s->input.settings = settings;
     return err_ok();
 }
@@ -261,7 +269,8 @@ static err resolve_all(struct setup *s)
         TRY(resolve(s, &questions[i]));
     }
     TRY(resolve_roles(s));
-    return build(s, &s->input.settings);
+    return template_build(&s->input.from, &s->input.settings, bytes_of(NULL, 0), &s->input.env,
+                          &s->built, &s->why);
 }
 
 static void ignore_file(const char *what, const char *path)
