@@ -223,10 +223,27 @@ def continue_backups(bench, said):
               "and so is the next one there")
 
 
+def e_invoices(bench, *options):
+    """Of each, how its number begins, and whether it has a French note and the order number."""
+    out = Path(tempfile.mkdtemp(dir=bench.folder))
+    bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--member=c01", "--xml", out, *options)
+    return {(xml.partition("<rsm:ExchangedDocument>\n<ram:ID>")[2].partition("/")[0],
+             ">PMT<" in xml, ">EJ-7<" in xml)
+            for xml in (path.read_text("utf-8") for path in out.iterdir())}
+
+
 def reprint_invoices(bench):
     issued = pdf_hashes("signed")
     check(issued, "the archive has invoices")
     equal(print_invoices(bench), issued, "a reprint returns the files that were issued")
+    equal(e_invoices(bench), {(SOLAR, False, False)}, "their XML has no French profile")
+    members = Path("members.csv")
+    heading, *rows = members.read_text().splitlines()
+    members.write_text("\n".join([heading + ";order number", *(row + ";EJ-7" for row in rows), ""]))
+    bench.run("directory", "store", SOLAR, members, *SIGNED, f"--owner={MANAGER}")
+    equal(e_invoices(bench, "--reissue"), {(SOLAR, True, True)},
+          "a reissue has the list's new column, and keeps its number")
+    bench.run("directory", "verify", SOLAR, *SIGNED)
 
 
 def verify(bench, said):

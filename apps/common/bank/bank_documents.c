@@ -59,6 +59,11 @@ static err read_invoices(struct bank_tables *b, bool old_too, struct bank_docume
         const struct bank_invoice *one = &invoices.list[i];
         add(all,
             (struct match_document){.number = one->number, .who = one->payer, .cents = one->cents});
+        if (one->serial.seller != NULL) {
+            add(all, (struct match_document){.number = series_short_number(&b->arena, one->serial),
+                                             .who = one->payer,
+                                             .cents = one->cents});
+        }
         if (one->reference != NULL && one->reference[0] != '\0') {
             add(all, (struct match_document){
                          .number = one->reference, .who = one->payer, .cents = one->cents});

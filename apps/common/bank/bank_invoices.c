@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/common/people/contacts.h"
 #include "base/mem.h"
 
 enum { GROWTH = 1024, SKIPPED_DOCUMENTS_MAX = 64 };
@@ -24,15 +25,16 @@ static struct bytes field_text(const json_t *row, const char *name)
     return session_text(json_string_value(json_object_get(row, name)));
 }
 
-static const char *number_of(struct bank_tables *b, const json_t *row, const char *seller)
+static struct bank_invoice numbered(struct bank_tables *b, const json_t *row, const char *seller)
 {
     const json_t *no = json_object_get(row, "no");
     if (seller == NULL || no == NULL) {
-        return arena_text(&b->arena, field_text(row, "number"));
+        return (struct bank_invoice){.number = arena_text(&b->arena, field_text(row, "number"))};
     }
-    const long long serial =
-        json_is_string(no) ? strtoll(json_string_value(no), NULL, 10) : json_integer_value(no);
-    return arena_printf(&b->arena, "%s/%s/%lld", b->law.name, seller, serial);
+    const struct serial serial = {b->law.name, arena_text(&b->arena, bytes_text(seller)),
+                                  json_is_string(no) ? strtoll(json_string_value(no), NULL, 10)
+                                                     : json_integer_value(no)};
+    return (struct bank_invoice){.number = series_number(&b->arena, serial), .serial = serial};
 }
 
 static void append(struct bank_invoices *all, struct bank_invoice one)
@@ -76,7 +78,7 @@ static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, con
     const char *side = json_string_value(json_array_get(key, r->side_key));
     const char *party =
         arena_text(&b->arena, session_text(json_string_value(json_array_get(key, r->payer_key))));
-    struct bank_invoice one = {.number = number_of(b, row, seller)};
+    struct bank_invoice one = numbered(b, row, seller);
     if (!bank_tables_cents(json_object_get(row, "gross"), &one.cents) ||
         !rules_day_parse(field_text(row, "due"), &one.due)) {
         return err_ok(); /* not an invoice in euros */
@@ -172,23 +174,46 @@ static struct run find_settled(const struct item *newest, int64_t cents)
     return (struct run){covered > 0 ? newest : NULL, NULL};
 }
 
-void bank_invoices_cite(const struct bank_invoices *invoices, const char *who, int64_t cents,
-                        int32_t day, char text[SEPA_TEXT_SIZE])
+static struct contact listed(struct bank_tables *b, const char *party)
+{
+    const struct contact contact = contacts_find(&b->holders.source.people, party, &b->arena);
+    return contact_clean(&b->arena, &contact);
+}
+
+/* The number with which it was issued, or else will be. */
+static const char *printed_number(struct bank_tables *b, const struct bank_invoice *in)
+{
+    if (in->serial.seller == NULL) {
+        return in->number;
+    }
+    const char *issued = series_issued_number(&b->arena, in->serial, &b->folder);
+    if (issued != NULL) {
+        return issued;
+    }
+    const struct contact seller = listed(b, in->serial.seller);
+    const struct contact issuer = listed(b, b->issuer);
+    return series_new_number(&b->arena, in->serial,
+                             contact_country_or(&b->arena, &seller, &issuer));
+}
+
+void bank_invoices_cite(struct bank_tables *b, const struct bank_invoices *invoices,
+                        const struct match_order *order, int32_t day, char text[SEPA_TEXT_SIZE])
 {
     static const char MORE[] = " ...";
-    const struct item *newest = map_get(&invoices->by_party, bytes_text(who));
+    const struct item *newest = map_get(&invoices->by_party, bytes_text(order->who));
     while (newest != NULL && newest->invoice->issued > day) {
         newest = newest->older;
     }
-    const struct run run = find_settled(newest, cents);
+    const struct run run = find_settled(newest, order->cents);
     for (const struct item *p = run.first; p != NULL && p != run.end; p = p->older) {
         const size_t used = strlen(text);
         const size_t room = SEPA_TEXT_SIZE - used;
-        if (1 + strlen(p->invoice->number) + sizeof MORE > room) {
+        const char *number = printed_number(b, p->invoice);
+        if (1 + strlen(number) + sizeof MORE > room) {
             snprintf(text + used, room, "%s", room < sizeof MORE ? "" : MORE);
             return;
         }
-        snprintf(text + used, room, " %s", p->invoice->number);
+        snprintf(text + used, room, " %s", number);
     }
 }
 

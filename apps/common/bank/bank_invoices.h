@@ -2,10 +2,12 @@
 #ifndef APPS_COMMON_BANK_BANK_INVOICES_H
 #define APPS_COMMON_BANK_BANK_INVOICES_H
 
+#include "apps/common/archive/series.h"
 #include "apps/common/bank/bank_tables.h"
 
 struct bank_invoice {
-    const char *number;        /* as printed; "" if the table has none */
+    const char *number;        /* "" if the table has none */
+    struct serial serial;      /* with a seller: the printed number may be series_short_number */
     const char *reference;     /* what a transfer quotes instead; NULL or "": none */
     const char *payer, *payee; /* NULL: the contract's organiser */
     int64_t cents;             /* negative for a correction in the payer's favour */
@@ -24,9 +26,9 @@ struct bank_invoices {
 err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *ret) ERR_MUST_USE;
 
 /* Appends to `text` the numbers of the documents, issued by `day`, that an order settles. It ends
- * in "..." if not all fit. `cents` is positive for a direct debit. */
-void bank_invoices_cite(const struct bank_invoices *invoices, const char *who, int64_t cents,
-                        int32_t day, char text[SEPA_TEXT_SIZE]);
+ * in "..." if not all fit. */
+void bank_invoices_cite(struct bank_tables *b, const struct bank_invoices *invoices,
+                        const struct match_order *order, int32_t day, char text[SEPA_TEXT_SIZE]);
 
 /* Accepts an all-zero struct. */
 void bank_invoices_done(struct bank_invoices *invoices);

@@ -18,7 +18,13 @@ static const enum people_column DETAILS[] = {
     PEOPLE_VISIBLE, PEOPLE_EMAIL,   PEOPLE_IBAN,     PEOPLE_BIC,      PEOPLE_HOLDER,
     PEOPLE_MANDATE, PEOPLE_SIGNED,  PEOPLE_CREDITOR, PEOPLE_COLUMNS};
 
-static_assert(sizeof DETAILS / sizeof *DETAILS == PEOPLE_COLUMNS,
+/* Version 2 appends these. A row without them keeps version 1, and so its commitment. */
+static const enum people_column ADDED[] = {
+    PEOPLE_INVOICE_ADDRESS, PEOPLE_SERVICE_CODE, PEOPLE_ORDER,  PEOPLE_LATE_PENALTY,
+    PEOPLE_RECOVERY_FEE,    PEOPLE_DISCOUNT,     PEOPLE_COLUMNS};
+
+static_assert(sizeof DETAILS / sizeof *DETAILS == PEOPLE_FIRST_ADDED, "version 1 is fixed");
+static_assert(sizeof ADDED / sizeof *ADDED == PEOPLE_COLUMNS - PEOPLE_FIRST_ADDED + 1,
               "a new column needs a new version of the commitment");
 
 enum { ERASURE_ZEROS = 32 }; /* hexadecimal digits; no row hashes to so many */
@@ -109,7 +115,7 @@ bool committed_account_equal(const struct person *a, const struct person *b)
 
 bool committed_row_equal(const struct person *a, const struct person *b)
 {
-    return values_equal(a, b, DETAILS);
+    return values_equal(a, b, DETAILS) && values_equal(a, b, ADDED);
 }
 
 static void add_text(struct sha256 *hash, const char *text)
@@ -142,7 +148,14 @@ struct commitment commitment_of(const char *contract, const struct person *p,
     struct commitment c = {0};
     char salt_text[(2 * SALT_BYTES) + 1];
     hex_encode(bytes_of(salt, SALT_BYTES), salt_text);
-    hash_row("concordat directory details 1", contract, p, salt_text, DETAILS, c.details);
+    if (people_uses_added_columns(p)) {
+        enum people_column all[PEOPLE_COLUMNS];
+        memcpy(all, DETAILS, sizeof DETAILS);
+        memcpy(all + PEOPLE_FIRST_ADDED - 1, ADDED, sizeof ADDED); /* over the end mark */
+        hash_row("concordat directory details 2", contract, p, salt_text, all, c.details);
+    } else {
+        hash_row("concordat directory details 1", contract, p, salt_text, DETAILS, c.details);
+    }
     if (p->cells[PEOPLE_IBAN][0] != '\0') {
         hash_row(ACCOUNT_TAG, contract, p, salt_text, ACCOUNT, c.account);
     }

@@ -11,7 +11,8 @@
 #include "base/require.h"
 #include "crypto/random.h"
 
-enum { FORMAT = 1, VERSIONS_ARENA_MAX = 1 << 30 };
+/* Format 2 appends columns to `person`. An index gets them when a row first needs them. */
+enum { FORMAT_FIRST = 1, FORMAT = 2, VERSIONS_ARENA_MAX = 1 << 30 };
 
 /* In the order of enum people_column, then of enum row_column. */
 #define ROW_COLUMNS                                                                                \
@@ -20,13 +21,14 @@ enum { FORMAT = 1, VERSIONS_ARENA_MAX = 1 << 30 };
     "salt, version, edition, kept, is_role, line, abandoned"
 
 enum row_column {
-    ROW_SALT = PEOPLE_COLUMNS,
+    ROW_SALT = PEOPLE_FIRST_ADDED,
     ROW_VERSION,
     ROW_EDITION,
     ROW_KEPT,
     ROW_IS_ROLE,
     ROW_LINE,      /* in the stored file; 0: not listed */
     ROW_ABANDONED, /* 1: unsigned; 2: unconfirmed */
+    ROW_ADDED,     /* in format 2: the cells from PEOPLE_FIRST_ADDED on */
 };
 
 static const char SCHEMA[] =
@@ -35,6 +37,14 @@ static const char SCHEMA[] =
     "CREATE TABLE disclosure (reader, party, PRIMARY KEY (reader, party)) WITHOUT ROWID;"
     "CREATE TABLE name (word, party, PRIMARY KEY (word, party)) WITHOUT ROWID;"
     "CREATE TABLE source (size, modified, sha256, header, people, columns, edition);";
+
+static const char TO_FORMAT_2[] = "PRAGMA user_version = 2;"
+                                  "ALTER TABLE person ADD invoice_address;"
+                                  "ALTER TABLE person ADD service_code;"
+                                  "ALTER TABLE person ADD order_number;"
+                                  "ALTER TABLE person ADD late_penalty;"
+                                  "ALTER TABLE person ADD recovery_fee;"
+                                  "ALTER TABLE person ADD discount;";
 
 enum statement {
     GET_FORMAT,
@@ -50,6 +60,7 @@ enum statement {
     DELETE_WORDS,
     ADD_SOURCE,
     ADD_VERSION,
+    SET_ADDED,
     ADD_DISCLOSURE,
     SET_LINE,
     SET_ABANDONED,
@@ -67,7 +78,7 @@ static const char *const SQL[STATEMENTS] = {
     [GET_FORMAT] = "PRAGMA user_version",
     [GET_DAMAGE] = "SELECT 1 FROM pragma_quick_check WHERE quick_check <> 'ok'",
     [GET_SOURCE] = "SELECT size, modified, sha256, header, people, columns, edition FROM source",
-    [GET_VERSIONS] = ("SELECT " ROW_COLUMNS " FROM person WHERE party = ? ORDER BY version DESC"),
+    [GET_VERSIONS] = "SELECT * FROM person WHERE party = ? ORDER BY version DESC",
     [GET_LISTED] = "SELECT party FROM person WHERE line > 0 ORDER BY line",
     [GET_PEOPLE] = "SELECT DISTINCT party FROM person ORDER BY party",
     [GET_DISCLOSED] = "SELECT party FROM disclosure WHERE reader IN ('', ?)",
@@ -76,8 +87,11 @@ static const char *const SQL[STATEMENTS] = {
     [ADD_WORD] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
     [DELETE_WORDS] = "DELETE FROM name WHERE party = ?",
     [ADD_SOURCE] = "INSERT INTO source VALUES (?,?,?,?,?,?,?)",
-    [ADD_VERSION] =
-        "INSERT INTO person VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,0)",
+    [ADD_VERSION] = ("INSERT INTO person (" ROW_COLUMNS ") "
+                     "VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,0)"),
+    [SET_ADDED] = ("UPDATE person SET invoice_address = ?3, service_code = ?4, order_number = ?5, "
+                   "late_penalty = ?6, recovery_fee = ?7, discount = ?8 "
+                   "WHERE party = ?1 AND version = ?2"),
     [ADD_DISCLOSURE] = "INSERT OR IGNORE INTO disclosure VALUES (lower(?), ?)",
     [SET_LINE] = "UPDATE person SET line = ?, is_role = ? WHERE party = ? AND version = ?",
     [SET_ABANDONED] = "UPDATE person SET abandoned = 1 WHERE party = ? AND version > ?",
@@ -91,7 +105,7 @@ struct list_index {
     sqlite3 *db;
     sqlite3_stmt *statements[STATEMENTS]; /* prepared at their first use */
     char *path;                           /* NULL: it was never a file */
-    bool in_memory, changed;
+    bool in_memory, changed, has_added_columns;
     err failure;
     struct errtext why;
     struct index_row *versions; /* the result of index_versions, with texts in the arena */
@@ -220,9 +234,10 @@ static void check_format(struct list_index *index)
             index->failure =
                 err_fail(&index->why, ERR_CORRUPT,
                          "%s is from a newer release; upgrade Concordat here", index->path);
-        } else if (format != FORMAT) {
+        } else if (format < FORMAT_FIRST) {
             check(index, SQLITE_CORRUPT);
         }
+        index->has_added_columns = format > FORMAT_FIRST;
     }
 }
 
@@ -307,7 +322,10 @@ static struct index_row read_row(struct list_index *index, sqlite3_stmt *query)
     row.person.at.line = (uint64_t)sqlite3_column_int64(query, ROW_LINE);
     row.listed = row.person.at.line > 0;
     for (int column = 0; column < PEOPLE_COLUMNS; column++) {
-        struct bytes text = bytes_text(column_text(query, column));
+        const int at =
+            column < PEOPLE_FIRST_ADDED ? column : ROW_ADDED + column - PEOPLE_FIRST_ADDED;
+        struct bytes text =
+            bytes_text(at < sqlite3_column_count(query) ? column_text(query, at) : "");
         if (text.size + 2 >= COMMITTED_VALUE_SIZE) { /* its end would not be hashed */
             check(index, SQLITE_CORRUPT);
             text.size = 0;
@@ -493,6 +511,21 @@ static void add_disclosures(struct list_index *index, const struct person *p)
     }
 }
 
+static void set_added_cells(struct list_index *index, const struct person *p, int64_t version)
+{
+    if (!index->has_added_columns) {
+        execute(index, TO_FORMAT_2);
+        index->has_added_columns = true;
+    }
+    sqlite3_stmt *update = prepare(index, SET_ADDED);
+    bind_text(update, 1, p->cells[PEOPLE_PARTY]);
+    sqlite3_bind_int64(update, 2, version);
+    for (int column = PEOPLE_FIRST_ADDED; column < PEOPLE_COLUMNS; column++) {
+        bind_text(update, 3 + column - PEOPLE_FIRST_ADDED, p->cells[column]);
+    }
+    run(index, update);
+}
+
 static void add_version(struct list_index *index, const struct person *p,
                         const struct index_row *newest, const struct index_source *source)
 {
@@ -504,16 +537,20 @@ static void add_version(struct list_index *index, const struct person *p,
     }
     begin_change(index);
     sqlite3_stmt *insert = prepare(index, ADD_VERSION);
-    for (int column = 0; column < PEOPLE_COLUMNS; column++) {
+    for (int column = 0; column < PEOPLE_FIRST_ADDED; column++) {
         bind_text(insert, column + 1, p->cells[column]);
     }
     sqlite3_bind_blob(insert, ROW_SALT + 1, salt, sizeof salt, SQLITE_STATIC);
-    sqlite3_bind_int64(insert, ROW_VERSION + 1, newest == NULL ? 1 : newest->version + 1);
+    const int64_t version = newest == NULL ? 1 : newest->version + 1;
+    sqlite3_bind_int64(insert, ROW_VERSION + 1, version);
     sqlite3_bind_int64(insert, ROW_KEPT + 1, time(NULL));
     sqlite3_bind_int(insert, ROW_IS_ROLE + 1, p->is_role);
     sqlite3_bind_int64(insert, ROW_LINE + 1, source == NULL ? 0 : (int64_t)p->at.line);
     sqlite3_bind_int64(insert, ROW_EDITION + 1, source == NULL ? 0 : source->edition);
     run(index, insert);
+    if (people_uses_added_columns(p)) {
+        set_added_cells(index, p, version);
+    }
     add_words(index, p);
 }
 

@@ -68,6 +68,12 @@ void details_contact(struct details d, const char *name, struct contact *contact
     details_text(part, "bic", &contact->bic);
     details_text(part, "mandate", &contact->mandate);
     details_text(part, "creditor", &contact->creditor);
+    details_text(part, "invoice_address", &contact->invoice_address);
+    details_text(part, "service_code", &contact->service_code);
+    details_text(part, "order_number", &contact->order_number);
+    details_text(part, "late_penalty", &contact->late_penalty);
+    details_text(part, "recovery_fee", &contact->recovery_fee);
+    details_text(part, "discount", &contact->discount);
     if (d.restoring) {
         contact->has_language = json_object_get(part.object, "language") != NULL;
     }

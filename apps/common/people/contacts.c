@@ -54,7 +54,13 @@ struct contact contacts_find(const struct people *p, const char *party, struct a
                               .iban = c[PEOPLE_IBAN],
                               .bic = c[PEOPLE_BIC],
                               .mandate = c[PEOPLE_MANDATE],
-                              .creditor = c[PEOPLE_CREDITOR]};
+                              .creditor = c[PEOPLE_CREDITOR],
+                              .invoice_address = c[PEOPLE_INVOICE_ADDRESS],
+                              .service_code = c[PEOPLE_SERVICE_CODE],
+                              .order_number = c[PEOPLE_ORDER],
+                              .late_penalty = c[PEOPLE_LATE_PENALTY],
+                              .recovery_fee = c[PEOPLE_RECOVERY_FEE],
+                              .discount = c[PEOPLE_DISCOUNT]};
     contact.has_language = contacts_language(c[PEOPLE_LANGUAGE], &contact.language);
     return contact;
 }

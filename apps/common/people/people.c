@@ -44,6 +44,16 @@ static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
                        "getekend|datum machtiging|datum ondertekening"},
     [PEOPLE_CREDITOR] = {"creditor|creditor id|creditor identifier",
                          "ics|identifiant creancier|glaubiger id|glaeubiger id|incassant id"},
+    [PEOPLE_INVOICE_ADDRESS] = {"e invoice address",
+                                "adresse de facturation electronique|e rechnungsadresse|"
+                                "e factuuradres"},
+    [PEOPLE_SERVICE_CODE] = {"service code", "code service|code service executant|code routage"},
+    [PEOPLE_ORDER] = {"order number|commitment number",
+                      "numero d engagement|n d engagement|n engagement|engagement juridique|"
+                      "numero de commande|bon de commande"},
+    [PEOPLE_LATE_PENALTY] = {"late penalty", "penalites de retard"},
+    [PEOPLE_RECOVERY_FEE] = {"recovery fee", "indemnite de recouvrement|frais de recouvrement"},
+    [PEOPLE_DISCOUNT] = {"early payment discount", "escompte"},
 };
 
 struct reading {
@@ -315,10 +325,21 @@ void people_add(struct people *p, const struct person *person)
 const char *people_column_name(enum people_column column)
 {
     static const char *const NAMES[PEOPLE_COLUMNS] = {
-        "party", "name",     "address",  "street",   "postcode", "city",  "country",
-        "vat",   "register", "language", "note",     "visible",  "email", "iban",
-        "bic",   "mandate",  "signed",   "creditor", "holder"};
+        "party",        "name",         "address",      "street",       "postcode",
+        "city",         "country",      "vat",          "register",     "language",
+        "note",         "visible",      "email",        "iban",         "bic",
+        "mandate",      "signed",       "creditor",     "holder",       "invoice_address",
+        "service_code", "order_number", "late_penalty", "recovery_fee", "discount"};
     return NAMES[column];
+}
+
+bool people_uses_added_columns(const struct person *person)
+{
+    enum people_column c = PEOPLE_FIRST_ADDED;
+    while (c < PEOPLE_COLUMNS && person->cells[c][0] == '\0') {
+        c++;
+    }
+    return c < PEOPLE_COLUMNS;
 }
 
 void people_bind_roles(struct people *p, const struct rules_program *program)

@@ -32,8 +32,18 @@ enum people_column {
     PEOPLE_SIGNED, /* the mandate's day: YYYY-MM-DD if the cell leaves no doubt, else as it is */
     PEOPLE_CREDITOR,
     PEOPLE_HOLDER, /* of the bank account, if the list names one */
+    /* For e-invoices: three of a buyer, then a seller's terms of payment. */
+    PEOPLE_INVOICE_ADDRESS,
+    PEOPLE_SERVICE_CODE,
+    PEOPLE_ORDER,
+    PEOPLE_LATE_PENALTY,
+    PEOPLE_RECOVERY_FEE,
+    PEOPLE_DISCOUNT,
     PEOPLE_COLUMNS,
 };
+
+/* Version 1 of the stored formats has only the columns before this one. */
+#define PEOPLE_FIRST_ADDED PEOPLE_INVOICE_ADDRESS
 
 struct person {
     const char *cells[PEOPLE_COLUMNS]; /* "": blank, or no such column */
@@ -68,6 +78,9 @@ void people_add(struct people *p, const struct person *person);
 
 /* "iban", "postcode": for JSON and messages. */
 const char *people_column_name(enum people_column column);
+
+/* Whether she has a value from PEOPLE_FIRST_ADDED on. */
+bool people_uses_added_columns(const struct person *person);
 
 struct rules_program;
 

@@ -94,7 +94,9 @@ struct bill_document {
     struct bill_member *payer, *seller;
     /* As the document names them: the members' own, or those of the archive. */
     const struct bill_person *payer_details, *seller_details, *organiser_details;
-    int32_t replaced_on; /* the day of a reissue, or 0 */
+    int32_t replaced_on;                /* the day of a reissue, or 0 */
+    const char *series;                 /* as on its invoice; NULL: CONTRACT/SELLER */
+    const char *terms[RULES_LANGUAGES]; /* of payment, as on its invoice; may be NULL or "" */
     bool newly_issued, no_payment;
     const struct bill_line *lines, *undone; /* undone: those of the revision before */
     size_t line_count, undone_count;

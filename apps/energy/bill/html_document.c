@@ -59,8 +59,9 @@ static void put_head(const struct markup *k, const struct bill_month *m,
         PUT(k, "<dt>@</dt><dd>@</dd>", locale_word(locale, SAY_DUE), locale_date(locale, is->due));
     }
     if (is->number != 0) {
-        PUT(k, "<dt>@</dt><dd>@/@</dd>", locale_word(locale, SAY_SERIES), m->contract,
-            is->key.seller);
+        PUT(k, "<dt>@</dt><dd>@</dd>", locale_word(locale, SAY_SERIES),
+            d->series != NULL ? d->series
+                              : arena_printf(locale->arena, "%s/%s", m->contract, is->key.seller));
     }
     buf_put_text(k->out, "</dl></div>\n");
     if (is->cites != 0) {
@@ -161,6 +162,10 @@ void html_document(const struct markup *k, const struct bill_month *m,
     put_why(k, m, d);
     if (d->seller_details->note[0] != '\0') {
         PUT(k, "<p class=\"small\">@</p>\n", d->seller_details->note);
+    }
+    const char *terms = d->terms[locale->language];
+    if (terms != NULL && terms[0] != '\0') {
+        PUT(k, "<p class=\"small\">@</p>\n", terms);
     }
     if (m->organiser != NULL && m->organiser != d->seller) {
         PUT(k, "<p class=\"small\">@</p>\n",

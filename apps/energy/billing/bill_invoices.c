@@ -1,9 +1,11 @@
 #include "apps/energy/billing/bill_invoices.h"
 
+#include "apps/common/archive/series.h"
 #include "apps/common/people/contacts.h"
 #include "apps/energy/billing/invoice_archive.h"
 #include "apps/energy/billing/invoice_files.h"
 #include "apps/energy/billing/seller.h"
+#include "apps/energy/invoice/profile.h"
 #include "base/require.h"
 
 /* ---- documents ---- */
@@ -68,23 +70,18 @@ static void set_lines(const struct bill_invoices *c, const struct bill_document 
     in->lines = lines;
 }
 
-/* The series as on the HTML bill, then the number in it. */
-static const char *full_number(struct bill_month *month, const char *seller, int64_t number)
-{
-    return arena_printf(&month->arena, "%s/%s/%lld", month->contract, seller, (long long)number);
-}
-
 static struct invoice convert_document(const struct bill_invoices *c, const struct bill_document *d)
 {
     struct bill_month *month = c->month;
     const struct bill_issue *issue = &d->issue;
     const char *seller = d->seller->party;
+    const struct serial serial = {month->contract, seller, issue->number};
     struct invoice in = {
         .seller = contact_of(c, d->seller),
         .buyer = contact_of(c, d->payer),
         .agent = &c->organiser,
-        .number = full_number(month, seller, issue->number),
-        .short_number = arena_printf(&month->arena, "%s-%lld", seller, (long long)issue->number),
+        .number = series_number(&month->arena, serial),
+        .short_number = series_archive_name(&month->arena, serial),
         .issued = issue->issued,
         .due = issue->due,
         .first = month->period,
@@ -97,9 +94,12 @@ static struct invoice convert_document(const struct bill_invoices *c, const stru
         /* Not the number: it names the seller, whom `bank import` could take for the payer. */
         .reference = d->payer->party,
         .contract = month->contract};
+    in.new_number =
+        series_new_number(&month->arena, serial, invoice_country(&month->arena, &in, &in.seller));
     if (issue->cites != 0) {
+        const char *of = issue->cites_of != NULL ? issue->cites_of : seller;
         in.corrects =
-            full_number(month, issue->cites_of != NULL ? issue->cites_of : seller, issue->cites);
+            series_number(&month->arena, (struct serial){month->contract, of, issue->cites});
     }
     set_lines(c, d, &in);
     require(d->wrong || invoice_adds_up(&month->arena, &in));
@@ -168,7 +168,7 @@ static bool add_purchases(struct bill_invoices *c, const struct bill_member *buy
         }
         if (d->line_count + d->undone_count > 0) {
             invoices[count] = convert_document(c, d);
-            (void)map_put(&c->documents, bytes_text(invoices[count++].number),
+            (void)map_put(&c->documents, bytes_text(invoices[count++].short_number),
                           &c->month->documents[d - c->month->documents]);
             order_by_issue(invoices, count);
         }
@@ -214,8 +214,15 @@ struct bill_person *bill_invoices_person(const struct contact *contact, struct a
 static void update_document(struct bill_invoices *c, size_t index)
 {
     const struct invoice *in = &c->invoices[index];
-    struct bill_document *d = map_get(&c->documents, bytes_text(in->number));
+    struct bill_document *d = map_get(&c->documents, bytes_text(in->short_number));
     require(d != NULL);
+    struct arena *a = &c->month->arena;
+    d->series =
+        arena_text(a, bytes_of(in->number, (size_t)(strrchr(in->number, '/') - in->number)));
+    for (int language = 0; language < RULES_LANGUAGES; language++) {
+        d->terms[language] =
+            profile_printed_notes(&(struct locale){(enum rules_language)language, a}, in);
+    }
     d->replaced_on = in->replaced_on;
     d->no_payment = in->no_payment;
     d->newly_issued = c->plans[index].action == ISSUING_ISSUE;

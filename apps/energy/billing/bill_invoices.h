@@ -16,7 +16,7 @@ struct bill_invoices {
     struct invoice *invoices;
     struct issuing_plan *plans;
     size_t count;
-    struct map documents; /* the month's, by invoice number */
+    struct map documents; /* the month's, by short number */
     bool itemized;        /* all of them could be converted */
 };
 

@@ -2,8 +2,10 @@
 
 #include <stdio.h>
 
+#include "apps/common/archive/series.h"
 #include "apps/common/letters/details.h"
 #include "apps/energy/billing/invoice_checks.h"
+#include "apps/energy/invoice/profile.h"
 #include "rules/model/civil.h"
 
 static struct details item(struct details list, size_t index)
@@ -79,6 +81,26 @@ static void copy_usage(struct details d, struct invoice *in, struct arena *a)
     in->usage_count = count;
 }
 
+/* A reprint's XML is the one in the archived PDF, so a record without a profile gets none. */
+static void copy_profile(struct details d, struct invoice *in, struct arena *a)
+{
+    const char *country = profile_of_invoice(a, in)->country;
+    details_text(d, "profile", &country);
+    in->without_profile = d.restoring && country == NULL;
+}
+
+/* NULL if it is the ledger's. Even a reissue keeps the number of the first issue. */
+static const char *own_number(const struct issuing_plan *plan, const struct invoice *in,
+                              struct arena *a)
+{
+    const char *number = in->new_number;
+    if (plan->entry.state != ARCHIVE_NEW) {
+        details_text((struct details){plan->archived.state, true}, SERIES_ARCHIVED_NUMBER, &number);
+    }
+    return number == NULL || strcmp(number, in->number) == 0 ? NULL
+                                                             : arena_text(a, bytes_text(number));
+}
+
 /* Archives store this text: a change would make all their invoices conflict. */
 static const char *facts(const struct invoice *in, struct arena *a)
 {
@@ -99,6 +121,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
                                   in->short_number != NULL ? in->short_number : in->number,
                                   invoice_recipient(in)->party, facts(in, a)};
     TRY(issuing_find(run, &id, plan));
+    const char *number = own_number(plan, in, a);
     TRY(issuing_check_mandate(run, plan, invoice_debit_day(in),
                               in->self_billed ? &in->seller : &in->buyer));
     copy_listed((struct details){plan->details.listed, false}, in, a);
@@ -118,21 +141,46 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);
     copy_payment((struct details){plan->details.state, in->archived}, in);
+    copy_profile((struct details){plan->details.state, in->archived}, in, a);
+    if (number != NULL) {
+        details_text((struct details){plan->details.state, in->archived}, SERIES_ARCHIVED_NUMBER,
+                     &number);
+        in->number = number;
+    }
     in->replaced_on = plan->replaced_on;
     in->no_payment = plan->no_payment;
     return err_ok();
+}
+
+/* `by_number` has the invoices by their numbers in the ledger. */
+static void cite_as_issued(struct invoice *in, const struct map *by_number)
+{
+    const struct invoice *cited =
+        in->corrects == NULL ? NULL : map_get(by_number, bytes_text(in->corrects));
+    if (cited != NULL && !in->without_profile) {
+        in->corrects = cited->number;
+        in->corrects_issued = cited->issued;
+    }
 }
 
 err invoice_archive_plan(struct issuing *run, struct invoice *invoices, size_t count,
                          struct arena *a, struct issuing_plan **ret)
 {
     *ret = arena_new(a, count + 1, sizeof **ret);
-    for (size_t i = 0; i < count; i++) {
+    struct map by_number;
+    err e = err_ok();
+    map_init(&by_number, 0, 0);
+    for (size_t i = 0; i < count && !failed(e); i++) {
         if (!invoices[i].draft) {
-            TRY(plan_invoice(run, &invoices[i], a, &(*ret)[i]));
+            (void)map_put(&by_number, bytes_text(invoices[i].number), &invoices[i]);
+            e = plan_invoice(run, &invoices[i], a, &(*ret)[i]);
         }
     }
-    return err_ok();
+    for (size_t i = 0; i < count; i++) {
+        cite_as_issued(&invoices[i], &by_number);
+    }
+    map_done(&by_number);
+    return e;
 }
 
 void invoice_archive_done(struct issuing_plan *plans, size_t count)

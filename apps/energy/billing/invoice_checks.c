@@ -1,5 +1,6 @@
 #include "apps/energy/billing/invoice_checks.h"
 
+#include "apps/energy/invoice/profile.h"
 #include "apps/formats/bank/sepa.h"
 #include "apps/formats/text/name_list.h"
 #include "cli/common/command.h"
@@ -127,6 +128,52 @@ static void checks_done(struct checks *c)
     }
     arena_done(&c->names);
     arena_done(&c->scratch);
+}
+
+/* Those who need one remedy. */
+struct remedy {
+    const char *text;
+    struct parties parties;
+    struct remedy *next;
+};
+
+static void note_gap(struct remedy **list, struct profile_gap gap, struct arena *a)
+{
+    while (*list != NULL && strcmp((*list)->text, gap.remedy) != 0) {
+        list = &(*list)->next;
+    }
+    if (*list == NULL) {
+        *list = arena_new(a, 1, sizeof **list);
+        (*list)->text = gap.remedy;
+        map_init(&(*list)->parties.seen, 0, 0);
+    }
+    struct parties *p = &(*list)->parties;
+    if (map_put(&p->seen, bytes_text(gap.where), p) == NULL) {
+        name_list_add(&p->names, locale_plain(a, gap.where), a);
+    }
+}
+
+void invoice_checks_report_gaps(const struct invoice *all, size_t count)
+{
+    struct remedy *remedies = NULL;
+    struct checks c;
+    checks_init(&c);
+    for (const struct invoice *in = all; in < all + count; in++) {
+        const struct invoice_profile *profile = profile_of_invoice(&c.scratch, in);
+        if (profile->gaps != NULL) {
+            const struct profile_gaps gaps = profile->gaps(&c.scratch, in);
+            for (size_t i = 0; i < gaps.count; i++) {
+                note_gap(&remedies, gaps.list[i], &c.names);
+            }
+        }
+        arena_reset(&c.scratch);
+    }
+    for (struct remedy *r = remedies; r != NULL; r = r->next) {
+        complain(EXIT_DONE, "a platform would reject the e-invoice: %s: %s", r->text,
+                 name_list_text(&r->parties.names, &c.names));
+        map_done(&r->parties.seen);
+    }
+    checks_done(&c);
 }
 
 bool invoice_checks_pass(const struct invoice *in)

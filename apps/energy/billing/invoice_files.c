@@ -191,6 +191,9 @@ int invoice_files_write(const struct bill_options *options, const struct invoice
         }
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
     }
+    if (options->xml != NULL) {
+        invoice_checks_report_gaps(run->invoices, run->count);
+    }
     struct arena arena;
     struct writing w = {.options = options,
                         .run = run,

@@ -102,12 +102,8 @@ int32_t invoice_debit_day(const struct invoice *in)
 const char *invoice_country(struct arena *a, const struct invoice *in, const struct contact *c)
 {
     const struct contact own = contact_clean(a, c);
-    const char *code = contact_country(a, &own);
-    if (code[0] != '\0' || own.country[0] != '\0') {
-        return code;
-    }
     const struct contact community = contact_clean(a, invoice_issuer(in));
-    return contact_country(a, &community);
+    return contact_country_or(a, &own, &community);
 }
 
 const char *invoice_exemption(const struct locale *locale, const struct invoice *in)

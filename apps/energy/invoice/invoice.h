@@ -60,6 +60,8 @@ struct invoice {
     const char *number; /* "SON-2026-00017" */
     const char *short_number; /* optional: for file names */
     const char *corrects;     /* optional: the number of the corrected document */
+    int32_t corrects_issued;  /* optional: its day */
+    const char *new_number;   /* optional: replaces `number`, unless it was issued with that */
     int32_t issued, due;
     int32_t first, last;     /* the billing period */
     struct invoice_days own; /* optional: of those, the days of membership */
@@ -83,6 +85,7 @@ struct invoice {
     size_t usage_count;
     const char *contract; /* optional */
     bool archived;        /* the details are those of its issue */
+    bool without_profile; /* it was archived without the rules of its country (profile.h) */
     int32_t replaced_on;  /* optional: the day of a reissue */
     bool no_payment;      /* a copy without payment instructions or e-invoice */
 };

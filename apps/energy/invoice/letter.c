@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/energy/invoice/factur_x.h"
+#include "apps/energy/invoice/profile.h"
 #include "apps/formats/document/payment.h"
 #include "rules/model/civil.h"
 
@@ -54,6 +55,10 @@ static void put_head(struct document *d, const struct invoice *in)
     document_fact(d, document_phrase(d, PHRASE_MEMBER), d->recipient.party);
     document_fact(d, document_phrase(d, PHRASE_YOUR_VAT), d->recipient.vat);
     document_fact(d, word(d, LABEL_REGISTRATION), d->recipient.registration);
+    if (!in->self_billed) {
+        document_fact(d, word(d, SAY_SERVICE_CODE), d->recipient.service_code);
+        document_fact(d, word(d, SAY_ORDER_NUMBER), d->recipient.order_number);
+    }
     document_text(d, STYLE_NOTICE, in->draft ? document_phrase(d, PHRASE_DRAFT) : "");
     document_text(d, STYLE_NOTICE, invoice_reissue_mark(locale, in));
     document_text(d, STYLE_NOTICE, invoice_adds_up(locale->arena, in) ? "" : word(d, SAY_WRONG));
@@ -283,6 +288,7 @@ static void put_small_print(struct document *d, const struct invoice *in)
     if (!in->self_billed) {
         document_text(d, STYLE_SMALL, contact_clean(d->locale.arena, &in->seller).note);
     }
+    document_text(d, STYLE_SMALL, profile_printed_notes(&d->locale, in));
     if (in->self_billed || invoice_is_third_party(in)) {
         document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_FOR, d->sender.name));
     }

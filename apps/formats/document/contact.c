@@ -49,9 +49,16 @@ static const char *clean(struct arena *a, const char *text, const char *line_bre
 struct contact contact_clean(struct arena *a, const struct contact *c)
 {
     struct contact to = *c;
-    const char **const lines[] = {&to.party, &to.name,    &to.postcode,     &to.city,   &to.country,
-                                  &to.email, &to.vat,     &to.registration, &to.holder, &to.iban,
-                                  &to.bic,   &to.mandate, &to.creditor};
+    const char **const lines[] = {&to.party,        &to.name,
+                                  &to.postcode,     &to.city,
+                                  &to.country,      &to.email,
+                                  &to.vat,          &to.registration,
+                                  &to.holder,       &to.iban,
+                                  &to.bic,          &to.mandate,
+                                  &to.creditor,     &to.invoice_address,
+                                  &to.service_code, &to.order_number,
+                                  &to.late_penalty, &to.recovery_fee,
+                                  &to.discount};
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
         *lines[i] = clean(a, *lines[i], " ");
     }
@@ -74,6 +81,12 @@ const char *contact_country(struct arena *a, const struct contact *c)
         return "";
     }
     return arena_printf(a, "%c%c", toupper((uint8_t)text[0]), toupper((uint8_t)text[1]));
+}
+
+const char *contact_country_or(struct arena *a, const struct contact *c, const struct contact *home)
+{
+    const char *code = contact_country(a, c);
+    return code[0] != '\0' || c->country[0] != '\0' ? code : contact_country(a, home);
 }
 
 const char *contact_address(struct arena *a, const struct contact *c, const struct contact *from)

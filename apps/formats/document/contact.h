@@ -13,6 +13,8 @@ struct contact {
     const char *vat, *registration;
     const char *note; /* legal form, payment terms, or why no VAT is charged */
     const char *holder, *iban, *bic, *mandate, *creditor;
+    const char *invoice_address, *service_code, *order_number; /* they route an e-invoice */
+    const char *late_penalty, *recovery_fee, *discount;        /* a seller's terms of payment */
     bool has_language;
     enum rules_language language;
 };
@@ -28,6 +30,10 @@ const char *contact_address(struct arena *a, const struct contact *c, const stru
 
 /* The ISO 3166-1 code of the country; without a country, that of the VAT number. "" if unknown. */
 const char *contact_country(struct arena *a, const struct contact *c);
+
+/* The same, but that of `home` if the contact states none. */
+const char *contact_country_or(struct arena *a, const struct contact *c,
+                               const struct contact *home);
 
 /* The IBAN in groups of four. */
 const char *contact_iban(struct arena *a, const struct contact *c);

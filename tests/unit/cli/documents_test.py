@@ -126,8 +126,8 @@ def qr_code(path, code=0):
                code=code).stdout
 
 
-def values(number, path):
-    tree = ElementTree.parse(file_of(number, "xml", "xml"))
+def values(number, path, folder="xml"):
+    tree = ElementTree.parse(file_of(number, "xml", folder))
     return [node.text for node in tree.iterfind(".//{*}" + path.replace("/", "/{*}"))]
 
 
@@ -205,6 +205,15 @@ class Invoices(Documents):
             self.assertEqual(sum(nets), total)
         self.assertEqual(values(1, "CountryID"), ["AT", "AT"])
         self.assertEqual(values(5, "SpecifiedTaxRegistration"), [])
+
+    def test_no_debit_below_the_minimum(self):
+        bill([INVOICES[0] | dict(number=f"G-2026-{least}", smallest_debit=least)
+              for least in (1210, 1211)], "--xml", "small")
+        means = "SpecifiedTradeSettlementPaymentMeans/TypeCode"
+        self.assertEqual(values(1210, means, "small"), ["59"])
+        self.assertEqual(values(1211, means, "small"), ["97"])
+        self.assertEqual(values(1211, "DirectDebitMandateID", "small"), [])
+        self.has(values(1211, "SpecifiedTradePaymentTerms/Description", "small")[0], "späteren")
 
     def test_archive_format(self):
         run("pdfdetach", "-saveall", file_of(1))
@@ -287,6 +296,131 @@ class Invoices(Documents):
         self.assertFalse(Path("none").exists())
         for option in "--pdf", "--html", "--journal":
             self.has(bill(INVOICES[:1], option, "people.csv", code=2).stderr, "list of people")
+
+
+def french(party, **more):
+    return person(party, party.title(), country="FR", language="fr", iban=MEMBER_IBAN) | more
+
+
+class FrenchInvoices(Documents):
+    PEOPLE = [
+        french("office", vat="FR11999001001", register="RCS Lyon 999 001 001", iban=IBAN,
+               creditor=CREDITOR, note="Exonération de TVA, article 261 du CGI"),
+        french("home", mandate="M-1"), french("private"), french("shop", vat="FR22999000029"),
+        french("school", register="219 990 017 00025", **{
+            "Code service": "ECOLES", "N° d’engagement": "EJ-2026-7"}),
+        french("small", register="999000201", note="TVA non applicable, art. 293 B du CGI", **{
+            "Pénalités de retard": "12 % par an", "Escompte": "1 % à 8 jours",
+            "Indemnité de recouvrement": "40 euros, plus les frais justifiés",
+            "Adresse de facturation électronique": "999000201_SOLAIRE"}),
+        french("roof", vat="FR33999000508", register="99900050800011"),
+        french("abroad", country="DE", vat="DE123456789"),
+        french("club", register="W691234567"), french("offline", email=""),
+        french("town", register="219990025"),
+        french("typo", register="999000011", **{"Adresse de facturation électronique": "9990 X"})]
+    NOTE = dict(corrects="G-2026-2", corrects_issued=day("2026-08-01"))
+    INVOICES = [
+        invoice(1, "home", 218, *USUAL),
+        invoice(2, "shop", 3, energy(0, energy=1_237_123, net=15)),
+        invoice(3, "shop", -3, energy(1), energy(-2, billed_before=True), **NOTE),
+        invoice(4, "shop", 24, energy(20), energy(-10, billed_before=True), **NOTE),
+        invoice(5, "school", 960, energy(300, price=13000, net=3900),
+                energy(300, item=5, price=2998, net=899), seller="roof"),
+        invoice(6, "shop", 0, energy(100, 0), seller="small"),
+        invoice(7, "small", 0, energy(100, 0), self_billed=True),
+        invoice(8, "roof", -240, energy(800), energy(-900, billed_before=True), self_billed=True,
+                **NOTE),
+        invoice(9, "roof", 0, energy(900, 0, reverse=True), self_billed=True),
+        invoice(10, "abroad", 40, charge(200)),
+        # The exact average is 0.123454 EUR/kWh.
+        invoice(11, "shop", 49382, energy(20000, text="Heures creuses", price=12345, net=246908)),
+        invoice(12, "home", 0, energy(100, 0), seller="small")]
+
+    @classmethod
+    def setUpClass(cls):
+        cls.done = bill(cls.INVOICES, "--out", "fr", "--xml", "fr", "--strict", people=cls.PEOPLE)
+
+    def field(self, number, path):
+        return values(number, path, "fr")
+
+    def notes(self, number, folder="fr"):
+        tree = ElementTree.parse(file_of(number, "xml", folder))
+        return {note.findtext("{*}SubjectCode"): " ".join(note.findtext("{*}Content").split())
+                for note in tree.iterfind(".//{*}IncludedNote")}
+
+    def test_complete_details_get_no_warning(self):
+        self.assertEqual(self.done.stderr, "")
+
+    def test_type_mode_and_treatment(self):
+        for number, expected in enumerate([
+                "380 M1 B2C", "380 B1 B2B", "381 B1 B2B", "380 B1 B2B", "380 B1 B2B", "380 B1 B2B",
+                "389 B1 B2B", "261 B1 B2B", "389 B1 B2B", "380 S1 B2BINT"], 1):
+            mode = self.field(number, "BusinessProcessSpecifiedDocumentContextParameter/ID")
+            self.assertEqual([*self.field(number, "ExchangedDocument/TypeCode"), *mode,
+                              self.notes(number)["BAR"]], expected.split())
+
+    def test_terms_between_businesses_are_printed(self):
+        for number, terms in [(2, ["40 €", "10 points", "néant"]),
+                              (5, ["40 €", "8 points", "néant"]),
+                              (6, ["frais justifiés", "12 % par an", "1 % à 8 jours"])]:
+            for subject, term in zip(["PMT", "PMD", "AAB"], terms):
+                self.has(self.notes(number)[subject], term)
+                self.has(" ".join(pages(file_of(number, folder="fr"))), self.notes(number)[subject])
+
+    def test_a_consumer_owes_no_recovery_fee(self):
+        for number in 1, 12:
+            self.has(self.notes(number)["PMT"], "non applicable")
+            self.has(self.notes(number)["PMD"], "taux légal")
+            self.assertNotIn("recouvrement", " ".join(pages(file_of(number, folder="fr"))))
+
+    def test_addresses(self):
+        self.assertEqual(self.field(1, "URIID"), ["999001001", "home@example.org"])
+        self.assertEqual(self.field(7, "URIID"), ["999000201_SOLAIRE", "999001001"])
+        self.has(file_of(2, "xml", "fr").read_text("utf-8"),
+                 '"0225">999000029<', '"0002">999000029<')
+
+    def test_public_buyer(self):
+        self.assertEqual([self.field(5, path) for path in (
+            "BuyerTradeParty/GlobalID", "BuyerTradeParty/URIUniversalCommunication/URIID",
+            "BuyerReference", "BuyerOrderReferencedDocument/IssuerAssignedID")],
+            [["21999001700025"], ["219990017_21999001700025_ECOLES"], ["ECOLES"], ["EJ-2026-7"]])
+        self.has(pages(file_of(5, folder="fr"))[0], "ECOLES", "EJ-2026-7")
+
+    def test_agent_is_payee(self):
+        self.assertEqual(self.field(5, "PayeeTradeParty/SpecifiedLegalOrganization/ID"),
+                         ["999001001"])
+        self.assertEqual(self.field(5, "PayeePartyCreditorFinancialAccount/IBANID"), [IBAN])
+        self.has(self.notes(5)["DCL"], "émis par Office")
+
+    def test_quantities_stay_exact(self):
+        factors = ["BilledQuantity", "ChargeAmount", "BasisQuantity"]
+        self.assertEqual([self.field(2, f) for f in factors], [["1237.123"], ["0.12"], ["1000"]])
+        self.assertEqual(file_of(2, "xml", "fr").read_text("utf-8").count('unitCode="WHR"'), 2)
+        self.assertEqual([self.field(11, f) for f in factors],
+                         [["20000.000"], ["2469.08"], ["20000.000"]])
+
+    def test_corrections_date_what_they_cite(self):
+        for number in 3, 4, 8:
+            self.assertEqual(self.field(number, "FormattedIssueDateTime/DateTimeString"),
+                             ["20260801"])
+
+    def test_exemption_codes(self):
+        self.assertEqual([self.field(number, "ExemptionReasonCode") for number in (1, 6, 9)],
+                         [[], ["VATEX-FR-FRANCHISE"], ["VATEX-EU-AE"]])
+
+    def test_gaps_name_the_cell(self):
+        gaps = {"club": "SIREN or SIRET in the column 'register'", "offline": "column 'email'",
+                "town": "14 digits", "typo": "column 'e-invoice address'"}
+        done = bill([*(invoice(party, party, 40, charge(200)) for party in gaps),
+                     invoice(1, "private", 0, energy(5, 0), self_billed=True),
+                     invoice(2.1, "shop", 40, charge(200)), invoice(3, "shop", -40, charge(-200))],
+                    "--xml", "gaps", people=self.PEOPLE)
+        gaps |= {"private": "private person", "G-2026-2.1": "prefix", "G-2026-3": "must cite"}
+        said = {line.rpartition(": ")[2]: line for line in done.stderr.splitlines()}
+        self.assertEqual(said.keys(), gaps.keys())
+        for where, remedy in gaps.items():
+            self.has(said[where], remedy)
+        self.assertEqual(self.notes(1, "gaps")["BAR"], "OUTOFSCOPE")
 
 
 class Invitations(Documents):

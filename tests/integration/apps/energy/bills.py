@@ -241,15 +241,17 @@ def xml_text(file: Path, path: str) -> str:
 def check_invoice(file: Path, contract: str, document: Json) -> int:
     """Compares an e-invoice with the ledger's document, and returns the cents that it requests."""
     seller, gross = document["seller"], document["gross_cents"]
+    series = f"{contract}/{seller}".replace(".", "-")  # as French sellers must
     expected = {
-        "ExchangedDocument/ID": f"{contract}/{seller}/{document['number']}",
+        "ExchangedDocument/ID": f"{series}/{document['number']}",
         "SellerTradeParty/ID": seller, "BuyerTradeParty/ID": document["payer"],
         "IssuerAssignedID": contract,
         "InvoiceReferencedDocument/IssuerAssignedID":
-            f"{contract}/{seller}/{document['cites']}" if document["cites"] else "",
+            f"{series}/{document['cites']}" if document["cites"] else "",
         "GrandTotalAmount": f"{abs(gross) / 100:.2f}",
         "CalculatedAmount": f"{abs(document['vat_cents']) / 100:.2f}",
         "PayeeTradeParty/Name": f"Société {OFFICE}" if seller != OFFICE and gross >= 0 else ""}
+    assert bool(xml_text(file, "FormattedIssueDateTime/DateTimeString")) == bool(document["cites"])
     found = {path: xml_text(file, path) for path in expected}
     assert found == expected, (found, expected)
     return to_cents(xml_text(file, "DuePayableAmount")) if gross > 0 else 0
@@ -385,6 +387,7 @@ def solar(town: Community, profiles: Json) -> None:
     text = Page(os.path.join(town.path(SOLAR), town.month + "-c03.html")).text
     check(all(part in text for part in ("op 5 januari 2099", "M-c03", "FR72ZZZ123456")),
           "the bill is a SEPA pre-notification")
+    check("sun-one/p01" in text, "it shows the series of the invoice")
     check_invoices(town, SOLAR, bills)
     check_sight(town, SOLAR, bills, profiles)
     check_reprint(town, SOLAR, profiles)
@@ -508,6 +511,15 @@ def two_months(town: Community) -> None:
         requested.append(sum(to_cents(xml_text(path, "DuePayableAmount"))
                              for path in Path(folder).glob("*-c01-*")))
     equal(requested, [260, 1260], "no month requests the debt of another")
+    accounts, today = Path(town.path("accounts.csv")), datetime.datetime.now(ZONE).date()
+    accounts.write_text("party,name,iban,mandate,signed,creditor\n"
+                        f"{OFFICE},A,{IBAN},,,FR72ZZZ123456\n"
+                        f"c01,B,DE89370400440532013000,M-1,{before},\n", "utf-8")
+    town.bench.run("bank", "export", name, f"--due={today + datetime.timedelta(7)}",
+                   "--only=collect", f"--people={accounts}", "--out", town.path("bank"),
+                   code=(0, 1))  # the supplier has no account
+    [debits] = Path(town.path("bank")).iterdir()
+    check(" sun-two/p01/" in xml_text(debits, "Ustrd"), "a debit cites the archived numbers")
 
 
 def released_solar(town: Community, text: str) -> None:

@@ -48,6 +48,8 @@ static struct invoice read_invoice(const json_t *j, const struct people *people,
                          .draft = FLAG("draft"),
                          .number = TEXT("number"),
                          .corrects = TEXT("corrects"),
+                         .corrects_issued = DAY("corrects_issued"),
+                         .smallest_debit = NUMBER("smallest_debit"),
                          .issued = DAY("issued"),
                          .due = DAY("due"),
                          .first = DAY("first"),
@@ -58,6 +60,12 @@ static struct invoice read_invoice(const json_t *j, const struct people *people,
                          .reference = TEXT("reference"),
                          .settled_with = TEXT("settled_with"),
                          .keeps_credit = FLAG("keeps_credit")};
+    if (TEXT("seller") != NULL) {
+        struct contact *agent = arena_new(a, 1, sizeof *agent);
+        *agent = community;
+        in.agent = agent;
+        in.seller = contacts_find(people, TEXT("seller"), a);
+    }
     read_lines(json_object_get(j, "lines"), a, &in);
     return in;
 }
