@@ -1,9 +1,11 @@
 // My page: a household, a producer and a shop read their energy, accounts and bills, and pay.
 // --year: instead a household with 35,040 quarter-hours, whose year must show within --limit-ms.
+// --community: only the part of my_community.mjs.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { expect } from "./expect.mjs";
 import * as books from "./my_books.mjs";
+import { community } from "./my_community.mjs";
 import { play } from "./stage.mjs";
 
 const { COINS, DAYS, OFFICE, SOLAR, wh } = books;
@@ -368,6 +370,7 @@ async function year(stage, ledger) {
 }
 
 async function test(stage) {
+  if (stage.options.community) return community(stage, figures);
   await stage.once("books", () => books.fill(stage));
   const ledger = await stage.ledger(OFFICE);
   if (stage.options.year) return year(stage, ledger);
@@ -385,9 +388,10 @@ async function test(stage) {
   await accountAndBill(stage, ledger, page);
   await producer(stage, ledger);
   await otherContracts(stage, ledger);
+  await community(stage, figures);
 }
 
 await play(test, {
-  options: { year: { type: "boolean" }, "limit-ms": { type: "string" } },
+  options: { year: { type: "boolean" }, community: { type: "boolean" }, "limit-ms": { type: "string" } },
   lab: ["--manager=flat1"], // the test reads her shares, which the office may not
 });

@@ -6,7 +6,7 @@ import { href } from "../shell/address";
 import { save } from "../shell/controls";
 import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
-import { Card, Figure, Notice } from "../shell/layout";
+import { Card, Facts, Figure, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translateText } from "../shell/messages";
 import { listsOf, useNames } from "../shell/names";
@@ -15,6 +15,7 @@ import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
 import { documentTables, type Holdings, type Side } from "./holdings";
 import { monthsOfPeriod, periodOf, periodText } from "./periods";
+import { perKwh } from "./prices";
 import { hasTable, nameOf } from "./shapes";
 
 /** A period's documents together, with VAT. */
@@ -30,8 +31,9 @@ interface Billed {
   months?: bigint;
   payer?: string;
   seller?: string;
-  /** In place of payer and seller, where the community is always one of them. */
+  /** In place of payer and seller: `who` buys from `producer`, or deals with the community. */
   who?: string;
+  producer?: string;
   side?: Side;
   gross?: Amount;
   total?: Amount;
@@ -48,8 +50,8 @@ export async function monthsIn(schema: SchemaReply, most: number, since = ""): P
     const options = { descending: true, pageSize: most === 1 ? 200 : 0 };
     for await (const row of ledger.rows<Billed>(contract, table, [], options)) {
       if (row.period < since) break;
-      const { payer = row.side === "used" && row.who, seller = row.side === "made" && row.who } =
-        row;
+      const { who, side, producer } = row;
+      const { payer = side !== "made" && who, seller = side === "made" ? who : producer } = row;
       if (payer !== party && seller !== party) continue;
       const month = periodOf(row.period, Number(row.months ?? 1));
       if (seen.add(month).size > most) break;
@@ -116,12 +118,19 @@ interface BillLine {
   eur_per_kwh: string;
   net_cents: number;
   why?: string;
+  band?: string | null;
+  average_price?: boolean;
+  exemption?: string | null;
 }
 
 interface Document {
   kind: "invoice" | "credit_note" | "debit_note" | "correction";
-  seller?: string;
+  seller?: string | null;
   payer?: string;
+  /** In place of `payer`, on the invoices that were issued in her name. */
+  buyer?: string;
+  /** The number of the document that requests the amount. */
+  settled_with?: string | null;
   number: number | string | null;
   /** The name of its files, without the extension. */
   file?: string;
@@ -136,6 +145,15 @@ interface Document {
   undone: BillLine[];
 }
 
+/** What was invoiced in a producer's name. */
+interface Sales {
+  documents: Document[];
+  rates: { vat_pct: string; energy_cents: number; excise_cents: number; vat_cents: number }[];
+  gross_cents: number;
+  payout_cents: number;
+  file: string;
+}
+
 export interface Bill {
   party: string;
   name: string;
@@ -146,6 +164,7 @@ export interface Bill {
   being_collected_cents: number;
   bought: Document[];
   sold: Document[];
+  sales?: Sales | null;
 }
 
 export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
@@ -167,13 +186,14 @@ async function billOf(contract: string, month: string) {
   return { contract, bill, files: filesOfBill(bill, month, work) };
 }
 
-/** A PDF for each document, or one web page where the producers sell. */
-function filesOfBill({ party, bought, sold }: Bill, month: string, { files }: Work) {
+/** A PDF for each document, or one web page with solar.rules. */
+function filesOfBill({ party, bought, sold, sales }: Bill, month: string, { files }: Work) {
   const wanted = [
     ...[...bought, ...sold].map(({ file, number }) => ({
       name: `${file}.pdf`,
       label: t("my.bill.pdf", { number: number ?? t("community.draft") }),
     })),
+    ...(sales ? [{ name: `${sales.file}.pdf`, label: t("my.sales.pdf") }] : []),
     { name: `${month}-${party}.html`, label: t("my.bill.save") },
   ];
   return wanted.flatMap(({ name, label }) =>
@@ -181,17 +201,21 @@ function filesOfBill({ party, bought, sold }: Bill, month: string, { files }: Wo
   );
 }
 
-function detailOf({ why, text, mwh, eur_per_kwh }: BillLine): string {
+function detailOf({ why, text, mwh, eur_per_kwh, average_price }: BillLine): string {
   if (why || !mwh) return why ?? text ?? "";
-  const price = format.number(eur_per_kwh, { minimumFractionDigits: 2, maximumFractionDigits: 5 });
-  return `${format.energy(new Amount(BigInt(mwh), 3, "Wh"), 3)} × ${price}\u00a0€/kWh`;
+  const [energy, price] = [format.energy(new Amount(BigInt(mwh), 3, "Wh"), 3), perKwh(eur_per_kwh)];
+  return average_price ? t("my.line.average", { energy, price }) : `${energy} × ${price}`;
+}
+
+function itemOf({ kind, band }: BillLine): string {
+  return band ? `${t(`my.line.${kind}`)}, ${band}` : t(`my.line.${kind}`);
 }
 
 function Paper(props: { contract: string; document: Document; sold: boolean }) {
   const { document, sold } = props;
   const { kind, number, issued, due, lines, undone } = document;
   const shown = useNames(props.contract);
-  const other = sold ? document.payer : document.seller;
+  const other = sold ? (document.payer ?? document.buyer) : document.seller;
   const title = other
     ? t(sold ? "my.bill.to" : "my.bill.from", { kind: t(`my.bill.${kind}`), who: shown(other) })
     : t(`my.bill.${sold && kind === "invoice" ? "credit_note" : kind}`);
@@ -200,11 +224,10 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
   const row = (line: BillLine, sign: number) => (
     <li>
       <div>
-        {sign > 0
-          ? t(`my.line.${line.kind}`)
-          : t("my.line.undone", { what: t(`my.line.${line.kind}`) })}{" "}
+        {sign > 0 ? itemOf(line) : t("my.line.undone", { what: itemOf(line) })}{" "}
         {line.producer && `(${shown(line.producer)})`}
         {sign > 0 && <p class="hint">{detailOf(line)}</p>}
+        {sign > 0 && line.exemption && <p class="hint">{line.exemption}</p>}
       </div>
       <span class="figures">{euros(sign * line.net_cents)}</span>
     </li>
@@ -216,6 +239,9 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
       </summary>
       {dates && (
         <p class="hint">{t(document.gross_cents > 0 ? "my.bill.dates" : "my.bill.date", dates)}</p>
+      )}
+      {document.settled_with && (
+        <p class="hint">{t("my.bill.settled_with", { number: document.settled_with })}</p>
       )}
       <ul class="my-lines">
         {lines.map((line) => row(line, 1))}
@@ -233,8 +259,43 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
   );
 }
 
+/** The community collects for her, but she declares the taxes herself. */
+function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
+  const { rates, documents } = sales;
+  const sum = (field: "energy_cents" | "excise_cents") =>
+    rates.reduce((cents, rate) => cents + rate[field], 0);
+  const vat = rates.map((rate): [string, string] => [
+    t("my.sales.vat", {
+      rate: format.number(+rate.vat_pct / 100, { style: "percent", maximumFractionDigits: 4 }),
+      base: euros(rate.energy_cents + rate.excise_cents),
+    }),
+    euros(rate.vat_cents),
+  ]);
+  return (
+    <>
+      <Card title={t("my.sales.declare")}>
+        <Facts
+          items={[
+            [t("my.sales.energy"), euros(sum("energy_cents"))],
+            [t("my.line.excise"), euros(sum("excise_cents"))],
+            ...vat,
+          ]}
+        />
+        <p class="hint">{t("my.sales.help")}</p>
+      </Card>
+      <Card title={t("my.sales.invoices")}>
+        {documents.map((one, at) => (
+          <Paper key={at} contract={contract} document={one} sold />
+        ))}
+      </Card>
+    </>
+  );
+}
+
 function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
-  const { bought, sold, notices, being_collected_cents: collected } = bill;
+  const { bought, sold, sales, notices, being_collected_cents: collected } = bill;
+  // Only the documents of community.rules have `settled_with`.
+  const isPaidAsOne = bought.some((one) => one.seller && one.settled_with !== undefined);
   return (
     <>
       <p class="on-paper">
@@ -253,8 +314,11 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
           {sold.length > 0 && (
             <Figure label={t("my.bill.sold_net")} value={euros(bill.sold_net_cents)} />
           )}
+          {sales && <Figure label={t("my.sales.gross")} value={euros(sales.gross_cents)} />}
+          {sales && <Figure label={t("my.sales.payout")} value={euros(sales.payout_cents)} />}
           {bought.length > 0 && <Figure label={t("my.bill.owed")} value={euros(bill.owed_cents)} />}
         </div>
+        {isPaidAsOne && <p>{t("my.bill.as_one")}</p>}
         {collected === 0 && bill.owed_cents > 0 && <p>{t("my.bill.how")}</p>}
         {collected > 0 && (
           <Notice tone="info">{t("my.bill.collected", { amount: euros(collected) })}</Notice>
@@ -283,6 +347,7 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
             </Card>
           ),
       )}
+      {sales && <OwnSales contract={contract} sales={sales} />}
     </>
   );
 }

@@ -1,5 +1,6 @@
 /** Days and their quarter-hours in a contract's zone, whatever the browser's is. */
 import { offsetMs, startOfDay } from "concordat";
+import { t } from "../shell/words";
 
 export interface Zone {
   zone: string;
@@ -47,4 +48,20 @@ export function partsOf(span: string): string[] {
 export function quartersOf(span: string, zone: Zone, before = "9999-01-01"): number {
   const end = Math.min(startOf(step(span, 1), zone), startOf(before, zone));
   return Math.max(0, end - startOf(span, zone)) / QUARTER_MS;
+}
+
+export function boundsOf(zone: Zone, day: string) {
+  return { from: new Date(startOf(day, zone)), before: new Date(startOf(step(day, 1), zone)) };
+}
+
+/** Of each quarter-hour of a day. */
+export function startsOf(day: string, zone: Zone): number[] {
+  const midnight = startOf(day, zone);
+  return Array.from({ length: quartersOf(day, zone) }, (_, at) => midnight + at * QUARTER_MS);
+}
+
+/** The hour that an autumn night has twice is told apart. */
+export function quarterLabels(starts: number[], zone: Zone): string[] {
+  const clocks = starts.map((start) => clockOf(start, zone));
+  return clocks.map((clock, at) => (clocks.indexOf(clock) < at ? t("my.again", { clock }) : clock));
 }

@@ -4,28 +4,44 @@ import { go, href } from "../shell/address";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Tabs } from "../shell/layout";
-import { type Load, Loaded, useLoad, Waiting } from "../shell/load";
+import { type Load, Loaded, useLive, useLoad, Waiting } from "../shell/load";
 import { Plot, type Series } from "../shell/plot";
 import { contractTitle } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
-import { clockOf, partsOf, QUARTER_MS, quartersOf, startOf, step } from "./calendar";
+import { AllocationCard } from "./allocation-card";
+import {
+  clockOf,
+  partsOf,
+  QUARTER_MS,
+  quarterLabels,
+  quartersOf,
+  startOf,
+  startsOf,
+  step,
+} from "./calendar";
+import type { Reading } from "./curves";
 import { exportEnergy } from "./export";
 import { type Meter, type Side, sidesOf } from "./holdings";
 import {
   type Daily,
   dayAt,
   daysOf,
+  isAllPending,
+  localPartOf,
   NO_ENERGY,
-  type Reading,
+  restOf,
   type Sum,
   sumOf,
   todayAt,
   total,
   wh,
 } from "./metered";
+import { PriceCard } from "./price-card";
+import { declaresTable, isSeller } from "./shapes";
 import { placeOf, type Shares, sharesOf } from "./shares";
 import { Summary } from "./summary";
+import { Trades } from "./trade-card";
 
 const KINDS = { 4: "year", 7: "month", 10: "day" } as const;
 const kindOf = (span: string) => KINDS[span.length as keyof typeof KINDS];
@@ -47,22 +63,23 @@ function seriesOf(
   return { label, colour, values, text: (at) => text(all[at] ?? NO_ENERGY) };
 }
 
-type Split = { energy: Amount; local: Amount } | undefined;
-
-function splitSeries(side: Side, bars: Split[], unit: string): Series[] {
+/** Energy that is not settled has a colour of its own, since no share would look like none. */
+function splitSeries(side: Side, bars: (Sum | undefined)[], unit: string): Series[] {
+  function settled(label: string, colour: Series["colour"], part: (bar: Sum) => Amount): Series {
+    const series = seriesOf(
+      label,
+      colour,
+      bars.map((bar) => bar && part(bar)),
+      unit,
+    );
+    const isPending = bars.map((bar) => bar && isAllPending(bar));
+    return { ...series, text: (at) => (isPending[at] ? "–" : (series.text?.(at) ?? "")) };
+  }
+  const pending = bars.map((bar) => bar && (bar.pending ?? NO_ENERGY));
   return [
-    seriesOf(
-      t(`my.${side}.local`),
-      "sun",
-      bars.map((bar) => bar?.local),
-      unit,
-    ),
-    seriesOf(
-      t(`my.${side}.rest`),
-      "grey",
-      bars.map((bar) => bar?.energy.subtract(bar.local)),
-      unit,
-    ),
+    settled(t(`my.${side}.local`), "sun", (bar) => bar.local),
+    settled(t(`my.${side}.rest`), "grey", restOf),
+    ...(bars.some((bar) => bar?.pending) ? [seriesOf(t("my.pending"), "sky", pending, unit)] : []),
   ];
 }
 
@@ -77,19 +94,27 @@ function withGaps(series: Series[], gaps: number[]): Series[] {
 }
 
 export function Totals({ side, sum }: { side: Side; sum: Sum }) {
-  const part = wh(sum.energy) > 0 ? wh(sum.local) / wh(sum.energy) : 0;
+  const part = localPartOf(sum);
   const percent = (value: number) => format.number(value, { style: "percent" });
-  const rest = sum.energy.subtract(sum.local);
+  const whole = <Figure label={t(`my.${side}`)} value={format.energy(sum.energy, 2)} />;
+  if (isAllPending(sum)) {
+    return (
+      <div class="my-figures">
+        {whole}
+        <Figure label={t(`my.${side}.local`)} value={t("my.pending")} />
+      </div>
+    );
+  }
   return (
     <>
       <div class="my-figures">
-        <Figure label={t(`my.${side}`)} value={format.energy(sum.energy, 2)} />
+        {whole}
         <Figure
           label={t(`my.${side}.local`)}
           value={format.energy(sum.local, 2)}
           note={percent(part)}
         />
-        <Figure label={t(`my.${side}.rest`)} value={format.energy(rest, 2)} />
+        <Figure label={t(`my.${side}.rest`)} value={format.energy(restOf(sum), 2)} />
       </div>
       <div class="my-share" aria-hidden="true">
         <div style={{ width: `${part * 100}%` }} />
@@ -105,6 +130,11 @@ export function Lacks({ sum, expected }: { sum: Sum; expected: number }) {
   return (
     <>
       {count > 0 && <Notice tone="warn">{t("my.missing", { missing, all })}</Notice>}
+      {sum.pending && (
+        <Notice tone="info">
+          {t("my.provisional", { energy: format.energy(sum.pending, 2) })}
+        </Notice>
+      )}
       {!!sum.substitutes && <Notice tone="info">{t("my.substitutes", { estimated })}</Notice>}
     </>
   );
@@ -146,7 +176,7 @@ function Empty({ meter, span }: { meter: Meter; span: string }) {
 }
 
 function Span({ meter, span }: { meter: Meter; span: string }) {
-  const load = useLoad(() => daysOf(meter, span), [meter, span]);
+  const load = useLive(() => daysOf(meter, span), [meter, span]);
   const expected = quartersOf(span, meter.zone, todayAt(meter));
   function ofSide(side: Side, days: Daily[]) {
     const over = days.filter(({ day }) => day < todayAt(meter));
@@ -154,7 +184,7 @@ function Span({ meter, span }: { meter: Meter; span: string }) {
       <Card key={side}>
         <Totals side={side} sum={sumOf(days)} />
         <SpanPlot meter={meter} side={side} span={span} days={days} />
-        <Lacks sum={sumOf(over)} expected={expected} />
+        <Lacks sum={{ ...sumOf(over), pending: sumOf(days).pending }} expected={expected} />
       </Card>
     );
   }
@@ -176,12 +206,6 @@ function Span({ meter, span }: { meter: Meter; span: string }) {
   );
 }
 
-/** The hour that an autumn night has twice is told apart. */
-function quarterLabels(meter: Meter, starts: number[]): string[] {
-  const clocks = starts.map((start) => clockOf(start, meter.zone));
-  return clocks.map((clock, at) => (clocks.indexOf(clock) < at ? t("my.again", { clock }) : clock));
-}
-
 interface Quarters {
   meter: Meter;
   day: string;
@@ -191,15 +215,11 @@ interface Quarters {
 }
 
 function DayPlot({ meter, day, side, readings, shares }: Quarters) {
-  const count = quartersOf(day, meter.zone);
-  const starts = Array.from(
-    { length: count },
-    (_, at) => startOf(day, meter.zone) + at * QUARTER_MS,
-  );
+  const starts = startsOf(day, meter.zone);
   const read = new Map(readings.map(({ start, energy }) => [+start, energy]));
   const bars = starts.map((start) => {
     const [energy, share = NO_ENERGY] = [read.get(start), shares?.get(placeOf(side, start))];
-    return energy && { energy, local: share.compare(energy) > 0 ? energy : share };
+    return energy && { energy, local: share.compare(energy) > 0 ? energy : share, slots: 1n };
   });
   const whole = seriesOf(
     t(`my.${side}`),
@@ -208,11 +228,17 @@ function DayPlot({ meter, day, side, readings, shares }: Quarters) {
     "Wh",
   );
   const gaps = starts.map((start) => +(!read.has(start) && start + QUARTER_MS <= Date.now()));
+  const estimated = new Set(
+    readings.flatMap(({ start, substitute }) => (substitute ? +start : [])),
+  );
+  const labels = quarterLabels(starts, meter.zone).map((clock, at) =>
+    estimated.has(starts[at] ?? 0) ? t("my.estimated", { clock }) : clock,
+  );
   return (
     <Plot
       title={t("my.by_quarter")}
       head={t("my.from")}
-      labels={quarterLabels(meter, starts)}
+      labels={labels}
       ticks={starts.map((start) => clockOf(start, meter.zone))}
       steps={[4, 8, 12, 24, 48]}
       unit="Wh"
@@ -224,6 +250,7 @@ function DayPlot({ meter, day, side, readings, shares }: Quarters) {
 /** Says where the colours are not the ledger's last word. */
 function SharesNote(props: { load: Load<Shares | undefined>; readings: Reading[]; sum: Sum }) {
   const { state, value: shares, error } = props.load;
+  if (props.sum.pending) return null;
   if (state === "loading") return <Waiting text={t("my.shares.loading")} />;
   if (state === "failed") return <Problem error={error} />;
   if (shares === undefined)
@@ -258,7 +285,11 @@ function DayRead({ meter, day, readings, days }: DayProps) {
   const expected = Math.min(quartersOf(day, meter.zone), over);
   const cards = sidesOf(readings).map((side) => {
     const own = readings.filter((one) => one.side === side);
-    const sum = sumOf(days.filter((one) => one.side === side));
+    const isPending = isSeller(meter.schema) && own.some(({ local }) => local === undefined);
+    const stored = sumOf(days.filter((one) => one.side === side));
+    // Quarter-hours that wait to be collected are not in `daily` yet.
+    const energy = total(own.map((one) => one.energy));
+    const sum = isPending ? { ...stored, energy, local: NO_ENERGY, pending: energy } : stored;
     // A contract's older versions kept no sums.
     const summed = meter.points.length > 1 || sum.slots === BigInt(own.length);
     return (
@@ -276,12 +307,28 @@ function DayRead({ meter, day, readings, days }: DayProps) {
       {quartersOf(day, meter.zone) !== 96 && (
         <p class="hint">{t("my.clocks", { hours: quartersOf(day, meter.zone) / 4 })}</p>
       )}
+      {isSeller(meter.schema) && (
+        <>
+          <AllocationCard meter={meter} day={day} readings={readings} />
+          <PriceCard meter={meter} day={day} title={t("my.price.day")} />
+        </>
+      )}
     </>
   );
 }
 
+const asText = (value: unknown) =>
+  JSON.stringify(value, (_, one) => (typeof one === "bigint" ? `${one}` : one));
+
 function Day({ meter, day }: { meter: Meter; day: string }) {
-  const load = useLoad(() => dayAt(meter, day), [meter, day]);
+  // Finding the shares can take many calls, so an unchanged day keeps its readings.
+  const load = useLive<Awaited<ReturnType<typeof dayAt>>>(
+    async (before) => {
+      const now = await dayAt(meter, day);
+      return before && asText(before) === asText(now) ? before : now;
+    },
+    [meter, day],
+  );
   return (
     <Loaded load={load}>
       {(read) =>
@@ -353,6 +400,9 @@ export function Energy({ meters, span: asked }: { meters: Meter[]; span: string 
             <Day meter={meter} day={span} />
           ) : (
             <Span meter={meter} span={span} />
+          )}
+          {kindOf(span) === "month" && declaresTable(meter.schema, "supply") && (
+            <Trades meter={meter} month={span} />
           )}
           {kindOf(span) === "month" && <Summary meter={meter} month={span} />}
           <div class="buttons">

@@ -15,7 +15,9 @@ function row(from: string, side: Side, ...energies: (Amount | undefined)[]): Cel
 
 async function rowsOf(meter: Meter, span: string): Promise<Cell[][]> {
   if (span.length < 10) {
-    return (await daysOf(meter, span)).map((one) => row(one.day, one.side, one.energy, one.local));
+    return (await daysOf(meter, span)).map(({ day, side, energy, local, pending }) =>
+      row(day, side, energy, pending ? undefined : local),
+    );
   }
   const readings = await readingsOf(meter, span);
   const shares = readings.length > 0 ? await sharesOf(meter, span, readings) : undefined;

@@ -15,7 +15,7 @@ import { type Visit, visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import type { Zone } from "./calendar";
 import { type Way, waysOf } from "./payment";
-import { hasTable, isParty, isSeller, nameOf } from "./shapes";
+import { declaresTable, hasTable, isParty, isSeller, nameOf } from "./shapes";
 
 export type Side = "used" | "made";
 
@@ -109,7 +109,9 @@ async function accountsOf({ ledger, party }: Visit, schemas: SchemaReply[]): Pro
 
 /** The tables whose rows are invoices and notes. */
 export function documentTables(schema: SchemaReply): string[] {
-  if (isSeller(schema)) return ["document"];
+  if (isSeller(schema)) {
+    return ["document", "sale_document"].filter((name) => declaresTable(schema, name));
+  }
   const has = (fields: SchemaField[], name: string) => fields.some((one) => one.name === name);
   return schema.tables
     .filter(({ owner, keys }) => !owner && keys[0]?.name === "period" && has(keys, "payer"))

@@ -8,7 +8,7 @@ import type { Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { taskRows } from "../view/tasks";
-import { type Holdings, holdings } from "./holdings";
+import { type Holdings, holdings, type Side } from "./holdings";
 import { isAmongMembers } from "./payment";
 import { periodOf, periodText } from "./periods";
 import { nameOf } from "./shapes";
@@ -30,14 +30,7 @@ export async function myServices(): Promise<Service[]> {
   return [{ href: href("my"), title: () => titleOf(held), contracts, shortcut }];
 }
 
-type Invoice = {
-  period: string;
-  months: bigint;
-  issued: string;
-  gross: Amount;
-  side: string;
-  revision: bigint;
-};
+type Invoice = { period: string; months: bigint; issued: string; gross: Amount; side: Side };
 type Reminder = { pay_by: string };
 
 /** Only after a reminder: until then a direct debit may settle it. */
@@ -50,10 +43,26 @@ async function toPay(schema: SchemaReply, reminders: Reminder[]): Promise<Task[]
   return [{ href: href("my", "bills"), title: t("my.reminded"), amount, due: last.pay_by }];
 }
 
+/** A period's documents of one day are one amount, whoever has issued them. */
+async function newInvoices(schema: SchemaReply): Promise<Invoice[]> {
+  const [own, bought, sold] = await Promise.all([
+    taskRows<Invoice>(schema, "invoice"),
+    taskRows<Invoice>(schema, "purchase"),
+    taskRows<Invoice>(schema, "sale"),
+  ]);
+  const onSide = (rows: Invoice[], side: Side) => rows.map((row) => ({ ...row, side }));
+  const sums = new Map<string, Invoice>();
+  for (const one of [...own, ...onSide(bought, "used"), ...onSide(sold, "made")]) {
+    const key = `${one.period} ${one.side} ${one.issued}`;
+    sums.set(key, { ...one, gross: sums.get(key)?.gross.add(one.gross) ?? one.gross });
+  }
+  return [...sums.values()];
+}
+
 export async function myTasks(): Promise<Promise<Task[]>[]> {
   return (await holdings()).billers.map(async (schema) => {
     const [invoices, reminders] = await Promise.all([
-      taskRows<Invoice>(schema, "invoice"),
+      newInvoices(schema),
       taskRows<Reminder>(schema, "reminder"),
     ]);
     const issued = invoices.map(({ period, months, issued, gross, side }): Task => {

@@ -1,6 +1,6 @@
 /** A line of an account: all that one record has posted to it, and why. */
 
-import { type Amount, type Json, NotProved, type Posting, type StatementOptions } from "concordat";
+import { Amount, type Json, NotProved, type Posting, type StatementOptions } from "concordat";
 import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
 import { careTitle } from "../care/postings";
 import { cached } from "../shell/cache";
@@ -60,18 +60,46 @@ async function versionOf(today: SchemaReply, version: bigint): Promise<SchemaRep
   return cached(["schema", contract, `${version}`], read);
 }
 
-/** The kind and the reason are keys of the row that an adjustment writes or removes. */
-async function adjustmentTitle({ account, position }: Line): Promise<Line["title"]> {
-  const contract = nameOf(account.schema);
-  const accounts = [[contract, account.family, ...account.keys] as const];
+/** The record's last change of a table: ["put" or "del", contract, table, keys, fields]. */
+async function effectOn(table: string, { account, position }: Line): Promise<Json[]> {
+  const accounts = [[nameOf(account.schema), account.family, ...account.keys] as const];
   const range = { accounts, fromPosition: position, follow: false };
   const [entry] = await gather(visit().ledger.watch(range), 1);
   const effects = (entry?.position === position ? entry.effects : []) as Json[][];
-  const [action, , , keys] = effects.find(([, , table]) => table === "adjustment") ?? [];
+  return effects.findLast(([, , name]) => name === table) ?? [];
+}
+
+/** A period has a document of each producer, so the line names it. */
+async function saleTitle(line: Line): Promise<Line["title"]> {
+  const contract = nameOf(line.account.schema);
+  const [, , , keys, fields] = await effectOn("sale_document", line);
+  if (!Array.isArray(keys)) return undefined;
+  const [, buyer, producer] = keys as [string, string, string];
+  const { number, gross, cites } = fields as { number: string; gross: string; cites?: string };
+  const kind = new Amount(gross).count < 0n ? "credit_note" : cites ? "debit_note" : "invoice";
+  const isBuyer = buyer === visit().party;
+  return () =>
+    t(isBuyer ? "my.bill.from" : "my.bill.to", {
+      kind: `${t(`my.bill.${kind}`)} ${number}`,
+      who: knownName(isBuyer ? producer : buyer, contract),
+    });
+}
+
+/** The kind and the reason are keys of the row that an adjustment writes or removes. */
+async function adjustmentTitle(line: Line): Promise<Line["title"]> {
+  const contract = nameOf(line.account.schema);
+  const [action, , , keys] = await effectOn("adjustment", line);
   if (!Array.isArray(keys)) return undefined;
   const [, , kind, reason] = keys as [string, string, string, string];
   const word = action === "del" ? "my.adjustment.cancelled" : "my.adjustment";
   return () => t(word, { kind: choiceOf(contract, "kind", kind), reason });
+}
+
+function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["title"]> {
+  const { schema } = line.account;
+  if (isSeller(schema) && event?.name === "adjust") return adjustmentTitle(line);
+  if (isSeller(schema) && event?.name === "close_sale") return saleTitle(line);
+  return careTitle(nameOf(schema), line.position);
 }
 
 /** Clauses are numbered by the version that judged, which the receipt names. */
@@ -81,17 +109,15 @@ async function withProof(line: Line, policy: string): Promise<Line> {
   const { events } = await versionOf(line.account.schema, proof.record.contractVersion);
   const clause = line.postings[0]?.clause;
   const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
-  const titling =
-    event?.name === "adjust" && isSeller(line.account.schema)
-      ? adjustmentTitle(line)
-      : careTitle(nameOf(line.account.schema), line.position);
-  const title = await titling.catch(() => undefined);
-  if (event?.name !== "close_part") return { ...line, proof, event, title };
+  const title = await titleOf(line, event).catch(() => undefined);
+  if (event?.name !== "close_part" && event?.name !== "close_sale") {
+    return { ...line, proof, event, title };
+  }
   const month = `${proof.record.legalDate?.slice(0, 7)}-01`;
   const [closed] = await gather(
     visit().ledger.rows(nameOf(line.account.schema), "closed", [month]),
   );
-  return { ...line, proof, event, period: periodOf(month, Number(closed?.months ?? 1)) };
+  return { ...line, proof, event, title, period: periodOf(month, Number(closed?.months ?? 1)) };
 }
 
 /** Of the newest `most` records in the range. `next`: the position before which there are more. */

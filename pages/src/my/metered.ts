@@ -1,12 +1,12 @@
-/** A meter's energy: days from the table `daily`, quarter-hours from `reading`. */
+/** A household's energy: days from the table `daily`, and their quarter-hours. */
 
-import { Amount, type Time } from "concordat";
+import { Amount } from "concordat";
 import { current } from "../shell/cache";
 import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
-import { dayOf, partsOf, startOf, step } from "./calendar";
+import { boundsOf, dayOf, partsOf } from "./calendar";
+import { addUp, awaitsShares, type Reading, readDay, unsettledDays } from "./curves";
 import type { Meter, Side } from "./holdings";
-import { combine } from "./points";
 import { isSeller, nameOf } from "./shapes";
 
 export interface Sum {
@@ -14,21 +14,14 @@ export interface Sum {
   local: Amount;
   slots: bigint;
   substitutes?: bigint;
+  /** The energy of the days whose shares are not settled, if there are any. None of it is `local`. */
+  pending?: Amount;
 }
 
 export interface Daily extends Sum {
   side: Side;
   day: string;
-}
-
-export interface Reading {
-  start: Time;
-  side: Side;
   meter: string;
-  energy: Amount;
-  /** Where the contract stores it with the reading. */
-  local?: Amount;
-  substitute?: boolean;
 }
 
 export const NO_ENERGY = new Amount("0 Wh");
@@ -38,42 +31,54 @@ export function todayAt({ zone }: Meter): string {
   return dayOf(Date.now(), zone);
 }
 
-/** Her meters added up. A day is as complete as its least complete meter. */
-async function readMonth({ schema, points }: Meter, month: string): Promise<Daily[]> {
+/** Month and meter are the first keys of `daily`: no row of a neighbour is passed over. */
+function rowsOfMonth({ schema, points }: Meter, month: string): Promise<Daily[]> {
   const rowsAt = (point: string) =>
     gather(visit().ledger.rows<Daily>(nameOf(schema), "daily", [`${month}-01`, point]));
+  return current(["daily", nameOf(schema), month, ...points], async () => {
+    const [unsettled, ...rows] = await Promise.all([unsettledDays(schema), ...points.map(rowsAt)]);
+    const marked = (row: Daily) =>
+      awaitsShares(unsettled.get(row.day))
+        ? { ...row, local: NO_ENERGY, pending: row.energy }
+        : row;
+    return rows
+      .flat()
+      .filter(({ slots }) => slots > 0n)
+      .map(marked);
+  });
+}
+
+async function rowsOfSpan(meter: Meter, span: string): Promise<Daily[]> {
+  const months = span.length === 4 ? partsOf(span) : [span.slice(0, 7)];
+  const rows = await Promise.all(months.map((month) => rowsOfMonth(meter, month)));
+  return rows.flat().filter(({ day }) => day.startsWith(span));
+}
+
+/** Her meters added up. A day is as complete as its least complete meter. */
+export async function daysOf(meter: Meter, span: string): Promise<Daily[]> {
   const days = new Map<string, Daily>();
-  for (const row of (await Promise.all(points.map(rowsAt))).flat()) {
+  for (const row of await rowsOfSpan(meter, span)) {
     const key = `${row.side} ${row.day}`;
     const other = days.get(key);
     const slots = other && other.slots < row.slots ? other.slots : row.slots;
-    if (row.slots > 0n) days.set(key, other ? { ...row, ...sumOf([row, other]), slots } : row);
+    days.set(key, other ? { ...row, ...sumOf([row, other]), slots } : row);
   }
   return [...days.values()].sort((a, b) => a.day.localeCompare(b.day));
 }
 
-/** Month and meter are the first keys of `daily`: no row of a neighbour is passed over. */
-export async function daysOf(meter: Meter, span: string): Promise<Daily[]> {
-  const wanted = span.length === 4 ? partsOf(span) : [span.slice(0, 7)];
-  const read = (month: string) =>
-    current(["daily", nameOf(meter.schema), month, ...meter.points], () => readMonth(meter, month));
-  return (await Promise.all(wanted.map(read))).flat().filter(({ day }) => day.startsWith(span));
-}
-
-export function boundsOf({ zone }: Meter, day: string) {
-  return { from: new Date(startOf(day, zone)), before: new Date(startOf(step(day, 1), zone)) };
+export async function metersReadIn(meter: Meter, span: string): Promise<Record<Side, string[]>> {
+  const rows = await rowsOfSpan(meter, span);
+  const of = (side: Side) => [
+    ...new Set(rows.flatMap((row) => (row.side === side ? row.meter : []))),
+  ];
+  return { used: of("used"), made: of("made") };
 }
 
 /** One call: the node leaves the neighbours' rows out. */
-export async function readingsOf(meter: Meter, day: string): Promise<Reading[]> {
-  const rows = visit().ledger.rows<Reading>(
-    nameOf(meter.schema),
-    "reading",
-    [],
-    boundsOf(meter, day),
-  );
-  const own = (await gather(rows)).filter((row) => meter.points.includes(row.meter));
-  return isSeller(meter.schema) ? combine(meter, day, own) : own;
+export async function readingsOf({ schema, zone, points }: Meter, day: string): Promise<Reading[]> {
+  if (isSeller(schema)) return addUp(await readDay(schema, zone, day, points));
+  const rows = visit().ledger.rows<Reading>(nameOf(schema), "reading", [], boundsOf(zone, day));
+  return (await gather(rows)).filter((row) => points.includes(row.meter));
 }
 
 export function total(amounts: readonly Amount[]): Amount {
@@ -81,13 +86,25 @@ export function total(amounts: readonly Amount[]): Amount {
 }
 
 export function sumOf(days: readonly Sum[]): Sum {
+  const pending = days.flatMap((day) => day.pending ?? []);
   return {
     energy: total(days.map(({ energy }) => energy)),
     local: total(days.map(({ local }) => local)),
     slots: days.reduce((sum, { slots }) => sum + slots, 0n),
     substitutes: days.reduce((sum, { substitutes = 0n }) => sum + substitutes, 0n),
+    pending: pending.length > 0 ? total(pending) : undefined,
   };
 }
+
+/** Whether none of its shares is known yet. */
+export const isAllPending = ({ energy, pending }: Sum) => !!pending?.equals(energy);
+
+/** What came from her supplier, or was surplus. */
+export const restOf = ({ energy, local, pending = NO_ENERGY }: Sum) =>
+  energy.subtract(local).subtract(pending);
+
+/** The local part of the settled energy, from 0 to 1. */
+export const localPartOf = (sum: Sum) => wh(sum.local) / wh(sum.local.add(restOf(sum))) || 0;
 
 export async function dayAt(meter: Meter, day: string) {
   const [readings, days] = await Promise.all([readingsOf(meter, day), daysOf(meter, day)]);

@@ -14,6 +14,8 @@ import { linesOf } from "./lines";
 import { daysOf, sumOf, todayAt } from "./metered";
 import { isAmongMembers } from "./payment";
 import { periodText } from "./periods";
+import { PriceCard } from "./price-card";
+import { isSeller } from "./shapes";
 import { Summary } from "./summary";
 import { TopUp } from "./topup";
 
@@ -102,6 +104,9 @@ export function Overview({ held }: { held: Holdings }) {
         <div key={meter.schema}>
           <Summary meter={meter} month={meter.last.slice(0, 7)} />
           <LastDay meter={meter} />
+          {isSeller(meter.schema) && (
+            <PriceCard meter={meter} day={todayAt(meter)} title={t("my.price.today")} />
+          )}
         </div>
       ))}
       <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>

@@ -1,9 +1,12 @@
 /** Small questions to a contract's schema. */
+import type { Key, RowsOptions } from "concordat";
 import {
   SchemaType_Kind as Kind,
   type SchemaField,
   type SchemaReply,
 } from "concordat/proto/contracts";
+import { gather } from "../shell/load";
+import { visit } from "../shell/visit";
 
 export function nameOf(schema: SchemaReply): string {
   return schema.contract?.name ?? "";
@@ -22,11 +25,31 @@ export function hasTable(schema: SchemaReply, name: string, keys: string[], fiel
   );
 }
 
+export function declaresTable({ tables }: SchemaReply, name: string): boolean {
+  return tables.some((table) => table.name === name && !table.owner);
+}
+
+/** The first `most` rows; none if this version of the contract lacks the table. */
+export async function rowsIn<T>(
+  schema: SchemaReply,
+  table: string,
+  keys: Key[] = [],
+  options: RowsOptions = {},
+  most = Infinity,
+): Promise<T[]> {
+  if (!declaresTable(schema, table)) return [];
+  const pageSize = Math.min(most, 1000);
+  return gather(
+    visit().ledger.rows<T>(nameOf(schema), table, keys, { pageSize, ...options }),
+    most,
+  );
+}
+
 export function positionOf(text = ""): bigint | undefined {
   return /^\d{1,18}$/.test(text) ? BigInt(text) : undefined;
 }
 
-/** The community is the seller, and a member holds several meters (community.rules). */
+/** The community keeps all accounts, and a member holds several meters (community.rules). */
 export function isSeller(schema: SchemaReply): boolean {
   return hasTable(schema, "holding", ["owner", "meter"], ["side"]);
 }

@@ -9,9 +9,10 @@ import { Amount, type Entry, type Time, type WatchOptions } from "concordat";
 import { Contracts } from "concordat/proto/contracts";
 import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
-import { QUARTER_MS } from "./calendar";
+import { boundsOf, QUARTER_MS } from "./calendar";
+import type { Reading } from "./curves";
 import type { Meter, Side } from "./holdings";
-import { boundsOf, NO_ENERGY, type Reading } from "./metered";
+import { NO_ENERGY } from "./metered";
 import { hasTable, isSeller, nameOf } from "./shapes";
 
 /** By side and start. */
@@ -33,7 +34,7 @@ async function fromCells(meter: Meter, day: string): Promise<Shares> {
   type Cell = { start: Time; producer: string; member: string; energy: Amount };
   const { ledger, party } = visit();
   const shares: Shares = new Map();
-  const cells = ledger.rows<Cell>(nameOf(meter.schema), "cell", [], boundsOf(meter, day));
+  const cells = ledger.rows<Cell>(nameOf(meter.schema), "cell", [], boundsOf(meter.zone, day));
   for await (const { start, producer, member, energy } of cells) {
     if (member === party) add(shares, placeOf("used", +start), energy);
     if (producer === party) add(shares, placeOf("made", +start), energy);
@@ -106,9 +107,10 @@ async function fromRecords(meter: Meter, day: string, readings: Reading[]) {
   return undefined;
 }
 
-/** Undefined: the day's records were not found together. */
+/** Undefined: the day is not settled, or its records were not found together. */
 export async function sharesOf(meter: Meter, day: string, readings: Reading[]) {
   if (isSeller(meter.schema)) {
+    if (readings.some(({ local }) => local === undefined)) return undefined;
     return new Map(readings.map((one) => [placeOf(one.side, +one.start), one.local ?? NO_ENERGY]));
   }
   const kept = hasTable(meter.schema, "cell", ["start", "producer", "member"], ["energy"]);

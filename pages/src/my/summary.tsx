@@ -13,8 +13,9 @@ import { browserStorage } from "../shell/web-storage";
 import { language, t, UserError } from "../shell/words";
 import { type Month, monthsIn } from "./bills";
 import { clockOf, step } from "./calendar";
+import { unsettledDays } from "./curves";
 import type { Meter, Side } from "./holdings";
-import { daysOf, readingsOf, type Sum, sumOf, wh } from "./metered";
+import { daysOf, isAllPending, localPartOf, readingsOf, type Sum, sumOf, wh } from "./metered";
 import { monthsOfPeriod } from "./periods";
 import { isSeller, nameOf } from "./shapes";
 
@@ -35,6 +36,7 @@ async function energyOf(meter: Meter, months: string[]): Promise<Record<Side, Su
 
 async function draftOf({ schema }: Meter, month: string): Promise<Money> {
   if (!isSeller(schema) || !site().desk.includes("bill")) return {};
+  if ([...(await unsettledDays(schema)).keys()].some((day) => day.startsWith(month))) return {};
   const options = { contract: nameOf(schema), month, lang: language(), draft: "true" };
   const bill = JSON.parse((await desk("bill", { options })).output || "{}");
   return { used: bill.bought_gross_cents, made: bill.sold_gross_cents, isEstimate: true };
@@ -113,13 +115,14 @@ function rowsOf(side: Side, price: number): Row[] {
       (isEstimate ? "≈\u00a0" : "") + format.amount(new Amount(BigInt(Math.round(cents)), 2, "EUR"))
     );
   }
-  const share = ({ local, energy }: Sum) =>
-    format.number(wh(local) / wh(energy) || 0, { style: "percent" });
+  const ifSettled = (sum: Sum, text: string) => (isAllPending(sum) ? "–" : text);
+  const local = (sum: Sum) => ifSettled(sum, format.energy(sum.local));
+  const share = (sum: Sum) => ifSettled(sum, format.number(localPartOf(sum), { style: "percent" }));
   const saving = ({ used, money }: Figures) =>
-    euros(money, (wh(used.local) * price) / 10 - Number(money.used));
+    used.pending ? "–" : euros(money, (wh(used.local) * price) / 10 - Number(money.used));
   const rows: Row[] = [
     { label: t(`my.${side}`), text: (one) => format.energy(one[side].energy) },
-    { label: t(`my.${side}.local`), text: (one) => format.energy(one[side].local) },
+    { label: t(`my.${side}.local`), text: (one) => local(one[side]) },
     { label: t(`my.${side}.share`), text: (one) => share(one[side]), isHeadline: side === "used" },
     {
       label: t(`my.${side}.money`),
@@ -170,6 +173,9 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
                 })),
               ]}
             />
+            {both.some(({ used, made }) => used.pending || made.pending) && (
+              <p class="hint">{t("my.summary.pending")}</p>
+            )}
             {both.some(({ money }) => money.isEstimate) && <p class="hint">{t("my.estimate")}</p>}
           </>
         )}

@@ -21,14 +21,14 @@ const RANGE_MAX = 4096;
 export const today = () =>
   Math.floor((+ledgerNow() / 60_000 - new Date().getTimezoneOffset()) / 1440);
 
-export async function termsToday(source: Source): Promise<Fields> {
-  const entries = source.schema.terms.map(async ({ name, type, values, parameter }) => {
-    const voted = values.findLast(({ fromOpt }) => (fromOpt.value ?? 0) <= today());
-    const range = {
-      from: dateOf(voted?.fromOpt.value ?? 0),
-      through: dateOf(today()),
-      descending: true,
-    };
+export const termsToday = (source: Source) => termsOn(source, dateOf(today()));
+
+/** All terms of the source's version, or those that it has of `names`. */
+export async function termsOn(source: Source, day: string, names?: string[]): Promise<Fields> {
+  const wanted = source.schema.terms.filter(({ name }) => names?.includes(name) ?? true);
+  const entries = wanted.map(async ({ name, type, values, parameter }) => {
+    const voted = values.findLast(({ fromOpt }) => dateOf(fromOpt.value ?? 0) <= day);
+    const range = { from: dateOf(voted?.fromOpt.value ?? 0), through: day, descending: true };
     const changes = parameter ? source.rows(name)?.within(range) : undefined;
     const [latest] = await arrayOf(changes, 1);
     const changed = fieldOf(latest, changes?.table.fields[0]?.name ?? "");

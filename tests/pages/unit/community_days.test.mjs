@@ -1,0 +1,156 @@
+// A community member's quarter-hours, her part in the key, her prices and her sellers.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { Amount, Time } from "concordat";
+import { coverageOf, keySentences } from "pages/my/allocation";
+import { clockOf, startOf } from "pages/my/calendar";
+import { addUp, mergeDay } from "pages/my/curves";
+import { isAllPending, localPartOf, restOf, sumOf } from "pages/my/metered";
+import { averageOf, offersIn, runsOf, tradesIn } from "pages/my/prices";
+import { loadWords } from "pages/shell/words";
+
+globalThis.fetch = async (name) => new Response(readFileSync(name));
+await loadWords("en");
+
+const PARIS = { zone: "Europe/Paris" };
+const MIDNIGHT = startOf("2025-10-26", PARIS);
+const wh = (figure) => new Amount(`${figure} Wh`);
+const eur = (figure) => new Amount(`${figure.toFixed(5)} EUR/kWh`);
+const figure = (amount) => amount && Number.parseFloat(`${amount}`);
+
+function curve(meter, energy, local, more = {}) {
+  return { side: "used", meter, energy: energy.map(BigInt), local: local.map(BigInt), ...more };
+}
+
+function reading(meter, slot, energy, local) {
+  const start = new Time(new Date(MIDNIGHT + slot * 900_000));
+  return { start, side: "used", meter, energy: wh(energy), local: wh(local) };
+}
+
+const merged = (rows) => mergeDay({ curve: [], day_curve: [], reading: [], ...rows }, MIDNIGHT);
+const brief = (readings) =>
+  readings.map(({ start, energy, local }) => [(start - MIDNIGHT) / 900_000, figure(energy), figure(local)]);
+
+test("a gap in a curve is no reading, and zero is one", () => {
+  const readings = merged({ day_curve: [curve("a", [1500, -1, 0], [250, 0, 0])] });
+  assert.deepEqual(brief(readings), [[0, 1.5, 0.25], [2, 0, 0]]);
+});
+
+test("a curve of 100 quarter-hours has the repeated hour twice, and ends before midnight", () => {
+  const readings = merged({ day_curve: [curve("a", Array(100).fill(1), Array(100).fill(0))] });
+  const clocks = [8, 12, 99].map((slot) => clockOf(+readings[slot].start, PARIS));
+  assert.deepEqual(clocks, ["02:00", "02:00", "23:45"]);
+});
+
+test("the operator's figures replace the readings of their meter only", () => {
+  const rows = { reading: [reading("a", 1, 9, 9), reading("b", 3, 7, 6)] };
+  const asText = { side: "used", meter: "a", values: "2/1.5,,4/0" };
+  assert.deepEqual(brief(merged({ ...rows, curve: [asText] })), [[0, 2, 1.5], [2, 4, 0], [3, 7, 6]]);
+  const asCurve = curve("a", [2000, -1], [1500, 0]);
+  assert.deepEqual(brief(merged({ ...rows, day_curve: [asCurve] })), [[0, 2, 1.5], [3, 7, 6]]);
+});
+
+test("a reading that waits to be collected replaces its quarter-hour of the curve", () => {
+  const rows = { day_curve: [curve("a", [1000, 2000], [0, 0])], reading: [reading("a", 1, 9, 9)] };
+  assert.deepEqual(brief(merged({ ...rows, stage: "collect" })), [[0, 1, undefined], [1, 9, undefined]]);
+});
+
+test("shares are unknown until the key is applied, and final while they are priced", () => {
+  const localAt = (stage) => figure(merged({ day_curve: [curve("a", [1000], [500])], stage })[0].local);
+  assert.deepEqual(["share", "queue", "price"].map(localAt), [undefined, 0.5, 0.5]);
+});
+
+test("her meters are added up, and one estimate marks the sum", () => {
+  const day_curve = [curve("a", [1000, -1], [100, 0], { substitutes: [true, false] }), curve("b", [2000, 5000], [200, 0])];
+  const sums = addUp(merged({ day_curve }));
+  assert.deepEqual(brief(sums), [[0, 3, 0.3], [1, 5, 0]]);
+  assert.deepEqual(sums.map(({ substitute }) => !!substitute), [true, false]);
+});
+
+test("a day that is not settled counts neither as local nor as the supplier's", () => {
+  const waiting = { energy: wh(30), local: wh(0), pending: wh(30), slots: 96n };
+  const sum = sumOf([{ energy: wh(10), local: wh(4), slots: 96n }, waiting]);
+  assert.deepEqual([figure(sum.energy), figure(restOf(sum)), localPartOf(sum)], [40, 6, 0.4]);
+  assert.deepEqual([sum, waiting].map(isAllPending), [false, true]);
+});
+
+test("quarter-hours are counted by how much of them was local", () => {
+  const day_curve = [curve("a", [5, 5, 5, 5, 0, -1], [5, 5, 1, 0, 0, 0])];
+  assert.deepEqual(coverageOf(merged({ day_curve })), { full: 2, part: 1, none: 1 });
+});
+
+const share = new Amount("12.5000 pct");
+for (const [rounds, ranks, part, sentences] of [
+  [0n, 0n, {}, /^Each quarter-hour, the local production is divided in proportion/],
+  [1n, 0n, { share }, /^Your share is 12\.5%:[^.]*\. What is left after that is the producers’ surplus\.$/],
+  [3n, 2n, { share, rank: 1n }, /in 3 rounds in all\. .* goes by rank\. Your rank is 1 of 2\./],
+  [3n, 2n, {}, /^The production first goes .* You have none\. What is left .* only to members with a rank/],
+  [0n, 2n, {}, /goes by rank.* You have no rank, so you share what the ranks leave/],
+]) {
+  test(`a key of ${rounds} rounds and ${ranks} ranks is explained for [${Object.keys(part)}]`, () => {
+    assert.match(keySentences({ rounds, ranks }, part).join(" "), sentences);
+  });
+}
+
+const byTime = { prices: "spot", markup: eur(0.02), lowest: eur(0.01), highest: eur(0.1) };
+
+test("a price by time has its markup, floor and cap", () => {
+  const day = { prices: [0.0854, 0.09, -0.012, 0.0401, 0.0401].map(eur), bands: [0n, 0n, 0n, 0n, 1n] };
+  const runs = runsOf(byTime, day).map(({ from, to, band, price }) => [from, to, band, figure(price)]);
+  assert.deepEqual(runs, [[0, 2, 0, 0.1], [2, 3, 0, 0.01], [3, 4, 0, 0.0601], [4, 5, 1, 0.0601]]);
+});
+
+const [ALWAYS, MAY, JUNE] = ["0001-01-01", "2026-05-01", "2026-06-01"];
+
+function market(seller, more) {
+  const tariff = [
+    { meter: "hers", since: ALWAYS, price: eur(0.08) },
+    { meter: "p1", since: ALWAYS, price: eur(0.13) },
+    { meter: "p1", since: JUNE, price: eur(0.5) },
+    { meter: "q1", since: ALWAYS, price: eur(0.13) },
+  ];
+  const holding = [["hers", "ann"], ["p1", "p"], ["q1", "q"]].map(([meter, owner]) => ({ meter, owner }));
+  const none = { supply: [], meter_price: [], pair_price: [], meter_tax: [], price_bands: [] };
+  const her = { party: "ann", meters: { used: ["flat"], made: ["hers"] } };
+  return { ...her, first: MAY, terms: { seller, energy_price: eur(0.12) }, tariff, holding, ...none, ...more };
+}
+
+const offers = (...args) =>
+  offersIn(market(...args)).map(({ side, parties, price, by_time, excise }) =>
+    [side, parties.join("+"), figure(price) ?? by_time.prices, figure(excise)].filter(Boolean).join(" "),
+  );
+
+test("the community's price applies unless her meter has one, until a row without a price", () => {
+  const own = { meter: "flat", since: "2026-01-01", by_time: byTime };
+  assert.deepEqual(offers("community", { meter_price: [own] }), ["used spot", "made 0.08"]);
+  const meter_price = [own, { meter: "flat", since: MAY }];
+  assert.deepEqual(offers("community", { meter_price }), ["used 0.12", "made 0.08"]);
+});
+
+test("producers with the same price of that month are listed together", () => {
+  assert.deepEqual(offers("producers"), ["used p+q 0.13", "made 0.08"]);
+});
+
+test("a pair's price and a meter's excise apply only while the producers sell", () => {
+  const pair_price = [
+    { meter: "hers", who: "bob", since: MAY, price: eur(0.05) },
+    { meter: "q1", who: "ann", since: MAY, by_time: byTime },
+  ];
+  const rows = { pair_price, meter_tax: [{ meter: "p1", since: MAY, excise: eur(0.03) }] };
+  assert.deepEqual(offers("producers", rows), ["used p 0.13 0.03", "used q spot", "made 0.08", "made bob 0.05"]);
+  assert.deepEqual(offers("community", rows), ["used 0.12", "made 0.08"]);
+});
+
+test("a month's energy is listed by seller and buyer, with the average price of each band", () => {
+  const bands = [{ energy: 0n, weighted: eur(0) }, { energy: 3000n, weighted: eur(0.1 * 1000 + 0.15 * 2000) }];
+  const supply = [["ann", "hers", 9], ["ann", "p1", 0], ["ann", "q1", 3, bands], ["bob", "hers", 5]].map(
+    ([who, meter, energy, some = []]) => ({ who, meter, energy: wh(energy), bands: some }),
+  );
+  const pair_price = [{ meter: "q1", who: "ann", since: MAY, by_time: byTime }];
+  const price_bands = [{ name: "spot", names: ["night", "day"] }];
+  const trades = tradesIn(market("producers", { supply, pair_price, price_bands }));
+  const lines = trades.map(({ side, party, energy }) => `${side} ${party} ${figure(energy)}`);
+  assert.deepEqual(lines, ["used ann 9", "made bob 5", "used q 3"]);
+  assert.deepEqual([...trades[2].bands].map(([name, band]) => [name, figure(averageOf(band))]), [["day", 0.13333]]);
+});
