@@ -71,6 +71,30 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
     points_done(&points);
 }
 
+static bool has_key(const void *object, const char *key)
+{
+    return json_object_get(object, key) != NULL;
+}
+
+/* Planning has given the rows the names that their meters have in the ledger. */
+static void use_recorded_names(struct list_import *m, json_t *meters)
+{
+    json_t *planned = json_object();
+    for (size_t i = 0; i < m->row_count; i++) {
+        const char *name = json_string_value(json_object_get(m->rows[i].args, "meter"));
+        json_object_set_new(planned, name == NULL ? "" : name, json_true());
+    }
+    for (size_t i = 0; i < json_array_size(meters); i++) {
+        json_t *entry = json_array_get(meters, i);
+        const struct meter_known meter = {.id = json_string_value(json_object_get(entry, "meter")),
+                                          .point =
+                                              json_string_value(json_object_get(entry, "party"))};
+        const char *name = member_points_recorded_name(&meter, has_key, planned, &m->arena);
+        json_object_set_new(entry, "party", json_string(name));
+    }
+    json_decref(planned);
+}
+
 /* The member list as the signer's stored people list. */
 struct storing {
     bool wanted, done;
@@ -141,6 +165,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
     if (m->by_state) {
         TRY(member_changes_plan(m, given_has(g, "remove-missing"),
                                 json_object_get(names, "changes")));
+        use_recorded_names(m, json_object_get(names, "meters"));
     }
     if (m->findings.fault_count > 0) {
         return err_ok();

@@ -27,7 +27,8 @@ static const struct option OPTIONS[] = {
     METER_OPTIONS,
     {"column", "FIELD=HEADING",
      "map a column by heading or number; fields: date, time, end, meter,\n"
-     "direction, unit, value, consumption, production, allocation",
+     "direction, unit, value, consumption, production, allocation, rest,\n"
+     "production-allocation, production-rest",
      true},
     {"mapping", "FILE", "use saved columns and answers", false},
     {"save-mapping", "FILE",

@@ -107,7 +107,7 @@ APPLICATIONS = [
     "bank*", "bills", "bridge", "care", "collective", "community_3", "community_year",
     "member_dates", "community_books", "community_prices",
     "import_files", "list_import", "manager_input", "own_community", "residents", "seller",
-    "handover", "pending_versions",
+    "handover", "operator_figures", "pending_versions",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
     "issued_documents", "issued_advices", "care_upgrade",

@@ -269,6 +269,14 @@ static void append_row(struct list_import *m, const struct import_row *row)
     m->rows[m->row_count++] = *row;
 }
 
+err list_import_replace(struct list_import *m, struct import_row *row, const char *name,
+                        const char *text)
+{
+    json_object_set_new(row->args, name, json_string(text));
+    row->typed = (struct law_event){0};
+    return type_row(m, row);
+}
+
 err list_import_omit(struct list_import *m, struct import_row *row, const char *name)
 {
     json_object_del(row->args, name);

@@ -72,6 +72,10 @@ err list_import_derive(struct list_import *m, struct place at, const char *event
 /* Removes the event that list_import_derive has appended last, and returns it. */
 struct law_event list_import_take_back(struct list_import *m);
 
+/* Replaces an argument of a row by a text. */
+err list_import_replace(struct list_import *m, struct import_row *row, const char *name,
+                        const char *text) ERR_MUST_USE;
+
 /* Removes an optional argument from a row. */
 err list_import_omit(struct list_import *m, struct import_row *row, const char *name) ERR_MUST_USE;
 

@@ -13,8 +13,9 @@
 
 /* --without is not among them: a missing member must be confirmed each time. */
 static const char *const ANSWERS[] = {
-    "unit", "zone",  "stamped",   "dates",     "decimal",          "meter-id",
-    "step", "steps", "plausible", "leave-out", "ignore-allocation"};
+    "unit",       "zone",       "stamped",   "dates",     "decimal",           "meter-id",
+    "step",       "steps",      "plausible", "leave-out", "ignore-allocation", "allocation-files",
+    "rest-files", "consumption"};
 
 enum { ANSWER_COUNT = sizeof ANSWERS / sizeof *ANSWERS, OUTPUT_MAX = 1 << 20 };
 enum { KIND_ANSWER = CONFIG_CUSTOM, KIND_LAYOUT };

@@ -9,6 +9,7 @@
 #include "apps/energy/import/member_prices.h"
 #include "apps/energy/import/membership.h"
 #include "apps/energy/import/opening_balances.h"
+#include "apps/formats/table/meter_number.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
 
@@ -175,7 +176,8 @@ static err read_ledger(struct comparison *c)
 
 static void add_holder(struct comparison *c, const struct held_meter *meter)
 {
-    char *key = arena_printf(c->arena, "%d%s", meter->price != NULL, meter->number);
+    const struct bytes number = meter_number_key(bytes_text(meter->number));
+    char *key = arena_printf(c->arena, "%d%s", meter->price != NULL, arena_text(c->arena, number));
     size_t size = 0;
     for (const char *at = key; *at != '\0'; at++) {
         if (isalnum((unsigned char)*at)) {
@@ -214,8 +216,31 @@ static void report_consumer_with_price(struct comparison *c, const struct place 
                 "consumer pays goes in a column 'Consumer price'");
 }
 
+static bool is_recorded(const void *ctx, const char *name)
+{
+    const struct comparison *c = ctx;
+    const struct held_meter *meter = map_get(&c->meters, bytes_text(name));
+    return meter != NULL && meter->recorded;
+}
+
+/* "...001.0" and "...001" are one meter, under whichever name it was admitted. */
+static err use_recorded_name(struct comparison *c, struct import_row *row)
+{
+    const char *number = text_of(row->extra, "number");
+    if (number == NULL) {
+        return err_ok();
+    }
+    struct meter_known listed = member_points_number(bytes_text(number), c->arena);
+    listed.point = text_of(row->args, "meter");
+    const char *name = member_points_recorded_name(&listed, is_recorded, c, c->arena);
+    return name == listed.point || strcmp(name, listed.point) == 0
+               ? err_ok()
+               : list_import_replace(c->import, row, "meter", name);
+}
+
 static err read_row(struct comparison *c, struct import_row *row)
 {
+    TRY(use_recorded_name(c, row));
     struct held_meter *meter = meter_named(c, text_of(row->args, "meter"));
     const int32_t since =
         member_list_day(c->import, row, json_object_get(row->args, "since"), CIVIL_DAY_MIN);

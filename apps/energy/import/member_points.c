@@ -5,9 +5,15 @@
 
 #include "apps/formats/list/members.h"
 #include "apps/formats/list/values.h"
+#include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/number.h"
 #include "base/map.h"
 #include "base/mem.h"
+
+enum {
+    DECIMALS_MAX = 6,      /* as printf writes by default */
+    FIXED_LENGTH_MIN = 13, /* PRMs and EANs, which have no other number with one more zero */
+};
 
 struct meters {
     struct list list;
@@ -37,8 +43,8 @@ static void check_repeated(struct meters *m, struct row *row, const struct meter
 {
     struct list *l = &m->list;
     char id[HEADING_MAX];
-    const char *meter =
-        arena_printf(&l->arena, "%d/%s", (int)k->side, words_fold(bytes_text(k->id), id));
+    const char *meter = arena_printf(&l->arena, "%d/%s", (int)k->side,
+                                     words_fold(meter_number_key(bytes_text(k->id)), id));
     const char *member = arena_printf(&l->arena, "%d:%s", (int)k->side, k->point);
     const struct row *earlier = map_put(&m->seen, bytes_text(member), row);
     const struct bytes price = list_text(row, m->columns.price);
@@ -70,22 +76,109 @@ static void check_first_day(struct meters *m, struct row *row, const char *party
     }
 }
 
-/* Meter numbers are often typed in groups. */
-static char *without_spaces(struct bytes text)
+struct meter_known member_points_number(struct bytes cell, struct arena *a)
 {
-    char *id = mem_new(text.size + 1, 1);
-    for (size_t i = 0, size = 0; i < text.size; i++) {
-        if (text.data[i] != ' ') {
-            id[size++] = (char)text.data[i];
+    char *id = arena_new(a, cell.size + 1, 1);
+    size_t size = 0;
+    for (size_t i = 0; i < cell.size; i++) {
+        if (cell.data[i] != ' ') { /* numbers are often typed in groups */
+            id[size++] = (char)cell.data[i];
         }
     }
-    return id;
+    const size_t digits = meter_number_trim(bytes_of(id, size)).size;
+    id[digits] = '\0';
+    return (struct meter_known){.id = id, .decimals = digits < size ? size - digits - 1 : 0};
+}
+
+/* The name of the owner's meter if its number is written with so many decimals. */
+static struct member_name name_with(struct bytes owner, bool produces, struct bytes id,
+                                    size_t decimals)
+{
+    struct member_name name = {0};
+    struct buf number;
+    (void)snprintf(name.text, sizeof name.text, "%.*s", (int)owner.size, (const char *)owner.data);
+    buf_init(&number, id.size + decimals + 1);
+    buf_put_bytes(&number, id);
+    for (size_t i = 0; i < decimals; i++) {
+        buf_put_u8(&number, '0');
+    }
+    if (!member_name_extend(&name, produces, buf_bytes(&number))) {
+        name.text[0] = '\0';
+    }
+    buf_done(&number);
+    return name;
+}
+
+/* The most decimals that an earlier list may have had behind this number. */
+static size_t earlier_decimals(struct bytes id)
+{
+    size_t digits = 0;
+    while (digits < id.size && id.data[digits] >= '0' && id.data[digits] <= '9') {
+        digits++;
+    }
+    return digits == id.size && digits >= FIXED_LENGTH_MIN ? DECIMALS_MAX : 0;
+}
+
+bool member_points_is_name(const char *name, const char *owner, bool produces, const char *number)
+{
+    const struct bytes id = meter_number_trim(bytes_text(number));
+    bool found = false;
+    for (size_t decimals = 0; decimals <= earlier_decimals(id) && !found; decimals++) {
+        const struct member_name made = name_with(bytes_text(owner), produces, id, decimals);
+        found = strcmp(made.text, name) == 0;
+    }
+    return found;
+}
+
+/* The list's own spelling comes first, because the ledger may have the meter under two names. */
+static struct member_name find_recorded(const struct meter_known *meter, struct bytes owner,
+                                        bool produces,
+                                        bool (*is_recorded)(const void *ctx, const char *name),
+                                        const void *ctx)
+{
+    const struct bytes id = bytes_text(meter->id);
+    struct member_name name = name_with(owner, produces, id, meter->decimals);
+    for (size_t decimals = 0; !is_recorded(ctx, name.text); decimals++) {
+        if (decimals > earlier_decimals(id)) {
+            return name_with(owner, produces, id, 0);
+        }
+        name = name_with(owner, produces, id, decimals);
+    }
+    return name;
+}
+
+const char *member_points_recorded_name(const struct meter_known *meter,
+                                        bool (*is_recorded)(const void *ctx, const char *name),
+                                        const void *ctx, struct arena *a)
+{
+    const char *dot = meter->point == NULL ? NULL : strrchr(meter->point, '.');
+    if (dot == NULL) {
+        return meter->point;
+    }
+    const struct bytes owner = bytes_of(meter->point, (size_t)(dot - meter->point));
+    const struct bytes id = bytes_text(meter->id);
+    /* The name shows which direction it was made for, and whether it was made from the number. */
+    for (int produces = 0; produces < 2; produces++) {
+        const struct member_name plain = name_with(owner, produces, id, 0);
+        const struct member_name listed = name_with(owner, produces, id, meter->decimals);
+        if (strcmp(plain.text, meter->point) == 0 || strcmp(listed.text, meter->point) == 0) {
+            const struct member_name name = find_recorded(meter, owner, produces, is_recorded, ctx);
+            return arena_text(a, bytes_text(name.text));
+        }
+    }
+    return meter->point;
+}
+
+static bool is_never_recorded(const void *ctx, const char *name)
+{
+    (void)ctx, (void)name;
+    return false;
 }
 
 static void add_meter(struct meters *m, struct row *row, const char *contract,
                       struct points_list *to)
 {
-    const struct list *l = &m->list;
+    struct list *l = &m->list;
     const struct bytes id = list_text(row, m->columns.meter);
     struct member_name name;
     if (number_blank(id) || !member_name_read(l, row, m->columns.number, contract, &name) ||
@@ -99,8 +192,12 @@ static void add_meter(struct meters *m, struct row *row, const char *contract,
     if (m->per_meter) {
         member_name_add_meter(l, row, &m->columns, &name);
     }
-    to->known[to->count] = (struct meter_known){
-        .id = without_spaces(id), .side = side_of(m, row), .point = mem_text(name.text)};
+    struct meter_known meter = member_points_number(id, &l->arena);
+    meter.point = name.text;
+    meter.point = mem_text(member_points_recorded_name(&meter, is_never_recorded, NULL, &l->arena));
+    meter.id = mem_text(meter.id);
+    meter.side = side_of(m, row);
+    to->known[to->count] = meter;
     check_first_day(m, row, to->known[to->count].point);
     check_repeated(m, row, &to->known[to->count++]);
 }
@@ -113,7 +210,7 @@ static void check_passed_on(struct meters *m, const struct points_list *points)
         bool other_holder = false;
         bool other_meter = false;
         for (const struct meter_known *b = points->known; b < end; b++) {
-            const bool same_meter = strcasecmp(a->id, b->id) == 0;
+            const bool same_meter = meter_number_equal(a->id, b->id);
             const bool same_holder = strcmp(a->point, b->point) == 0;
             other_holder |= a->side == b->side && same_meter && !same_holder;
             other_meter |= a->side == b->side && same_holder && !same_meter;
@@ -132,13 +229,6 @@ static size_t score_header(void *ctx, const struct row *row)
     /* A plain meter mapping has party names in its second column, under any heading. */
     const bool mapping = c.meter == 0 && c.number == 1 && row->count == 2U + (c.side != NO_COLUMN);
     return !mapping && c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
-}
-
-bool member_points_is_name(const char *name, const char *owner, bool produces, const char *number)
-{
-    struct member_name made = {0};
-    (void)snprintf(made.text, sizeof made.text, "%s", owner);
-    return member_name_extend(&made, produces, bytes_text(number)) && strcmp(made.text, name) == 0;
 }
 
 bool member_points_read(const char *path, const char *contract, bool per_meter,

@@ -3,6 +3,7 @@
 #define APPS_ENERGY_IMPORT_MEMBER_POINTS_H
 
 #include "apps/energy/meter/points.h"
+#include "base/arena.h"
 #include "input/findings.h"
 
 /* Reads the meters of a member list. False, without findings, if the file is not one.
@@ -10,7 +11,17 @@
 bool member_points_read(const char *path, const char *contract, bool per_meter,
                         struct points_list *ret, struct findings *f);
 
-/* Whether such a row of a member list gives its meter that name. */
+/* Whether such a row of a member list gives its meter that name, or once gave it (see below). */
 bool member_points_is_name(const char *name, const char *owner, bool produces, const char *number);
+
+/* The name that the ledger has for a listed meter. A name hashes the number, and earlier releases
+ * included the zero of "...001.0", so such a name stays in use. Without any recorded name, it is
+ * that of the plain number. Returns meter->point, or a text in the arena. */
+const char *member_points_recorded_name(const struct meter_known *meter,
+                                        bool (*is_recorded)(const void *ctx, const char *name),
+                                        const void *ctx, struct arena *a);
+
+/* A cell of a member list as an id, in the arena, and the decimals that followed it. */
+struct meter_known member_points_number(struct bytes cell, struct arena *a);
 
 #endif

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "apps/formats/table/meter_number.h"
+
 static bool is_listed_for(const struct meter_known *k, const struct plan_inlet *inlet)
 {
     return k->point != NULL && k->side == (inlet->made ? METER_PRODUCES : METER_CONSUMES);
@@ -37,7 +39,7 @@ void meter_holders_add(struct plan *p)
             }
         }
         for (const struct meter_known *k = p->known; k < end && id != NULL; k++) {
-            if (is_listed_for(k, point.inlet) && strcasecmp(k->id, id) == 0) {
+            if (is_listed_for(k, point.inlet) && meter_number_equal(k->id, id)) {
                 add_holder(p, point, k->point);
             }
         }

@@ -54,12 +54,15 @@ bool meter_given_read(const struct given *g, struct meter_given *ret)
     int dates = 0;
     int decimal = 0;
     int steps = 0;
+    int consumption = 0;
     uint64_t minutes = 0;
     *ret = (struct meter_given){0};
     if (!word_of(g, "stamped", "start", "end", &stamped) ||
         !word_of(g, "dates", "dmy", "mdy", &dates) ||
         !word_of(g, "decimal", "point", "comma", &decimal) ||
-        !word_of(g, "steps", "split", "", &steps) || !given_number(g, "step", 15, 60, &minutes)) {
+        !word_of(g, "steps", "split", "", &steps) ||
+        !word_of(g, "consumption", "net", "gross", &consumption) ||
+        !given_number(g, "step", 1, 60, &minutes)) {
         return false;
     }
     ret->options = (struct meter_options){.unit = given_value(g, "unit"),
@@ -71,6 +74,7 @@ bool meter_given_read(const struct given *g, struct meter_given *ret)
                                           .step_s = (int64_t)minutes * 60,
                                           .sizes_are_right = given_has(g, "plausible"),
                                           .split_steps = given_has(g, "steps"),
+                                          .consumption = (enum meter_consumption)consumption,
                                           .now_s = clock_system().wall_ns(NULL) / NS_PER_S};
     size_t left_out = 0;
     while ((ret->left_out[left_out] = given_each(g, "leave-out", left_out)) != NULL) {
@@ -78,6 +82,11 @@ bool meter_given_read(const struct given *g, struct meter_given *ret)
     }
     ret->options.left_out = ret->left_out;
     ret->options.left_out_count = left_out;
+    ret->shared_files = given_all(g, "allocation-files");
+    ret->rest_files = given_all(g, "rest-files");
+    ret->options.shared_files =
+        (struct meter_patterns){ret->shared_files.items, ret->shared_files.count};
+    ret->options.rest_files = (struct meter_patterns){ret->rest_files.items, ret->rest_files.count};
     err e = meter_options_check(&ret->options, &why);
     if (failed(e)) {
         complain_err(e, &why);

@@ -5,6 +5,7 @@
 #include "apps/energy/meter/meter.h"
 #include "apps/energy/meter/points.h"
 #include "cli/common/command.h"
+#include "cli/common/option_values.h"
 #include "input/findings.h"
 
 /* For option tables. */
@@ -24,11 +25,19 @@
          "meter mapping with lines ID,POINT, such as 'ES0021...,c01'; never\n"                     \
          "sent to a node",                                                                         \
          false},                                                                                   \
-        {"step", "MINUTES", "interval (15, 30 or 60), if it cannot be inferred from the rows",     \
+        {"step", "MINUTES", "interval (1, 3, 5, 15, 30 or 60), if the rows do not show it",        \
          false},                                                                                   \
         {"steps", "split",                                                                         \
          "split half-hour and hourly values evenly when mixed with\n"                              \
          "quarter-hours",                                                                          \
+         false},                                                                                   \
+        {"allocation-files", "PATTERN", "these of the files have the grid operator's shares",      \
+         true},                                                                                    \
+        {"rest-files", "PATTERN", "these have what sharing left: residual supply or surplus",      \
+         true},                                                                                    \
+        {"consumption", "net|gross",                                                               \
+         "read a Spanish file's self-consumed energy as shares; gross if its\n"                    \
+         "consumption includes that energy",                                                       \
          false},                                                                                   \
     {                                                                                              \
         "plausible", NULL, "confirm that implausible readings are correct", false                  \
@@ -37,7 +46,8 @@
 struct meter_given {
     struct meter_options options;
     const char *left_out[OPTION_VALUES_MAX + 1]; /* texts are those of the command line */
-    struct points_list points;                   /* of --points; options.known shows it */
+    struct option_values shared_files, rest_files;
+    struct points_list points; /* of --points; options.known shows it */
 };
 
 /* Reads them all; usual_zone is the caller's. False: it was said what is wrong, and nothing is

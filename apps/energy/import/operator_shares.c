@@ -382,9 +382,21 @@ static err merge_all(struct merger *m)
     return err_ok();
 }
 
+static void refuse_misfits(struct import *im)
+{
+    for (size_t i = 0; i < im->plan->point_count; i++) {
+        const struct meter_point *point = meter_point_at(im->meter, im->plan->points[i].meter);
+        if (point->unusable_shares > 0) {
+            plan_fault(im->plan, "%s has shares that do not fit its readings; correct the files",
+                       point->id);
+        }
+    }
+}
+
 err operator_shares_plan(struct import *im)
 {
     struct merger m = {.im = im};
+    refuse_misfits(im);
     for (size_t made = 0; made < 2; made++) {
         const struct roster *r = &im->plan->inlets[im->plan->inlets[1].made == (made == 1)].roster;
         m.sides[made] = (struct direction){made == 1 ? "made" : "used", r,

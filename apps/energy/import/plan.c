@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/energy/import/member_points.h"
 #include "apps/energy/import/meter_holders.h"
+#include "apps/formats/table/meter_number.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -188,6 +190,17 @@ static enum meter_side side_of(const struct plan *p, const char *party)
     return side;
 }
 
+static bool is_admitted(const void *ctx, const char *name)
+{
+    const struct plan *p = ctx;
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        if (roster_find(&p->inlets[i].roster, name) != ROSTER_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void plan_know(struct plan *p, const struct points_list *list)
 {
     p->known = arena_new(&p->arena, p->known_count + list->count + 1, sizeof *p->known);
@@ -201,6 +214,7 @@ void plan_know(struct plan *p, const struct points_list *list)
     }
     for (size_t i = 0; i < list->count; i++) {
         struct meter_known one = list->known[i];
+        one.point = member_points_recorded_name(&one, is_admitted, p, &p->arena);
         one.side = one.side == METER_ASK ? side_of(p, one.point) : one.side;
         p->known[p->known_count++] = one;
     }
@@ -307,7 +321,7 @@ static bool is_named(const struct option_values *names, const char *a, const cha
 {
     for (size_t i = 0; i < names->count; i++) {
         const char *name = names->items[i];
-        if (strcasecmp(name, a) == 0 || strcasecmp(name, b) == 0) {
+        if (meter_number_equal(name, a) || strcasecmp(name, b) == 0) {
             return true;
         }
     }

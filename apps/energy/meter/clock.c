@@ -6,7 +6,15 @@
 #include "base/mem.h"
 #include "base/require.h"
 
-enum { QUARTER_S = 900, HOUR_S = 3600, DAY_S = 86400, WORDS_MORE = 64, LONG_GAP = 4 };
+enum {
+    MINUTE_S = 60,
+    HOUR_MINUTES = 60,
+    QUARTER_S = 900,
+    HOUR_S = 3600,
+    DAY_S = 86400,
+    WORDS_MORE = 64,
+    LONG_GAP = 4
+};
 
 void clock_done(struct clock_rows *c)
 {
@@ -70,7 +78,7 @@ static bool doubled(int64_t s, struct civil_zone zone, int64_t *ret_hour_s)
     bool inside = zone_instant(zone, s, &utc) == ZONE_TWICE;
     bool closes = !inside && s % HOUR_S == 0 && zone_instant(zone, s - 1, &utc) == ZONE_TWICE;
     *ret_hour_s = closes ? s - HOUR_S : s - s % HOUR_S;
-    return (inside || closes) && s % QUARTER_S == 0;
+    return (inside || closes) && s % MINUTE_S == 0;
 }
 
 /* A few zones repeat 30 minutes, two hours, or the hour from 02:45. Their files need offsets. */
@@ -100,18 +108,24 @@ static struct night *find_night(struct clock_rows *c, int64_t hour_s, bool make)
 void clock_see(struct clock_rows *c, int64_t s, bool local, struct civil_zone zone)
 {
     int64_t hour_s;
+    const int64_t before_s = c->last_s;
+    const int64_t apart_s = llabs(s - before_s);
     if (c->words > 0) {
-        c->forward += s > c->last_s;
-        c->backward += s < c->last_s;
+        c->forward += s > before_s;
+        c->backward += s < before_s;
+        if (apart_s > 0 && apart_s < QUARTER_S && apart_s % MINUTE_S == 0) {
+            c->near[apart_s / MINUTE_S]++;
+        }
     }
-    int64_t before_s = c->last_s;
     c->last_s = s;
-    if (s < 0 || s % QUARTER_S != 0 || s / DAY_S > CIVIL_DAY_MAX / 2) {
+    if (s < 0 || s % MINUTE_S != 0 || s / DAY_S > CIVIL_DAY_MAX / 2) {
         return; /* told when the row is read */
     }
-    int64_t quarter = s / QUARTER_S;
+    const int64_t quarter = s / QUARTER_S;
     make_room(c, quarter);
-    c->bits[(quarter - c->begin) / 64] |= UINT64_C(1) << (quarter - c->begin) % 64;
+    if (s % QUARTER_S == 0) {
+        c->bits[(quarter - c->begin) / 64] |= UINT64_C(1) << (quarter - c->begin) % 64;
+    }
     if (local && doubled(s, zone, &hour_s)) {
         struct night *n = find_night(c, hour_s, true);
         /* Other hours between them: the rows are in no order that tells which hour came first. */
@@ -119,7 +133,7 @@ void clock_see(struct clock_rows *c, int64_t s, bool local, struct civil_zone zo
         n->unclear =
             n->unclear || apart || n->count == NIGHT_STAMPS_MAX || !repeats_one_hour(zone, hour_s);
         if (!n->unclear) {
-            n->stamps[n->count++] = (uint8_t)((s - hour_s) / QUARTER_S);
+            n->stamps[n->count++] = (uint8_t)((s - hour_s) / MINUTE_S);
         }
     }
 }
@@ -139,7 +153,7 @@ static bool settle_runs(struct night *n, const uint8_t *order, size_t count)
         }
     }
     for (size_t i = drop; i < count && drop > 0; i++) {
-        n->later |= UINT32_C(1) << order[i];
+        n->later[order[i]] = true;
     }
     return drop > 0;
 }
@@ -147,17 +161,19 @@ static bool settle_runs(struct night *n, const uint8_t *order, size_t count)
 /* Every time stands twice: the first is of summer time. Of ends, 02:00 or 03:00 stands once. */
 static bool settle_pairs(struct night *n, const uint8_t *order, size_t count, bool ends)
 {
-    size_t times[5] = {0};
+    size_t times[HOUR_MINUTES + 1] = {0};
+    bool others = false;
     for (size_t i = 0; i < count; i++) {
         uint8_t stamp = n->stamps[order[i]];
         if (i > 0 && stamp < n->stamps[order[i - 1]]) {
             return false;
         }
         if (++times[stamp] == 2) {
-            n->later |= UINT32_C(1) << order[i];
+            n->later[order[i]] = true;
         }
     }
-    for (size_t stamp = 1; stamp < 4; stamp++) {
+    for (size_t stamp = 1; stamp < HOUR_MINUTES; stamp++) {
+        others = others || times[stamp] > 0;
         if (times[stamp] != 0 && times[stamp] != 2) {
             return false;
         }
@@ -166,13 +182,12 @@ static bool settle_pairs(struct night *n, const uint8_t *order, size_t count, bo
         return times[0] == 0 || times[0] == 2;
     }
     for (size_t i = 0; i < count; i++) {
-        if (n->stamps[order[i]] == 4 && times[4] == 1) {
-            n->later |= UINT32_C(1) << order[i];
+        if (n->stamps[order[i]] == HOUR_MINUTES && times[HOUR_MINUTES] == 1) {
+            n->later[order[i]] = true;
         }
     }
-    bool others = times[1] + times[2] + times[3] > 0;
-    return times[0] <= 2 && times[4] <= 2 &&
-           (times[0] == 2 || times[4] == 2 || (!others && times[0] == 0));
+    return times[0] <= 2 && times[HOUR_MINUTES] <= 2 &&
+           (times[0] == 2 || times[HOUR_MINUTES] == 2 || (!others && times[0] == 0));
 }
 
 static bool settle_night(struct night *n, bool ends, bool backward)
@@ -181,15 +196,15 @@ static bool settle_night(struct night *n, bool ends, bool backward)
     size_t count = 0;
     for (size_t i = 0; i < n->count; i++) {
         size_t at = backward ? n->count - 1 - i : i;
-        if (ends || n->stamps[at] < 4) {
+        if (ends || n->stamps[at] < HOUR_MINUTES) {
             order[count++] = (uint8_t)at;
         }
     }
-    n->later = 0;
+    memset(n->later, 0, sizeof n->later);
     if (n->unclear || count == 0 || settle_runs(n, order, count)) {
         return !n->unclear;
     }
-    n->later = 0;
+    memset(n->later, 0, sizeof n->later);
     /* Sorted backwards, nobody knows which of a pair was put first. */
     bool pairs = settle_pairs(n, order, count, ends);
     return pairs && (!backward || count == 1);
@@ -215,7 +230,7 @@ bool clock_later(struct clock_rows *c, int64_t s, struct civil_zone zone)
     if (n == NULL || n->next >= n->count) {
         return false;
     }
-    return (n->later >> n->next++ & 1) != 0;
+    return n->later[n->next++];
 }
 
 /* ---- steps and days ---- */
@@ -282,6 +297,16 @@ int64_t clock_common_step(const struct clock_rows *c)
     for (int64_t step = 1; step <= LONG_GAP; step *= 2) {
         if (counts[step] > all / 2) {
             return step * QUARTER_S;
+        }
+    }
+    return 0;
+}
+
+int64_t clock_short_step(const struct clock_rows *c)
+{
+    for (int64_t minutes = 1; minutes < QUARTER_S / MINUTE_S; minutes++) {
+        if (c->near[minutes] > (c->forward + c->backward) / 2) {
+            return minutes * MINUTE_S;
         }
     }
     return 0;

@@ -9,14 +9,14 @@
 
 #include "apps/energy/meter/zone.h"
 
-enum { NIGHT_STAMPS_MAX = 24 };
+enum { NIGHT_STAMPS_MAX = 128 }; /* two hours of minutes, and their ends */
 
-/* The rows of a night in which the clock goes back. Quarter-hours from the hour that is there
- * twice: 0 (02:00) to 4 (03:00, which matters to ends alone). */
+/* The rows of a night in which the clock goes back. Minutes from the hour that is there twice:
+ * 0 (02:00) to 60 (03:00, which matters to ends alone). */
 struct night {
     int64_t hour_s; /* local time of the hour that is there twice */
     uint8_t stamps[NIGHT_STAMPS_MAX];
-    uint32_t later; /* a bit for each: it is of the second hour */
+    bool later[NIGHT_STAMPS_MAX]; /* of the second hour */
     uint8_t count, next;
     bool unclear;
 };
@@ -27,6 +27,7 @@ struct clock_rows {
     size_t words;
     int64_t last_s;
     uint64_t forward, backward; /* rows that follow a smaller, a greater time */
+    uint64_t near[15];          /* of those, the ones that are so many minutes from it */
     struct night *nights;       /* owned */
     size_t night_count;
 };
@@ -51,6 +52,10 @@ int64_t clock_apart(const struct clock_rows *c);
 
 /* The step of nearly all rows, in seconds; 0: there is none. */
 int64_t clock_common_step(const struct clock_rows *c);
+
+/* How far most rows are from the one before, in seconds, if that is less than a quarter-hour; else
+ * 0. The other functions see only the rows at full quarter-hours. */
+int64_t clock_short_step(const struct clock_rows *c);
 
 /* Whether the distance of the row at s to its neighbour, a step, is that of the next ones, too: the
  * step changed, and no row is missing. */

@@ -103,9 +103,10 @@ static void attach_allocation(struct layout *l, const struct value_column *part)
     const enum meter_side side = part->state == AMOUNT_COVERED ? METER_CONSUMES : METER_PRODUCES;
     for (size_t i = 0; i < l->value_count; i++) {
         struct value_column *v = &l->values[i];
+        uint32_t *column = part->state == AMOUNT_COVERED ? &v->shared : &v->rest;
         if ((v->state == AMOUNT_TOTAL || v->state == AMOUNT_FACTOR) && v->side == side &&
-            v->allocation == NO_COLUMN && strcmp(v->meter, part->meter) == 0) {
-            v->allocation = part->column;
+            *column == NO_COLUMN && strcmp(v->meter, part->meter) == 0) {
+            *column = part->column;
             return;
         }
     }
@@ -118,13 +119,13 @@ static void attach_rest(struct layout *l, const struct value_column *rest)
     struct value_column *total = NULL;
     for (struct value_column *v = l->values; v < l->values + l->value_count; v++) {
         if ((v->state == AMOUNT_TOTAL || v->state == AMOUNT_FACTOR) && v->side == METER_PRODUCES &&
-            v->preferred_allocation == NO_COLUMN && strcmp(v->meter, rest->meter) == 0 &&
-            (total == NULL || (v < rest && total->allocation < v->column))) {
+            v->preferred_rest == NO_COLUMN && strcmp(v->meter, rest->meter) == 0 &&
+            (total == NULL || (v < rest && total->rest < v->column))) {
             total = v;
         }
     }
     if (total != NULL) {
-        total->preferred_allocation = rest->column;
+        total->preferred_rest = rest->column;
     }
 }
 

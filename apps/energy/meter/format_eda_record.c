@@ -147,11 +147,17 @@ static void end_interval(struct xml *x)
         !document_amount(r->take, bytes_text(v->amount), r->unit->mwh, &at, &mwh)) {
         return;
     }
-    if (kind == SERIES_COVERED || kind == SERIES_SURPLUS || (kind == SERIES_GRID && r->community)) {
-        take_allocation(r->take, point, v->start_s, mwh);
-    } else {
-        take_reading(r->take, point, v->start_s, v->end_s - v->start_s, mwh, v->estimated, &at);
-    }
+    const bool is_rest = kind == SERIES_SURPLUS || (kind == SERIES_GRID && r->community);
+    take_value(r->take,
+               (struct take_value){.point = point,
+                                   .amount = kind == SERIES_COVERED ? METER_SHARED
+                                             : is_rest              ? METER_REST
+                                                                    : METER_METERED,
+                                   .start_s = v->start_s,
+                                   .step_s = v->end_s - v->start_s,
+                                   .mwh = mwh,
+                                   .estimated = v->estimated},
+               &at);
 }
 
 static void on_end(struct xml *x, const char *name, struct bytes text)

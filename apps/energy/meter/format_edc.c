@@ -1,20 +1,38 @@
 /* EDC, the data centre of Czechia: a column for what each meter of a sharing group measured (IN)
  * and for what sharing left of it (OUT). */
+#include <strings.h>
+
 #include "apps/energy/meter/layout.h"
 
-/* "IN-859182499900000031-D" */
-static void take_column(struct layout *l, uint32_t column, struct bytes heading)
+/* The column "OUT-859182499900000031-D", for the name "859182499900000031-D". */
+static uint32_t find_rest(const struct row *row, struct bytes name)
 {
+    for (uint32_t i = 0; i < row->count; i++) {
+        const char *heading = (const char *)row->cells[i].text.data;
+        if (row->cells[i].text.size == 4 + name.size && strncasecmp(heading, "OUT-", 4) == 0 &&
+            strncasecmp(heading + 4, (const char *)name.data, name.size) == 0) {
+            return i;
+        }
+    }
+    return NO_COLUMN;
+}
+
+/* "IN-859182499900000031-D": D delivers to the grid, O takes from it. */
+static void take_column(struct layout *l, const struct row *row, uint32_t column)
+{
+    const struct bytes heading = row->cells[column].text;
     const uint8_t *t = heading.data;
-    if (heading.size < 6 || (t[0] | 0x20) != 'i' || (t[1] | 0x20) != 'n' || t[2] != '-' ||
+    if (heading.size < 6 || strncasecmp((const char *)t, "IN-", 3) != 0 ||
         t[heading.size - 2] != '-') {
         return;
     }
-    bool produces = (t[heading.size - 1] | 0x20) == 'd';
+    const bool produces = (t[heading.size - 1] | 0x20) == 'd';
     if (produces || (t[heading.size - 1] | 0x20) == 'o') {
-        layout_value(l, column, bytes_of(t + 3, heading.size - 5),
-                     produces ? METER_PRODUCES : METER_CONSUMES, unit_read(bytes_text("kWh")))
-            ->negated = !produces;
+        struct value_column *v =
+            layout_value(l, column, bytes_of(t + 3, heading.size - 5),
+                         produces ? METER_PRODUCES : METER_CONSUMES, unit_read(bytes_text("kWh")));
+        v->negated = !produces;
+        v->rest = find_rest(row, bytes_of(t + 3, heading.size - 3));
     }
 }
 
@@ -32,7 +50,7 @@ bool edc_heading(struct layout *l, const struct row *row)
     l->date = date;
     l->time = begin;
     for (uint32_t i = 0; i < row->count; i++) {
-        take_column(l, i, row->cells[i].text);
+        take_column(l, row, i);
     }
     if (l->value_count == 0) {
         l->refusal = "energy shared between meters, and no readings: export the report with the "

@@ -27,6 +27,7 @@ static bool take_facts(struct layout *l, const struct row *row)
         l->step_s = l->step_s * 10 + (step.data[i] - '0') * 60;
     }
     l->meter_side = words_side(words_fold(row_text(row, l->end_date), folded));
+    l->label = quantity_share_label(row_text(row, l->end_date)); /* Grandeur metier */
     l->french = true;
     struct bytes unit = row_text(row, l->unit);
     (void)layout_value(l, 0, row_text(row, l->meter), l->meter_side,

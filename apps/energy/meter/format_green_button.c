@@ -310,7 +310,13 @@ static void end_reading(struct xml *x)
         snprintf(value + size, sizeof value - (size_t)size, "e%lld", (long long)f->power);
     }
     if (document_amount(f->take, bytes_text(value), 1000, &at, &mwh)) {
-        take_reading(f->take, f->point, start_s, step_s, mwh, f->estimated, &at);
+        take_value(f->take,
+                   (struct take_value){.point = f->point,
+                                       .start_s = start_s,
+                                       .step_s = step_s,
+                                       .mwh = mwh,
+                                       .estimated = f->estimated},
+                   &at);
     }
 }
 

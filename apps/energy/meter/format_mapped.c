@@ -82,16 +82,24 @@ static void add_time(struct layout *l, const struct row *row, const uint32_t *at
     }
 }
 
-static void add_value(struct layout *l, const struct row *row, uint32_t column,
-                      enum meter_side side, uint32_t allocation)
+static void add_value(struct layout *l, const struct row *row, const uint32_t *at,
+                      enum mapping_field field)
 {
     char folded[HEADING_MAX];
     bool many;
-    if (column != NO_COLUMN) {
-        const struct bytes heading = row_text(row, column);
-        side = side == METER_ASK ? words_side(words_fold(heading, folded)) : side;
-        layout_value(l, column, bytes_of(NULL, 0), side, words_unit(heading, &many))->allocation =
-            allocation;
+    if (at[field] == NO_COLUMN) {
+        return;
+    }
+    const struct bytes heading = row_text(row, at[field]);
+    const enum meter_side side = field == MAPPING_CONSUMPTION ? METER_CONSUMES
+                                 : field == MAPPING_PRODUCTION
+                                     ? METER_PRODUCES
+                                     : words_side(words_fold(heading, folded));
+    struct value_column *v =
+        layout_value(l, at[field], bytes_of(NULL, 0), side, words_unit(heading, &many));
+    if (field == MAPPING_PRODUCTION) {
+        v->shared = at[MAPPING_PRODUCTION_ALLOCATION];
+        v->rest = at[MAPPING_PRODUCTION_REST];
     }
 }
 
@@ -138,9 +146,11 @@ bool mapped_heading(struct layout *l, const struct row *row)
     l->side = at[MAPPING_DIRECTION];
     l->unit = at[MAPPING_UNIT];
     l->quality = row_find(row, "status");
-    add_value(l, row, at[MAPPING_VALUE], METER_ASK, NO_COLUMN);
-    add_value(l, row, at[MAPPING_CONSUMPTION], METER_CONSUMES, at[MAPPING_ALLOCATION]);
-    add_value(l, row, at[MAPPING_PRODUCTION], METER_PRODUCES, NO_COLUMN);
+    l->row_shared = at[MAPPING_ALLOCATION];
+    l->row_rest = at[MAPPING_REST];
+    add_value(l, row, at, MAPPING_VALUE);
+    add_value(l, row, at, MAPPING_CONSUMPTION);
+    add_value(l, row, at, MAPPING_PRODUCTION);
     add_other_columns(l, row, at);
     plain_finish(l, row);
     l->format = "mapped table";

@@ -252,8 +252,13 @@ static void end_quantity(struct mscons *m)
     } else if (m->blank) {
         take_remark(m->take, TAKE_BLANK);
     } else {
-        take_reading(m->take, m->point, m->start_s, m->end_s - m->start_s, m->mwh, m->estimated,
-                     &m->at);
+        take_value(m->take,
+                   (struct take_value){.point = m->point,
+                                       .start_s = m->start_s,
+                                       .step_s = m->end_s - m->start_s,
+                                       .mwh = m->mwh,
+                                       .estimated = m->estimated},
+                   &m->at);
     }
 }
 

@@ -32,11 +32,12 @@ bool netz_noe_heading(struct layout *l, const struct row *row)
     }
     const struct unit *unit = unit_read(bytes_text("kWh"));
     if (consumed != NO_COLUMN) {
-        layout_value(l, consumed, bytes_of(NULL, 0), METER_CONSUMES, unit)->allocation =
+        layout_value(l, consumed, bytes_of(NULL, 0), METER_CONSUMES, unit)->shared =
             row_find(row, "eigendeckung kwh");
     }
     if (fed != NO_COLUMN) {
-        (void)layout_value(l, fed, bytes_of(NULL, 0), METER_PRODUCES, unit);
+        layout_value(l, fed, bytes_of(NULL, 0), METER_PRODUCES, unit)->rest =
+            row_find(row, "gemeinschaftsuberschuss kwh");
     }
     return true;
 }

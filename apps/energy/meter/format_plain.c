@@ -7,6 +7,7 @@
 #include "apps/energy/meter/layout.h"
 #include "apps/energy/meter/quantity.h"
 #include "apps/energy/meter/tabular.h"
+#include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/moment.h"
 
 enum { ID_DIGITS_MIN = 6, ID_SIZE_MIN = 8 };
@@ -33,6 +34,7 @@ static bool ends_word(struct bytes heading, size_t at)
 bool plain_is_id(struct bytes word)
 {
     size_t digits = 0;
+    word = meter_number_trim(word);
     for (size_t i = 0; i < word.size; i++) {
         uint8_t c = word.data[i];
         bool digit = c >= '0' && c <= '9';
@@ -72,6 +74,18 @@ static size_t word_end(const struct take *take, struct bytes heading, size_t beg
     }
 }
 
+/* Nor does the comma of "09900000000001,0" end a word. */
+static size_t id_end(const struct take *take, struct bytes heading, size_t begin)
+{
+    const size_t end = word_end(take, heading, begin);
+    if (end == heading.size || heading.data[end] != ',') {
+        return end;
+    }
+    const size_t longer = word_end(NULL, heading, end + 1);
+    const struct bytes number = bytes_of(heading.data + begin, longer - begin);
+    return meter_number_trim(number).size < number.size ? longer : end;
+}
+
 /* The meter's id in "PRM 09900000000001 (kWh)"; the words around it go to `rest`. */
 static struct bytes find_id(const struct take *take, struct bytes heading, char rest[HEADING_MAX])
 {
@@ -79,7 +93,7 @@ static struct bytes find_id(const struct take *take, struct bytes heading, char 
     size_t size = 0;
     for (size_t i = 0; i < heading.size;) {
         size_t begin = i;
-        i = word_end(take, heading, begin);
+        i = id_end(take, heading, begin);
         struct bytes word = bytes_of(heading.data + begin, i - begin);
         if (id.size == 0 && (plain_is_id(word) || is_known(take, word))) {
             id = word;
@@ -427,6 +441,7 @@ bool plain_heading(struct layout *l, const struct row *row)
     }
     plain_finish(l, row);
     take_tariff_totals(l, row);
+    plain_share_columns(l, row, count);
     l->refusal = twice_timed(l, row) ? TWO_TABLES : NULL;
     return l->value_count > 0;
 }

@@ -6,7 +6,10 @@
 #include "apps/formats/table/texts.h"
 #include "rules/model/civil.h"
 
-#define TOTAL "8716867000030" /* active energy; others are parts of it, or reactive */
+/* Products: the active energy, and its two parts in a local electricity community. */
+#define TOTAL "8716867000030"
+#define LOCAL "2404050010123"
+#define RESIDUAL "2404050010124"
 
 /* The elements whose inner ones share their names with others'. */
 enum within {
@@ -43,6 +46,7 @@ struct block {
     char id[WORD_MAX], product[WORD_MAX], unit[WORD_MAX];
     char start[WORD_MAX], end[WORD_MAX], resolution[WORD_MAX], resolution_unit[WORD_MAX];
     enum meter_side side;
+    enum meter_amount amount;
     bool begun;     /* the first observation has come */
     uint32_t point; /* NO_POINT: its observations do not count */
     int64_t start_s, end_s, step_s, mwh;
@@ -137,7 +141,10 @@ static void begin_observations(struct xml *x)
         fault(x, "", "the product of these readings is missing; " TOTAL " is expected");
         return;
     }
-    if (strcmp(b->product, TOTAL) != 0) {
+    b->amount = strcmp(b->product, LOCAL) == 0      ? METER_SHARED
+                : strcmp(b->product, RESIDUAL) == 0 ? METER_REST
+                                                    : METER_METERED;
+    if (b->amount == METER_METERED && strcmp(b->product, TOTAL) != 0) {
         struct place at = place_of(x);
         find_notice(s->take->findings, &at, bytes_of("", 0),
                     "left out: readings of product %s; only " TOTAL ", the whole active energy, "
@@ -168,8 +175,14 @@ static void end_observation(struct xml *x)
     } else if (s->volume[0] == '\0') {
         take_remark(s->take, TAKE_BLANK);
     } else if (document_amount(s->take, bytes_text(s->volume), b->mwh, &at, &mwh)) {
-        take_reading(s->take, b->point, b->start_s + (sequence - 1) * b->step_s, b->step_s, mwh,
-                     s->estimated, &at);
+        take_value(s->take,
+                   (struct take_value){.point = b->point,
+                                       .amount = b->amount,
+                                       .start_s = b->start_s + (sequence - 1) * b->step_s,
+                                       .step_s = b->step_s,
+                                       .mwh = mwh,
+                                       .estimated = s->estimated},
+                   &at);
     }
 }
 

@@ -1,21 +1,52 @@
 /* Spain: Datadis and the distributors' own files, hours in kWh or Wh by CUPS. */
 #include "apps/energy/meter/layout.h"
+#include "apps/energy/meter/take.h"
 
-/* Amounts that were metered at the grid; the others (generated, self-consumed) are behind it. */
 static const char CONSUMED[] = "consumo kwh|consumo wh|ae kwh|consumptionkwh|consumption kwh|"
                                "consumo|consumokwh";
 static const char SURPLUS[] = "energiavertida kwh|energia vertida kwh|as kwh|surplusenergykwh|"
                               "surplusenergy kwh|generacion wh|generacion kwh|vertida kwh|"
                               "excedentes kwh";
 
-static void take_value(struct layout *l, const struct row *row, uint32_t column,
-                       enum meter_side side)
+static const char SELF_CONSUMED[] = "energiaautoconsumida kwh|energia autoconsumida kwh|"
+                                    "ae autocons kwh|selfconsumptionenergykwh|"
+                                    "selfconsumptionenergy kwh|autoconsumo kwh|autoconsumo wh";
+
+static const struct unit *unit_of(const struct row *row, uint32_t column)
 {
     char folded[HEADING_MAX];
+    words_fold(row_text(row, column), folded);
+    return unit_read(bytes_text(words_have(folded, "wh") ? "Wh" : "kWh"));
+}
+
+static void add_value(struct layout *l, const struct row *row, uint32_t column,
+                      enum meter_side side)
+{
     if (column != NO_COLUMN) {
-        words_fold(row->cells[column].text, folded);
-        const struct unit *unit = unit_read(bytes_text(words_have(folded, "wh") ? "Wh" : "kWh"));
-        (void)layout_value(l, column, bytes_of(NULL, 0), side, unit);
+        (void)layout_value(l, column, bytes_of(NULL, 0), side, unit_of(row, column));
+    }
+}
+
+/* Self-consumed energy is a share only in a collective scheme; otherwise it never passed the grid.
+ * The file does not say which, so it is read only on request. The surplus never includes it. A
+ * consumer's surplus is the unused part of her coefficient, which another meter produced. */
+static void add_shares(struct layout *l, const struct row *row)
+{
+    const uint32_t column = row_find(row, SELF_CONSUMED);
+    const enum meter_consumption given =
+        l->take == NULL ? METER_CONSUMPTION_ASK : l->take->options->consumption;
+    if (given == METER_CONSUMPTION_ASK || column == NO_COLUMN) {
+        l->unexplained_shares = column;
+        return;
+    }
+    for (struct value_column *v = l->values; v < l->values + l->value_count; v++) {
+        v->shared = column;
+        v->lacks_share = v->side == METER_PRODUCES || given == METER_CONSUMPTION_NET;
+        v->if_listed = true;
+        if (v->unit != unit_of(row, column)) {
+            l->refusal = "the self-consumed energy has another unit than the readings; ask for "
+                         "all in kWh";
+        }
     }
 }
 
@@ -42,7 +73,8 @@ bool spain_heading(struct layout *l, const struct row *row)
     l->summer = row_find(row, "inv ver");
     l->quality = row_find(row, "metodo obtencion|metodoobtencion|obtainmethod|real estimado|"
                                "metodo de obtencion|obtain method");
-    take_value(l, row, consumed, METER_CONSUMES);
-    take_value(l, row, surplus, METER_PRODUCES);
+    add_value(l, row, consumed, METER_CONSUMES);
+    add_value(l, row, surplus, METER_PRODUCES);
+    add_shares(l, row);
     return true;
 }

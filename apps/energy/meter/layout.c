@@ -34,6 +34,9 @@ struct layout layout_new(const char *path, const char *sheet)
         .quality = NO_COLUMN,
         .duration = NO_COLUMN,
         .quantity = NO_COLUMN,
+        .row_shared = NO_COLUMN,
+        .row_rest = NO_COLUMN,
+        .unexplained_shares = NO_COLUMN,
     };
 }
 
@@ -71,17 +74,17 @@ struct value_column *layout_value(struct layout *l, uint32_t column, struct byte
                                .unit = unit,
                                .instead = NO_COLUMN,
                                .quality = NO_COLUMN,
-                               .allocation = NO_COLUMN,
-                               .preferred_allocation = NO_COLUMN,
+                               .shared = NO_COLUMN,
+                               .rest = NO_COLUMN,
+                               .preferred_rest = NO_COLUMN,
                                .total = NO_COLUMN,
                                .minute = -1};
     return v;
 }
 
-uint32_t layout_allocation(const struct value_column *v, const struct row *row)
+uint32_t layout_rest(const struct value_column *v, const struct row *row)
 {
-    return number_blank(row_text(row, v->preferred_allocation)) ? v->allocation
-                                                                : v->preferred_allocation;
+    return number_blank(row_text(row, v->preferred_rest)) ? v->rest : v->preferred_rest;
 }
 
 void layout_other(struct layout *l, uint32_t column, struct bytes heading, bool told)

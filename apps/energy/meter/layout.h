@@ -5,6 +5,7 @@
 #define APPS_ENERGY_METER_LAYOUT_H
 
 #include "apps/energy/meter/meter.h"
+#include "apps/energy/meter/quantity.h"
 #include "apps/formats/table/row_lookup.h"
 #include "apps/formats/table/table.h"
 #include "apps/formats/table/words.h"
@@ -18,12 +19,14 @@ struct value_column {
     const struct unit *unit; /* NULL: not said */
     uint32_t instead;        /* where this column has a value, it counts */
     uint32_t quality;
-    uint32_t allocation;           /* see take_allocation */
-    uint32_t preferred_allocation; /* replaces it in rows where this column has a value */
-    uint32_t total; /* of a tariff's column: it is read only where this one is empty */
-    int32_t minute; /* of the day, in tables with a row a day; else -1 */
-    bool negated;   /* written below zero */
-    uint32_t state; /* of the format while it looks at the rows above the heading */
+    uint32_t shared, rest;   /* columns with these parts of the value, in its unit */
+    uint32_t preferred_rest; /* replaces rest in rows where this column has a value */
+    bool lacks_share;        /* the reading is the value plus its share */
+    bool if_listed;          /* not read of a meter that is known only in the other direction */
+    uint32_t total;          /* of a tariff's column: it is read only where this one is empty */
+    int32_t minute;          /* of the day, in tables with a row a day; else -1 */
+    bool negated;            /* written below zero */
+    uint32_t state;          /* of the format while it looks at the rows above the heading */
 };
 
 /* A column that is not read. With numbers in it, it may be a misspelt meter. */
@@ -76,7 +79,10 @@ struct layout {
     char *meter_id;       /* owned; of the whole table */
     bool id_from_name;    /* of the file */
     enum meter_side meter_side;
-    struct value_column *values; /* owned */
+    struct share_label label;      /* of the whole table, if its values are no readings */
+    uint32_t row_shared, row_rest; /* columns with these parts of whichever reading the row has */
+    uint32_t unexplained_shares;   /* a column that is read only with --consumption */
+    struct value_column *values;   /* owned */
     size_t value_count;
     struct other_column *others; /* owned */
     size_t other_count;
@@ -121,6 +127,9 @@ void plain_title(struct layout *l, const struct row *row);
 void plain_column(struct layout *l, uint32_t column, struct bytes text);
 void plain_finish(struct layout *l, const struct row *row);
 
+/* Gives the values their columns of shares, among the first `count` of the heading. */
+void plain_share_columns(struct layout *l, const struct row *row, size_t count);
+
 bool plain_is_id(struct bytes word);
 bool plain_names_meter(const struct take *take, struct bytes heading);
 
@@ -139,8 +148,8 @@ void meter_layout_done(struct layout *l);
 struct value_column *layout_value(struct layout *l, uint32_t column, struct bytes meter,
                                   enum meter_side side, const struct unit *unit);
 
-/* The column that has a value's allocation in this row, or NO_COLUMN. */
-uint32_t layout_allocation(const struct value_column *v, const struct row *row);
+/* The column that has a value's rest in this row, or NO_COLUMN. */
+uint32_t layout_rest(const struct value_column *v, const struct row *row);
 
 /* Adds a column that is left out. */
 void layout_other(struct layout *l, uint32_t column, struct bytes heading, bool told);

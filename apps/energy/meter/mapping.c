@@ -9,8 +9,10 @@
 #include "base/mem.h"
 
 const char *const MAPPING_FIELD_NAMES[MAPPING_FIELDS] = {
-    "date", "time",  "end",         "meter",      "direction",
-    "unit", "value", "consumption", "production", "allocation"};
+    "date",           "time",       "end",   "meter",
+    "direction",      "unit",       "value", "consumption",
+    "production",     "allocation", "rest",  "production-allocation",
+    "production-rest"};
 
 enum { HOUR_S = 3600, NUMBER_DIGITS_MAX = 5 };
 
@@ -35,6 +37,23 @@ uint32_t mapping_number(const char *text)
     const size_t digits = strspn(text, "0123456789");
     return digits <= NUMBER_DIGITS_MAX && text[digits] == '\0' ? (uint32_t)strtoul(text, NULL, 10)
                                                                : 0;
+}
+
+err mapping_check_shares(const char *const columns[MAPPING_FIELDS], struct errtext *reterr)
+{
+    const bool has_production = columns[MAPPING_PRODUCTION] != NULL;
+    const bool has_readings =
+        has_production || columns[MAPPING_CONSUMPTION] != NULL || columns[MAPPING_VALUE] != NULL;
+    for (enum mapping_field f = MAPPING_ALLOCATION; f < MAPPING_FIELDS; f++) {
+        const bool of_production = f >= MAPPING_PRODUCTION_ALLOCATION;
+        if (columns[f] != NULL && !(of_production ? has_production : has_readings)) {
+            return err_fail(
+                reterr, ERR_INVALID, "the column '%s' needs that of its readings; map '%s' too",
+                MAPPING_FIELD_NAMES[f],
+                MAPPING_FIELD_NAMES[of_production ? MAPPING_PRODUCTION : MAPPING_VALUE]);
+        }
+    }
+    return err_ok();
 }
 
 static enum mapping_field classify(const struct survey *s, const struct cell *cell, bool wants_time,

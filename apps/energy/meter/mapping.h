@@ -5,6 +5,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/err.h"
+
 enum mapping_field {
     MAPPING_DATE,
     MAPPING_TIME, /* with or without the date */
@@ -15,7 +17,10 @@ enum mapping_field {
     MAPPING_VALUE,
     MAPPING_CONSUMPTION,
     MAPPING_PRODUCTION,
-    MAPPING_ALLOCATION, /* the part of the consumption that the community covered */
+    MAPPING_ALLOCATION, /* the share of the row's reading; of the consumption, if it has both */
+    MAPPING_REST,       /* the rest of the same */
+    MAPPING_PRODUCTION_ALLOCATION,
+    MAPPING_PRODUCTION_REST,
     MAPPING_FIELDS,
 };
 
@@ -42,6 +47,10 @@ struct take;
 /* Guesses from the first two rows with a time and a number; NULL if there are none. The caller
  * frees it. */
 struct mapping_proposal *mapping_propose(const struct table *t, const struct take *take);
+
+/* INVALID: a column of shares is mapped without the column of their readings. */
+err mapping_check_shares(const char *const columns[MAPPING_FIELDS],
+                         struct errtext *reterr) ERR_MUST_USE;
 
 /* The column number, from 1, that a mapping's text stands for; 0: it is a heading. */
 uint32_t mapping_number(const char *text);

@@ -1,10 +1,13 @@
 #include "apps/energy/meter/meter.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "apps/energy/meter/check.h"
 #include "apps/energy/meter/file.h"
+#include "apps/energy/meter/pairing.h"
+#include "apps/energy/meter/short_steps.h"
 #include "base/mem.h"
 #include "base/require.h"
 
@@ -25,9 +28,7 @@ struct meter {
     size_t slot_count, slot_next;
     struct record ahead; /* the first record of the next one */
     bool has_ahead;
-    struct record *allocations; /* owned; the latest of each point */
-    struct record next_allocation;
-    bool has_next_allocation;
+    struct pairing *pairing; /* owned */
     /* Parts of longer steps that belong to later slots. */
     struct record *parts; /* owned */
     size_t part_count;
@@ -48,8 +49,8 @@ err meter_options_check(const struct meter_options *o, struct errtext *reterr)
                         "+01:00",
                         o->zone);
     }
-    if (o->step_s != 0 && o->step_s != 900 && o->step_s != 1800 && o->step_s != 3600) {
-        return err_fail(reterr, ERR_INVALID, "--step: 15, 30 or 60 minutes");
+    if (o->step_s != 0 && !take_is_short_step(o->step_s) && !take_is_slot_step(o->step_s)) {
+        return err_fail(reterr, ERR_INVALID, "--step: 1, 3, 5, 15, 30 or 60 minutes");
     }
     size_t first = 0;
     while (first < MAPPING_FIELDS && o->columns[first] == NULL) {
@@ -59,12 +60,72 @@ err meter_options_check(const struct meter_options *o, struct errtext *reterr)
         return err_fail(reterr, ERR_INVALID,
                         "no time column is mapped; give --column time=HEADING");
     }
-    if (o->columns[MAPPING_ALLOCATION] != NULL &&
-        (o->columns[MAPPING_CONSUMPTION] == NULL || o->columns[MAPPING_DIRECTION] != NULL)) {
-        return err_fail(reterr, ERR_INVALID,
-                        "an allocation column needs a consumption column and no direction column");
+    return mapping_check_shares(o->columns, reterr);
+}
+
+/* ---- files of shares ---- */
+
+static bool matches(const char *pattern, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return strcmp(pattern, path) == 0 || fnmatch(pattern, path, 0) == 0 ||
+           (slash != NULL && fnmatch(pattern, slash + 1, 0) == 0);
+}
+
+static bool matches_any(struct meter_patterns patterns, const char *path)
+{
+    for (size_t i = 0; i < patterns.count; i++) {
+        if (matches(patterns.items[i], path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With a mistyped pattern, shares would be read as readings. */
+static err check_patterns(struct meter_patterns patterns, const char *const *files, size_t count,
+                          struct errtext *reterr)
+{
+    for (size_t i = 0; i < patterns.count; i++) {
+        size_t k = 0;
+        while (k < count && !matches(patterns.items[i], files[k])) {
+            k++;
+        }
+        if (k == count) {
+            return err_fail(reterr, ERR_INVALID,
+                            "%s matches none of the files to import; list the files of shares "
+                            "with the others, and put a pattern in quotes",
+                            patterns.items[i]);
+        }
     }
     return err_ok();
+}
+
+static err check_share_files(const struct meter_options *o, const char *const *files, size_t count,
+                             struct errtext *reterr)
+{
+    TRY(check_patterns(o->shared_files, files, count, reterr));
+    TRY(check_patterns(o->rest_files, files, count, reterr));
+    for (size_t i = 0; i < count; i++) {
+        if (matches_any(o->shared_files, files[i]) && matches_any(o->rest_files, files[i])) {
+            return err_fail(reterr, ERR_INVALID,
+                            "%s matches both --allocation-files and --rest-files; narrow one",
+                            files[i]);
+        }
+    }
+    return err_ok();
+}
+
+static void read_files(struct meter *m)
+{
+    for (size_t i = 0; i < m->file_count; i++) {
+        const char *path = m->files[i];
+        m->take.file = (uint16_t)i;
+        m->take.amount = matches_any(m->options.shared_files, path) ? METER_SHARED
+                         : matches_any(m->options.rest_files, path) ? METER_REST
+                                                                    : METER_METERED;
+        file_read(path, &m->take);
+    }
 }
 
 /* ---- points in order ---- */
@@ -113,11 +174,11 @@ static void order_points(struct meter *m)
 static void settle_twice(struct meter *m, struct record *kept, const struct record *other,
                          uint32_t point)
 {
-    int64_t a = m->take.made_s[kept->file];
-    int64_t b = m->take.made_s[other->file];
-    if (a != 0 && b != 0 && a != b) {
+    if (take_is_later(&m->take, other, kept)) {
         m->corrected++;
-        *kept = b > a ? *other : *kept;
+        *kept = *other;
+    } else if (take_is_later(&m->take, kept, other)) {
+        m->corrected++;
     } else if (m->twice_count < TWICE_TOLD_MAX) {
         m->twice[m->twice_count++] = (struct take_wanted){kept->quarter, point};
     }
@@ -145,14 +206,15 @@ static void put_in_order(struct meter *m, struct record r)
 static bool load_slot(struct meter *m)
 {
     m->slot_count = m->slot_next = 0;
-    if (!m->has_ahead && !sorter_next(m->take.sorter, &m->ahead)) {
+    if (!m->has_ahead && !sorter_next(m->take.readings, &m->ahead)) {
         return false;
     }
     uint32_t quarter = m->ahead.quarter;
     do {
         put_in_order(m, m->ahead);
-        m->has_ahead = sorter_next(m->take.sorter, &m->ahead);
+        m->has_ahead = sorter_next(m->take.readings, &m->ahead);
     } while (m->has_ahead && m->ahead.quarter == quarter);
+    pairing_slot(m->pairing, m->slot, m->slot_count);
     return true;
 }
 
@@ -175,11 +237,14 @@ static void cut_slot(struct meter *m)
         int64_t parts = step / (m->check.step == 0 ? 1 : m->check.step);
         for (int64_t k = 1; k < parts; k++) {
             struct record part = *r;
-            part.quarter += (uint32_t)(k * m->check.step);
+            part.quarter = (uint32_t)(r->quarter + k * m->check.step) & RECORD_QUARTER_MASK;
             part.mwh = r->mwh / parts;
             put_part(m, part);
         }
-        r->mwh -= parts > 1 ? r->mwh / parts * (parts - 1) : 0;
+        if (parts > 1) {
+            r->mwh -= r->mwh / parts * (parts - 1);
+            pairing_split(m->pairing, r, (uint32_t)parts, m->check.step);
+        }
     }
 }
 
@@ -216,7 +281,7 @@ static bool load_parts(struct meter *m)
         return false;
     }
     m->slot_count = m->slot_next = 0;
-    m->slot[0].quarter = first;
+    m->slot[0].quarter = first & RECORD_QUARTER_MASK;
     add_parts(m);
     return true;
 }
@@ -237,29 +302,6 @@ static bool next_slot(struct meter *m)
     return true;
 }
 
-/* ---- the grid operator's allocation ---- */
-
-static int compare_points(const void *a, const void *b)
-{
-    return ((const struct record *)a)->point - ((const struct record *)b)->point;
-}
-
-/* An allocation counts only with the reading of its own file, which a later one may replace. */
-static void load_allocations(struct meter *m)
-{
-    while (m->has_next_allocation && m->next_allocation.quarter <= m->slot[0].quarter) {
-        struct record a = m->next_allocation;
-        a.point = m->rank[a.point];
-        const struct record *r = bsearch(&a, m->slot, m->slot_count, sizeof a, compare_points);
-        const bool split = m->options.split_steps && m->check.points[a.point].longer;
-        if (r != NULL && r->file == a.file && !split) {
-            a.mwh = m->points[a.point].produces ? r->mwh - a.mwh : a.mwh;
-            m->allocations[a.point] = a;
-        }
-        m->has_next_allocation = sorter_next(m->take.allocations, &m->next_allocation);
-    }
-}
-
 /* ---- opening ---- */
 
 static void tell_remarks(struct meter *m)
@@ -268,6 +310,7 @@ static void tell_remarks(struct meter *m)
         [TAKE_ESTIMATED] = "readings were estimated by the grid operator",
         [TAKE_BLANK] = "cells without a reading",
         [TAKE_ROUNDED] = "readings were finer than 0.001 Wh and are rounded",
+        [TAKE_INCOMPLETE] = "quarter-hours lack one of their steps and count as missing",
     };
     struct bytes none = {NULL, 0};
     for (size_t i = 0; i < TAKE_REMARKS; i++) {
@@ -290,10 +333,7 @@ static void tell_twice(struct meter *m)
     m->take.wanted_count = m->twice_count;
     m->take.twice = &m->findings;
     m->take.findings = &quiet;
-    for (size_t i = 0; i < m->file_count; i++) {
-        m->take.file = (uint16_t)i;
-        file_read(m->files[i], &m->take);
-    }
+    read_files(m);
     m->take.findings = &m->findings;
     findings_done(&quiet);
     if (m->findings.fault_count == 0) {
@@ -317,6 +357,7 @@ static void check_all(struct meter *m)
         find_fault(&m->findings, NULL, none, "there is no reading at all");
     }
     check_finish(&m->check);
+    pairing_report(m->pairing);
     if (m->twice_count > 0) {
         tell_twice(m);
     }
@@ -331,24 +372,23 @@ err meter_open(const char *const *files, size_t count, const struct meter_option
         return err_fail(reterr, ERR_LIMIT, "more than %d files: import them in parts",
                         METER_FILES_MAX);
     }
+    TRY(check_share_files(options, files, count, reterr));
     struct meter *m = mem_new(1, sizeof *m);
     m->options = *options;
     m->files = files;
     m->file_count = count;
     take_init(&m->take, &m->options, &m->findings);
-    for (size_t i = 0; i < count; i++) {
-        m->take.file = (uint16_t)i;
-        file_read(files[i], &m->take);
-    }
+    read_files(m);
     order_points(m);
     m->slot = mem_new(2 * m->point_count + 1, sizeof *m->slot);
-    m->allocations = mem_new(m->point_count + 1, sizeof *m->allocations);
-    err e = sorter_finish(m->take.sorter, reterr);
-    e = failed(e) ? e : sorter_finish(m->take.allocations, reterr);
+    err e = short_steps_add_up(&m->take, reterr);
+    e = failed(e) ? e : sorter_finish(m->take.readings, reterr);
+    e = failed(e) ? e : sorter_finish(m->take.shares, reterr);
     if (failed(e)) {
         meter_free(m);
         return e;
     }
+    m->pairing = pairing_new(&m->take, m->rank, &m->check);
     check_all(m);
     tell_remarks(m);
     meter_rewind(m);
@@ -368,7 +408,7 @@ void meter_free(struct meter *m)
     free(m->rank);
     free(m->slot);
     free(m->parts);
-    free(m->allocations);
+    pairing_free(m->pairing);
     free(m);
 }
 
@@ -443,9 +483,8 @@ int64_t meter_step_s(const struct meter *m)
 
 void meter_rewind(struct meter *m)
 {
-    sorter_rewind(m->take.sorter);
-    sorter_rewind(m->take.allocations);
-    m->has_next_allocation = sorter_next(m->take.allocations, &m->next_allocation);
+    sorter_rewind(m->take.readings);
+    pairing_rewind(m->pairing);
     m->slot_count = m->slot_next = m->part_count = 0;
     m->has_ahead = false;
 }
@@ -457,15 +496,11 @@ bool meter_next(struct meter *m, struct meter_reading *ret)
         meter_rewind(m);
         return false;
     }
-    load_allocations(m);
     const struct record *r = &m->slot[m->slot_next++];
-    const struct record *a = &m->allocations[r->point];
-    const bool allocated = a->quarter == r->quarter && a->mwh >= 0;
     *ret = (struct meter_reading){.start_s = (int64_t)r->quarter * METER_QUARTER_S,
                                   .point = r->point,
                                   .mwh = r->mwh,
-                                  .estimated = r->estimated,
-                                  .has_allocation = allocated,
-                                  .allocated_mwh = allocated ? a->mwh : 0};
+                                  .estimated = r->estimated};
+    ret->has_allocation = pairing_share(m->pairing, r, &ret->allocated_mwh);
     return true;
 }

@@ -2,10 +2,13 @@
  * of an exchanged meter and its successor under one point. Nothing here knows a ledger.
  *
  *   files > text, workbook or document > a format > points, instants, energy > sorted > plausible?
+ *                                                               shares > paired with readings
  *
  * Glossary
  *   reading   the energy of one point in one slot, whole mWh
  *   slot      named by the UTC instant of its start, which is a quarter-hour
+ *   share     the part of a reading that the grid operator allocates to the community
+ *   rest      a reading less its share: a consumer's supply from the grid, a producer's surplus
  *   point     a meter and a direction: what it consumes, or what it produces
  *   finding   what people are told: a fault, with place and remedy, or a notice
  *
@@ -31,11 +34,24 @@ enum {
 
 enum meter_stamped { METER_STAMPED_ASK, METER_STAMPED_START, METER_STAMPED_END };
 
+/* What a value of a file is. */
+enum meter_amount { METER_METERED, METER_SHARED, METER_REST, METER_AMOUNTS };
+
+/* Whether the consumption in a Spanish file includes the self-consumed energy beside it. */
+enum meter_consumption { METER_CONSUMPTION_ASK, METER_CONSUMPTION_NET, METER_CONSUMPTION_GROSS };
+
+/* Shell patterns for the names of files. */
+struct meter_patterns {
+    const char *const *items;
+    size_t count;
+};
+
 /* A meter that somebody outside the files knows: the organiser's list, or the contract. */
 struct meter_known {
     const char *id;       /* as the files write it; letter case does not count */
     enum meter_side side; /* ASK: both directions, each as the file says */
     const char *point;    /* its name in the output; NULL: as without this entry */
+    size_t decimals;      /* zeros that a member list has behind the id, as in "...001.0" */
 };
 
 struct meter_options {
@@ -56,6 +72,8 @@ struct meter_options {
     const struct meter_known *known; /* outlive the meter */
     size_t known_count;
     const char *columns[MAPPING_FIELDS]; /* headings, or numbers from 1; NULL: not mapped */
+    struct meter_patterns shared_files, rest_files; /* what they call readings are these amounts */
+    enum meter_consumption consumption;             /* ASK: self-consumed energy is not read */
 };
 
 /* Checks the texts of options: INVALID with the remedy. */
@@ -67,8 +85,9 @@ struct meter_point {
     bool produces;
     uint64_t count; /* of readings */
     int64_t sum_mwh;
-    int64_t first_s, last_s; /* slots */
-    uint64_t gaps;           /* slots without a reading between them */
+    int64_t first_s, last_s;  /* slots */
+    uint64_t gaps;            /* slots without a reading between them */
+    uint64_t unusable_shares; /* stated, but not given with any reading; a notice says why */
 };
 
 struct meter_reading {
@@ -84,7 +103,8 @@ struct meter_reading {
 struct meter;
 
 /* Reads all files as one table. "-" is standard input. The caller frees *ret, also when there are
- * faults: meter_faults says whether there are readings at all. IO: temporary files (reterr). */
+ * faults: meter_faults says whether there are readings at all. INVALID: an option.
+ * IO: temporary files (reterr). */
 err meter_open(const char *const *files, size_t count, const struct meter_options *options,
                struct meter **ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -4,6 +4,7 @@
 
 #include "apps/energy/meter/layout.h"
 #include "apps/energy/meter/take.h"
+#include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/table_file.h"
 #include "base/mem.h"
 
@@ -48,7 +49,11 @@ static bool is_twice(const struct reading_list *r, const struct meter_known *one
 {
     for (size_t i = 0; i < r->list->count; i++) {
         const struct meter_known *k = &r->list->known[i];
-        if (strcmp(k->id, one->id) == 0 && (k->side == one->side || k->side == METER_ASK)) {
+        /* Two spellings of a number may both lead to its point. */
+        const bool clashes = strcmp(k->id, one->id) == 0 || (strlen(k->id) != strlen(one->id) &&
+                                                             meter_number_equal(k->id, one->id) &&
+                                                             strcmp(k->point, one->point) != 0);
+        if (clashes && (k->side == one->side || k->side == METER_ASK)) {
             return true;
         }
     }

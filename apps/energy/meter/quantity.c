@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "apps/formats/table/decimal.h"
 #include "apps/formats/table/words.h"
 
 /* Folded words (words.h), separated by spaces. */
@@ -55,6 +56,22 @@ static const char NAMES[] =
     "adres "
     "straat woonplaats";
 static const char SURNAME_PARTICLES[] = "van von de du";
+
+/* Enedis's API calls its curves cons, autocons, complement, prod and surplus. Words for what is
+ * used behind the meter, such as "Eigenverbrauch", are not shares. */
+static const struct {
+    const char *words;
+    struct share_label label;
+} SHARE_WORDS[] = {
+    {"shared partage partagee gedeeld gedeelde", {METER_SHARED, METER_ASK, false}},
+    {"autocons autoconso autoconsommation autoconsommee autoproduite eigendeckung",
+     {METER_SHARED, METER_CONSUMES, true}},
+    {"autoprod autoproduction", {METER_SHARED, METER_PRODUCES, true}},
+    {"residual residuel residuelle residueel residuele", {METER_REST, METER_ASK, false}},
+    {"complement alloconso alloconsommation alloproduite restnetzbezug",
+     {METER_REST, METER_CONSUMES, false}},
+    {"surplus", {METER_REST, METER_PRODUCES, false}},
+};
 
 struct tally {
     size_t sources, foreign, partial, electric, kinds, unknown;
@@ -150,6 +167,54 @@ static bool is_surname(struct bytes text)
     const bool dated = strpbrk(words_fold(text, candidate), "0123456789") != NULL;
     candidate[strcspn(candidate, " ")] = '\0';
     return !dated && words_have(SURNAME_PARTICLES, candidate);
+}
+
+static struct share_label label_of_word(const char *word)
+{
+    for (size_t i = 0; i < sizeof SHARE_WORDS / sizeof *SHARE_WORDS; i++) {
+        if (words_have(SHARE_WORDS[i].words, word)) {
+            return SHARE_WORDS[i].label;
+        }
+    }
+    return (struct share_label){0};
+}
+
+bool quantity_mentions_share(struct bytes text)
+{
+    for (size_t i = 0; i < sizeof SHARE_WORDS / sizeof *SHARE_WORDS; i++) {
+        if (has_any_word(text, SHARE_WORDS[i].words)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct share_label quantity_share_label(struct bytes text)
+{
+    const struct share_label none = {0};
+    struct share_label label = none;
+    char folded[HEADING_MAX];
+    char *rest = NULL;
+    const enum meter_side side = words_side(words_fold(text, folded));
+    /* "Injection surplus" is all that a roof feeds in after its own house has been supplied. */
+    if (side != METER_ASK && words_have(folded, "surplus")) {
+        return none;
+    }
+    for (char *word = strtok_r(folded, " ", &rest); word != NULL;
+         word = strtok_r(NULL, " ", &rest)) {
+        const struct share_label found = label_of_word(word);
+        const bool is_filler = words_have(NEUTRAL, word) || words_side(word) != METER_ASK ||
+                               unit_read(bytes_text(word)) != NULL || strcmp(word, "prm") == 0;
+        if (found.amount != METER_METERED && label.amount == METER_METERED) {
+            label = found;
+        } else if (!is_filler) {
+            return none;
+        }
+    }
+    if (label.amount != METER_METERED && side != METER_ASK) {
+        return (struct share_label){.amount = label.amount, .side = side};
+    }
+    return label;
 }
 
 bool quantity_is_total(struct bytes heading)

@@ -4,6 +4,7 @@
 #ifndef APPS_ENERGY_METER_QUANTITY_H
 #define APPS_ENERGY_METER_QUANTITY_H
 
+#include "apps/energy/meter/meter.h"
 #include "base/bytes.h"
 
 enum quantity {
@@ -11,6 +12,20 @@ enum quantity {
     QUANTITY_FOREIGN, /* gas, water, heat, reactive energy */
     QUANTITY_PARTIAL, /* the residual or the shared part */
 };
+
+/* What a label such as "Autoconsommation" or "Production shared" says. All zero: it names no share
+ * and no rest. */
+struct share_label {
+    enum meter_amount amount;
+    enum meter_side side;
+    bool side_is_implied; /* by a word that is also used for the other direction */
+};
+
+/* The label must say nothing else than the amount, a direction and a unit. */
+struct share_label quantity_share_label(struct bytes text);
+
+/* Whether any word of a text names a share or a rest. */
+bool quantity_mentions_share(struct bytes text);
 
 /* For the heading of a column of numbers, where one word decides: "Verbrauch Gas Haus 2 (kWh)". */
 enum quantity quantity_of_heading(struct bytes text);

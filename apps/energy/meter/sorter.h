@@ -9,12 +9,17 @@
 #include "base/err.h"
 
 struct record {
-    uint32_t quarter; /* quarter-hours since 1970 */
+    uint32_t quarter : 24; /* quarter-hours since 1970 */
+    uint32_t minute : 4;   /* at which a short step starts within its quarter-hour */
+    uint32_t length : 4;   /* in quarter-hours, or in minutes of a short step; 0: unknown */
     uint16_t point;
-    uint16_t file : 15; /* which file said it, from 0 */
+    uint16_t file : 13;  /* which file said it, from 0 */
+    uint16_t amount : 2; /* enum meter_amount */
     uint16_t estimated : 1;
-    int64_t mwh;
+    int64_t mwh; /* of a short step: its mean power in mW */
 };
+
+enum { RECORD_QUARTER_MASK = 0xffffff };
 
 struct sorter;
 

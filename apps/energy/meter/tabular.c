@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "apps/energy/meter/quantity.h"
+#include "apps/formats/table/meter_number.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/siphash.h"
@@ -162,7 +163,7 @@ size_t tabular_width(const struct row *row)
 static struct bytes series_key(const struct tabular *s, const struct row *row, char *key,
                                size_t room)
 {
-    struct bytes id = row_text(row, s->layout->meter);
+    struct bytes id = meter_number_key(row_text(row, s->layout->meter));
     struct bytes side = row_text(row, s->layout->side);
     size_t size = id.size < room / 2 ? id.size : room / 2;
     size_t more = side.size < room / 2 ? side.size : room / 2;
@@ -187,6 +188,7 @@ struct series *tabular_series(struct tabular *s, const struct row *row)
     if (found == NULL && s->series_count < SERIES_MAX) {
         found = &s->series[s->series_count++];
         found->point = TAKE_NO_POINT;
+        found->label = quantity_share_label(row_text(row, s->layout->side));
         (void)map_put(&s->by_key, name, found);
     }
     if (found == NULL) {
@@ -247,7 +249,7 @@ static bool is_used(const struct layout *l, uint32_t column)
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column *v = &l->values[i];
         if (v->column == column || v->instead == column || v->quality == column ||
-            v->allocation == column || v->preferred_allocation == column) {
+            v->shared == column || v->rest == column || v->preferred_rest == column) {
             return true;
         }
     }
@@ -280,6 +282,19 @@ static void see_value(struct tabular *s, const struct cell *cell)
     }
 }
 
+static void see_share(struct tabular *s, const struct row *row, uint32_t column)
+{
+    if (column < row->count && !row->cells[column].number && row->cells[column].text.size > 0) {
+        number_see(&s->share_signs, row->cells[column].text);
+    }
+}
+
+static bool is_above_zero(struct bytes text)
+{
+    struct decimal d;
+    return (number_parse(text, '.', &d) || number_parse(text, ',', &d)) && d.digits > 0;
+}
+
 static void see_others(struct tabular *s, const struct row *row)
 {
     for (size_t i = 0; i < s->layout->other_count; i++) {
@@ -307,14 +322,16 @@ static bool see_row(void *ctx, const struct row *row)
     }
     s->rows++;
     see_others(s, row);
+    see_share(s, row, l->row_shared);
+    see_share(s, row, l->row_rest);
+    if (l->unexplained_shares < row->count) {
+        s->has_unexplained_shares |= is_above_zero(row_text(row, l->unexplained_shares));
+    }
     bool whole = false;
     for (size_t i = 0; i < l->value_count; i++) {
         const struct value_column *v = &l->values[i];
-        const uint32_t allocation = layout_allocation(v, row);
-        if (allocation < row->count && !row->cells[allocation].number &&
-            row->cells[allocation].text.size > 0) {
-            number_see(&s->allocation_signs, row->cells[allocation].text);
-        }
+        see_share(s, row, v->shared);
+        see_share(s, row, layout_rest(v, row));
         if (v->column < row->count && row->cells[v->column].text.size > 0) {
             see_value(s, &row->cells[v->column]);
             if (v->minute >= 0) {
@@ -353,9 +370,9 @@ static void settle_numbers(struct tabular *s)
         s->dry = true;
     }
     s->decimal = sign == NUMBER_COMMA ? ',' : '.';
-    /* Whole readings do not show the sign that their allocations use. */
-    const uint64_t *seen = s->allocation_signs.decimal;
-    s->allocation_decimal = seen[1] > seen[0] ? ',' : s->decimal;
+    /* Whole readings do not show the sign that their shares use. */
+    const uint64_t *seen = s->share_signs.decimal;
+    s->share_decimal = seen[1] > seen[0] ? ',' : s->decimal;
 }
 
 static void settle_units(struct tabular *s)
@@ -427,6 +444,12 @@ static void settle_others(struct tabular *s)
         find_notice(s->take->findings, &at, none, "%zu more columns are not read",
                     unread - UNREAD_NAMED_MAX);
     }
+    if (s->has_unexplained_shares) {
+        at.column = 0;
+        find_notice(s->take->findings, &at, none,
+                    "to read the self-consumed energy as the community's shares, give "
+                    "--consumption net, or --consumption gross if the consumption includes it");
+    }
 }
 
 /* ---- all ---- */
@@ -439,6 +462,12 @@ static void tell_facts(const struct tabular *s, char facts[TABULAR_FACTS_MAX])
         "60 minutes",     "15 and 60 minutes", "30 and 60 minutes", "15, 30 and 60 minutes"};
     const struct unit *unit = s->layout->values[0].unit;
     char change[48] = "";
+    char steps[32];
+    if (s->short_step_s > 0) {
+        snprintf(steps, sizeof steps, "%d minutes", (int)(s->short_step_s / 60));
+    } else {
+        snprintf(steps, sizeof steps, "%s", STEPS[s->steps]);
+    }
     if (s->step_line > 0) {
         snprintf(change, sizeof change, " (changed first in line %llu)",
                  (unsigned long long)s->step_line);
@@ -448,7 +477,7 @@ static void tell_facts(const struct tabular *s, char facts[TABULAR_FACTS_MAX])
              : !s->layout->plain            ? "kWh"
              : s->layout->unit != NO_COLUMN ? "units by row"
                                             : "unknown unit",
-             STEPS[s->steps], change, s->ends ? "end" : "start",
+             steps, change, s->ends ? "end" : "start",
              s->local ? "times of " : "times with their offset", s->local ? s->zone_name : "",
              s->table->sheet != NULL ? ""
              : s->decimal == ','     ? ", decimal comma"

@@ -18,6 +18,7 @@ struct series {
     uint32_t point; /* of a long table's first value column; TAKE_NO_POINT: not known yet */
     bool asked;     /* and why not was told */
     int64_t step_s; /* of nearly all rows; 0: they differ */
+    struct share_label label; /* what its direction column says, if its values are no readings */
 };
 
 /* A column whose cells may name another quantity than electricity. */
@@ -42,15 +43,16 @@ struct tabular {
     const struct number_format *agreed_format;
     const struct unit *agreed_unit;
     /* Seen. */
-    struct signs signs, allocation_signs;
+    struct signs signs, share_signs;
     struct series *series; /* owned; SERIES_MAX */
     size_t series_count;
     struct map by_key;
     const struct unit *cell_unit; /* of the first reading like "0,6 kWh", or NULL */
     bool bare_numbers;            /* some reading has no unit in its cell */
     uint64_t rows, fractions;
-    bool local;    /* some time has no offset */
-    bool doubtful; /* a date like 04/11/2025 */
+    bool has_unexplained_shares; /* see the layout */
+    bool local;                  /* some time has no offset */
+    bool doubtful;               /* a date like 04/11/2025 */
     /* Of numbered hours: which there are on the days with 23 and with 25. */
     uint32_t spring, autumn;
     bool autumn_twice, colon;
@@ -60,13 +62,14 @@ struct tabular {
     const char *zone_name;
     enum meter_dates dates;
     bool ends;
-    char decimal, allocation_decimal;
-    bool dry;           /* something is not known: nothing is taken, faults are still found */
-    uint32_t steps;     /* seen: 1 quarter-hours, 2 halves, 4 hours */
-    uint64_t step_line; /* where the step changed first */
-    int64_t step_s;     /* the last one */
-    uint32_t *points;   /* owned; of each value column of a wide table */
-    bool *asked;        /* owned; whether they were looked up */
+    char decimal, share_decimal;
+    bool dry;             /* something is not known: nothing is taken, faults are still found */
+    uint32_t steps;       /* seen: 1 quarter-hours, 2 halves, 4 hours */
+    int64_t short_step_s; /* the last one seen; 0: none */
+    uint64_t step_line;   /* where the step changed first */
+    int64_t step_s;       /* the last one */
+    uint32_t *points;     /* owned; of each value column of a wide table */
+    bool *asked;          /* owned; whether they were looked up */
     char date_heading[HEADING_MAX]; /* folded: it may stand again between rows */
     uint32_t heading;               /* all of it, hashed */
 };

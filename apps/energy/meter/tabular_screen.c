@@ -18,6 +18,12 @@ struct screening {
     bool refused;
 };
 
+/* A file that the options mark as shares or rests is meant to have a part. */
+static bool is_expected_part(const struct tabular *s, enum quantity q)
+{
+    return q == QUANTITY_PARTIAL && s->take->amount != METER_METERED;
+}
+
 /* Drops the columns of other quantities. False: no other column can be the total instead. */
 static bool screen_columns(struct tabular *s, const struct row *row)
 {
@@ -30,6 +36,7 @@ static bool screen_columns(struct tabular *s, const struct row *row)
         const struct value_column *v = &l->values[i];
         const bool is_name = v->meter != NULL && row->line == l->heading_line;
         found[i] = is_name ? QUANTITY_TOTAL : quantity_of_heading(row_text(row, v->column));
+        found[i] = is_expected_part(s, found[i]) ? QUANTITY_TOTAL : found[i];
         replaced[QUANTITY_FOREIGN] |= found[i] == QUANTITY_TOTAL;
         replaced[QUANTITY_PARTIAL] |=
             found[i] == QUANTITY_TOTAL && v->side != METER_PRODUCES &&
@@ -75,6 +82,9 @@ static enum quantity classify_title(struct tabular *s, const struct place *at, s
     const enum quantity q = quantity_of_label(text);
     const bool described = l->meter != NO_COLUMN || l->side != NO_COLUMN ||
                            l->values[0].meter != NULL || l->values[0].side != METER_ASK;
+    if (is_expected_part(s, q)) {
+        return QUANTITY_TOTAL;
+    }
     if (q == QUANTITY_PARTIAL && described && quantity_may_be_scheme(text)) {
         report_as_name(s->take->findings, at, text);
         return QUANTITY_TOTAL;
@@ -227,7 +237,13 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
         if (c->ignored || is_harmless(s, row->cells[i].text)) {
             continue;
         }
+        if (i == l->side && quantity_share_label(row->cells[i].text).amount != METER_METERED) {
+            continue;
+        }
         const enum quantity q = quantity_of_label(row->cells[i].text);
+        if (is_expected_part(s, q)) {
+            continue;
+        }
         if (q == QUANTITY_FOREIGN && c->announced && !has_production(s->layout)) {
             const struct place at = tabular_place(s, row, i);
             find_notice(f, &at, row->cells[i].text,

@@ -1,5 +1,6 @@
 /* The second pass: rows become readings. */
 #include "apps/energy/meter/tabular.h"
+#include "apps/formats/table/meter_number.h"
 #include "base/require.h"
 
 /* ---- points ---- */
@@ -22,21 +23,55 @@ static enum meter_side side_of(const struct tabular *s, const struct row *row,
     return s->layout->meter_side;
 }
 
-/* Spreadsheets take the zero from the front of French ids, which have 14 digits. */
-static bool short_id(const struct tabular *s, struct bytes id)
+/* What the table or the row says, if its values are shares or rests. */
+static struct share_label label_of(const struct tabular *s, const struct series *series)
 {
-    return s->layout->french && id.size == 13 && !take_own_id(id);
+    return s->layout->label.amount != METER_METERED ? s->layout->label : series->label;
 }
 
-static uint32_t make_point(struct tabular *s, const struct row *row, const struct value_column *v)
+/* "Autoconsommation" is a consumer's share, unless her meter is known only to produce. */
+static enum meter_side side_of_share(const struct tabular *s, struct share_label label,
+                                     struct bytes id)
+{
+    const enum meter_side known = take_known_side(s->take, id);
+    return label.side_is_implied && known != METER_ASK ? known : label.side;
+}
+
+/* Spreadsheets take the zero from the front of French ids, which have 14 digits. Only a list can
+ * confirm that it was a zero that went missing. */
+static bool is_unknown_short_prm(const struct tabular *s, struct bytes id)
+{
+    return s->layout->french && meter_number_trim(id).size == 13 && !take_own_id(id) &&
+           !take_knows(s->take, id);
+}
+
+static struct bytes id_of(const struct tabular *s, const struct row *row,
+                          const struct value_column *v)
 {
     const struct layout *l = s->layout;
     const char *given = s->take->options->meter;
-    struct bytes id = v->meter != NULL        ? bytes_text(v->meter)
-                      : l->meter != NO_COLUMN ? row_text(row, l->meter)
-                      : given != NULL         ? bytes_text(given)
-                      : l->meter_id != NULL   ? bytes_text(l->meter_id)
-                                              : bytes_of(NULL, 0);
+    return v->meter != NULL        ? bytes_text(v->meter)
+           : l->meter != NO_COLUMN ? row_text(row, l->meter)
+           : given != NULL         ? bytes_text(given)
+           : l->meter_id != NULL   ? bytes_text(l->meter_id)
+                                   : bytes_of(NULL, 0);
+}
+
+/* Whether the contract or the list has the meter only in the direction that v is not. */
+static bool is_listed_otherwise(const struct tabular *s, const struct row *row,
+                                const struct value_column *v)
+{
+    const struct bytes id = id_of(s, row, v);
+    const enum meter_side known = id.size == 0 ? METER_ASK : take_known_side(s->take, id);
+    return known != METER_ASK && v->side != METER_ASK && known != v->side;
+}
+
+static uint32_t make_point(struct tabular *s, const struct series *series, const struct row *row,
+                           const struct value_column *v)
+{
+    const struct layout *l = s->layout;
+    const struct share_label label = label_of(s, series);
+    struct bytes id = id_of(s, row, v);
     struct place at = tabular_place(s, row, l->meter == NO_COLUMN ? v->column : l->meter);
     if (id.size == 0 && l->meter == NO_COLUMN) {
         at.line = l->line;
@@ -46,14 +81,15 @@ static uint32_t make_point(struct tabular *s, const struct row *row, const struc
         findings_suggest(s->take->findings, "meter-id", NULL);
         return TAKE_NO_POINT;
     }
-    if (short_id(s, id)) {
+    if (is_unknown_short_prm(s, id)) {
         find_fault(s->take->findings, &at, id,
                    "a PRM has 14 digits: a spreadsheet took the zero from its front; format the "
                    "column as text before the ids come in");
         return TAKE_NO_POINT;
     }
-    enum meter_side side = side_of(s, row, v);
-    if (side == METER_ASK && l->side != NO_COLUMN) {
+    const bool by_label = label.amount != METER_METERED && l->value_count == 1;
+    enum meter_side side = by_label ? side_of_share(s, label, id) : side_of(s, row, v);
+    if (side == METER_ASK && l->side != NO_COLUMN && !by_label) {
         at = tabular_place(s, row, l->side);
         find_fault(s->take->findings, &at, row_text(row, l->side),
                    "is this consumption or production? One of the words is expected");
@@ -72,13 +108,13 @@ static uint32_t point_of(struct tabular *s, struct series *series, const struct 
     const struct layout *l = s->layout;
     bool by_row = l->meter != NO_COLUMN || l->side != NO_COLUMN;
     if (by_row && l->value_count > 1) {
-        return make_point(s, row, &l->values[index]);
+        return make_point(s, series, row, &l->values[index]);
     }
     uint32_t *known = by_row ? &series->point : &s->points[index];
     bool *asked = by_row ? &series->asked : &s->asked[index];
     if (!*asked) {
         *asked = true;
-        *known = make_point(s, row, &l->values[index]);
+        *known = make_point(s, series, row, &l->values[index]);
     }
     return *known;
 }
@@ -128,6 +164,18 @@ static bool read_number(struct tabular *s, const struct row *row, uint32_t colum
     return good;
 }
 
+/* The energy of a short step is not a whole mWh, so its power is kept until it is added up. */
+static bool keeps_power(const struct unit *unit, int64_t step_s)
+{
+    return unit->power && take_is_short_step(step_s);
+}
+
+/* What one of the unit is in a struct take_value. */
+static int64_t factor_of(const struct unit *unit, int64_t step_s)
+{
+    return unit->power && !keeps_power(unit, step_s) ? unit->mwh * step_s / 3600 : unit->mwh;
+}
+
 /* To mWh; a fault if the sign is wrong, the number too large, or too fine for our own files. */
 static bool to_mwh(struct tabular *s, const struct row *row, uint32_t column,
                    const struct value_column *v, struct decimal d, const struct unit *unit,
@@ -150,8 +198,7 @@ static bool to_mwh(struct tabular *s, const struct row *row, uint32_t column,
         findings_suggest(s->take->findings, "step", NULL);
         return false;
     }
-    int64_t factor = unit->power ? unit->mwh / (3600 / step_s) : unit->mwh;
-    if (!decimal_to_mwh(d, factor, ret, &rounded)) {
+    if (!decimal_to_mwh(d, factor_of(unit, step_s), ret, &rounded)) {
         find_fault(s->take->findings, &at, text, "no meter reads so much");
         return false;
     }
@@ -180,51 +227,157 @@ static void note_step(struct tabular *s, const struct row *row, int64_t step_s)
 {
     if (step_s > 0) {
         s->steps |= step_s == METER_QUARTER_S ? 1 : step_s == 1800 ? 2 : 4;
+        s->short_step_s = step_s < METER_QUARTER_S ? step_s : s->short_step_s;
         s->step_line =
             s->step_s > 0 && s->step_s != step_s && s->step_line == 0 ? row->line : s->step_line;
         s->step_s = step_s;
     }
 }
 
-/* An unreadable allocation does not invalidate the reading. */
-static void read_allocation(struct tabular *s, const struct row *row, uint32_t column,
-                            const struct unit *unit, uint32_t point, const struct slot_time *slot)
+/* ---- shares ---- */
+
+enum { NO_PART = -1 };
+
+/* The share and the rest that stand beside a value, converted like it. */
+struct parts {
+    int64_t shared, rest; /* or NO_PART */
+};
+
+/* The value that the layout's row_shared and row_rest belong to: the first that has a reading,
+ * unless its meter is known only in the other direction, as a roof whose consumption is 0. */
+static const struct value_column *main_value(const struct tabular *s, const struct row *row)
+{
+    const struct layout *l = s->layout;
+    const struct value_column *best = l->values;
+    int best_rank = -1;
+    for (const struct value_column *v = l->values; v < l->values + l->value_count; v++) {
+        const int rank =
+            2 * !number_blank(row_text(row, v->column)) + !is_listed_otherwise(s, row, v);
+        if (rank > best_rank) {
+            best = v;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+/* An unreadable share does not invalidate the reading, unless it is a part of it. */
+static int64_t read_part(struct tabular *s, const struct row *row, uint32_t column,
+                         const struct value_column *v, int64_t factor)
 {
     struct decimal d;
     int64_t mwh;
     bool rounded = false;
-    if (column >= row->count || number_blank(row->cells[column].text)) {
-        return;
+    if (number_blank(row_text(row, column))) {
+        return NO_PART;
     }
     const struct cell *cell = &row->cells[column];
-    const int64_t factor = unit->power ? unit->mwh / (3600 / slot->step_s) : unit->mwh;
-    if ((cell->number ? decimal_parse(cell->text, &d)
-                      : number_parse(cell->text, s->allocation_decimal, &d)) &&
-        decimal_to_mwh(d, factor, &mwh, &rounded) && (!d.negative || mwh == 0)) {
-        take_allocation(s->take, point, slot->start_s, mwh);
+    const struct place at = tabular_place(s, row, column);
+    struct bytes number = cell->text;
+    const struct unit *own = tabular_strip_unit(&number);
+    const bool is_number =
+        cell->number ? decimal_parse(number, &d) : number_parse(number, s->share_decimal, &d);
+    if (is_number && (own == NULL || own == v->unit) && decimal_to_mwh(d, factor, &mwh, &rounded) &&
+        (d.negative == v->negated || mwh == 0)) {
+        return mwh;
+    }
+    if (v->lacks_share) {
+        find_fault(s->take->findings, &at, cell->text,
+                   "no reading: a number is expected, or nothing where there is none");
     } else {
-        const struct place at = tabular_place(s, row, column);
         find_notice(s->take->findings, &at, cell->text,
                     "this allocation is not an amount of energy and is not compared");
     }
+    return NO_PART;
 }
 
-static void take_value(struct tabular *s, struct series *series, const struct row *row,
-                       size_t index, enum slot_end end, const struct slot_time *slot)
+static struct parts read_parts(struct tabular *s, const struct row *row,
+                               const struct value_column *v, int64_t factor)
+{
+    const struct layout *l = s->layout;
+    uint32_t shared = v->shared;
+    uint32_t rest = layout_rest(v, row);
+    if ((l->row_shared != NO_COLUMN || l->row_rest != NO_COLUMN) && main_value(s, row) == v) {
+        shared = number_blank(row_text(row, shared)) ? l->row_shared : shared;
+        rest = number_blank(row_text(row, rest)) ? l->row_rest : rest;
+    }
+    return (struct parts){.shared = read_part(s, row, shared, v, factor),
+                          .rest = read_part(s, row, rest, v, factor)};
+}
+
+static void take_parts(struct tabular *s, struct take_value value, struct parts parts,
+                       const struct place *at)
+{
+    if (parts.shared != NO_PART) {
+        value.amount = METER_SHARED;
+        value.mwh = parts.shared;
+        take_value(s->take, value, at);
+    }
+    if (parts.rest != NO_PART) {
+        value.amount = METER_REST;
+        value.mwh = parts.rest;
+        take_value(s->take, value, at);
+    }
+}
+
+/* Their reading may be in another row or file; if not, the pairing reports them. Zeros are left
+ * out, because reports fill their empty rows with them. */
+static void take_lone_parts(struct tabular *s, struct series *series, const struct row *row,
+                            size_t index, const struct slot_time *slot)
+{
+    const struct value_column *v = &s->layout->values[index];
+    const struct unit *unit = v->unit != NULL ? v->unit : unit_read(row_text(row, s->layout->unit));
+    if (unit == NULL || (unit->power && slot->step_s == 0) || v->lacks_share) {
+        return;
+    }
+    const struct parts parts = read_parts(s, row, v, factor_of(unit, slot->step_s));
+    if (parts.shared <= 0 && parts.rest <= 0) {
+        return;
+    }
+    const struct place at = tabular_place(s, row, v->column);
+    const struct take_value value = {.point = point_of(s, series, row, index),
+                                     .start_s = slot->start_s,
+                                     .step_s = slot->step_s,
+                                     .is_power = keeps_power(unit, slot->step_s)};
+    if (value.point != TAKE_NO_POINT) {
+        take_parts(s, value, parts, &at);
+    }
+}
+
+/* ---- cells ---- */
+
+/* False: the cell has no reading of its own; that has been reported or counted. */
+static bool has_reading(struct tabular *s, const struct row *row, const struct value_column *v,
+                        uint32_t column)
+{
+    if (!number_blank(row_text(row, v->total))) {
+        const struct place tariff = tabular_place(s, row, column);
+        find_notice(s->take->findings, &tariff, bytes_of(NULL, 0),
+                    "the columns of single tariffs are not read where the row has their total");
+        return false;
+    }
+    if (number_blank(row_text(row, column))) {
+        take_remark(s->take, TAKE_BLANK);
+        return false;
+    }
+    return true;
+}
+
+static void take_cell(struct tabular *s, struct series *series, const struct row *row, size_t index,
+                      enum slot_end end, const struct slot_time *slot)
 {
     const struct value_column *v = &s->layout->values[index];
     struct bytes instead = row_text(row, v->instead);
     uint32_t column = number_blank(instead) ? v->column : v->instead;
     struct decimal d;
     int64_t mwh;
-    if (!number_blank(row_text(row, v->total))) {
-        const struct place tariff = tabular_place(s, row, column);
-        find_notice(s->take->findings, &tariff, bytes_of(NULL, 0),
-                    "the columns of single tariffs are not read where the row has their total");
+    if (v->if_listed && is_listed_otherwise(s, row, v)) {
         return;
     }
-    if (number_blank(row_text(row, column))) {
-        take_remark(s->take, TAKE_BLANK);
+    if (!has_reading(s, row, v, column)) {
+        if (end == SLOT_GOOD && !s->dry) {
+            take_lone_parts(s, series, row, index, slot);
+        }
         return;
     }
     struct place at = tabular_place(s, row, column);
@@ -249,8 +402,17 @@ static void take_value(struct tabular *s, struct series *series, const struct ro
         return;
     }
     note_step(s, row, slot->step_s);
-    take_reading(s->take, point, slot->start_s, slot->step_s, mwh, is_estimated(s, row, v), &at);
-    read_allocation(s, row, layout_allocation(v, row), unit, point, slot);
+    const struct parts parts = read_parts(s, row, v, factor_of(unit, slot->step_s));
+    const struct take_value value = {
+        .point = point,
+        .amount = label_of(s, series).amount,
+        .start_s = slot->start_s,
+        .step_s = slot->step_s,
+        .mwh = v->lacks_share && parts.shared != NO_PART ? mwh + parts.shared : mwh,
+        .is_power = keeps_power(unit, slot->step_s),
+        .estimated = is_estimated(s, row, v)};
+    take_value(s->take, value, &at);
+    take_parts(s, value, parts, &at);
 }
 
 /* ---- rows ---- */
@@ -321,7 +483,7 @@ static bool take_row(void *ctx, const struct row *row)
     const struct layout *l = s->layout;
     enum slot_end end = SLOT_BAD;
     struct slot_time slot;
-    uint64_t before = s->take->count;
+    uint64_t before = s->take->value_count;
     if (row->line <= l->line) {
         return true;
     }
@@ -361,10 +523,10 @@ static bool take_row(void *ctx, const struct row *row)
         }
         end = minute >= 0 ? tabular_slot(s, series, row, minute, &slot) : end;
         if (end != SLOT_BAD) {
-            take_value(s, series, row, i, end, &slot);
+            take_cell(s, series, row, i, end, &slot);
         }
     }
-    s->take->blank_rows += l->meter == NO_COLUMN && s->take->count == before;
+    s->take->blank_rows += l->meter == NO_COLUMN && s->take->value_count == before;
     return true;
 }
 

@@ -1,5 +1,6 @@
 /* From the times that rows show to the instants at which slots begin. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "apps/energy/meter/tabular.h"
 #include "apps/formats/table/moment.h"
@@ -11,7 +12,7 @@ enum { DAY_S = 86400, HOUR_S = 3600, CLOCKS_ASKED = 64, ROWS_SURE = 8 };
 
 static bool usual_step(int64_t step_s)
 {
-    return step_s == METER_QUARTER_S || step_s == 1800 || step_s == HOUR_S;
+    return take_is_slot_step(step_s) || take_is_short_step(step_s);
 }
 
 /* "3", "03:00", "3:00:00", "3.0": the number of an hour, or -1. */
@@ -230,7 +231,8 @@ static void ask_days(struct tabular *s)
  * 0. In March one distance is longer. */
 static int64_t wrong_step(const struct layout *l, const struct clock_rows *c)
 {
-    int64_t apart = clock_apart(c);
+    const int64_t short_step = clock_short_step(c);
+    int64_t apart = short_step > 0 ? short_step : clock_apart(c);
     if (apart == 0 && l->step_s > 0 && c->forward + c->backward >= ROWS_SURE) {
         int64_t common = clock_common_step(c);
         apart = common > l->step_s ? common : 0;
@@ -254,7 +256,7 @@ static void ask_sums(struct tabular *s)
                        (long long)(apart / 60),
                        s->layout->step_s == METER_QUARTER_S
                            ? "this format has quarter-hours"
-                           : "readings have steps of 15, 30 or 60");
+                           : "readings have steps of 1, 3, 5, 15, 30 or 60");
             findings_suggest(s->take->findings, "step", NULL);
             s->dry = true;
             return;
@@ -277,7 +279,8 @@ void tabular_settle_clocks(struct tabular *s)
         ask_sums(s);
     }
     for (size_t i = 0; i < s->series_count; i++) {
-        s->series[i].step_s = clock_common_step(&s->series[i].clock);
+        const int64_t short_step = clock_short_step(&s->series[i].clock);
+        s->series[i].step_s = short_step > 0 ? short_step : clock_common_step(&s->series[i].clock);
     }
     for (size_t i = 0; i < s->series_count; i++) {
         int64_t hour_s;
@@ -364,11 +367,13 @@ static bool clock_changed(const struct tabular *s, int64_t start_s, int64_t end_
 static int64_t duration_of(struct bytes text)
 {
     char folded[HEADING_MAX];
-    words_fold(text, folded);
-    return strcmp(folded, "pt15m") == 0       ? METER_QUARTER_S
-           : strcmp(folded, "pt30m") == 0     ? 1800
-           : words_have("pt60m pt1h", folded) ? HOUR_S
-                                              : -1;
+    char *unit = NULL;
+    if (strncmp(words_fold(text, folded), "pt", 2) != 0) {
+        return -1;
+    }
+    const int64_t count = strtol(folded + 2, &unit, 10);
+    const int64_t unit_s = strcmp(unit, "m") == 0 ? 60 : strcmp(unit, "h") == 0 ? HOUR_S : 0;
+    return count <= 60 && usual_step(count * unit_s) ? count * unit_s : -1;
 }
 
 /* The length that the row itself says, by its end; 0: it does not, or the clock changed; below 0:
@@ -398,7 +403,7 @@ static int64_t said_step(const struct tabular *s, const struct row *row, const s
     }
     step += step <= 0 && step > -DAY_S && l->end_date == l->date ? DAY_S : 0; /* 23:45 to 00:00 */
     /* "10:00 to 10:14" */
-    step += usual_step(step + 60) ? 60 : usual_step(step + 1) ? 1 : 0;
+    step += step > 120 && usual_step(step + 60) ? 60 : usual_step(step + 1) ? 1 : 0;
     return usual_step(step) ? step : -1;
 }
 
@@ -406,6 +411,9 @@ static int64_t said_step(const struct tabular *s, const struct row *row, const s
  * row; other formats have rules of their own. */
 static int64_t row_step(const struct tabular *s, const struct series *series, int64_t shown_s)
 {
+    if (series->step_s > 0 && series->step_s < METER_QUARTER_S) {
+        return series->step_s;
+    }
     int64_t step = clock_step(&series->clock, shown_s, s->ends);
     bool alone = s->layout->plain && step > series->step_s && series->step_s > 0 &&
                  !clock_repeats(&series->clock, shown_s, step, s->ends);
@@ -432,14 +440,15 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
     int64_t said = said_step(s, row, &m);
     enum slot_end end = SLOT_GOOD;
     if (said < 0 && l->duration != NO_COLUMN) {
-        return bad_time(
-            s, row, l->duration,
-            "intervals of 15, 30 or 60 minutes are expected; ask the grid operator for those");
+        return bad_time(s, row, l->duration,
+                        "intervals of 1, 3, 5, 15, 30 or 60 minutes are expected; ask the grid "
+                        "operator for those");
     }
     if (said < 0) {
-        return bad_time(s, row, l->end_time,
-                        "from its start to this end is no step of 15, 30 or 60 minutes: are these "
-                        "sums of days or months? Ask for the values of each quarter-hour or hour");
+        return bad_time(
+            s, row, l->end_time,
+            "from its start to this end is no step of 1, 3, 5, 15, 30 or 60 minutes: are these "
+            "sums of days or months? Ask for the values of each quarter-hour or hour");
     }
     apply_summer(s, row, &m);
     if (m.absolute) {

@@ -39,17 +39,23 @@ const struct unit *tabular_strip_unit(struct bytes *text)
     return unit;
 }
 
-static void take_heading(struct tabular *s, const struct row *row, struct value_column *v)
+/* What follows the meter's id. The id and a name before it are free text. */
+static struct bytes heading_label(const struct value_column *v, struct bytes text)
 {
-    struct bytes text = row_text(row, v->column);
-    const struct place at = tabular_place(s, row, v->column);
     const uint8_t *id = v->meter == NULL || text.size == 0
                             ? NULL
                             : memmem(text.data, text.size, v->meter, strlen(v->meter));
-    if (id != NULL) { /* a meter's name and its label are free text */
-        const size_t end = (size_t)(id - text.data) + strlen(v->meter);
-        text = bytes_of(text.data + end, text.size - end);
+    if (id == NULL) {
+        return text;
     }
+    const size_t end = (size_t)(id - text.data) + strlen(v->meter);
+    return bytes_of(text.data + end, text.size - end);
+}
+
+static void take_heading(struct tabular *s, const struct row *row, struct value_column *v)
+{
+    const struct bytes text = heading_label(v, row_text(row, v->column));
+    const struct place at = tabular_place(s, row, v->column);
     const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
     const struct unit *unit = words_energy_unit(&stated);
     if (stated_unit_is_empty(&stated)) {
@@ -71,17 +77,18 @@ static void take_heading(struct tabular *s, const struct row *row, struct value_
     }
 }
 
-/* An allocation is converted like its reading. */
-static void check_allocation(struct tabular *s, const struct row *row, const struct value_column *v)
+/* A share is converted like its reading. */
+static void check_share(struct tabular *s, const struct row *row, const struct value_column *v,
+                        uint32_t column)
 {
-    const struct bytes text = row_text(row, v->allocation);
+    const struct bytes text = heading_label(v, row_text(row, column));
     const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
     const struct unit *used =
         is_overridden(s) ? unit_read(bytes_text(s->take->options->unit)) : v->unit;
     const struct unit *unit = words_energy_unit(&stated);
     if (used != NULL && !stated_unit_is_empty(&stated) &&
         (unit == NULL || (unit != used && unit != v->unit))) {
-        const struct place at = tabular_place(s, row, v->allocation);
+        const struct place at = tabular_place(s, row, column);
         report_conflict(s, &at, text);
     }
 }
@@ -93,7 +100,11 @@ static bool take_heading_row(void *ctx, const struct row *row)
     if (row->line >= l->heading_line && row->line <= l->line) {
         for (size_t i = 0; i < l->value_count; i++) {
             take_heading(s, row, &l->values[i]);
-            check_allocation(s, row, &l->values[i]);
+            const struct value_column *v = &l->values[i];
+            check_share(s, row, v, v->shared);
+            check_share(s, row, v, v->rest);
+            check_share(s, row, v, l->row_shared);
+            check_share(s, row, v, l->row_rest);
         }
     }
     return row->line < l->line;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/number.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -11,20 +12,27 @@
 enum {
     ID_MAX = 80,
     PRINTED_ID_MIN = 8, /* shorter ones are points of our own */
-    LATE_S = 60,        /* clocks differ */
+    CLOCK_SKEW_S = 60,  /* between the meter and this machine */
+    GS1_DIGITS = 18,
+    SPREADSHEET_DIGITS = 15,
 };
+
+/* Far beyond any meter, and low enough that the minutes of a quarter-hour add up in an int64_t. */
+#define SHORT_STEP_MWH_MAX INT64_C(1000000000000000)
 
 /* ---- points ---- */
 
-/* "cES9999...": letter case of an id does not count. */
+/* The key of an id in one direction, "cES9999...". It is the same for all spellings of the id. */
 static struct bytes make_key(char side, struct bytes id, char key[ID_MAX + 1])
 {
+    const struct bytes number = meter_number_key(id);
+    require(number.size <= ID_MAX);
     key[0] = side;
-    for (size_t i = 0; i < id.size; i++) {
-        char c = (char)id.data[i];
+    for (size_t i = 0; i < number.size; i++) {
+        char c = (char)number.data[i];
         key[i + 1] = (char)(c >= 'a' && c <= 'z' ? c - 32 : c);
     }
-    return bytes_of(key, id.size + 1);
+    return bytes_of(key, number.size + 1);
 }
 
 static char side_letter(enum meter_side side)
@@ -35,9 +43,12 @@ static char side_letter(enum meter_side side)
 void take_init(struct take *t, const struct meter_options *o, struct findings *f)
 {
     char key[ID_MAX + 1];
-    *t = (struct take){.options = o, .findings = f, .sorter = sorter_new()};
-    t->allocations = sorter_new();
-    t->made_s = mem_new(METER_FILES_MAX, sizeof *t->made_s);
+    *t = (struct take){.options = o,
+                       .findings = f,
+                       .readings = sorter_new(),
+                       .shares = sorter_new(),
+                       .short_steps = sorter_new(),
+                       .files = mem_new(METER_FILES_MAX, sizeof *t->files)};
     /* The ids are the user's own files: nobody else can choose them to collide. */
     map_init(&t->by_id, 1, 2);
     map_init(&t->known, 3, 4);
@@ -57,11 +68,12 @@ void take_done(struct take *t)
         free(t->points[i].name);
     }
     free(t->points);
-    free(t->made_s);
+    free(t->files);
     map_done(&t->by_id);
     map_done(&t->known);
-    sorter_free(t->sorter);
-    sorter_free(t->allocations);
+    sorter_free(t->readings);
+    sorter_free(t->shares);
+    sorter_free(t->short_steps);
     free(t->proposal);
     for (size_t i = 0; i < t->layout_count; i++) {
         free(t->layouts[i]);
@@ -82,8 +94,14 @@ bool take_own_id(struct bytes id)
     return true;
 }
 
-/* The check digit of 18-digit numbers (GS1). */
-static bool check_digit(struct bytes id)
+enum meter_side take_own_side(struct bytes id)
+{
+    require(take_own_id(id));
+    return (id.data[0] | 0x20) == 'c' ? METER_CONSUMES : METER_PRODUCES;
+}
+
+/* By the rule of GS1, which issues the 18-digit EANs. An id with letters has no such digit. */
+static bool has_valid_check_digit(struct bytes id)
 {
     unsigned sum = 0;
     for (size_t i = 0; i < id.size; i++) {
@@ -95,18 +113,31 @@ static bool check_digit(struct bytes id)
     return sum % 10 == 0;
 }
 
-/* What a spreadsheet leaves of a long number: 9,9E+12, or fifteen digits and zeros. */
-static bool eaten(struct bytes id)
+/* "9,9E+12" or "9.9e12", but not the id "99E12". */
+static bool is_scientific_notation(struct bytes id)
 {
     struct decimal d;
-    char text[ID_MAX];
+    char text[ID_MAX] = "";
+    require(id.size < sizeof text);
     for (size_t i = 0; i < id.size; i++) {
         text[i] = id.data[i] == ',' ? '.' : (char)id.data[i];
     }
-    bool exponent = (memchr(text, 'E', id.size) != NULL || memchr(text, 'e', id.size) != NULL) &&
-                    (memchr(text, '+', id.size) != NULL || memchr(text, '.', id.size) != NULL);
-    return (exponent && decimal_parse(bytes_of(text, id.size), &d)) ||
-           (id.size == 18 && memcmp(id.data + 15, "000", 3) == 0 && !check_digit(id));
+    return strpbrk(text, "Ee") != NULL && strpbrk(text, "+.") != NULL &&
+           decimal_parse(bytes_of(text, id.size), &d);
+}
+
+static bool ends_in_zeros(struct bytes id)
+{
+    return id.size == GS1_DIGITS &&
+           memcmp(id.data + SPREADSHEET_DIGITS, "000", GS1_DIGITS - SPREADSHEET_DIGITS) == 0;
+}
+
+/* Spreadsheets keep 15 digits of a number. A longer id comes back in scientific notation or
+ * padded with zeros, so two meters could share it. A real id may end in zeros too; its check
+ * digit tells the two apart. */
+static bool id_lost_digits(struct bytes id)
+{
+    return is_scientific_notation(id) || (ends_in_zeros(id) && !has_valid_check_digit(id));
 }
 
 static const struct meter_known *find_known(const struct take *t, struct bytes id, char side)
@@ -121,20 +152,27 @@ bool take_knows(const struct take *t, struct bytes id)
            find_known(t, id, '?') != NULL;
 }
 
-/* The side that the list or the contract gives an id which the file does not. */
-static enum meter_side ask_side(struct take *t, struct bytes id, const struct place *at)
+enum meter_side take_known_side(const struct take *t, struct bytes id)
 {
-    bool consumes = find_known(t, id, 'c') != NULL;
-    bool produces = find_known(t, id, 'p') != NULL;
-    if (consumes != produces) {
-        return consumes ? METER_CONSUMES : METER_PRODUCES;
+    const bool consumes = find_known(t, id, 'c') != NULL;
+    const bool produces = find_known(t, id, 'p') != NULL;
+    return consumes == produces ? METER_ASK : consumes ? METER_CONSUMES : METER_PRODUCES;
+}
+
+/* For an id whose file gives no direction. ASK after a fault. */
+static enum meter_side side_from_list(struct take *t, struct bytes id, const struct place *at)
+{
+    const enum meter_side side = take_known_side(t, id);
+    if (side != METER_ASK) {
+        return side;
     }
+    const bool has_both = find_known(t, id, 'c') != NULL;
     find_fault(t->findings, at, id,
-               consumes ? "does this column say what the meter consumes or what it produces? Both "
+               has_both ? "does this column say what the meter consumes or what it produces? Both "
                           "are known of it; name the direction in the heading or a column"
                         : "does this meter consume or produce? Add a column with the direction, or "
                           "give --points FILE, a list with lines like 'ID,c01' and 'ID,p01'");
-    if (!consumes) {
+    if (!has_both) {
         findings_suggest(t->findings, "points", NULL);
     }
     return METER_ASK;
@@ -148,6 +186,10 @@ static uint32_t add_point(struct take *t, struct bytes id, enum meter_side side,
         t->points = mem_resize(t->points, t->point_count + 64, sizeof *t->points);
     }
     known = known == NULL ? find_known(t, id, '?') : known;
+    /* A contract that names a party after its meter knows only its own spelling. */
+    if (known != NULL && known->point == NULL && strlen(known->id) != id.size) {
+        id = bytes_text(known->id);
+    }
     snprintf(name, sizeof name, "%s%.*s",
              own                      ? ""
              : side == METER_CONSUMES ? "c"
@@ -155,7 +197,7 @@ static uint32_t add_point(struct take *t, struct bytes id, enum meter_side side,
              (int)id.size, (const char *)id.data);
     name[0] = (char)(name[0] | 0x20);
     struct take_entry *p = &t->points[t->point_count];
-    *p = (struct take_entry){.side = side, .judged = t->judged, .in_wh = t->in_wh};
+    *p = (struct take_entry){.side = side};
     p->id = mem_new(1, id.size + 1);
     memcpy(p->id, id.data, id.size);
     p->name = mem_text(known != NULL && known->point != NULL ? known->point : name);
@@ -176,20 +218,21 @@ struct bytes take_printed(const struct take *t, struct bytes name, enum meter_si
 uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const struct place *at)
 {
     char key[ID_MAX + 1];
+    id = meter_number_trim(id);
     bool own = take_own_id(id);
     if (number_blank(id) || id.data[0] == '#' || id.size >= ID_MAX) { /* #REF! */
         find_fault(t->findings, at, id, "whose meter? An id of up to %d characters is expected",
                    ID_MAX - 1);
         return TAKE_NO_POINT;
     }
-    if (eaten(id)) {
+    if (id_lost_digits(id)) {
         find_fault(t->findings, at, id,
                    "a spreadsheet turned this meter's id into a number and lost digits: format the "
                    "column as text before the ids come in, and save again");
         return TAKE_NO_POINT;
     }
     if (own) {
-        enum meter_side says = (id.data[0] | 0x20) == 'c' ? METER_CONSUMES : METER_PRODUCES;
+        const enum meter_side says = take_own_side(id);
         if (side != METER_ASK && side != says) {
             find_fault(t->findings, at, id,
                        "c before a number means that a point consumes, p that it produces; the "
@@ -198,7 +241,7 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
         }
         side = says;
     }
-    side = side == METER_ASK ? ask_side(t, id, at) : side;
+    side = side == METER_ASK ? side_from_list(t, id, at) : side;
     if (side == METER_ASK) {
         return TAKE_NO_POINT;
     }
@@ -216,10 +259,10 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
     return (uint32_t)(found - 1);
 }
 
-/* ---- readings ---- */
+/* ---- values ---- */
 
-static void tell_twice(struct take *t, uint32_t quarter, uint32_t point, int64_t mwh,
-                       const struct place *at)
+static void report_if_wanted(struct take *t, uint32_t quarter, uint32_t point, int64_t mwh,
+                             const struct place *at)
 {
     for (size_t i = 0; i < t->wanted_count; i++) {
         if (t->wanted[i].quarter == quarter &&
@@ -234,47 +277,101 @@ static void tell_twice(struct take *t, uint32_t quarter, uint32_t point, int64_t
     }
 }
 
-void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
-                  bool estimated, const struct place *at)
+/* False after a fault. */
+static bool check_interval(struct take *t, const struct take_value *v, const struct place *at)
 {
-    struct bytes none = {NULL, 0};
-    require(point < t->point_count);
-    require(mwh >= 0);
-    uint32_t quarter = (uint32_t)(start_s / METER_QUARTER_S);
-    if (t->wanted != NULL) {
-        tell_twice(t, quarter, point, mwh, at);
-    } else if (start_s < TAKE_FIRST_S) {
+    const struct bytes none = {NULL, 0};
+    const int64_t step_s = v->step_s == 0 ? METER_QUARTER_S : v->step_s;
+    const bool is_short = take_is_short_step(step_s);
+    if (v->start_s < TAKE_FIRST_S) {
         find_fault(t->findings, at, none, "a reading from before the year 2000: the date is wrong");
-    } else if (start_s % METER_QUARTER_S != 0) {
+    } else if (!is_short && !take_is_slot_step(step_s)) {
         find_fault(t->findings, at, none,
-                   "no quarter-hour begins at this time; steps of 15, 30 or 60 minutes from the "
-                   "full hour are expected");
-    } else if (step_s != 0 && step_s != METER_QUARTER_S && step_s != 1800 && step_s != 3600) {
-        find_fault(t->findings, at, none, "a step of %lld minutes; 15, 30 or 60 are expected",
+                   "a step of %lld minutes; 1, 3, 5, 15, 30 or 60 are expected",
                    (long long)(step_s / 60));
-    } else if ((uint64_t)(start_s + (step_s == 0 ? METER_QUARTER_S : step_s)) >
-               t->options->now_s + LATE_S) {
+    } else if (is_short && v->start_s % step_s != 0) {
+        find_fault(t->findings, at, none,
+                   "no step of %lld minutes begins at this time; steps count from the full hour",
+                   (long long)(step_s / 60));
+    } else if (!is_short && v->start_s % METER_QUARTER_S != 0) {
+        find_fault(t->findings, at, none,
+                   "no quarter-hour begins at this time; steps of 1, 3, 5, 15, 30 or 60 minutes "
+                   "from the full hour are expected");
+    } else if ((uint64_t)(v->start_s + step_s) > t->options->now_s + CLOCK_SKEW_S) {
         find_fault(t->findings, at, none, "a reading in the future: the date is wrong");
     } else {
-        sorter_put(t->sorter, (struct record){.quarter = quarter,
-                                              .point = (uint16_t)point,
-                                              .file = t->file & 0x7fffU,
-                                              .estimated = estimated,
-                                              .mwh = mwh});
-        t->remarks[TAKE_ESTIMATED] += estimated;
-        t->count++;
+        return true;
+    }
+    return false;
+}
+
+static void note_reading(struct take *t, struct take_entry *point)
+{
+    t->files[t->file].has_readings = true;
+    if (!point->metered) {
+        point->metered = true;
+        point->judged = t->judged;
+        point->in_wh = t->in_wh;
     }
 }
 
-void take_allocation(struct take *t, uint32_t point, int64_t start_s, int64_t mwh)
+static void keep_short_step(struct take *t, const struct take_value *v, struct record r,
+                            const struct place *at)
 {
-    require(point < t->point_count);
-    if (t->wanted == NULL && start_s >= TAKE_FIRST_S && start_s % METER_QUARTER_S == 0) {
-        sorter_put(t->allocations, (struct record){.quarter = (uint32_t)(start_s / METER_QUARTER_S),
-                                                   .point = (uint16_t)point,
-                                                   .file = t->file & 0x7fffU,
-                                                   .mwh = mwh});
+    if (v->mwh > SHORT_STEP_MWH_MAX) {
+        find_fault(t->findings, at, bytes_of(NULL, 0), "no meter reads so much");
+        return;
     }
+    r.minute = (uint32_t)(v->start_s % METER_QUARTER_S / 60) & 0xfU;
+    r.length = (uint32_t)(v->step_s / 60) & 0xfU;
+    r.mwh = v->is_power ? v->mwh : v->mwh * (3600 / v->step_s);
+    sorter_put(t->short_steps, r);
+}
+
+void take_value(struct take *t, struct take_value v, const struct place *at)
+{
+    require(v.point < t->point_count);
+    require(v.mwh >= 0);
+    require(!v.is_power || take_is_short_step(v.step_s));
+    const enum meter_amount amount = v.amount == METER_METERED ? t->amount : v.amount;
+    const uint32_t quarter = (uint32_t)(v.start_s / METER_QUARTER_S);
+    if (t->wanted != NULL) {
+        if (amount == METER_METERED) {
+            report_if_wanted(t, quarter, v.point, v.is_power ? v.mwh / (3600 / v.step_s) : v.mwh,
+                             at);
+        }
+        return;
+    }
+    if (!check_interval(t, &v, at)) {
+        return;
+    }
+    const struct record r = {.quarter = quarter & RECORD_QUARTER_MASK,
+                             .length = (uint32_t)(v.step_s / METER_QUARTER_S) & 0xfU,
+                             .point = (uint16_t)v.point,
+                             .file = t->file & 0x1fffU,
+                             .amount = amount & 3U,
+                             .estimated = v.estimated,
+                             .mwh = v.mwh};
+    t->value_count++;
+    if (amount == METER_METERED) {
+        note_reading(t, &t->points[v.point]);
+    }
+    if (take_is_short_step(v.step_s)) {
+        keep_short_step(t, &v, r, at);
+    } else {
+        take_record(t, r);
+    }
+}
+
+void take_record(struct take *t, struct record r)
+{
+    if (r.amount != METER_METERED) {
+        sorter_put(t->shares, r);
+        return;
+    }
+    sorter_put(t->readings, r);
+    t->remarks[TAKE_ESTIMATED] += r.estimated;
+    t->count++;
 }
 
 void take_remark(struct take *t, enum take_remark remark)
@@ -307,5 +404,12 @@ void take_left_out(struct take *t, struct bytes heading)
 
 void take_made(struct take *t, int64_t made_s)
 {
-    t->made_s[t->file] = made_s;
+    t->files[t->file].made_s = made_s;
+}
+
+bool take_is_later(const struct take *t, const struct record *a, const struct record *b)
+{
+    const int64_t a_s = t->files[a->file].made_s;
+    const int64_t b_s = t->files[b->file].made_s;
+    return a_s != 0 && b_s != 0 && a_s > b_s;
 }

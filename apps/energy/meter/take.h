@@ -14,13 +14,14 @@
 enum { TAKE_LEFT_OUT_MAX = 208 };
 
 /* Counted, and told in one notice each. */
-enum take_remark { TAKE_ESTIMATED, TAKE_BLANK, TAKE_ROUNDED, TAKE_REMARKS };
+enum take_remark { TAKE_ESTIMATED, TAKE_BLANK, TAKE_ROUNDED, TAKE_INCOMPLETE, TAKE_REMARKS };
 
 struct take_entry {
     char *id, *name; /* owned */
     enum meter_side side;
-    bool judged; /* in a table whose unit may be wrong: sizes are looked at */
-    bool in_wh;  /* in Wh or W: kWh under that heading are too small */
+    bool metered; /* it has had a reading, whose table decided the next two */
+    bool judged;  /* in a table whose unit may be wrong: sizes are looked at */
+    bool in_wh;   /* in Wh or W: kWh under that heading are too small */
 };
 
 /* A slot that a point has twice, to be found in the files again. */
@@ -28,11 +29,27 @@ struct take_wanted {
     uint32_t quarter, point;
 };
 
+struct take_file {
+    int64_t made_s; /* see take_made; 0: the file does not say */
+    bool has_readings;
+};
+
+/* One number of a file. */
+struct take_value {
+    uint32_t point;
+    enum meter_amount amount;
+    int64_t start_s;
+    int64_t step_s; /* 0: unknown, and a quarter-hour or longer */
+    int64_t mwh;
+    bool is_power;  /* only of a short step: mwh is its mean power in mW */
+    bool estimated; /* the grid operator's substitute for a reading */
+};
+
 struct take {
     const struct meter_options *options;
     struct findings *findings;
-    struct sorter *sorter;
-    struct sorter *allocations;
+    struct sorter *readings, *shares;   /* owned; shares also has the rests */
+    struct sorter *short_steps;         /* owned; of all amounts, until they are added up */
     struct mapping_proposal *proposal;  /* owned; see meter_proposal */
     char *layouts[MAPPING_LAYOUTS_MAX]; /* owned; see meter_layout_at */
     size_t layout_count;
@@ -41,12 +58,13 @@ struct take {
     struct map by_id; /* letter of the side and id in capitals: number of the point + 1 */
     struct map known; /* the same key, '?' for both sides: struct meter_known */
     uint16_t file;
-    bool judged, in_wh; /* of the file being read */
-    uint64_t count, remarks[TAKE_REMARKS];
-    uint64_t blank_rows;              /* of wide tables: without any reading */
-    char left_out[TAKE_LEFT_OUT_MAX]; /* headings of columns that are not read */
-    /* When each file was made, where a later delivery corrects an earlier one; else 0. */
-    int64_t *made_s; /* owned; METER_FILES_MAX */
+    bool judged, in_wh;       /* of the file being read */
+    enum meter_amount amount; /* of what that file calls readings, by the options */
+    uint64_t value_count;
+    uint64_t count, remarks[TAKE_REMARKS]; /* of readings */
+    uint64_t blank_rows;                   /* of wide tables: without any reading */
+    char left_out[TAKE_LEFT_OUT_MAX];      /* headings of columns that are not read */
+    struct take_file *files;               /* owned; METER_FILES_MAX */
     /* Not NULL: nothing is taken, and these are told with their places. */
     const struct take_wanted *wanted;
     size_t wanted_count;
@@ -67,18 +85,33 @@ struct bytes take_printed(const struct take *t, struct bytes name, enum meter_si
 /* Whether the contract or the list of points has this id. */
 bool take_knows(const struct take *t, struct bytes id);
 
+/* The direction in which they have this id; ASK if they have both, or neither. */
+enum meter_side take_known_side(const struct take *t, struct bytes id);
+
 /* Whether an id is c01 or p01: a letter for the side, then digits. */
 bool take_own_id(struct bytes id);
 
-/* One reading. start_s: the slot's start; step_s: its length, 900, 1800 or 3600, or 0 where it does
- * not matter. Faults: off the quarter-hours, the future, before 2000, another length. The same
- * point and slot twice is found later. estimated: the grid operator's substitute for a reading. */
-void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
-                  bool estimated, const struct place *at);
+/* The direction that the letter of such an id gives. */
+enum meter_side take_own_side(struct bytes id);
 
-/* The grid operator's allocation for a reading of the same file. For a consumer, mwh is what the
- * community covered; for a producer, the surplus that the community did not use. */
-void take_allocation(struct take *t, uint32_t point, int64_t start_s, int64_t mwh);
+/* Whether steps of this length are added up to quarter-hours: 1, 3 and 5 minutes. */
+static inline bool take_is_short_step(int64_t step_s)
+{
+    return step_s == 60 || step_s == 180 || step_s == 300;
+}
+
+/* Whether a reading may be this long: 15, 30 or 60 minutes. */
+static inline bool take_is_slot_step(int64_t step_s)
+{
+    return step_s == METER_QUARTER_S || step_s == 1800 || step_s == 3600;
+}
+
+/* Faults: a step of another length, a start at which no such step begins, the future, before 2000.
+ * The same point and slot twice is found later. */
+void take_value(struct take *t, struct take_value v, const struct place *at);
+
+/* Keeps a valid reading, share or rest of a quarter-hour or longer. */
+void take_record(struct take *t, struct record r);
 
 void take_remark(struct take *t, enum take_remark remark);
 
@@ -91,5 +124,8 @@ void take_left_out(struct take *t, struct bytes heading);
 /* This file was made then (Unix seconds): its readings replace those of earlier deliveries that say
  * when they were made. Without this, a slot that two files have is a fault. */
 void take_made(struct take *t, int64_t made_s);
+
+/* Whether the files of both records say when they were made, and a's is the later one. */
+bool take_is_later(const struct take *t, const struct record *a, const struct record *b);
 
 #endif

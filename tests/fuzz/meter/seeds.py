@@ -67,9 +67,23 @@ UNKNOWN = """Licznik;Dzien;Od;Do;Ile;Jm
 c01;2025-11-04;10:00;10:15;0,5;kWh
 c01;2025-11-04;10:15;10:30;0,25;kWh
 """
-SEEDS = {"documents": [SDAT, GREEN_BUTTON, MSCONS, EDA_RECORD],
+SHORT_STEPS = R63.splitlines()[0] + "".join(
+    f"\n09900000000007.0;PA;{amount};W;2025-11-04 10:{minute:02}:00;{watts};PT5M"
+    for amount, watts in (("CONS", 400), ("AUTOCONS", 100), ("COMPLEMENT", 300))
+    for minute in (5, 10, 15, 20))
+EDC = """Datum;Cas od;Cas do;IN-859182499900000017-O;OUT-859182499900000017-O
+04.11.2025;10:00;10:15;-0,5;-0,2
+04.11.2025;10:15;10:30;;-0,1
+"""
+SHARES = """Start;c01 (kWh);c01 shared;p01 (kWh);p01 surplus
+2025-11-04 10:00;0,5;0,25;1;0,75
+2025-11-04 10:30;0,5;0,75;1;2
+"""
+SEEDS = {"documents": [SDAT, SDAT.replace("8716867000030", "2404050010123"), GREEN_BUTTON,
+                       MSCONS, EDA_RECORD],
          "curve": ["125/0.5,,0/0,1000000000000/0.001", "1/1," * 104],
-         "table": ["\0" + t for t in (WIDE, LONG, DAYS, MSCONS, EDA_RECORD, R63, TWINS, UNKNOWN)],
+         "table": ["\0" + t for t in (WIDE, LONG, DAYS, MSCONS, EDA_RECORD, R63, TWINS, UNKNOWN,
+                                      SHORT_STEPS, EDC, SHARES)],
          "workbook": ["\0" + SHEET, "\1" + SHARED, "\2" + BOOK, "\4" + STYLES]}
 
 

@@ -21,6 +21,7 @@ static void look(struct meter *m)
         require(r.start_s % METER_QUARTER_S == 0);
         require(r.mwh >= 0);
         require(r.allocated_mwh >= 0);
+        require(r.has_allocation || r.allocated_mwh == 0);
         require(r.point < meter_point_count(m));
         require(r.start_s > before.start_s || r.point > before.point);
         before = r;
@@ -46,7 +47,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                               .decimal = (enum meter_decimal)(data[0] >> 3 & 1),
                               .meter = (data[0] & 16) != 0 ? "c01" : NULL,
                               .sizes_are_right = (data[0] & 32) != 0,
-                              .split_steps = (data[0] & 64) != 0};
+                              .split_steps = (data[0] & 64) != 0,
+                              .consumption = (enum meter_consumption)(data[0] >> 7)};
     require(fd >= 0);
     require(write(fd, data + 1, size - 1) == (ssize_t)size - 1);
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);

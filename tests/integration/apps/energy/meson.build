@@ -16,6 +16,7 @@ scripts += {
   'issued_documents': [files('issued_documents.py'), []],
   'manager_input': [files('manager_input.py'), []],
   'member_dates': [files('member_dates.py'), []],
+  'operator_figures': [files('operator_figures.py'), []],
   'own_community': [files('own_community.py'), []],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
   'real_community_demo': [files('demo_energy.py'), ['--data', 'real']],

@@ -41,17 +41,17 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
 }
 
 /* Times are told in minutes since 2025-11-04T09:00Z. */
-void take_reading(struct take *t, uint32_t point, int64_t start_s, int64_t step_s, int64_t mwh,
-                  bool estimated, const struct place *at)
+void take_value(struct take *t, struct take_value v, const struct place *at)
 {
-    assert_true(point < point_count);
-    assert_true(mwh >= 0);
+    static const char *const AMOUNTS[METER_AMOUNTS] = {"", " shared", " rest"};
+    assert_true(v.point < point_count);
+    assert_true(v.mwh >= 0);
     assert_true(at->line > 0);
     reading_count++;
-    buf_printf(&told, "%s %lld+%lld %lld\n", points[point],
-               (long long)(start_s - INT64_C(1762246800)) / 60, (long long)step_s / 60,
-               (long long)mwh);
-    if (estimated) {
+    buf_printf(&told, "%s %lld+%lld %lld%s\n", points[v.point],
+               (long long)(v.start_s - INT64_C(1762246800)) / 60, (long long)v.step_s / 60,
+               (long long)v.mwh, AMOUNTS[v.amount]);
+    if (v.estimated) {
         take_remark(t, TAKE_ESTIMATED);
     }
 }
@@ -156,7 +156,7 @@ static void sdat_blocks_are_read(void **state)
     static const char SECOND[] =
         SDAT_BLOCK("30", "Production", "CH1", "<ebIXCode>" TOTAL "</ebIXCode>", "KWH", "%s");
     static const char THIRD[] =
-        SDAT_BLOCK("15", "Consumption", "CH1", "2404050010123", "KWH", "\n%s");
+        SDAT_BLOCK("15", "Consumption", "CH1", "8716867000047", "KWH", "\n%s");
     char blocks[3][2048];
     (void)state;
     snprintf(blocks[0], sizeof *blocks, FIRST, SDAT_AT("1", "<Volume> 1 </Volume>"),
@@ -167,7 +167,7 @@ static void sdat_blocks_are_read(void **state)
         &FORMAT_SDAT,
         join(SDAT("ValidatedMeteredData_16", SDAT_HEAD "%s%s%s"), blocks[0], blocks[1], blocks[2]),
         "cCH1 30+15 500000\nestimated\ncCH1 0+15 1000000\nblank\nrounded\npCH1 30+30 1\n"
-        "f:2:1: left out: readings of product 2404050010123; only 8716867000030, the whole "
+        "f:2:1: left out: readings of product 8716867000047; only 8716867000030, the whole "
         "active energy, counts\n");
 }
 

@@ -135,7 +135,31 @@ class Layouts(Case):
         text = R63 + r63("2025-11-04 10:15", 2000) + r63("2025-11-04 10:30", 1000)
         self.reads(text + r63("2025-11-04 10:15", 9, "PRI;CONS;VAr"), usual("c" + PRM))
         self.reads(text.replace("CONS", "PROD"), usual("p" + PRM))
-        self.refuses(text.replace("PT15M", "PT5M"), "'PT5M'")
+        self.refuses(text.replace("PT15M", "PT10M"), "'PT10M'")
+
+    def test_a_meter_number_with_decimals(self):
+        for number in (PRM + ".0", PRM + ",0", PRM + ".00"):
+            with self.subTest(number):
+                self.reads(table(f"Start;Consommation {number} (kWh)"), usual("c" + PRM))
+                self.reads(table("Start;PRM;Consommation (kWh)", f"{number};0,5", f"{PRM};0,25"),
+                           usual("c" + PRM))
+                (self.folder / "points.csv").write_text(f"{number};c07\n")
+                self.reads(table(f"Start;{PRM} (kWh)"), usual("c07"), "--points points.csv")
+
+    def test_other_decimals_are_another_meter(self):
+        self.reads(table("Start;Meter;Import (kWh)", f"{PRM}.1;0,5", f"{PRM}.1;0,25"),
+                   usual(f"c{PRM}.1"))
+
+    def test_two_spellings_cannot_be_two_points(self):
+        (self.folder / "points.csv").write_text(f"{PRM};c07\n{PRM}.0;c08\n")
+        self.refuses(table(f"Start;{PRM} (kWh)"), "there twice", "--points points.csv")
+
+    def test_a_prm_without_its_leading_zero(self):
+        text = R63 + r63("2025-11-04 10:15", 2000) + r63("2025-11-04 10:30", 1000)
+        self.refuses(text.replace(PRM, PRM[1:] + ".0"), "14 digits")
+        for in_file, in_list in (PRM[1:], PRM), (PRM, PRM[1:] + ".0"):
+            (self.folder / "points.csv").write_text(f"{in_list};c07\n")
+            self.reads(text.replace(PRM, in_file), usual("c07"), "--points points.csv")
 
     def test_r63_repeated_hour(self):
         ends = ["01:30", "02:00", "02:30", "02:00", "02:30", "03:00"]

@@ -79,8 +79,8 @@ static void forms_of_a_wide_table(void **state)
 
 static void forms_of_a_long_table(void **state)
 {
-    static const struct meter_known KNOWN[] = {{"09900000000001", METER_CONSUMES, NULL},
-                                               {"09900000000003", METER_PRODUCES, NULL}};
+    static const struct meter_known KNOWN[] = {{"09900000000001", METER_CONSUMES, NULL, 0},
+                                               {"09900000000003", METER_PRODUCES, NULL, 0}};
     static const struct form forms[] = {
         {"Début;PRM;Sens;Énergie (Wh)\n04/11/2025 10:00;09900000000001;soutirage;235\n"
          "04/11/2025 10:00;09900000000003;injection;900\n",
@@ -112,8 +112,8 @@ static void forms_of_a_long_table(void **state)
 /* What --print writes is a file of our own. */
 static void what_is_printed_is_read_again(void **state)
 {
-    static const struct meter_known LIST[] = {{"ES9999000000000011XW", METER_CONSUMES, "c07"},
-                                              {"c1234567890", METER_CONSUMES, NULL}};
+    static const struct meter_known LIST[] = {{"ES9999000000000011XW", METER_CONSUMES, "c07", 0},
+                                              {"c1234567890", METER_CONSUMES, NULL, 0}};
     static const char TEXT[] = "ts_utc,point,wh\n2025-11-04T09:00:00Z,cES9999000000000011XW,1.000\n"
                                "2025-11-04T09:00:00Z,pES9999000000000011XW,2.000\n"
                                "2025-11-04T09:00:00Z,c1234567890,30.000\n";

@@ -114,11 +114,11 @@ static void similar_words_are_electricity(void **state)
 
 static void a_known_name_in_a_heading_is_a_meter(void **state)
 {
-    static const struct meter_known KNOWN[] = {{"ida.wasser", METER_CONSUMES, "c07"},
-                                               {"flat:12", METER_CONSUMES, "c07"},
-                                               {"block-a", METER_CONSUMES, "c07"},
-                                               {"mill", METER_CONSUMES, "c07"},
-                                               {"start", METER_CONSUMES, "c08"}};
+    static const struct meter_known KNOWN[] = {{"ida.wasser", METER_CONSUMES, "c07", 0},
+                                               {"flat:12", METER_CONSUMES, "c07", 0},
+                                               {"block-a", METER_CONSUMES, "c07", 0},
+                                               {"mill", METER_CONSUMES, "c07", 0},
+                                               {"start", METER_CONSUMES, "c08", 0}};
     static const char *const HEADINGS[] = {"ida.wasser", "Ida.Wasser (kWh)",  "flat:12",
                                            "block-a",    "Consommation mill", "mill_kwh"};
     const struct meter_options o = {

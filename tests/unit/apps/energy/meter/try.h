@@ -76,4 +76,53 @@ static inline char *try_text(const char *name, const char *text, const struct me
     return result;
 }
 
+/* "POINT mWh/share", with "-" for no share, a line a reading; then all findings. The texts are the
+ * files "a" and "b", which may be NULL. */
+static inline const char *try_shares(const char *a, const char *b, struct meter_options o)
+{
+    static char text[1 << 16];
+    char names[2][256];
+    const char *const paths[] = {names[0], names[1]};
+    struct meter *m = NULL;
+    struct errtext why;
+    struct meter_reading r;
+    struct buf out;
+    snprintf(names[0], sizeof names[0], "%s", try_file("a", a));
+    snprintf(names[1], sizeof names[1], "%s", try_file("b", b == NULL ? "" : b));
+    o.now_s = TRY_NOW;
+    buf_init(&out, sizeof text - 1);
+    if (failed(meter_open(paths, b == NULL ? 1 : 2, &o, &m, &why))) {
+        buf_printf(&out, "ERROR %s", why.text);
+    } else {
+        while (meter_faults(m) == 0 && meter_next(m, &r)) {
+            buf_printf(&out, "%s %lld/", meter_point_at(m, r.point)->name, (long long)r.mwh);
+            if (r.has_allocation) {
+                buf_printf(&out, "%lld\n", (long long)r.allocated_mwh);
+            } else {
+                buf_put_text(&out, "-\n");
+            }
+        }
+        findings_print(meter_findings(m), meter_faults(m) > 0 ? "FAULT " : "# ", &out);
+    }
+    memcpy(text, out.data, out.size);
+    text[out.size] = '\0';
+    buf_done(&out);
+    meter_free(m);
+    try_remove(names[0]);
+    try_remove(names[1]);
+    return text;
+}
+
+/* Whether a result of try_shares has exactly these readings, and a finding with these words. */
+static inline bool try_gives(const char *result, const char *readings, const char *words)
+{
+    const size_t size = strlen(readings);
+    const bool right = strncmp(result, readings, size) == 0 &&
+                       strchr("#FE", result[size]) != NULL && strstr(result, words) != NULL;
+    if (!right) {
+        fprintf(stderr, "got:\n%s\n", result);
+    }
+    return right;
+}
+
 #endif
