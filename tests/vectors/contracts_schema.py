@@ -46,7 +46,13 @@ PLANTED = [("on e(", "on g(", "events.e: gone"),
 
 
 def schema(path):
-    return json.loads(subprocess.check_output([sys.argv[1], "contract", "schema", path, "--json"]))
+    """Without the records that no event or table has, which programs never see."""
+    whole = json.loads(subprocess.check_output([sys.argv[1], "contract", "schema", path, "--json"]))
+    seen = {**whole, "records": []}
+    while more := [record for record in whole.get("records", []) if record not in seen["records"]
+                   and f'"record": "{record["name"]}"' in json.dumps(seen)]:
+        seen["records"] += more
+    return seen
 
 
 def accepts(new, old):

@@ -194,7 +194,12 @@ test(
 # Programs written against the released contracts still fit the delivered ones.
 test('contracts_bank', python, args: [files('contracts_bank.py'), concordat], suite: 'vectors', timeout: 120)
 test('contracts_tax', python, args: [files('contracts_tax.py'), concordat], suite: 'vectors', timeout: 120)
-foreach name : ['contracts_forgetting_care', 'contracts_forgetting_community', 'contracts_forgetting_tax']
+foreach name : [
+  'contracts_community_days',
+  'contracts_forgetting_care',
+  'contracts_forgetting_community',
+  'contracts_forgetting_tax',
+]
   test(name, python, args: [files(name + '.py'), concordat], suite: 'vectors', timeout: 120)
 endforeach
 test('contracts_care_growth', python, args: [files('contracts_care_growth.py'), concordat], suite: 'vectors', timeout: 120)

@@ -136,17 +136,31 @@ def certificates(_w, t, h):
     yield "account expired", to(h.grid)
 
 
-def community(_w, t, h):
+def community(w, t, h):
+    def producers_sell():
+        row = w.latest_row("community", "seller")
+        return bool(row) and row.value == "producers"
+
+    def buys(who):
+        return (who,) in t["member"] and (
+            producers_sell() or any(row.in_use for row in t["sale_prefixes"].values()))
+
     yield ("table energy_price member_fee monthly_fee surplus_price vat producer_vat fee_exempt "
-           "closed series", EVERYBODY)
-    yield "table meter_price", to(lambda x: t["point"]["used", x.meter].owner)
-    yield "table reading curve daily", to(lambda x: t["point"][x.side, x.meter].owner)
-    yield ("table monthly tariff stay", to(lambda x: t["point"]["used", x.meter].owner),
+           "exemption seller priced_from day_prices price_bands closed series", EVERYBODY)
+    yield "table allocation_key unsettled", EVERYBODY
+    yield "table supply pair_price", to(lambda x: t["point"]["made", x.meter].owner)
+    yield "table tariff", anyone(lambda _, who: (who,) in t["member"] and producers_sell())
+    yield "table meter_tax", anyone(lambda _, who: buys(who))
+    yield "table holding", anyone(lambda x, who: x.side == "made" and buys(who))
+    yield "table allocated", anyone(lambda _, who: (who,) in t["member"])
+    yield "table meter_price key_part", to(lambda x: t["point"]["used", x.meter].owner)
+    yield "table reading curve day_curve daily", to(lambda x: t["point"][x.side, x.meter].owner)
+    yield ("table monthly day_supply tariff meter_tax stay",
+           to(lambda x: t["point"]["used", x.meter].owner),
            to(lambda x: t["point"]["made", x.meter].owner))
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
     yield "table vat_paid, account vat_due", to(h.tax_office)
     yield f"table {RETENTION}", EVERYBODY
-    yield "table interval", to(h.organiser)
     yield "table interval_total", to(h.grid)
 
 
