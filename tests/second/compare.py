@@ -75,16 +75,19 @@ class Comparison:
         self.same("run", self.product("run", path), results)
         self.ends.update(result["outcome"]["end"] for result in results)
 
-    def everything(self, recorded: list[str], seed: int, rounds: int) -> None:
+    def everything(self, name: str, seed: int, rounds: int) -> None:
         self.check()
         stories = self.test()
-        if recorded:
+        if recorded := recorded_events(name):
             self.play(Run(self.contract), recorded)
             stories.append([json.loads(line) for line in recorded])
         for number in range(seed, seed + rounds):
             for i, story in enumerate([None, *stories]):
                 # Of a text's many tests a round takes every fourth.
                 if story and (i + number) % 4:
+                    continue
+                # A test file's contract has had the same random events.
+                if not story and name.endswith(".test"):
                     continue
                 inventor = Inventor(Run(self.contract), f"{number} {i}")
                 count = 25 * len(self.contract.header.events)
@@ -109,7 +112,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory() as folder:
             try:
                 comparison = Comparison(options.concordat, Path(folder), texts[name], ends)
-                comparison.everything(recorded_events(name), options.seed, options.rounds)
+                comparison.everything(name, options.seed, options.rounds)
             except (Difference, Failure) as difference:
                 differences += 1
                 kept = tempfile.mkdtemp(prefix="second-")
