@@ -305,7 +305,8 @@ int64_t clock_common_step(const struct clock_rows *c)
 int64_t clock_short_step(const struct clock_rows *c)
 {
     for (int64_t minutes = 1; minutes < QUARTER_S / MINUTE_S; minutes++) {
-        if (c->near[minutes] > (c->forward + c->backward) / 2) {
+        /* A single distance may be a mistyped time. */
+        if (c->near[minutes] > 1 && c->near[minutes] > (c->forward + c->backward) / 2) {
             return minutes * MINUTE_S;
         }
     }
