@@ -6,7 +6,8 @@
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/reading_issues.h"
-#include "apps/energy/billing/seller.h"
+#include "apps/energy/billing/seller_drafts.h"
+#include "apps/energy/import/settle.h"
 #include "apps/formats/text/name_list.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/recent_recovery.h"
@@ -30,7 +31,10 @@ struct closing {
     struct law law;
     struct seller seller;
     struct list_import parts;
-    int64_t gross[BILL_SIDES];
+    int64_t gross[BILL_SIDES]; /* of the community's documents */
+    int64_t sales_gross;       /* of the producers' */
+    size_t sale_count;
+    struct findings settling;
     json_t *parties[READING_ISSUES]; /* those with each issue */
     json_t *readings;                /* the issues by meter */
     bool refused;                    /* by --strict */
@@ -122,6 +126,65 @@ static err report_readings(struct closing *c)
     return err_ok();
 }
 
+/* Unsigned requests cannot settle the days first, because the amounts decide what they contain. */
+static err settle(struct closing *c)
+{
+    const struct given *g = c->law.session->given;
+    struct seller *s = &c->seller;
+    TRY(seller_read_unsettled(s));
+    if (s->unsettled_days > 0 && !given_has(g, "dry-run") && !given_has(g, "out")) {
+        const struct settle_request request = {.law = &c->law,
+                                               .signer = given_value(g, "as"),
+                                               .first = s->period.first,
+                                               .last =
+                                                   seller_month(s->period, s->period.months) - 1,
+                                               .quiet = g->json};
+        struct settle_result result;
+        TRY(settle_run(&request, &c->settling, &result));
+        if (!g->json) {
+            settle_print(&result);
+        }
+        TRY(seller_read_unsettled(s));
+    }
+    return seller_check_settled(s);
+}
+
+static err add_sales(struct closing *c, const struct seller_member *buyer)
+{
+    for (const struct seller_document *d = buyer->documents; d != NULL; d = d->next) {
+        if (d->producer == NULL) {
+            c->gross[d->invoice.self_billed] += d->invoice.net + d->invoice.tax;
+            continue;
+        }
+        c->sales_gross += d->invoice.net + d->invoice.tax;
+        c->sale_count++;
+        TRY(list_import_derive(&c->parts, (struct place){.file = buyer->party}, SELLER_SALE_EVENT,
+                               seller_arguments(c->seller.period, buyer->party, d->producer)));
+    }
+    return err_ok();
+}
+
+/* All sales come first, so that a member's last document knows what she has bought and sold. */
+static err plan_events(struct closing *c)
+{
+    struct seller *s = &c->seller;
+    TRY(seller_read_suppliers(s));
+    TRY(seller_try_others(s, s->period));
+    for (size_t i = 0; i < s->member_count; i++) {
+        TRY(seller_draft(s, s->period, s->members[i]));
+        TRY(add_sales(c, s->members[i]));
+    }
+    for (size_t i = 0; i < s->member_count; i++) {
+        const struct seller_member *one = s->members[i];
+        if (one->needs_closing) {
+            TRY(list_import_add(&c->parts, one->party,
+                                seller_month(s->period, s->period.months) - 1,
+                                seller_arguments(s->period, one->party, NULL)));
+        }
+    }
+    return err_ok();
+}
+
 static err close_period(struct closing *c, struct session *session, struct seller_period period)
 {
     const struct given *g = session->given;
@@ -136,6 +199,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check_retained(c));
     TRY(check(c));
+    TRY(settle(c));
     TRY(report_readings(c));
     c->refused = given_has(g, "strict") && json_array_size(c->readings) > 0;
     c->recovery =
@@ -143,17 +207,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
                                       "compare them with the invoices that were sent");
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
-    for (size_t i = 0; i < c->seller.member_count; i++) {
-        const struct seller_member *one = c->seller.members[i];
-        TRY(seller_draft(&c->seller, period, one));
-        for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
-            c->gross[d->invoice.self_billed] += d->invoice.net + d->invoice.tax;
-        }
-        if (one->documents != NULL) {
-            TRY(list_import_add(&c->parts, one->party, seller_month(period, period.months) - 1,
-                                seller_arguments(period, one->party)));
-        }
-    }
+    TRY(plan_events(c));
     return given_has(g, "dry-run") || c->refused ? err_ok() : list_import_submit(&c->parts);
 }
 
@@ -164,18 +218,28 @@ static void report(struct closing *c, const struct given *g)
     const bool dry = given_has(g, "dry-run") || given_has(g, "out") || c->refused;
     if (g->json) {
         show_json_line(json_pack(
-            "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO*}", "contract", c->law.name, "period",
-            period, "parties", (json_int_t)c->parts.row_count, "documents",
+            "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO* sI sI}", "contract", c->law.name, "period",
+            period, "parties", (json_int_t)(c->parts.row_count - c->parts.derived), "documents",
             (json_int_t)c->seller.document_count, "invoiced_cents", (json_int_t)c->gross[BILL_USED],
             "credited_cents", (json_int_t)c->gross[BILL_MADE], "rejected",
             (json_int_t)c->parts.rejected, "dry_run", dry, "refused", c->refused, "incomplete",
             c->parties[READING_GAPS], "estimated", c->parties[READING_SUBSTITUTES], "outside",
-            c->parties[READING_OUTSIDE], "readings", c->readings, "recovery", c->recovery));
+            c->parties[READING_OUTSIDE], "readings", c->readings, "recovery", c->recovery,
+            "producer_documents", (json_int_t)c->sale_count, "producer_invoiced_cents",
+            (json_int_t)c->sales_gross));
     } else if (c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
                c->parts.rejected);
     } else if (c->seller.document_count == 0) {
         printf("%s: nothing to bill\n", period);
+    } else if (c->sale_count > 0) {
+        printf("%s: %zu document%s %s: %s EUR invoiced by producers, %s EUR invoiced and %s EUR "
+               "credited by the community\n",
+               period, c->seller.document_count, c->seller.document_count == 1 ? "" : "s",
+               dry ? "to issue" : "issued",
+               locale_digits(a, c->sales_gross, EUR_DECIMALS, EUR_DECIMALS),
+               locale_digits(a, c->gross[BILL_USED], EUR_DECIMALS, EUR_DECIMALS),
+               locale_digits(a, c->gross[BILL_MADE], EUR_DECIMALS, EUR_DECIMALS));
     } else {
         printf("%s: %zu document%s %s: %s EUR invoiced, %s EUR credited to producers\n", period,
                c->seller.document_count, c->seller.document_count == 1 ? "" : "s",
@@ -203,6 +267,7 @@ static int run(const struct given *g)
     }
     c.readings = json_array();
     const err e = close_period(&c, &s, period);
+    (void)findings_report(&c.settling); /* a day that is left has failed the command */
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
         report(&c, g);
@@ -215,6 +280,7 @@ static int run(const struct given *g)
     for (size_t i = 0; i < READING_ISSUES; i++) {
         json_decref(c.parties[i]);
     }
+    findings_done(&c.settling);
     list_import_done(&c.parts);
     seller_done(&c.seller);
     law_done(&c.law);
@@ -229,6 +295,8 @@ const struct command COMMUNITY_CLOSE = {
     "Issue an energy community's invoices and credit notes\n\n"
     "PERIOD is a month (2026-07), a quarter (2026-Q3) or a year (2026). Each member\n"
     "gets one invoice and each producer one credit note, unless the amount is zero.\n"
+    "Where the producers sell, a member also gets an invoice from each of them, and\n"
+    "pays one amount for all. Days that are not settled yet are settled first.\n"
     "Documents cannot be deleted: check them first with `invoice write --draft`. Members with\n"
     "missing or estimated readings, or readings outside their membership, are named\n"
     "before anything is issued, also with --dry-run.\n\n"

@@ -93,12 +93,14 @@ static err save(struct bookkeeping *k, const char *path)
     return err_ok();
 }
 
-static err write_folder(struct bookkeeping *k, const char *folder, const struct sheet *sheets)
+static err write_folder(struct bookkeeping *k, const char *folder, const struct sheet *sheets,
+                        size_t count)
 {
     static const char *const NAMES[BOOKS_SHEETS] = {[BOOKS_JOURNAL] = "journal",
                                                     [BOOKS_VAT] = "vat",
                                                     [BOOKS_OPEN_AMOUNTS] = "open-amounts",
-                                                    [BOOKS_ACCOUNTS] = "accounts"};
+                                                    [BOOKS_ACCOUNTS] = "accounts",
+                                                    [BOOKS_PRODUCERS] = "producers"};
     struct arena *a = k->locale.arena;
     struct errtext *why = &k->law.session->why;
     const char *range = k->period;
@@ -108,11 +110,11 @@ static err write_folder(struct bookkeeping *k, const char *folder, const struct 
                              day_text(k, k->range.last));
     }
     TRY(output_make_folder(folder, why));
-    for (size_t i = 0; i < BOOKS_SHEETS; i++) {
+    for (size_t i = 0; i < count; i++) {
         csv_put(&k->locale, &sheets[i], &k->content);
         TRY(save(k, arena_printf(a, "%s/books-%s-%s.csv", folder, range, NAMES[i])));
     }
-    TRY(xlsx_put(&k->locale, sheets, BOOKS_SHEETS, &k->content, why));
+    TRY(xlsx_put(&k->locale, sheets, count, &k->content, why));
     return save(k, arena_printf(a, "%s/books-%s.xlsx", folder, range));
 }
 
@@ -124,9 +126,9 @@ static err write_files(struct bookkeeping *k, const struct books_report *r)
     if (folder == NULL && journal == NULL) {
         return err_ok();
     }
-    books_tables_make(r, &k->chart, &k->locale, sheets);
+    const size_t count = books_tables_make(r, &k->chart, &k->locale, sheets);
     if (folder != NULL) {
-        TRY(write_folder(k, folder, sheets));
+        TRY(write_folder(k, folder, sheets, count));
     }
     if (journal != NULL) {
         csv_put(&k->locale, &sheets[BOOKS_JOURNAL], &k->content);

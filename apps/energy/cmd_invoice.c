@@ -303,6 +303,7 @@ static err read_seller(struct billing *b, struct law *law, struct seller *seller
 {
     TRY(seller_open(law, b->period, &b->options, seller));
     TRY(seller_read(seller));
+    TRY(b->options.draft && !seller->partial ? seller_check_settled(seller) : err_ok());
     if (failed(seller_check_retained(seller))) {
         complain(EXIT_DONE, "warning: %s; only held and unpaid ones remain of this period",
                  law->session->why.text);

@@ -108,6 +108,7 @@ APPLICATIONS = [
     "member_dates", "community_books", "community_prices",
     "import_files", "list_import", "manager_input", "own_community", "residents", "seller",
     "handover", "operator_figures", "pending_versions",
+    "producer_sales",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
     "issued_documents", "issued_advices", "care_upgrade",

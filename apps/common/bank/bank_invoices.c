@@ -110,6 +110,17 @@ static void post(struct bank_invoices *all, const char *party, struct item item,
     (void)map_put(&all->by_party, bytes_text(party), newest);
 }
 
+static void post_all(struct bank_invoices *all, bool of_organiser, struct arena *a)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct bank_invoice *one = &all->list[i];
+        if ((one->payer == NULL || one->payee == NULL) == of_organiser) {
+            post(all, one->payer, (struct item){one, one->cents, NULL}, a);
+            post(all, one->payee, (struct item){one, -one->cents, NULL}, a);
+        }
+    }
+}
+
 err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *ret)
 {
     const struct rules_program *p = b->schema.program;
@@ -124,6 +135,9 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
             continue;
         }
         r.seller_key = bank_schema_key(&b->schema, t->name, "seller");
+        if (r.seller_key == SIZE_MAX) {
+            r.seller_key = bank_schema_key(&b->schema, t->name, "producer");
+        }
         r.side_key = bank_schema_key(&b->schema, t->name, "side");
         const char *table = arena_text(&b->arena, t->name);
         const char *date = bank_schema_has_date(&b->schema, table, "issued") ? "issued" : "due";
@@ -136,11 +150,10 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
             return e;
         }
     }
-    for (size_t i = 0; i < ret->count; i++) {
-        const struct bank_invoice *one = &ret->list[i];
-        post(ret, one->payer, (struct item){one, one->cents, NULL}, &b->arena);
-        post(ret, one->payee, (struct item){one, -one->cents, NULL}, &b->arena);
-    }
+    /* The organiser's own document is the last of its day, and has announced the debit. So it is
+     * cited first, before the text is full. */
+    post_all(ret, false, &b->arena);
+    post_all(ret, true, &b->arena);
     return err_ok();
 }
 

@@ -40,6 +40,8 @@ struct document_output {
     struct buf content, message;
     struct buf only_pdf; /* as issued, while the volume has one document */
     struct arena arena;
+    struct mail_enclosure *enclosures; /* for the next e-mail */
+    struct arena enclosure_arena;
     json_t *files;
 };
 
@@ -179,6 +181,7 @@ err output_open(const struct output_paths *paths, struct document_output **ret, 
     buf_init(&o->only_pdf, CONTENT_BYTES_MAX);
     buf_init(&o->message, CONTENT_BYTES_MAX);
     arena_init(&o->arena, CONTENT_BYTES_MAX);
+    arena_init(&o->enclosure_arena, CONTENT_BYTES_MAX);
     if (paths->folder != NULL || paths->pdf != NULL || paths->mail != NULL) {
         TRY(pdf_load(&o->writer, why));
     }
@@ -252,20 +255,40 @@ static err add_to_html(struct document_output *o, const struct document *d)
     return drain(o->html_fd, o->paths.html, &o->content, o->why);
 }
 
+static void enclose(struct document_output *o, const struct document *d, const struct mail *m)
+{
+    struct arena *a = &o->enclosure_arena;
+    struct mail_enclosure **end = &o->enclosures;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = arena_new(a, 1, sizeof **end);
+    **end = (struct mail_enclosure){arena_text(a, bytes_text(d->title)),
+                                    arena_text(a, bytes_text(m->file_name)), arena_copy(a, m->pdf),
+                                    NULL};
+}
+
 /* The PDF is in o->content. */
 static err save_mail(struct document_output *o, const struct document *d, const char *stem)
 {
     struct arena *a = d->locale.arena;
-    const struct mail m = {arena_printf(a, "%s.pdf", stem), buf_bytes(&o->content), time(NULL)};
+    const struct mail m = {arena_printf(a, "%s.pdf", stem), buf_bytes(&o->content), time(NULL),
+                           o->enclosures};
     const bool reachable = mail_address_valid(d->recipient.email);
+    /* A file of an earlier run would be sent too, perhaps to an address that was removed. */
+    (void)unlink(arena_printf(a, "%s/%s.%s", o->paths.mail, stem, reachable ? "pdf" : "eml"));
+    if (reachable && d->enclosed) {
+        enclose(o, d, &m);
+        return err_ok();
+    }
     if (reachable) {
         mail_put(d, &m, &o->message);
     } else {
         note_problem(o, &o->no_email, d);
         buf_put_bytes(&o->message, m.pdf);
     }
-    /* A file of an earlier run would be sent too, perhaps to an address that was removed. */
-    (void)unlink(arena_printf(a, "%s/%s.%s", o->paths.mail, stem, reachable ? "pdf" : "eml"));
+    o->enclosures = NULL;
+    arena_reset(&o->enclosure_arena);
     return output_save(arena_printf(a, "%s/%s.%s", o->paths.mail, stem, reachable ? "eml" : "pdf"),
                        &o->message, NULL, o->why);
 }
@@ -394,5 +417,6 @@ void output_free(struct document_output *o)
     buf_done(&o->only_pdf);
     buf_done(&o->message);
     arena_done(&o->arena);
+    arena_done(&o->enclosure_arena);
     free(o);
 }

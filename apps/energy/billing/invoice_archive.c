@@ -26,6 +26,7 @@ static void copy_listed(struct details d, struct invoice *in, struct arena *a)
         details_contact(d, "agent", agent);
         in->agent = agent;
     }
+    details_text(d, "delivered_to", &in->delivered_to);
     for (size_t i = 0; i < in->line_count; i++) {
         const struct details line = item(details_part(d, "lines"), i);
         lines[i] = in->lines[i];
@@ -40,6 +41,32 @@ static void copy_payment(struct details d, struct invoice *in)
     details_number(d, "carried", &in->carried);
     details_number(d, "smallest_debit", &in->smallest_debit);
     details_day(d, "debit_day", &in->debit_day);
+    if (in->joint.count > 0) {
+        details_number(d, "joint_payable", &in->joint.payable);
+    }
+}
+
+/* A record without it has false. */
+static void copy_flag(struct details d, const char *name, bool *flag)
+{
+    int64_t number = *flag;
+    if (d.restoring || *flag) {
+        details_number(d, name, &number);
+    }
+    *flag = number != 0;
+}
+
+/* The ledger's reasons and sums can be corrected later. */
+static void copy_line_details(struct details d, struct invoice *in, struct arena *a)
+{
+    struct invoice_line *lines = arena_new(a, in->line_count + 1, sizeof *lines);
+    copy_flag(d, "reasons_by_line", &in->reasons_by_line);
+    for (size_t i = 0; i < in->line_count; i++) {
+        lines[i] = in->lines[i];
+        details_text(d, arena_printf(a, "exemption_%zu", i), &lines[i].exemption);
+        copy_flag(d, arena_printf(a, "average_%zu", i), &lines[i].average);
+    }
+    in->lines = lines;
 }
 
 static void copy_days(struct details d, const char *name, struct invoice_days *days)
@@ -114,18 +141,24 @@ static const char *facts(const struct invoice *in, struct arena *a)
                         last, (long long)in->net, (long long)in->tax, in->line_count);
 }
 
-static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a,
+static err find_invoice(struct issuing *run, const struct invoice *in, struct arena *a,
                         struct issuing_plan *plan)
 {
     const struct archive_id id = {"invoice",
                                   in->short_number != NULL ? in->short_number : in->number,
                                   invoice_recipient(in)->party, facts(in, a)};
-    TRY(issuing_find(run, &id, plan));
+    return issuing_find(run, &id, plan);
+}
+
+static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a,
+                        struct issuing_plan *plan)
+{
+    TRY(find_invoice(run, in, a, plan));
     const char *number = own_number(plan, in, a);
     TRY(issuing_check_mandate(run, plan, invoice_debit_day(in),
                               in->self_billed ? &in->seller : &in->buyer));
     copy_listed((struct details){plan->details.listed, false}, in, a);
-    plan->complete = invoice_checks_pass(in);
+    plan->complete = !in->unfinished && invoice_checks_pass(in);
     plan->payee = invoice_issuer(in)->party;
     issuing_decide(run, plan);
     in->archived = plan->action == ISSUING_REPRINT;
@@ -134,12 +167,14 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     } else {
         json_object_clear(plan->details.state);
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
+        in->joint.payable -= plan->replaced_on != 0 ? in->joint.paid_since : 0;
         /* One direct debit collects all that she owes. */
         in->smallest_debit = bank_smallest_debit(run->request.law, run->today) - in->other_debt +
                              (in->earlier < 0 ? in->earlier : 0);
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);
+    copy_line_details((struct details){plan->details.state, in->archived}, in, a);
     copy_payment((struct details){plan->details.state, in->archived}, in);
     copy_profile((struct details){plan->details.state, in->archived}, in, a);
     if (number != NULL) {
@@ -148,7 +183,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
         in->number = number;
     }
     in->replaced_on = plan->replaced_on;
-    in->no_payment = plan->no_payment;
+    in->no_payment = plan->no_payment || in->unfinished;
     return err_ok();
 }
 
@@ -181,6 +216,21 @@ err invoice_archive_plan(struct issuing *run, struct invoice *invoices, size_t c
     }
     map_done(&by_number);
     return e;
+}
+
+err invoice_archive_restore(struct issuing *run, struct invoice *copy, struct arena *a,
+                            struct issuing_plan *plan)
+{
+    if (copy->draft || !run->archive.as_issuer || !run->request.writes) {
+        return err_ok();
+    }
+    TRY(find_invoice(run, copy, a, plan));
+    if (plan->entry.state == ARCHIVE_FOUND) {
+        copy_listed((struct details){plan->archived.listed, true}, copy, a);
+        copy_own_days((struct details){plan->archived.state, true}, copy, a);
+        copy_line_details((struct details){plan->archived.state, true}, copy, a);
+    }
+    return err_ok();
 }
 
 void invoice_archive_done(struct issuing_plan *plans, size_t count)

@@ -10,6 +10,11 @@
 err invoice_archive_plan(struct issuing *run, struct invoice *invoices, size_t count,
                          struct arena *a, struct issuing_plan **ret) ERR_MUST_USE;
 
+/* Gives a seller's copy the details of its original, if the profile is the issuer's and the archive
+ * has it. The copy refers to the all-zero plan, which the caller frees either way. */
+err invoice_archive_restore(struct issuing *run, struct invoice *copy, struct arena *a,
+                            struct issuing_plan *plan) ERR_MUST_USE;
+
 /* Accepts NULL. */
 void invoice_archive_done(struct issuing_plan *plans, size_t count);
 

@@ -7,6 +7,7 @@
 #include "apps/energy/invoice/letter.h"
 #include "apps/energy/invoice/register.h"
 #include "apps/formats/document/html.h"
+#include "apps/formats/document/pdf.h"
 #include "apps/formats/text/csv.h"
 #include "apps/formats/text/xlsx.h"
 #include "cli/common/command.h"
@@ -31,12 +32,20 @@ const char *invoice_file_stem(struct arena *a, const char *period, const struct 
     civil_day_print(in->first, first);
     const char *kind = in->self_billed ? "credit" : "invoice";
     const char *id = in->number;
+    if (in->passes_through) {
+        kind = in->seller.party;
+    }
     if (in->draft) {
         id = arena_printf(a, "draft-%s-%.7s", kind, first);
     } else if (in->short_number != NULL) {
         id = in->short_number;
     }
     return output_stem(a, arena_printf(a, "%s-%s-%s", period, invoice_recipient(in)->party, id));
+}
+
+const char *invoice_sales_stem(struct arena *a, const char *period, const struct sales *sales)
+{
+    return output_stem(a, arena_printf(a, "%s-%s-sales", period, sales->producer.party));
 }
 
 static err save(struct writing *w, const char *path)
@@ -106,6 +115,57 @@ static err write_invoice(struct writing *w, size_t index)
     return err_ok();
 }
 
+/* As one PDF, in the locale's arena. */
+static err bind_pdf(struct writing *w, const struct document *all, size_t count, struct bytes *ret)
+{
+    const struct pdf_writer *writer = NULL;
+    TRY(pdf_load(&writer, &w->why));
+    struct pdf *pdf = writer->create();
+    for (size_t i = 0; i < count; i++) {
+        (void)writer->add(pdf, &all[i]); /* the originals report a missing font */
+    }
+    const err e = writer->finish(pdf, &w->content, &w->why);
+    writer->destroy(pdf);
+    *ret = arena_copy(w->locale.arena, buf_bytes(&w->content));
+    buf_clear(&w->content);
+    return e;
+}
+
+/* Her own file has the overview and the copies that were issued since that day. */
+static err write_sales(struct writing *w, const struct sales *sales, int32_t since)
+{
+    struct arena *a = w->locale.arena;
+    const char *folder = w->options->out;
+    const char *stem = invoice_sales_stem(a, w->run->period, sales);
+    struct document *all = arena_new(a, sales->count + 1, sizeof *all);
+    size_t count = 1;
+    sales_letter(sales, &w->locale, &all[0]);
+    for (size_t i = 0; i < sales->count; i++) {
+        struct invoice copy = sales->copies[i];
+        copy.buyer.has_language = false;
+        if (copy.issued >= since) {
+            invoice_letter(&copy, &all[0].locale, &all[count++]);
+        }
+    }
+    if (count == 1) {
+        return err_ok();
+    }
+    if (folder != NULL || w->options->mail != NULL) {
+        TRY(bind_pdf(w, all, count, &all[0].pdf));
+    }
+    TRY(output_add(w->output, &all[0], stem));
+    if (folder != NULL) {
+        document_html_begin(&all[0], &w->content);
+        for (size_t i = 0; i < count; i++) {
+            document_html_add(&all[i], &w->content);
+        }
+        document_html_end(&w->content);
+        TRY(save(w, arena_printf(a, "%s/%s.html", folder, stem)));
+    }
+    arena_reset(a);
+    return err_ok();
+}
+
 /* Several sheets are a workbook. The tables in --out cover the whole period, so the invoices of
  * some members do not replace them. */
 static err write_table(struct writing *w, const char *path, const char *suffix,
@@ -168,6 +228,9 @@ static err write_all(struct writing *w)
         if (w->run->invoices[i].issued >= first) {
             TRY(write_invoice(w, i));
         }
+    }
+    for (size_t i = 0; i < w->run->sales_count; i++) {
+        TRY(write_sales(w, &w->run->sales[i], first));
     }
     TRY(output_finish(w->output));
     if (!options->json) {

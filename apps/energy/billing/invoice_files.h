@@ -5,6 +5,7 @@
 #include "apps/common/letters/issuing.h"
 #include "apps/energy/billing/bill_options.h"
 #include "apps/energy/invoice/journal.h"
+#include "apps/energy/invoice/sales.h"
 
 struct invoice_run {
     const char *period;   /* "2026-07", "2026-Q3" or "2026": the start of file names */
@@ -15,10 +16,15 @@ struct invoice_run {
     struct issuing_plan *plans;             /* with it, one for each invoice */
     const struct journal_payment *payments; /* of the period, for the journal */
     size_t payment_count;
+    const struct sales *sales; /* each gets an overview, followed by its copies */
+    size_t sales_count;
 };
 
 /* The name of an invoice's files in --out and --mail, without the extension. */
 const char *invoice_file_stem(struct arena *a, const char *period, const struct invoice *in);
+
+/* The same for a producer's overview. */
+const char *invoice_sales_stem(struct arena *a, const char *period, const struct sales *sales);
 
 /* Archives the new invoices without writing them. Fails like issuing_complete. */
 err invoice_files_issue(const struct invoice_run *run, struct errtext *reterr) ERR_MUST_USE;

@@ -3,19 +3,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/energy/billing/line_details.h"
+#include "apps/energy/billing/seller_drafts.h"
 #include "base/limits.h"
 #include "base/require.h"
-#include "cli/common/submission.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
-#include "rules/tools/retention.h"
 
-enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400, YEAR_MIN = 2000, YEAR_MAX = 2200 };
-
-const char *const SELLER_ITEMS[INVOICE_ITEMS] = {
-    [ITEM_ENERGY] = "local",    [ITEM_SURPLUS] = "surplus", [ITEM_ENERGY_FEE] = "fee",
-    [ITEM_FIXED_FEE] = "fixed", [ITEM_CHARGE] = "charge",   [ITEM_EXCISE] = "excise"};
+enum { KEY_BYTES_MAX = 1 << 16, DAY_S = 86400, YEAR_MIN = 2000, YEAR_MAX = 2200 };
 
 /* ---- periods ---- */
 
@@ -63,10 +59,8 @@ static int32_t month_index(const struct seller *s, int32_t day)
 
 /* ---- rows ---- */
 
-typedef void row_handler(void *ctx, struct table_row *row);
-
-/* month: the first key, or NO_DAY for all rows. */
-static err read_rows(struct seller *s, const char *table, int32_t month, row_handler *on_row)
+err seller_read_rows(struct seller *s, const char *table, int32_t month,
+                     void (*on_row)(void *seller, struct table_row *row))
 {
     char key[CIVIL_DATE_TEXT_MAX];
     struct table_scan rows = {s->source.newest, table, NULL, ROWS_OPTIONAL, on_row, s};
@@ -78,18 +72,9 @@ static err read_rows(struct seller *s, const char *table, int32_t month, row_han
     return source_read(&s->source, &rows);
 }
 
-/* NULL if the field is absent. */
-static const char *copy_field(struct seller *s, struct table_row *row, const char *name)
-{
-    if (!field_has(row, name)) {
-        return NULL;
-    }
-    return arena_text(&s->month.arena, bytes_text(field_text(row, name)));
-}
-
 static bool is_production(struct table_row *row)
 {
-    return strcmp(field_text(row, "side"), "made") == 0;
+    return field_has(row, "side") && strcmp(field_text(row, "side"), "made") == 0;
 }
 
 static void *lookup_by_field(const struct map *map, struct table_row *row, const char *field)
@@ -97,17 +82,39 @@ static void *lookup_by_field(const struct map *map, struct table_row *row, const
     return map_get(map, bytes_text(field_text(row, field)));
 }
 
-/* NULL if the filter excludes the party. */
-static struct seller_member *add_member(struct seller *s, const char *party)
+struct seller_member *seller_party(const struct seller *s, const char *party)
 {
-    struct seller_member *member = map_get(&s->parties, bytes_text(party));
-    if (member == NULL && option_selects(&s->filter, party)) {
+    return map_get(&s->everybody, bytes_text(party));
+}
+
+static struct seller_member *add_party(struct seller *s, const char *party)
+{
+    struct seller_member *member = seller_party(s, party);
+    if (member == NULL) {
         member = arena_new(&s->month.arena, 1, sizeof *member);
         member->party = arena_text(&s->month.arena, bytes_text(party));
+        (void)map_put(&s->everybody, bytes_text(party), member);
+    }
+    return member;
+}
+
+/* A party whose own rows the reader sees, unlike those who only trade with her. */
+static struct seller_member *add_member(struct seller *s, const char *party)
+{
+    struct seller_member *member = add_party(s, party);
+    if (member->is_member) {
+        return member;
+    }
+    member->is_member = true;
+    member->selected = option_selects(&s->filter, party);
+    if (member->selected) {
         (void)map_put(&s->parties, bytes_text(party), member);
         s->members = (struct seller_member **)source_grow(
             &s->month.arena, (void *)s->members, s->member_count, sizeof(struct seller_member *));
         s->members[s->member_count++] = member;
+    } else {
+        member->next_other = s->others;
+        s->others = member;
     }
     return member;
 }
@@ -116,22 +123,21 @@ static void on_point(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     struct seller_member *owner = add_member(s, field_text(row, "owner"));
-    if (owner == NULL) {
-        return;
-    }
+    const char *name = arena_text(&s->month.arena, bytes_text(field_text(row, "meter")));
     struct seller_meter **end = &owner->meters;
     while (*end != NULL) {
         end = &(*end)->next;
     }
     *end = arena_new(&s->month.arena, 1, sizeof **end);
-    **end = (struct seller_meter){.name = copy_field(s, row, "meter"),
+    **end = (struct seller_meter){.name = name,
+                                  .owner = owner,
                                   .made = is_production(row),
                                   .since = field_day(row, "since"),
                                   .until = field_day(row, "until")};
     (void)map_put(&s->meters, bytes_text(field_text(row, "meter")), *end);
 }
 
-static struct seller_period period_of(struct table_row *row, const char *start)
+struct seller_period seller_period_of(struct table_row *row, const char *start)
 {
     const int64_t months = field_int(row, "months");
     struct seller_period period = {field_day(row, start), 1};
@@ -144,7 +150,7 @@ static struct seller_period period_of(struct table_row *row, const char *start)
 static void on_closed(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
-    const struct seller_period p = period_of(row, "start");
+    const struct seller_period p = seller_period_of(row, "start");
     if (p.months > s->period.months) {
         s->period = p;
     }
@@ -154,37 +160,81 @@ static void on_closed(void *ctx, struct table_row *row)
     }
 }
 
-static void on_document(void *ctx, struct table_row *row)
+static void append_document(struct seller_member *member, struct seller_document *d)
 {
-    struct seller *s = ctx;
-    struct seller_member *member = add_member(s, field_text(row, "who"));
-    if (member == NULL) {
-        return;
-    }
-    const struct seller_period p = period_of(row, "period");
-    struct seller_document *d = arena_new(&s->month.arena, 1, sizeof *d);
-    d->invoice = (struct invoice){.self_billed = is_production(row),
-                                  .draft = s->drafting,
-                                  .number = s->drafting ? NULL : copy_field(s, row, "number"),
-                                  .corrects = copy_field(s, row, "cites"),
-                                  .issued = field_day(row, "issued"),
-                                  .due = field_day(row, "due"),
-                                  .first = p.first,
-                                  .last = seller_month(p, p.months) - 1,
-                                  .net = field_money(row, "net"),
-                                  .tax = field_money(row, "tax"),
-                                  .contract = s->law->name};
-    d->revision = field_int(row, "revision");
-    d->standing = field_money(row, "standing");
-    d->payout = field_money(row, "payout");
     struct seller_document **end = &member->documents;
-    for (; *end != NULL; end = &(*end)->next) {
-        if ((*end)->invoice.first == p.first && (*end)->invoice.self_billed == is_production(row)) {
-            d->previous = *end;
-        }
+    while (*end != NULL) {
+        end = &(*end)->next;
     }
     *end = d;
-    s->document_count++;
+}
+
+struct seller_document *seller_add_document(struct seller *s, struct table_row *row)
+{
+    const bool is_sale = field_has(row, "producer");
+    const char *who = field_text(row, "who");
+    struct seller_member *member = is_sale ? add_party(s, who) : add_member(s, who);
+    struct seller_member *producer = is_sale ? add_party(s, field_text(row, "producer")) : NULL;
+    if (!member->selected && (producer == NULL || !producer->selected)) {
+        return NULL;
+    }
+    struct seller_document *d = document_rows_add(&s->index, row);
+    d->invoice.contract = s->law->name;
+    if (!is_sale) {
+        d->standing = field_money(row, "standing");
+        d->payout = field_money(row, "payout");
+        d->ends_closing = true;
+    }
+    if (member->selected) {
+        append_document(member, d);
+        s->document_count++;
+    }
+    if (producer != NULL && producer->selected) {
+        *(producer->sales == NULL ? &producer->sales : &producer->last_sale->next_sale) = d;
+        producer->last_sale = d;
+        producer->sale_count++;
+    }
+    s->has_documents = true;
+    return d;
+}
+
+static void on_document(void *ctx, struct table_row *row)
+{
+    (void)seller_add_document(ctx, row);
+}
+
+static void on_sale_standing(void *ctx, struct table_row *row)
+{
+    const struct seller *s = ctx;
+    const struct seller_member *member = lookup_by_field(&s->parties, row, "who");
+    const int32_t period = field_day(row, "period");
+    const int64_t revision = field_int(row, "revision");
+    for (struct seller_document *d = member == NULL ? NULL : member->documents; d != NULL;
+         d = d->next) {
+        if (d->invoice.first == period && d->revision == revision) {
+            d->standing = field_money(row, "standing");
+            d->payout = field_money(row, "payout");
+            d->ends_closing = field_true(row, "last");
+        }
+    }
+}
+
+/* By revision, so that those of one closing follow each other. Periods are in order already. */
+static void order_documents(struct seller_member *member)
+{
+    struct seller_document *rest = member->documents;
+    member->documents = NULL;
+    while (rest != NULL) {
+        struct seller_document *d = rest;
+        struct seller_document **place = &member->documents;
+        rest = d->next;
+        while (*place != NULL &&
+               ((*place)->invoice.first < d->invoice.first || (*place)->revision <= d->revision)) {
+            place = &(*place)->next;
+        }
+        d->next = *place;
+        *place = d;
+    }
 }
 
 static bool is_newer(struct table_row *row, const struct seller_document *d)
@@ -211,39 +261,10 @@ static void on_any_document(void *ctx, struct table_row *row)
     }
 }
 
-static void on_line(void *ctx, struct table_row *row)
+void seller_on_line(void *seller, struct table_row *row)
 {
-    struct seller *s = ctx;
-    const struct seller_member *member = lookup_by_field(&s->parties, row, "who");
-    if (member == NULL) {
-        return;
-    }
-    struct seller_document *d = member->documents;
-    while (d != NULL && (d->invoice.first != field_day(row, "period") ||
-                         d->invoice.self_billed != is_production(row) ||
-                         d->revision != field_int(row, "revision"))) {
-        d = d->next;
-    }
-    if (d == NULL) {
-        return;
-    }
-    struct invoice_line line = {.item = ITEM_CHARGE,
-                                .text = copy_field(s, row, "text"),
-                                .meter = copy_field(s, row, "meter"),
-                                .first = field_day(row, "first"),
-                                .last = field_day(row, "last"),
-                                .quantity = field_quantity(row, "energy"),
-                                .price = field_price(row, "price"),
-                                .net = field_money(row, "net"),
-                                .rate = field_rate(row, "rate"),
-                                .reverse = field_true(row, "reverse")};
-    for (enum invoice_item i = 0; i < INVOICE_ITEMS; i++) {
-        if (strcmp(field_text(row, "kind"), SELLER_ITEMS[i]) == 0) {
-            line.item = i;
-        }
-    }
-    d->lines = source_grow(&s->month.arena, d->lines, d->line_count, sizeof line);
-    d->lines[d->line_count++] = line;
+    struct seller *s = seller;
+    document_rows_add_line(&s->index, row);
 }
 
 static void on_stay(void *ctx, struct table_row *row)
@@ -327,88 +348,83 @@ static void on_pending_debit(void *ctx, struct table_row *row)
     }
 }
 
-/* ---- drafts ---- */
+/* ---- sales ---- */
 
-json_t *seller_arguments(struct seller_period period, const char *party)
+/* The producer is NULL if the reader does not see whose meter it is. */
+static void add_supplier(struct seller *s, struct table_row *row, const char *producer)
 {
-    char first[CIVIL_DATE_TEXT_MAX];
-    civil_day_print(period.first, first);
-    return json_pack("{ss si ss}", "period", first, "months", period.months, "who", party);
+    struct seller_member *buyer = add_party(s, field_text(row, "who"));
+    const int32_t month = field_day(row, "period");
+    if (producer == NULL) {
+        buyer->has_hidden_supplier = true;
+        return;
+    }
+    struct seller_member *seller = add_party(s, producer);
+    if (seller == buyer) {
+        return;
+    }
+    struct seller_supplier **end = &buyer->suppliers;
+    while (*end != NULL && strcmp((*end)->producer->party, producer) < 0) {
+        end = &(*end)->next;
+    }
+    if (*end == NULL || (*end)->producer != seller) {
+        struct seller_supplier *one = arena_new(&s->month.arena, 1, sizeof *one);
+        *one = (struct seller_supplier){.producer = seller, .next = *end};
+        *end = one;
+    }
+    (*end)->months |= 1U << civil_day_split(month).month;
+    seller->sells = s->has_sales = true;
 }
 
-static err add_draft_row(struct seller *s, const struct rules_program *p,
-                         const struct rules_row_change *c, struct arena *a)
+static void on_supply(void *ctx, struct table_row *row)
 {
-    const char *table = arena_text(a, rules_program_table(p, c->table)->name);
-    const bool is_line = strcmp(table, "line") == 0;
-    struct buf json;
-    if (c->removed || (!is_line && strcmp(table, "document") != 0)) {
+    struct seller *s = ctx;
+    const struct seller_meter *meter = lookup_by_field(&s->meters, row, "meter");
+    line_details_add_bands(s, row);
+    if (field_quantity(row, "energy") > 0) {
+        add_supplier(s, row, meter == NULL ? NULL : meter->owner->party);
+    }
+}
+
+/* Her invoice is taken back if she has no energy any more, or is no longer the seller. */
+static void on_sale_invoiced(void *ctx, struct table_row *row)
+{
+    add_supplier(ctx, row, field_text(row, "producer"));
+}
+
+err seller_read_suppliers(struct seller *s)
+{
+    for (int32_t n = 0; n < s->period.months; n++) {
+        TRY(seller_read_rows(s, "supply", seller_month(s->period, n), on_supply));
+        TRY(seller_read_rows(s, "sale_invoiced", seller_month(s->period, n), on_sale_invoiced));
+    }
+    return err_ok();
+}
+
+static void on_unsettled(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    const int32_t day = field_day(row, "day");
+    if (day >= s->period.first && day < seller_month(s->period, s->period.months)) {
+        s->unsettled_days++;
+    }
+}
+
+err seller_read_unsettled(struct seller *s)
+{
+    s->unsettled_days = 0;
+    return seller_read_rows(s, "unsettled", NO_DAY, on_unsettled);
+}
+
+err seller_check_settled(struct seller *s)
+{
+    if (s->unsettled_days == 0) {
         return err_ok();
     }
-    buf_init_in(&json, a, ROW_JSON_MAX);
-    buf_put_text(&json, "{\"key\":");
-    TRY(rules_key_print(p, c->key, &json));
-    buf_put_text(&json, ",\"row\":");
-    TRY(rules_row_print(p, c->table, c->row, &json));
-    buf_put_u8(&json, '}');
-    const struct table_scan rows = {p, table, NULL, ROWS_VISIBLE, is_line ? on_line : on_document,
-                                    s};
-    return source_take_row(&s->source, &rows, buf_bytes(&json));
-}
-
-/* A draft's amounts depend on no balance, and a member may not read the community's. */
-static int64_t no_balance(void *ctx, struct bytes account)
-{
-    return 0;
-}
-
-/* Before the floor a legal hold decides, and no client reads the register of holds. So the node is
- * asked, which then shows no effects, and the draft is computed as if there were no floor. */
-static err pass_floor(struct seller *s, const struct law_event *typed)
-{
-    struct session *session = s->source.session;
-    struct simulate_reply *r = NULL;
-    struct event event = {.contract = bytes_text(s->law->name),
-                          .action = typed->action,
-                          .args = typed->args,
-                          .has_legal_date = true,
-                          .legal_date = typed->legal};
-    const struct bytes signer =
-        typed->facts->signer_count > 0 ? typed->facts->signers[0] : bytes_text(s->organiser);
-    const struct body body = submission_body(session, signer, &event, 1);
-    TRY(submission_try(session, &body, typed->facts, &r));
-    TRY(r->accepted ? err_ok() : seller_check_retained(s));
-    mirror_ignore(s->mirror, RULES_FLOOR_TABLE);
-    return err_ok();
-}
-
-static err evaluate_closing(struct seller *s, struct law_event *typed, struct arena *a)
-{
-    struct rules_store store = *mirror_store(s->mirror);
-    struct rules_out out;
-    TRY(law_type_event(s->law, typed, a));
-    TRY(s->period.first < s->floors.earliest ? pass_floor(s, typed) : err_ok());
-    struct rules_event event = {.name = typed->action,
-                                .signers = typed->facts->signers,
-                                .signer_count = typed->facts->signer_count,
-                                .now = rules_time_of_ns(clock_system().wall_ns(NULL)),
-                                .args = typed->args};
-    if (s->month.today <= typed->legal) {
-        event.now.seconds = (((int64_t)typed->legal + 1) * DAY_S) + (DAY_S / 2);
-    }
-    store.balance = no_balance;
-    rules_apply(typed->program, &event, &store, a, &out);
-    TRY(mirror_failure(s->mirror));
-    if (out.end != RULES_ACCEPTED) {
-        return err_fail(&s->source.session->why, ERR_DENIED, "clause %s: %s%s",
-                        arena_text(a, out.clause), arena_text(a, out.why),
-                        rules_fault_name(out.fault));
-    }
-    s->drafting = true;
-    for (size_t i = 0; i < out.row_count; i++) {
-        TRY(add_draft_row(s, typed->program, &out.rows[i], a));
-    }
-    return err_ok();
+    return err_fail(&s->law->session->why, ERR_CONFLICT,
+                    "%s has %zu day%s not settled yet; run `concordat community settle %s`",
+                    seller_period_text(&s->month.arena, s->period), s->unsettled_days,
+                    s->unsettled_days == 1 ? " that is" : "s that are", s->law->name);
 }
 
 err seller_check_retained(const struct seller *s)
@@ -422,64 +438,6 @@ err seller_check_retained(const struct seller *s)
                     s->law->name, floor);
 }
 
-err seller_draft(struct seller *s, struct seller_period period, const struct seller_member *member)
-{
-    json_t *args = seller_arguments(period, member->party);
-    char *json = json_dumps(args, JSON_COMPACT);
-    struct law_event typed = {.action = bytes_text(SELLER_EVENT),
-                              .json = session_text(json),
-                              .has_legal = true,
-                              .legal = seller_month(period, period.months) - 1};
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
-    const err e = evaluate_closing(s, &typed, &a);
-    arena_done(&a);
-    free(json);
-    json_decref(args);
-    return e;
-}
-
-/* Once a draft needs data that is hidden from the reader, no further one is attempted. */
-static err draft_members(struct seller *s, struct seller_period period, bool *hidden)
-{
-    for (size_t i = 0; i < s->member_count; i++) {
-        if (!*hidden) {
-            const err e = seller_draft(s, period, s->members[i]);
-            *hidden = session_is_hidden(s->source.session, e);
-            if (failed(e) && !*hidden) {
-                return e;
-            }
-        }
-        s->members[i]->uncompared = *hidden;
-    }
-    return err_ok();
-}
-
-/* The period may have been billed in shorter ones; its open months then count singly. */
-static err draft_all(struct seller *s)
-{
-    TRY(seller_check_retained(s));
-    const int32_t effective = rules_program_facts(s->source.in_force)->effective;
-    bool divided = false;
-    bool hidden = false;
-    for (int32_t n = 0; n < s->period.months; n++) {
-        if (s->closed[n].months > 0) {
-            divided = true;
-        }
-    }
-    for (int32_t n = 0; n < s->period.months;) {
-        struct seller_period p = {seller_month(s->period, n), divided ? 1 : s->period.months};
-        if (s->closed[n].months > 0) {
-            p = s->closed[n];
-        }
-        n += p.months;
-        if (seller_month(p, p.months) > effective) {
-            TRY(draft_members(s, p, &hidden));
-        }
-    }
-    return err_ok();
-}
-
 /* ---- the period ---- */
 
 static err read_balance(struct seller *s, struct seller_member *member)
@@ -488,7 +446,7 @@ static err read_balance(struct seller *s, struct seller_member *member)
     const char *place = arena_printf(&s->month.arena, "wallet[\"%s\"]", member->party);
     struct buf key;
     size_t family = 0;
-    buf_init_in(&key, &s->month.arena, ROW_JSON_MAX);
+    buf_init_in(&key, &s->month.arena, KEY_BYTES_MAX);
     TRY(rules_account_key(s->source.newest, bytes_text(place), &key, &family,
                           &s->source.session->why));
     member->balance = store->balance(store->ctx, buf_bytes(&key));
@@ -509,9 +467,9 @@ static void find_gaps(const struct seller *s, struct seller_meter *meter)
 
 err seller_read_energy(struct seller *s)
 {
-    TRY(read_rows(s, "stay", NO_DAY, on_stay));
+    TRY(seller_read_rows(s, "stay", NO_DAY, on_stay));
     for (int32_t n = 0; n < s->period.months; n++) {
-        TRY(read_rows(s, "daily", seller_month(s->period, n), on_daily));
+        TRY(seller_read_rows(s, "daily", seller_month(s->period, n), on_daily));
     }
     for (size_t i = 0; i < s->member_count; i++) {
         struct seller_member *member = s->members[i];
@@ -525,26 +483,43 @@ err seller_read_energy(struct seller *s)
     return err_ok();
 }
 
-err seller_read(struct seller *s)
+static err read_documents(struct seller *s)
 {
-    TRY(read_rows(s, "closed", s->period.first, on_closed));
+    TRY(seller_read_rows(s, "closed", s->period.first, on_closed));
     for (int32_t n = 0; n < s->period.months; n++) {
         const int32_t month = seller_month(s->period, n);
-        TRY(read_rows(s, "closed", month, on_closed));
-        TRY(read_rows(s, "document", month, on_document));
-        TRY(read_rows(s, "line", month, on_line));
+        TRY(seller_read_rows(s, "closed", month, on_closed));
+        TRY(seller_read_rows(s, "document", month, on_document));
+        TRY(seller_read_rows(s, "line", month, seller_on_line));
+        TRY(seller_read_rows(s, "sale_document", month, on_document));
+        TRY(seller_read_rows(s, "sale_line", month, seller_on_line));
+        TRY(seller_read_rows(s, "sale_standing", month, on_sale_standing));
     }
     if (s->reissuing) {
-        TRY(read_rows(s, "document", NO_DAY, on_any_document));
+        TRY(seller_read_rows(s, "document", NO_DAY, on_any_document));
+        TRY(seller_read_rows(s, "sale_document", NO_DAY, on_any_document));
     }
+    return err_ok();
+}
+
+err seller_read(struct seller *s)
+{
+    TRY(read_documents(s));
+    TRY(seller_read_suppliers(s));
+    TRY(seller_read_unsettled(s));
+    TRY(line_details_read(s));
     TRY(seller_read_energy(s));
-    TRY(read_rows(s, "bank_batch", NO_DAY, on_batch));
-    TRY(read_rows(s, "bank_item", NO_DAY, on_bank_item));
-    TRY(read_rows(s, "bank_asked", NO_DAY, on_pending_debit));
+    TRY(seller_read_rows(s, "bank_batch", NO_DAY, on_batch));
+    TRY(seller_read_rows(s, "bank_item", NO_DAY, on_bank_item));
+    TRY(seller_read_rows(s, "bank_asked", NO_DAY, on_pending_debit));
     for (size_t i = 0; i < s->member_count; i++) {
         TRY(read_balance(s, s->members[i]));
+        if (s->members[i]->suppliers != NULL) {
+            order_documents(s->members[i]);
+        }
     }
-    return s->period.first < s->floors.earliest && s->document_count > 0 ? err_ok() : draft_all(s);
+    const bool is_remainder = s->period.first < s->floors.earliest && s->has_documents;
+    return is_remainder || s->unsettled_days > 0 ? err_ok() : seller_draft_all(s);
 }
 
 bool seller_supports(const struct law *law)
@@ -568,6 +543,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
                            .period = period,
                            .filter = options->members,
                            .reissuing = options->reissue,
+                           .index = {.arena = &ret->month.arena},
                            .mirror = mirror_new(law->session, law->programs[0]),
                            .source = {.session = law->session,
                                       .month = &ret->month,
@@ -584,7 +560,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
     }
     TRY(law_in_force(law, period.first, &ret->source.in_force));
     TRY(retention_read_floors(law, NULL, &ret->floors));
-    TRY(read_rows(ret, "point", NO_DAY, on_point));
+    TRY(seller_read_rows(ret, "point", NO_DAY, on_point));
     const char *organiser = source_party(&ret->source, "organiser");
     const char *supplier = source_party(&ret->source, "supplier");
     ret->organiser = organiser == NULL ? "" : organiser;
@@ -603,7 +579,11 @@ void seller_done(struct seller *s)
 {
     mirror_free(s->mirror);
     map_done(&s->parties);
+    map_done(&s->everybody);
     map_done(&s->meters);
+    map_done(&s->meter_reasons);
+    map_done(&s->bands);
+    document_rows_done(&s->index);
     map_done(&s->batches);
     bill_done(&s->month);
     *s = (struct seller){0};

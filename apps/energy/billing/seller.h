@@ -1,14 +1,16 @@
-/* A billing period of a contract in which the community is the seller (contracts/community.rules).
+/* A billing period of a contract from the template `community`: its members, with their energy and
+ * their documents. The seller of a document is the community, a producer in whose name it issues
+ * it, or a producer whom it credits by self-billing.
  *
- * Drafts come from evaluating the contract's own closing event locally, so nothing here computes an
- * amount. Units are those of apps/energy/bill/bill.h. */
+ * Nothing here computes an amount; see seller_drafts.h. Units are those of apps/energy/bill/bill.h.
+ */
 #ifndef APPS_ENERGY_BILLING_SELLER_H
 #define APPS_ENERGY_BILLING_SELLER_H
 
 #include "apps/common/retention/retention.h"
 #include "apps/energy/billing/bill_options.h"
 #include "apps/energy/billing/bill_source.h"
-#include "apps/energy/invoice/invoice.h"
+#include "apps/energy/billing/document_rows.h"
 
 #define SELLER_EVENT "close_part"
 
@@ -26,18 +28,8 @@ const char *seller_period_text(struct arena *a, struct seller_period p);
 /* The first day of its month n, from 0; with n = p.months, the day after the period. */
 int32_t seller_month(struct seller_period p, int32_t n);
 
-/* The contract's name of each enum invoice_item. */
-extern const char *const SELLER_ITEMS[INVOICE_ITEMS];
-
-struct seller_document {
-    struct invoice invoice; /* as recorded: without contacts, lines, usage and payment */
-    struct invoice_line *lines;
-    size_t line_count;
-    int64_t revision, standing, payout;
-    int64_t charged_later; /* by the member's newer documents; read only for a reissue */
-    const struct seller_document *previous; /* the one that it corrects, or NULL */
-    struct seller_document *next;
-};
+/* From a row's field `months` and the named first day. */
+struct seller_period seller_period_of(struct table_row *row, const char *start);
 
 /* An earlier membership of a meter. */
 struct seller_stay {
@@ -59,6 +51,7 @@ struct seller_days {
 
 struct seller_meter {
     const char *name;
+    const struct seller_member *owner;
     bool made;
     int32_t since, until;
     const struct seller_stay *stays;
@@ -66,6 +59,13 @@ struct seller_meter {
     bool whole[SELLER_DAYS_MAX]; /* by day of the period: it has all its readings */
     struct bill_day months[SELLER_MONTHS_MAX];
     struct seller_meter *next;
+};
+
+/* A producer who has supplied or billed a member. */
+struct seller_supplier {
+    const struct seller_member *producer;
+    uint32_t months; /* bit 1 for January */
+    struct seller_supplier *next;
 };
 
 struct seller_member {
@@ -77,6 +77,17 @@ struct seller_member {
     int32_t debit_day;
     bool issues[READING_ISSUES]; /* of any of her meters */
     bool uncompared;             /* the reader may not see all that a draft needs */
+    bool selected;               /* by the filter; the others have only meters and suppliers */
+    bool needs_closing;          /* SELLER_EVENT would change something for her */
+    struct seller_supplier *suppliers; /* in order of party */
+    bool has_hidden_supplier;          /* the reader does not see whose meter supplied her */
+    bool sells;                        /* she is somebody's supplier */
+    struct seller_document *sales;     /* in her name, linked by next_sale */
+    size_t sale_count;
+    /* private */
+    bool is_member;
+    struct seller_document *last_sale;
+    struct seller_member *next_other;
 };
 
 struct seller {
@@ -88,14 +99,19 @@ struct seller {
     size_t member_count, document_count;
     struct map parties;      /* the members by name */
     bool partial;            /* the reader does not see all members */
+    size_t unsettled_days;   /* with any, nothing is drafted */
     struct bill_month month; /* has the arena of all the above, and today's date */
     /* private */
     struct bill_source source;
     struct seller_period closed[SELLER_MONTHS_MAX]; /* by their first month */
     struct retention_floors floors;                 /* of the invoices, then of the readings */
-    struct map meters, batches;
+    struct map everybody, meters, batches;
+    struct seller_member *others; /* the members that the filter excludes */
+    struct document_rows_index index;
+    const struct seller_reason *reasons; /* this and the two maps belong to line_details.c */
+    struct map meter_reasons, bands;
     struct mirror *mirror;
-    bool drafting, reissuing;
+    bool reissuing, has_documents, has_sales;
 };
 
 /* Whether the contract has this model. */
@@ -118,14 +134,27 @@ bool seller_meter_takes_part(const struct seller_meter *meter, int32_t day);
 /* CONFLICT if the period lies before the invoices' retention floor. */
 err seller_check_retained(const struct seller *s) ERR_MUST_USE;
 
-/* Adds the documents that closing a period would issue to the member, even if it is not over yet.
- * DENIED: the contract would reject it, or data is hidden. CONFLICT: the period lies before the
- * retention floor, and no legal hold keeps it open. */
-err seller_draft(struct seller *s, struct seller_period period,
-                 const struct seller_member *member) ERR_MUST_USE;
+/* Reads who has supplied whom. seller_read includes it. */
+err seller_read_suppliers(struct seller *s) ERR_MUST_USE;
 
-/* The arguments of SELLER_EVENT, a new object. */
-json_t *seller_arguments(struct seller_period period, const char *party);
+/* Sets `unsettled_days`. seller_read includes it. */
+err seller_read_unsettled(struct seller *s) ERR_MUST_USE;
+
+/* After that. CONFLICT, with the command to run, if a day of the period is not settled. */
+err seller_check_settled(struct seller *s) ERR_MUST_USE;
+
+/* Any party that was read, also one that the filter excludes; or NULL. */
+struct seller_member *seller_party(const struct seller *s, const char *party);
+
+/* ---- for the other files that fill a struct seller ---- */
+
+/* month: the first key, or NO_DAY for all rows. A table that is missing or hidden has none. */
+err seller_read_rows(struct seller *s, const char *table, int32_t month,
+                     void (*on_row)(void *seller, struct table_row *row)) ERR_MUST_USE;
+
+/* Each takes a row of the community's or of the producers' table. NULL: the filter excludes it. */
+struct seller_document *seller_add_document(struct seller *s, struct table_row *row);
+void seller_on_line(void *seller, struct table_row *row);
 
 /* Accepts an all-zero struct. */
 void seller_done(struct seller *s);

@@ -6,58 +6,23 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/invoice_archive.h"
 #include "apps/energy/billing/invoice_files.h"
+#include "apps/energy/billing/line_details.h"
 #include "apps/energy/billing/own_days.h"
 #include "apps/energy/billing/reading_issues.h"
+#include "apps/energy/billing/seller_output.h"
 #include "apps/energy/billing/seller_payment.h"
-#include "apps/energy/import/member_points.h"
 #include "apps/formats/text/name_list.h"
 #include "base/require.h"
 #include "cli/common/show.h"
 
-enum notice {
-    NOTICE_OPEN,
-    NOTICE_CORRECTED,
-    NOTICE_GAPS,
-    NOTICE_SUBSTITUTES,
-    NOTICE_OUTSIDE,
-    NOTICE_UNCOMPARED,
-    NOTICES
-};
-
-static const struct {
-    const char *code, *text;
-} NOTICE_TEXTS[NOTICES] = {
+const struct notice_text NOTICE_TEXTS[NOTICES] = {
     {"open", "not billed yet; close the period"},
     {"corrected", "the amounts have changed since they were billed; close the period again"},
+    {"unsettled", "days of the period are not settled yet; run `concordat community settle`"},
     {"gaps", "readings are missing on some days"},
     {"substitutes", "some readings are estimated or provisional"},
     {"outside", "readings outside the membership are billed; import the meter files again"},
     {"uncompared", "this profile cannot check whether the documents are up to date"},
-};
-
-/* One party's part of the output. Arrays of two are by enum bill_side. */
-struct statement {
-    const struct seller_member *member;
-    struct contact contact;
-    const struct invoice *invoices;
-    size_t count;
-    struct bill_day energy[BILL_SIDES];
-    int64_t net[BILL_SIDES], gross[BILL_SIDES];
-    bool notices[NOTICES];
-};
-
-struct output {
-    const struct bill_options *options;
-    const struct seller *seller;
-    struct arena *arena;
-    const char *period;
-    struct contact community;
-    struct points_list points; /* the meters of the member list */
-    struct map numbers;        /* their numbers by pseudonym */
-    struct invoice *invoices;
-    struct issuing_plan *plans; /* one for each invoice */
-    struct statement *statements;
-    size_t invoice_count, count;
 };
 
 /* ---- invoices ---- */
@@ -94,24 +59,13 @@ static const char *meter_number(const struct output *o, const struct seller_memb
 static struct invoice_line *set_lines(const struct output *o, const struct seller_document *d,
                                       struct invoice *in)
 {
-    const size_t before = d->previous == NULL ? 0 : d->previous->line_count;
-    struct invoice_line *lines = arena_new(o->arena, d->line_count + before + 1, sizeof *lines);
-    for (size_t i = 0; i < d->line_count; i++) {
-        lines[in->line_count++] = d->lines[i];
-    }
-    for (size_t i = 0; i < before; i++) {
-        struct invoice_line *l = &lines[in->line_count++];
-        *l = d->previous->lines[i];
-        l->billed_before = true;
-        l->quantity = -l->quantity;
-        l->net = -l->net;
-    }
+    struct invoice_line *lines = document_rows_restate(d, o->arena, in);
+    line_details_set(o->seller, d, in, lines);
     for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
         if (l->first == in->first && l->last == in->last) {
             l->first = l->last = 0;
         }
     }
-    in->lines = lines;
     return lines;
 }
 
@@ -129,10 +83,21 @@ static struct bill_day energy_between(const struct seller *s, const struct selle
     return sum;
 }
 
-/* The readings are today's, so they are left out once they differ from the document's lines.
- * Returns whether they agree. */
-static bool set_usage(const struct output *o, const struct seller_member *one, struct invoice *in)
+/* Whether no later closing or draft of its period follows. */
+static bool is_latest(const struct seller_document *d)
 {
+    const struct seller_document *x = seller_payment_last(d)->next;
+    while (x != NULL && x->invoice.first != d->invoice.first) {
+        x = x->next;
+    }
+    return x == NULL || d->invoice.draft;
+}
+
+/* The readings are today's, so they are left out once they differ from what was billed. Returns
+ * whether they agree. */
+static bool set_usage(const struct output *o, const struct seller_document *d, struct invoice *in)
+{
+    const struct seller_member *one = seller_party(o->seller, d->who);
     size_t count = 0;
     int64_t difference = 0;
     for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
@@ -150,9 +115,120 @@ static bool set_usage(const struct output *o, const struct seller_member *one, s
     for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
         difference -= l->item == ITEM_ENERGY && !l->billed_before ? l->quantity : 0;
     }
+    /* Where producers sell, no one document has all her energy. */
+    const bool agree = one->suppliers != NULL || one->sells ? is_latest(d) : difference == 0;
     in->usage = usage;
-    in->usage_count = difference == 0 ? in->usage_count : 0;
-    return difference == 0;
+    in->usage_count = agree && !in->passes_through ? in->usage_count : 0;
+    return agree;
+}
+
+/* Her consuming meters of the document's period. */
+static const char *delivery_points(const struct output *o, const struct seller_member *buyer,
+                                   const struct invoice *in)
+{
+    const char *all = NULL;
+    for (const struct seller_meter *m = buyer->meters; m != NULL; m = m->next) {
+        int32_t day = in->first;
+        while (day <= in->last && !seller_meter_takes_part(m, day)) {
+            day++;
+        }
+        if (!m->made && (day <= in->last || m->issues[READING_OUTSIDE].count > 0)) {
+            const char *number = meter_number(o, buyer, m->name);
+            all = all == NULL ? number : arena_printf(o->arena, "%s, %s", all, number);
+        }
+    }
+    return all;
+}
+
+/* All but the payment. */
+static struct invoice make_invoice(const struct output *o, const struct seller_document *d)
+{
+    const struct seller_member *recipient = seller_party(o->seller, d->who);
+    const struct seller_member *meter_owner = recipient;
+    const struct contact contact = contacts_find(o->people, d->who, o->arena);
+    struct invoice in = d->invoice;
+    in.seller = in.self_billed ? contact : o->community;
+    in.buyer = in.self_billed ? o->community : contact;
+    if (d->producer != NULL) {
+        meter_owner = seller_party(o->seller, d->producer);
+        in.seller = contacts_find(o->people, d->producer, o->arena);
+        in.agent = &o->community;
+        in.delivered_to = delivery_points(o, recipient, &in);
+    }
+    struct invoice_line *lines = set_lines(o, d, &in);
+    if (set_usage(o, d, &in)) {
+        own_days_set(recipient, &in, lines);
+    }
+    for (struct invoice_line *l = lines; l < lines + in.line_count; l++) {
+        l->meter = meter_number(o, meter_owner, l->meter);
+    }
+    return in;
+}
+
+/* Adds the documents that begin with `first` and are paid together, and returns the next one. */
+static const struct seller_document *add_closing(struct output *o, struct statement *st,
+                                                 const struct seller_document *first)
+{
+    const struct seller_document *last =
+        first->producer == NULL ? first : seller_payment_last(first);
+    struct invoice *invoices = &o->invoices[o->invoice_count];
+    /* Before the floor, the end of a closing may be forgotten. */
+    const bool unfinished = !first->invoice.draft && !last->ends_closing &&
+                            first->invoice.first >= o->seller->floors.earliest;
+    size_t count = 0;
+    st->notices[NOTICE_OPEN] |= unfinished;
+    for (const struct seller_document *d = first; d != last->next; d = d->next) {
+        st->notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
+        if (!d->invoice.draft || o->options->draft) {
+            require(o->invoice_count + count < o->seller->document_count);
+            struct invoice *in = &invoices[count++];
+            *in = make_invoice(o, d);
+            in->unfinished = unfinished;
+            st->net[in->self_billed] += in->net;
+            st->gross[in->self_billed] += in->net + in->tax;
+        }
+    }
+    o->invoice_count += count;
+    st->count += count;
+    if (!first->invoice.draft && first->producer == NULL) {
+        seller_payment_set(st->member, first, invoices);
+    } else if (!first->invoice.draft && !unfinished) {
+        seller_payment_set_joint(st->member, last, invoices, count);
+    }
+    return last->next;
+}
+
+static void add_sales(struct output *o, struct statement *st)
+{
+    const struct seller_period period = o->seller->period;
+    struct sales sales = {.producer = st->contact,
+                          .community = o->community,
+                          .first = period.first,
+                          .last = seller_month(period, period.months) - 1,
+                          .copies = o->copies + o->copy_count,
+                          .own = st->gross[BILL_USED] - st->gross[BILL_MADE]};
+    for (const struct seller_document *d = st->member->sales; d != NULL; d = d->next_sale) {
+        st->notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
+        if (!d->invoice.draft || o->options->draft) {
+            struct invoice *copy = &o->copies[o->copy_count++];
+            *copy = make_invoice(o, d);
+            copy->sellers_copy = true;
+            sales_add(&sales.totals, copy, o->arena);
+            sales.gross += copy->net + copy->tax;
+            sales.count++;
+        }
+    }
+    if (sales.count > 0) {
+        o->sales[o->sales_count] = sales;
+        st->sales = &o->sales[o->sales_count++];
+    }
+}
+
+/* A profile that cannot draft still sees that she has traded, and that nothing is issued. */
+static bool awaits_documents(const struct seller_member *one)
+{
+    return one->uncompared && one->documents == NULL && one->sales == NULL &&
+           (one->sells || one->has_hidden_supplier);
 }
 
 static void add_statement(struct output *o, const struct seller_member *one, struct contact contact)
@@ -161,150 +237,26 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         .member = one,
         .contact = contact,
         .invoices = o->invoices + o->invoice_count,
-        .notices = {[NOTICE_GAPS] = one->issues[READING_GAPS] && !one->uncompared,
+        .notices = {[NOTICE_OPEN] = awaits_documents(one),
+                    [NOTICE_UNSETTLED] = o->seller->unsettled_days > 0,
+                    [NOTICE_GAPS] = one->issues[READING_GAPS] && !one->uncompared,
                     [NOTICE_SUBSTITUTES] = one->issues[READING_SUBSTITUTES],
                     [NOTICE_OUTSIDE] = one->issues[READING_OUTSIDE] && !one->uncompared,
                     [NOTICE_UNCOMPARED] = one->uncompared}};
-    for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
-        st.notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
-        if (d->invoice.draft && !o->options->draft) {
-            continue;
-        }
-        require(o->invoice_count < o->seller->document_count);
-        struct invoice *in = &o->invoices[o->invoice_count++];
-        *in = d->invoice;
-        in->seller = in->self_billed ? contact : o->community;
-        in->buyer = in->self_billed ? o->community : contact;
-        struct invoice_line *lines = set_lines(o, d, in);
-        if (set_usage(o, one, in)) {
-            own_days_set(one, in, lines);
-        }
-        for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
-            l->meter = meter_number(o, one, l->meter);
-        }
-        if (!in->draft) {
-            seller_payment_set(one, d, in);
-        }
-        st.count++;
-        st.net[in->self_billed] += in->net;
-        st.gross[in->self_billed] += in->net + in->tax;
+    for (const struct seller_document *d = one->documents; d != NULL;) {
+        d = add_closing(o, &st, d);
     }
+    add_sales(o, &st);
     for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
         const struct bill_day sum = energy_between(o->seller, m, INT32_MIN, INT32_MAX);
         st.energy[m->made].read |= sum.read;
         st.energy[m->made].energy += sum.energy;
         st.energy[m->made].local += sum.local;
     }
-    if (one->documents != NULL || st.energy[BILL_USED].read || st.energy[BILL_MADE].read ||
-        one->issues[READING_GAPS]) {
+    if (one->documents != NULL || one->sales != NULL || st.energy[BILL_USED].read ||
+        st.energy[BILL_MADE].read || one->issues[READING_GAPS]) {
         o->statements[o->count++] = st;
     }
-}
-
-/* ---- JSON ---- */
-
-static json_t *text_json(const char *text)
-{
-    return text == NULL || text[0] == '\0' ? json_null() : show_text(bytes_text(text));
-}
-
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return json_stringn(text, civil_day_print(day, text));
-}
-
-static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone)
-{
-    const json_int_t sign = undone ? -1 : 1;
-    json_t *all = json_array();
-    for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
-        if (l->billed_before == undone) {
-            json_array_append_new(
-                all,
-                json_pack("{ss so so so so sI ss sI ss sb}", "kind", SELLER_ITEMS[l->item], "meter",
-                          text_json(l->meter), "text", text_json(l->text), "first",
-                          day_json(l->first == 0 ? in->first : l->first), "last",
-                          day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->quantity,
-                          "eur_per_kwh", locale_digits(a, l->price, PRICE_DECIMALS, 0), "net_cents",
-                          sign * l->net, "vat_pct", locale_digits(a, l->rate, RATE_DECIMALS, 0),
-                          "reverse_charge", l->reverse));
-        }
-    }
-    return all;
-}
-
-static const char *kind_of(const struct invoice *in)
-{
-    if (in->net + in->tax < 0) {
-        return "credit_note";
-    }
-    if (in->corrects == NULL) {
-        return "invoice";
-    }
-    return in->net + in->tax > 0 ? "debit_note" : "correction";
-}
-
-static json_t *archive_json(const struct issuing_plan *plan)
-{
-    const json_int_t revision = plan->entry.state == ARCHIVE_FOUND ? plan->entry.revision : 0;
-    return json_pack("{sI sb}", "revision", revision, "outdated", plan->outdated);
-}
-
-static json_t *documents_json(const struct output *o, const struct statement *st, bool sold)
-{
-    json_t *all = json_array();
-    for (const struct invoice *in = st->invoices; in < st->invoices + st->count; in++) {
-        if (in->self_billed == sold) {
-            json_array_append_new(
-                all,
-                json_pack("{ss sb so so so so sI sI sI sI so so so so}", "kind", kind_of(in),
-                          "draft", in->draft, "number", text_json(in->number), "cites",
-                          text_json(in->corrects), "issued", day_json(in->issued), "due",
-                          day_json(in->due), "net_cents", (json_int_t)in->net, "vat_cents",
-                          (json_int_t)in->tax, "gross_cents", (json_int_t)in->net + in->tax,
-                          "payable_cents",
-                          (json_int_t)(in->settled_with == NULL ? invoice_payable(in) : 0), "file",
-                          text_json(invoice_file_stem(o->arena, o->period, in)), "lines",
-                          lines_json(o->arena, in, false), "undone", lines_json(o->arena, in, true),
-                          "archive", archive_json(&o->plans[in - o->invoices])));
-        }
-    }
-    return all;
-}
-
-static json_t *energy_json(const struct bill_day *e)
-{
-    return e->read ? json_pack("{sI sI}", "mwh", (json_int_t)e->energy, "local_mwh",
-                               (json_int_t)e->local)
-                   : json_null();
-}
-
-static json_t *statement_json(const struct output *o, const struct statement *st)
-{
-    const struct seller *s = o->seller;
-    const json_int_t balance = st->member->balance;
-    json_t *notices = json_array();
-    json_t *readings = json_array();
-    if (!st->member->uncompared) {
-        reading_issues_append(st->member, readings);
-    }
-    for (size_t i = 0; i < NOTICES; i++) {
-        if (st->notices[i]) {
-            json_array_append_new(notices, json_pack("{ss ss}", "code", NOTICE_TEXTS[i].code,
-                                                     "text", NOTICE_TEXTS[i].text));
-        }
-    }
-    return json_pack(
-        "{ss so si so ss so so sI sI sI sI sI sI so so so so so}", "contract", s->law->name,
-        "period", day_json(s->period.first), "months", s->period.months, "today",
-        day_json(s->month.today), "party", st->member->party, "name", text_json(st->contact.name),
-        "notices", notices, "bought_gross_cents", (json_int_t)st->gross[BILL_USED],
-        "sold_net_cents", (json_int_t)st->net[BILL_MADE], "sold_gross_cents",
-        (json_int_t)st->gross[BILL_MADE], "owed_cents", balance < 0 ? -balance : 0, "credit_cents",
-        balance > 0 ? balance : 0, "being_collected_cents", (json_int_t)st->member->asked, "used",
-        energy_json(&st->energy[BILL_USED]), "made", energy_json(&st->energy[BILL_MADE]), "bought",
-        documents_json(o, st, false), "sold", documents_json(o, st, true), "readings", readings);
 }
 
 /* ---- the terminal ---- */
@@ -333,7 +285,8 @@ static void print_table(const struct output *o)
         const char *name = st->contact.name == NULL ? "" : st->contact.name;
         printf("%-*s %11s %11s %13s %13s %12s  %.*s\n", width, st->member->party,
                kwh(a, &st->energy[BILL_USED]), kwh(a, &st->energy[BILL_MADE]),
-               eur(a, st->gross[BILL_USED]), eur(a, st->gross[BILL_MADE]),
+               eur(a, st->gross[BILL_USED]),
+               eur(a, st->gross[BILL_MADE] + (st->sales == NULL ? 0 : st->sales->gross)),
                eur(a, st->member->balance), (int)strcspn(name, "\n"), name);
     }
 }
@@ -379,8 +332,8 @@ static int check(const struct output *o)
     }
     bool any = false;
     for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
-        any = any || st->member->documents != NULL || st->energy[BILL_USED].read ||
-              st->energy[BILL_MADE].read;
+        any = any || st->member->documents != NULL || st->member->sales != NULL ||
+              st->energy[BILL_USED].read || st->energy[BILL_MADE].read;
     }
     if (!any) {
         return complain(EXIT_REFUSED, "%s has no energy and no bill of %s that this profile sees",
@@ -390,7 +343,7 @@ static int check(const struct output *o)
         report_readings(o);
     }
     for (enum notice n = 0; n < NOTICES; n++) {
-        pending = (report_notice(o, n) && n <= NOTICE_CORRECTED) || pending;
+        pending = (report_notice(o, n) && n <= NOTICE_UNSETTLED) || pending;
     }
     if (pending && o->options->strict) {
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
@@ -401,7 +354,10 @@ static int check(const struct output *o)
 static int write_invoices(struct output *o, struct issuing *issuing,
                           const struct payments *payments)
 {
-    const err e = invoice_archive_plan(issuing, o->invoices, o->invoice_count, o->arena, &o->plans);
+    err e = invoice_archive_plan(issuing, o->invoices, o->invoice_count, o->arena, &o->plans);
+    for (size_t i = 0; i < o->copy_count && !failed(e); i++) {
+        e = invoice_archive_restore(issuing, &o->copies[i], o->arena, &o->copy_plans[i]);
+    }
     if (failed(e)) {
         return complain_err(e, &o->seller->law->session->why);
     }
@@ -411,7 +367,9 @@ static int write_invoices(struct output *o, struct issuing *issuing,
                                     .issuing = issuing,
                                     .plans = o->plans,
                                     .payments = payments->list,
-                                    .payment_count = payments->count};
+                                    .payment_count = payments->count,
+                                    .sales = o->sales,
+                                    .sales_count = o->sales_count};
     return invoice_files_write(o->options, &run);
 }
 
@@ -420,7 +378,15 @@ int seller_bills_show(const struct bill_options *options, struct seller *s, stru
 {
     const struct people *people = &issuing->list.people;
     struct arena *a = &s->month.arena;
+    size_t copies = 1;
+    for (size_t i = 0; i < s->member_count; i++) {
+        copies += s->members[i]->sale_count;
+    }
     struct output o = {.options = options,
+                       .people = people,
+                       .sales = arena_new(a, s->member_count + 1, sizeof(struct sales)),
+                       .copies = arena_new(a, copies, sizeof(struct invoice)),
+                       .copy_plans = arena_new(a, copies, sizeof(struct issuing_plan)),
                        .seller = s,
                        .arena = a,
                        .period = seller_period_text(a, s->period),
@@ -441,11 +407,12 @@ int seller_bills_show(const struct bill_options *options, struct seller *s, stru
         code = write_invoices(&o, issuing, payments);
     }
     for (size_t i = 0; code == EXIT_DONE && options->json && i < o.count; i++) {
-        show_json_line(statement_json(&o, &o.statements[i]));
+        show_json_line(seller_json(&o, &o.statements[i]));
     }
     if (code == EXIT_DONE && !options->json && !bill_options_write_files(options)) {
         print_table(&o);
     }
     invoice_archive_done(o.plans, o.invoice_count);
+    invoice_archive_done(o.copy_plans, o.copy_count);
     return code;
 }

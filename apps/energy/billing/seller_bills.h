@@ -1,4 +1,4 @@
-/* `concordat invoice write` for a contract in which the community is the seller. */
+/* `concordat invoice write` for a contract from the template `community`. */
 #ifndef APPS_ENERGY_BILLING_SELLER_BILLS_H
 #define APPS_ENERGY_BILLING_SELLER_BILLS_H
 

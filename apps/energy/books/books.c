@@ -96,6 +96,23 @@ static void add_balances(struct books_report *r, const struct books *b, struct a
 
 /* ---- VAT ---- */
 
+static void add_producers(struct books_report *r, const struct books *b, struct arena *a)
+{
+    r->producers = arena_new(a, b->party_count + 1, sizeof *r->producers);
+    for (const struct books_party *p = b->parties; p < b->parties + b->party_count; p++) {
+        const struct journal_entries hers = books_select(p->entries, r->range);
+        struct books_producer producer = {.party = p};
+        for (size_t i = 0; i < hers.count; i++) {
+            if (hers.list[i].kind == ENTRY_PRODUCER_SALE) {
+                sales_add(&producer.totals, hers.list[i].invoice, a);
+            }
+        }
+        if (producer.totals != NULL) {
+            r->producers[r->producer_count++] = producer;
+        }
+    }
+}
+
 static int by_side_and_rate(const void *left, const void *right)
 {
     const struct books_vat *a = left;
@@ -126,7 +143,7 @@ static void add_entry_vat(struct books_report *r, const struct journal_entry *en
                           struct arena *a)
 {
     const bool purchases = entry->kind == ENTRY_SELF_BILLED || entry->kind == ENTRY_PURCHASE;
-    if (entry->invoice != NULL) {
+    if (entry->invoice != NULL && !entry->invoice->passes_through) {
         const struct invoice_rates rates = invoice_rates(a, entry->invoice);
         for (const struct bill_rate *x = rates.list; x < rates.list + rates.count; x++) {
             add_vat(r, (struct books_vat){purchases, x->reverse, x->rate, x->net, x->tax}, a);
@@ -174,6 +191,7 @@ struct books_report books_report(const struct books *b, struct books_range range
     const struct locale locale = {RULES_ENGLISH, a};
     struct books_report r = {.range = range, .entries = books_select(b->entries, range)};
     add_balances(&r, b, a);
+    add_producers(&r, b, a);
     add_flows(&r, b->entries);
     for (size_t i = 0; i < r.entries.count; i++) {
         add_entry_vat(&r, &r.entries.list[i], a);

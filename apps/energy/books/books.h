@@ -4,6 +4,7 @@
 #define APPS_ENERGY_BOOKS_BOOKS_H
 
 #include "apps/energy/invoice/journal.h"
+#include "apps/energy/invoice/sales.h"
 
 /* Days of posting, both included. */
 struct books_range {
@@ -60,12 +61,19 @@ struct books_balance {
     int64_t deposit; /* at the end */
 };
 
+/* What was invoiced in a producer's name. */
+struct books_producer {
+    const struct books_party *party;
+    struct sales_total *totals;
+};
+
 struct books_report {
     struct books_range range;
     struct journal_entries entries;
-    struct books_balance *balances; /* of the parties with an amount or an entry */
-    struct books_vat *vat;          /* sales first, by falling rate */
-    size_t balance_count, vat_count;
+    struct books_balance *balances;   /* of the parties with an amount or an entry */
+    struct books_vat *vat;            /* sales first, by falling rate */
+    struct books_producer *producers; /* those with a document, ordered by party */
+    size_t balance_count, vat_count, producer_count;
     struct books_flow bank;             /* received and paid */
     struct books_flow vat_due;          /* charged less deductible, and paid to the tax office */
     int64_t accounts[JOURNAL_ACCOUNTS]; /* debits less credits */

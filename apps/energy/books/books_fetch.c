@@ -22,15 +22,6 @@ enum {
     ATTEMPTS = 3, /* the tables are read one by one, and an event may come between two */
 };
 
-/* Its lines restate the whole period, and its totals are the difference to the previous one. */
-struct revision {
-    struct invoice invoice;
-    struct invoice_line *lines;
-    size_t line_count;
-    const struct revision *previous;
-    struct revision *next;
-};
-
 struct fetch {
     struct law *law;
     const struct books_query *query;
@@ -38,9 +29,9 @@ struct fetch {
     struct arena *arena;
     struct payment_roles roles;
     struct mirror *mirror;
-    struct map parties;   /* struct books_party, also for the roles */
-    struct map revisions; /* by their key; the latest also without its number */
-    struct revision *first, **end;
+    struct map parties; /* struct books_party, also for the roles */
+    struct document_rows_index index;
+    struct seller_document *first, **end;
     struct journal journal;
     struct journal_adjustment *adjustments;
     struct journal_carried *carried;
@@ -102,62 +93,46 @@ static void on_member(void *ctx, struct table_row *row)
     (void)party_of(ctx, row);
 }
 
-/* Revision 0 stands for the latest. */
-static struct bytes revision_key(struct fetch *f, struct table_row *row, int64_t revision)
+static struct contact contact_of(struct fetch *f, const char *party)
 {
-    return bytes_text(arena_printf(f->arena, "%d %s %s %lld", field_day(row, "period"),
-                                   field_text(row, "who"), field_text(row, "side"),
-                                   (long long)revision));
+    const struct books_party *p = map_get(&f->parties, bytes_text(party));
+    return (struct contact){.party = party, .name = p == NULL ? NULL : p->name};
+}
+
+/* A member also reads the documents of those who trade with her, but not their accounts. */
+static bool concerns_query(struct fetch *f, struct table_row *row)
+{
+    if (!field_has(row, "producer")) {
+        return party_of(f, row) != NULL;
+    }
+    const char *producer = field_text(row, "producer");
+    if (f->query->whole != NULL) {
+        return party_of(f, row) != NULL && party_named(f, producer) != NULL;
+    }
+    return map_get(&f->parties, bytes_text(field_text(row, "who"))) != NULL ||
+           map_get(&f->parties, bytes_text(producer)) != NULL;
 }
 
 static void on_document(void *ctx, struct table_row *row)
 {
     struct fetch *f = ctx;
-    const struct books_party *p = party_of(f, row);
-    if (p == NULL) {
+    if (!concerns_query(f, row)) {
         return;
     }
-    struct revision *r = arena_new(f->arena, 1, sizeof *r);
-    const struct contact recipient = {.party = p->party, .name = p->name};
-    const int64_t months = field_int(row, "months");
-    const struct seller_period period = {
-        field_day(row, "period"), months == 3 || months == SELLER_MONTHS_MAX ? (int32_t)months : 1};
-    r->invoice = (struct invoice){.self_billed = strcmp(field_text(row, "side"), "made") == 0,
-                                  .number = copy_field(f, row, "number"),
-                                  .corrects = copy_field(f, row, "cites"),
-                                  .issued = field_day(row, "issued"),
-                                  .due = field_day(row, "due"),
-                                  .first = period.first,
-                                  .last = seller_month(period, period.months) - 1,
-                                  .net = field_money(row, "net"),
-                                  .tax = field_money(row, "tax")};
-    *(r->invoice.self_billed ? &r->invoice.seller : &r->invoice.buyer) = recipient;
-    r->previous = map_put(&f->revisions, revision_key(f, row, 0), r);
-    (void)map_put(&f->revisions, revision_key(f, row, field_int(row, "revision")), r);
-    *f->end = r;
-    f->end = &r->next;
+    struct seller_document *d = document_rows_add(&f->index, row);
+    *(d->invoice.self_billed ? &d->invoice.seller : &d->invoice.buyer) = contact_of(f, d->who);
+    if (d->producer != NULL) {
+        d->invoice.seller = contact_of(f, d->producer);
+    }
+    *f->end = d;
+    f->end = &d->next;
     f->journal.invoice_count++;
 }
 
 static void on_line(void *ctx, struct table_row *row)
 {
     struct fetch *f = ctx;
-    struct revision *r = map_get(&f->revisions, revision_key(f, row, field_int(row, "revision")));
-    if (r == NULL) {
-        return;
-    }
-    struct invoice_line line = {.item = ITEM_CHARGE,
-                                .text = copy_field(f, row, "text"),
-                                .net = field_money(row, "net"),
-                                .rate = field_rate(row, "rate"),
-                                .reverse = field_true(row, "reverse")};
-    for (enum invoice_item i = 0; i < INVOICE_ITEMS; i++) {
-        if (strcmp(field_text(row, "kind"), SELLER_ITEMS[i]) == 0) {
-            line.item = i;
-        }
-    }
-    r->lines = source_grow(f->arena, r->lines, r->line_count, sizeof line);
-    r->lines[r->line_count++] = line;
+    document_rows_add_line(&f->index, row);
 }
 
 /* A late correction has the time of an invoice, and a weekend moves it to Monday. Version 2 did
@@ -339,15 +314,17 @@ static bool needs_lines(const struct fetch *f, const struct invoice *in)
 }
 
 /* Documents arrive ordered by their period. */
-static err read_lines(struct fetch *f)
+static err read_documents(struct fetch *f, const char *documents, const char *lines)
 {
+    struct seller_document *const *first = f->end;
     int32_t period = NO_DAY;
-    for (const struct revision *r = f->first; r != NULL; r = r->next) {
-        if (needs_lines(f, &r->invoice) && r->invoice.first != period) {
+    TRY(read_rows(f, documents, NULL, on_document));
+    for (const struct seller_document *d = *first; d != NULL; d = d->next) {
+        if (needs_lines(f, &d->invoice) && d->invoice.first != period) {
             char key[CIVIL_DATE_TEXT_MAX];
-            period = r->invoice.first;
+            period = d->invoice.first;
             civil_day_print(period, key);
-            TRY(read_rows(f, "line", key, on_line));
+            TRY(read_rows(f, lines, key, on_line));
         }
     }
     return err_ok();
@@ -367,8 +344,10 @@ static err read_tables(struct fetch *f)
         TRY(read_rows(f, "forgotten", NULL, on_forgotten));
     }
     TRY(read_rows(f, "member", NULL, on_member));
-    TRY(read_rows(f, "document", NULL, on_document));
-    TRY(read_lines(f));
+    TRY(read_documents(f, "document", "line"));
+    if (program_has_field(f->source.newest, "sale_document", "producer")) { /* since version 3 */
+        TRY(read_documents(f, "sale_document", "sale_line"));
+    }
     if (program_has_field(f->source.newest, "adjustment", "owed")) { /* since version 2 */
         TRY(read_rows(f, "adjustment", NULL, on_adjustment));
         TRY(read_rows(f, "taxation", NULL, on_taxation));
@@ -393,32 +372,16 @@ static err read_tables(struct fetch *f)
 
 /* ---- entries ---- */
 
-/* A correction takes back the lines before it, so that a changed rate moves between totals. */
-static struct invoice with_lines(const struct revision *r, struct arena *a)
-{
-    const size_t before = r->previous == NULL ? 0 : r->previous->line_count;
-    struct invoice in = r->invoice;
-    struct invoice_line *lines = arena_new(a, r->line_count + before + 1, sizeof *lines);
-    for (size_t i = 0; i < r->line_count; i++) {
-        lines[in.line_count++] = r->lines[i];
-    }
-    for (size_t i = 0; i < before; i++) {
-        struct invoice_line *l = &lines[in.line_count++];
-        *l = r->previous->lines[i];
-        l->billed_before = true;
-        l->net = -l->net;
-    }
-    in.lines = lines;
-    return in;
-}
-
 static err make_invoices(struct fetch *f)
 {
     struct invoice *all = arena_new(f->arena, f->journal.invoice_count + 1, sizeof *all);
     f->journal.invoices = all;
-    for (const struct revision *r = f->first; r != NULL; r = r->next) {
+    for (const struct seller_document *d = f->first; d != NULL; d = d->next) {
         struct invoice *in = all++;
-        *in = needs_lines(f, &r->invoice) ? with_lines(r, f->arena) : r->invoice;
+        *in = d->invoice;
+        if (needs_lines(f, in)) {
+            (void)document_rows_restate(d, f->arena, in);
+        }
         if (needs_lines(f, in) && !invoice_adds_up(f->arena, in)) {
             return err_fail(&f->law->session->why, ERR_CONFLICT,
                             "the lines of %s do not add up to its totals; have %s examined",
@@ -428,13 +391,26 @@ static err make_invoices(struct fetch *f)
     return err_ok();
 }
 
+static void add_entry(struct fetch *f, struct books_party *p, struct journal_entry entry)
+{
+    if (p != NULL) {
+        struct journal_entries *hers = &p->entries;
+        hers->list = source_grow(f->arena, hers->list, hers->count, sizeof entry);
+        hers->list[hers->count++] = entry;
+    }
+}
+
 static void distribute_entries(struct fetch *f)
 {
     const struct journal_entries all = f->books.entries;
-    for (size_t i = 0; i < all.count; i++) {
-        struct journal_entries *hers = &party_named(f, all.list[i].party)->entries;
-        hers->list = source_grow(f->arena, hers->list, hers->count, sizeof *hers->list);
-        hers->list[hers->count++] = all.list[i];
+    for (const struct journal_entry *entry = all.list; entry < all.list + all.count; entry++) {
+        if (entry->kind == ENTRY_PRODUCER_INVOICE) {
+            const struct journal_entry sale = journal_producer_entry(entry);
+            add_entry(f, map_get(&f->parties, bytes_text(entry->party)), *entry);
+            add_entry(f, map_get(&f->parties, bytes_text(sale.party)), sale);
+        } else {
+            add_entry(f, party_named(f, entry->party), *entry);
+        }
     }
 }
 
@@ -561,12 +537,13 @@ err books_fetch(struct law *law, const struct books_query *query, struct bill_mo
                                      .newest = law->programs[0],
                                      .local = query->options->local},
                           .arena = &month->arena,
+                          .index = {.arena = &month->arena},
                           .mirror = mirror_new(law->session, law->programs[0])};
         f.end = &f.first;
         const err e = fetch_once(&f);
         mirror_free(f.mirror);
         map_done(&f.parties);
-        map_done(&f.revisions);
+        document_rows_done(&f.index);
         if (!failed(e)) {
             *ret = f.books;
         }

@@ -37,9 +37,12 @@ static json_t *entry_json(const struct journal_entry *entry, const struct journa
          p = p->next) {
         json_t *posting = account_json(chart, p->account, p->cents);
         json_object_set_new(posting, "vat_pct", rate_json(locale->arena, p->rate));
+        json_object_set_new(posting, "party", text_json(p->party));
         json_array_append_new(postings, posting);
     }
-    return json_pack("{so so ss ss so so so so so so so sI sI sI sI so}", "date",
+    const struct contact seller =
+        entry->kind == ENTRY_PRODUCER_INVOICE ? in->seller : (struct contact){0};
+    return json_pack("{so so ss ss so so so so so so so sI sI sI sI so so so}", "date",
                      books_json_day(entry->day), "bank_date",
                      books_json_day(payment == NULL ? NO_DAY : payment->day - payment->days_late),
                      "kind", journal_kind_key(entry->kind), "party", entry->party, "name",
@@ -50,7 +53,8 @@ static json_t *entry_json(const struct journal_entry *entry, const struct journa
                      text_json(entry->adjustment == NULL ? NULL : entry->adjustment->reason),
                      "net_cents", (json_int_t)entry->net, "vat_cents", (json_int_t)entry->tax,
                      "owed_cents", (json_int_t)entry->owed, "bank_cents",
-                     (json_int_t)(payment == NULL ? 0 : payment->cents), "postings", postings);
+                     (json_int_t)(payment == NULL ? 0 : payment->cents), "postings", postings,
+                     "seller", text_json(seller.party), "seller_name", text_json(seller.name));
 }
 
 static json_t *balance_json(const struct books_balance *b)
@@ -69,6 +73,20 @@ static json_t *vat_json(struct arena *a, const struct books_vat *v)
     return json_pack("{ss so sb sI sI}", "side", v->purchases ? "purchases" : "sales", "vat_pct",
                      rate_json(a, v->rate), "reverse_charge", v->reverse, "net_cents",
                      (json_int_t)v->net, "vat_cents", (json_int_t)v->tax);
+}
+
+static json_t *producers_json(const struct books_report *r, struct arena *a)
+{
+    json_t *all = json_array();
+    for (const struct books_producer *p = r->producers; p < r->producers + r->producer_count; p++) {
+        for (const struct sales_total *t = p->totals; t != NULL; t = t->next) {
+            json_t *row =
+                json_pack("{ss so}", "party", p->party->party, "name", text_json(p->party->name));
+            json_object_update_new(row, sales_total_json(t, a));
+            json_array_append_new(all, row);
+        }
+    }
+    return all;
 }
 
 static json_t *flow_json(const struct books_flow *flow, const char *added, const char *taken)
@@ -108,9 +126,9 @@ json_t *books_json_summary(const struct books_report *r, const struct journal_ch
             json_array_append_new(accounts, account_json(chart, i, r->accounts[i]));
         }
     }
-    return json_pack("{so so so so so so so so}", "from", books_json_day(r->range.first), "to",
+    return json_pack("{so so so so so so so so so}", "from", books_json_day(r->range.first), "to",
                      books_json_day(r->range.last), "parties", parties, "vat", vat, "vat_due",
                      flow_json(&r->vat_due, "charged_cents", "paid_cents"), "bank",
                      flow_json(&r->bank, "in_cents", "out_cents"), "accounts", accounts,
-                     "account_names", names);
+                     "account_names", names, "producers", producers_json(r, locale->arena));
 }

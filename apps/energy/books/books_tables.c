@@ -17,6 +17,11 @@ static const struct sheet_column ACCOUNTS[] = {
     {SAY_DEBIT, SHEET_EUR},
     {SAY_CREDIT, SHEET_EUR},
 };
+static const struct sheet_column PRODUCERS[] = {
+    {SAY_PARTY, SHEET_TEXT}, {SAY_NAME, SHEET_TEXT}, {SAY_RATE, SHEET_RATE},
+    {SAY_ENERGY, SHEET_KWH}, {SAY_SALES, SHEET_EUR}, {SAY_EXCISE, SHEET_EUR},
+    {SAY_VAT, SHEET_EUR},    {SAY_GROSS, SHEET_EUR},
+};
 
 /* ---- spreadsheets ---- */
 
@@ -60,13 +65,29 @@ static struct sheet accounts_sheet(const struct books_report *r, const struct jo
     return s;
 }
 
-void books_tables_make(const struct books_report *r, const struct journal_chart *chart,
-                       const struct locale *locale, struct sheet ret[BOOKS_SHEETS])
+static struct sheet producers_sheet(const struct books_report *r, const struct locale *locale)
+{
+    struct sheet s = {SAY_PRODUCERS_SALES, PRODUCERS,
+                      .column_count = sizeof PRODUCERS / sizeof *PRODUCERS};
+    for (const struct books_producer *p = r->producers; p < r->producers + r->producer_count; p++) {
+        for (const struct sales_total *t = p->totals; t != NULL; t = t->next) {
+            SHEET_ROW(locale, &s, sheet_text(p->party->party), sheet_text(p->party->name),
+                      sheet_number(t->rate), sheet_number(t->energy), sheet_number(t->net),
+                      sheet_number(t->excise), sheet_number(t->tax), sheet_number(sales_gross(t)));
+        }
+    }
+    return s;
+}
+
+size_t books_tables_make(const struct books_report *r, const struct journal_chart *chart,
+                         const struct locale *locale, struct sheet ret[BOOKS_SHEETS])
 {
     ret[BOOKS_JOURNAL] = journal_sheet(r->entries, chart, locale);
     ret[BOOKS_VAT] = vat_sheet(r, locale);
     ret[BOOKS_OPEN_AMOUNTS] = open_amounts_sheet(r, locale);
     ret[BOOKS_ACCOUNTS] = accounts_sheet(r, chart, locale);
+    ret[BOOKS_PRODUCERS] = producers_sheet(r, locale);
+    return r->producer_count > 0 ? BOOKS_SHEETS : BOOKS_PRODUCERS;
 }
 
 /* ---- the terminal ---- */
@@ -102,6 +123,21 @@ static void print_vat(const struct books_report *r, struct arena *a)
     }
     printf("%-24s %12s %12s\n", r->vat_due.added < 0 ? "to reclaim" : "to declare", "",
            eur(a, r->vat_due.added));
+}
+
+static void print_producers(const struct books_report *r, struct arena *a)
+{
+    if (r->producer_count > 0) {
+        printf("\n%-24s %7s %12s %12s %12s %12s\n", "DECLARED BY PRODUCERS", "RATE", "ENERGY",
+               "EXCISE", "VAT", "GROSS");
+    }
+    for (const struct books_producer *p = r->producers; p < r->producers + r->producer_count; p++) {
+        for (const struct sales_total *t = p->totals; t != NULL; t = t->next) {
+            printf("%-24s %5s %% %12s %12s %12s %12s\n", p->party->party,
+                   locale_digits(a, t->rate, RATE_DECIMALS, 0), eur(a, t->net), eur(a, t->excise),
+                   eur(a, t->tax), eur(a, sales_gross(t)));
+        }
+    }
 }
 
 static void print_flow(const char *name, const struct books_flow *flow, struct arena *a)
@@ -141,6 +177,7 @@ void books_tables_print(const struct books_report *r, const struct journal_chart
 {
     print_accounts(r, chart, a);
     print_vat(r, a);
+    print_producers(r, a);
     printf("\n%-24s %12s %12s %12s %12s\n", "", "AT START", "ADDED", "PAID", "AT END");
     print_flow("bank", &r->bank, a);
     print_flow("unpaid VAT", &r->vat_due, a);

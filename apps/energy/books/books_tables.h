@@ -4,11 +4,18 @@
 
 #include "apps/energy/books/books.h"
 
-enum { BOOKS_JOURNAL, BOOKS_VAT, BOOKS_OPEN_AMOUNTS, BOOKS_ACCOUNTS, BOOKS_SHEETS };
+enum {
+    BOOKS_JOURNAL,
+    BOOKS_VAT,
+    BOOKS_OPEN_AMOUNTS,
+    BOOKS_ACCOUNTS,
+    BOOKS_PRODUCERS,
+    BOOKS_SHEETS
+};
 
-/* In the locale's arena. */
-void books_tables_make(const struct books_report *r, const struct journal_chart *chart,
-                       const struct locale *locale, struct sheet ret[BOOKS_SHEETS]);
+/* In the locale's arena. Returns their number: the last is left out unless producers have sold. */
+size_t books_tables_make(const struct books_report *r, const struct journal_chart *chart,
+                         const struct locale *locale, struct sheet ret[BOOKS_SHEETS]);
 
 /* Prints everything but the journal's entries. */
 void books_tables_print(const struct books_report *r, const struct journal_chart *chart,

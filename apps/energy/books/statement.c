@@ -44,7 +44,7 @@ static struct journal_entries without_mistakes(struct journal_entries all, struc
     struct journal_entry *kept = arena_new(a, all.count + 1, sizeof *kept);
     size_t count = 0;
     for (size_t i = 0; i < all.count; i++) {
-        size_t k = count;
+        size_t k = all.list[i].payment == NULL ? 0 : count;
         while (k > 0 && !is_taken_out_by(&kept[k - 1], &all.list[i])) {
             k--;
         }
@@ -102,7 +102,13 @@ static const char *entry_text(const struct document *d, const struct journal_ent
     }
     const char *text = journal_entry_text(locale, entry);
     if (entry->invoice != NULL) {
-        text = arena_printf(locale->arena, "%s %s\n%s – %s", text, entry->reference,
+        text = arena_printf(locale->arena, "%s %s", text, entry->reference);
+        if (entry->invoice->passes_through) {
+            text =
+                SAID(locale, entry->kind == ENTRY_PRODUCER_SALE ? SAY_YOUR_SALE : SAY_FROM_PRODUCER,
+                     text);
+        }
+        text = arena_printf(locale->arena, "%s\n%s – %s", text,
                             locale_date(locale, entry->invoice->first),
                             locale_date(locale, entry->invoice->last));
     }
@@ -206,19 +212,22 @@ static void compose(struct document *d, const struct statement *st)
 /* All that the letter shows of the ledger, in any language. A stored format. */
 static const char *state_of(struct arena *a, const struct statement *st)
 {
-    const char *state =
-        arena_printf(a, "%d %d %lld %lld %lld %lld %lld %lld %d", st->range.first, st->range.last,
-                     (long long)st->opening, (long long)st->balance, (long long)st->request.overdue,
-                     (long long)st->request.not_due, (long long)st->party->being_collected,
-                     (long long)st->party->being_paid, st->request.pay_by);
+    struct buf state;
+    buf_init_in(&state, a, SIZE_MAX / 2);
+    buf_printf(&state, "%d %d %lld %lld %lld %lld %lld %lld %d", st->range.first, st->range.last,
+               (long long)st->opening, (long long)st->balance, (long long)st->request.overdue,
+               (long long)st->request.not_due, (long long)st->party->being_collected,
+               (long long)st->party->being_paid, st->request.pay_by);
     for (size_t i = 0; i < st->entries.count; i++) {
         const struct journal_entry *entry = &st->entries.list[i];
-        state = arena_printf(a, "%s; %d %s %lld %s", state, entry->day,
-                             journal_kind_key(entry->kind), (long long)entry->owed,
-                             entry->adjustment == NULL ? "" : entry->adjustment->reason);
+        buf_printf(&state, "; %d %s %lld %s", entry->day, journal_kind_key(entry->kind),
+                   (long long)entry->owed,
+                   entry->adjustment == NULL ? "" : entry->adjustment->reason);
     }
-    return st->deposit == 0 ? state
-                            : arena_printf(a, "%s; held %lld", state, (long long)st->deposit);
+    if (st->deposit != 0) {
+        buf_printf(&state, "; held %lld", (long long)st->deposit);
+    }
+    return arena_text(a, buf_bytes(&state));
 }
 
 /* Each day's letter is a document of its own, since a later one does not replace it. */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/energy/invoice/exemption.h"
 #include "apps/energy/invoice/profile.h"
 #include "apps/formats/bank/sepa.h"
 #include "apps/formats/document/mail.h"
@@ -292,8 +293,9 @@ static bool member_pays(const struct writer *w)
 /* No debit is collected for this document: a later one includes its amount. */
 static bool waits_for_debit(const struct writer *w)
 {
+    const int64_t debit = w->in->joint.count > 0 ? w->in->joint.payable : invoice_payable(w->in);
     return member_pays(w) && payment_has_mandate(w->document) && amount_due(w->in) > 0 &&
-           invoice_payable(w->in) < w->in->smallest_debit;
+           debit < w->in->smallest_debit;
 }
 
 /* UNTDID 4461. */
@@ -409,8 +411,8 @@ static void put_settlement(const struct writer *w)
     put_taxes(w);
     put_period(w, invoice_supply_days(in));
     put_raw(w, "<ram:SpecifiedTradePaymentTerms>\n");
-    if (in->settled_with != NULL) {
-        put(w, "Description", PHRASE_WITH(d, PHRASE_SETTLED_WITH, in->settled_with));
+    if (invoice_settled_with(in) != NULL) {
+        put(w, "Description", PHRASE_WITH(d, PHRASE_SETTLED_WITH, invoice_settled_with(in)));
     } else if (waits_for_debit(w)) {
         put(w, "Description",
             PHRASE_WITH(d, PHRASE_DEBIT_LATER, locale_money(&d->locale, amount_due(in))));
@@ -428,7 +430,7 @@ static void put_settlement(const struct writer *w)
 static void put_notes(const struct writer *w)
 {
     const struct profile_notes notes = profile_notes(&w->xml.locale, w->in);
-    put_in(w, "IncludedNote", "Content", w->seller->note);
+    put_in(w, "IncludedNote", "Content", exemption_other_note(w->arena, w->in));
     put_in(w, "IncludedNote", "Content", invoice_reissue_mark(&w->xml.locale, w->in));
     for (size_t i = 0; i < notes.count; i++) {
         PUT(&w->xml,

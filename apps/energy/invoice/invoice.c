@@ -1,6 +1,7 @@
 #include "apps/energy/invoice/invoice.h"
 
 #include "apps/energy/bill/mandatory.h"
+#include "apps/energy/invoice/exemption.h"
 #include "apps/formats/bank/sepa.h"
 
 enum { RATE_ONE = 1000000 }; /* 100 % */
@@ -87,6 +88,23 @@ int64_t invoice_payable(const struct invoice *in)
     return (in->self_billed ? -1 : 1) * (in->net + in->tax) - in->carried;
 }
 
+const char *invoice_settled_with(const struct invoice *in)
+{
+    if (in->joint.count == 0) {
+        return in->settled_with;
+    }
+    const char *last = in->joint.documents[in->joint.count - 1].number;
+    return strcmp(last, in->number) == 0 ? NULL : last;
+}
+
+int64_t invoice_requested(const struct invoice *in)
+{
+    if (invoice_settled_with(in) != NULL || in->unfinished) {
+        return 0;
+    }
+    return in->joint.count > 0 ? in->joint.payable : invoice_payable(in);
+}
+
 const char *invoice_reference(struct arena *a, const struct invoice *in)
 {
     return in->reference != NULL
@@ -108,9 +126,14 @@ const char *invoice_country(struct arena *a, const struct invoice *in, const str
 
 const char *invoice_exemption(const struct locale *locale, const struct invoice *in)
 {
-    const struct contact seller = contact_clean(locale->arena, &in->seller);
-    const bool household = in->self_billed && seller.vat[0] == '\0' && seller.note[0] == '\0';
-    return household ? locale_word(locale, SAY_NOT_REGISTERED) : seller.note;
+    const char *all = "";
+    for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
+        const char *reason = exemption_applies(l) ? exemption_of_line(locale, in, l) : "";
+        if (strstr(all, reason) == NULL) {
+            all = arena_printf(locale->arena, "%s%s%s", all, all[0] == '\0' ? "" : "\n", reason);
+        }
+    }
+    return all;
 }
 
 const char *invoice_reissue_mark(const struct locale *locale, const struct invoice *in)
@@ -134,8 +157,7 @@ static struct mandatory_party known_details(const struct contact *c)
     return (struct mandatory_party){.name = strcmp(c->name, c->party) != 0,
                                     .address = has_address(c),
                                     .vat = c->vat[0] != '\0',
-                                    .registration = c->registration[0] != '\0',
-                                    .note = c->note[0] != '\0'};
+                                    .registration = c->registration[0] != '\0'};
 }
 
 uint32_t invoice_missing(struct arena *a, const struct invoice *in)
@@ -146,11 +168,16 @@ uint32_t invoice_missing(struct arena *a, const struct invoice *in)
                                     .buyer = known_details(&buyer),
                                     .french_seller =
                                         strcmp(invoice_country(a, in, &seller), "FR") == 0,
-                                    .private_seller = in->self_billed && seller.vat[0] == '\0'};
+                                    .private_seller = exemption_is_private(a, in)};
     /* A national tax number is not enough for a reverse charge. */
     facts.buyer.vat = invoice_vat_id(a, &buyer)[0] != '\0';
-    for (size_t i = 0; i < in->line_count; i++) {
-        mandatory_add_line(&facts, in->lines[i].rate, in->lines[i].reverse);
+    facts.seller.note = true;
+    for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
+        mandatory_add_line(&facts, l->rate, l->reverse);
+        if (exemption_applies(l) &&
+            exemption_of_line(&(struct locale){RULES_ENGLISH, a}, in, l)[0] == '\0') {
+            facts.seller.note = false;
+        }
     }
     return mandatory_missing(&facts);
 }
@@ -188,5 +215,9 @@ const char *invoice_line_name(const struct locale *locale, const struct invoice_
     }
     const char *name = contact_join_lines(locale->arena, locale_plain(locale->arena, text), " ");
     name = name[0] == '\0' ? locale_word(locale, NAMES[l->item]) : name;
+    if (l->band != NULL) {
+        name = SAID(locale, l->average ? SAY_BAND_AVERAGE : SAY_BAND, name,
+                    contact_join_lines(locale->arena, locale_plain(locale->arena, l->band), " "));
+    }
     return l->billed_before ? SAID(locale, SAY_UNDONE, name) : name;
 }

@@ -31,6 +31,9 @@ struct invoice_line {
     const char *text;        /* optional; replaces the item's name */
     const char *producer;    /* optional: on whose energy a fee is charged */
     const char *meter;       /* optional */
+    const char *band;        /* optional: of a price by time */
+    bool average;            /* the price varied, so `net` is not quite quantity times price */
+    const char *exemption;   /* optional: why it has no VAT; see exemption.h */
     int32_t first, last;     /* optional: days of supply, if not the whole period */
     struct invoice_days own; /* optional: of those, the days of membership */
     const char *unit; /* of quantity and price, as contracts spell it; NULL: kWh; "": pieces */
@@ -38,7 +41,7 @@ struct invoice_line {
     bool unpriced;           /* a share of a cost: the quantity is only shown */
     int64_t net;
     int64_t tax;        /* only if the invoice has tax_by_line */
-    int64_t rate;       /* of VAT; at 0 the seller's note gives the reason */
+    int64_t rate;       /* of VAT */
     bool reverse;       /* the buyer owes the VAT */
     bool billed_before; /* in a correction: takes back a line of the corrected document */
 };
@@ -51,11 +54,25 @@ struct invoice_usage {
     int64_t local;     /* of that, shared within the community */
 };
 
+/* Documents of several sellers that a member pays, or is credited, in one amount. */
+struct invoice_joint {
+    const struct invoice *documents; /* the last one requests or announces the amount */
+    size_t count;                    /* 0: the document stands alone */
+    int64_t payable;                 /* the sum of their invoice_payable */
+    int64_t paid_since;              /* and of their paid_since */
+};
+
 struct invoice {
     struct contact seller, buyer;
     const struct contact *agent; /* optional; may be the seller or the buyer too */
     bool self_billed;            /* the member sells, and the community issues the document */
-    bool general;                /* of a contract's own tables, so it says nothing about energy */
+    bool passes_through;  /* the agent owes the seller the gross amount, with her VAT and excise */
+    bool sellers_copy;    /* says nothing about the buyer's payment */
+    bool reasons_by_line; /* see exemption.h */
+    const char *delivered_to; /* optional: the buyer's meters, if the lines name the seller's */
+    struct invoice_joint joint;
+    bool unfinished;    /* documents that are paid with it may follow, so it requests nothing yet */
+    bool general;       /* of a contract's own tables, so it says nothing about energy */
     bool draft;         /* no number, payment instructions, e-invoice, e-mail or journal entry */
     const char *number; /* "SON-2026-00017" */
     const char *short_number; /* optional: for file names */
@@ -121,6 +138,12 @@ bool invoice_adds_up(struct arena *a, const struct invoice *in);
 
 /* What the member has to pay after `carried`. Negative: her credit. */
 int64_t invoice_payable(const struct invoice *in);
+
+/* The number of the document that requests or announces the amount instead of this one, or NULL. */
+const char *invoice_settled_with(const struct invoice *in);
+
+/* What this document requests: nothing if it is settled with another, or else also their part. */
+int64_t invoice_requested(const struct invoice *in);
 
 /* The text for a transfer. */
 const char *invoice_reference(struct arena *a, const struct invoice *in);

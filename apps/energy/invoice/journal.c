@@ -35,6 +35,8 @@ static const struct {
 } KINDS[ENTRY_KINDS] = {
     [ENTRY_INVOICE] = {.key = "invoice"},
     [ENTRY_SELF_BILLED] = {.key = "self_billed"},
+    [ENTRY_PRODUCER_INVOICE] = {.key = "producer_invoice"},
+    [ENTRY_PRODUCER_SALE] = {.key = "producer_sale"},
     [ENTRY_RECEIPT] = {.key = "receipt"},
     [ENTRY_PAYOUT] = {.key = "payout"},
     [ENTRY_RETURN] = {.key = "return"},
@@ -137,16 +139,30 @@ const char *journal_entry_text(const struct locale *locale, const struct journal
 static struct journal_entry invoice_entry(const struct invoice *in)
 {
     const int64_t sign = in->self_billed ? -1 : 1;
-    return (struct journal_entry){.kind = in->self_billed ? ENTRY_SELF_BILLED : ENTRY_INVOICE,
+    const enum journal_kind own = in->self_billed ? ENTRY_SELF_BILLED : ENTRY_INVOICE;
+    const int64_t owed = sign * (in->net + in->tax);
+    const int64_t tax = in->passes_through ? 0 : sign * in->tax;
+    return (struct journal_entry){.kind = in->passes_through ? ENTRY_PRODUCER_INVOICE : own,
                                   .party = invoice_recipient(in)->party,
                                   .name = invoice_recipient(in)->name,
                                   .reference = in->number,
                                   .day = in->issued,
                                   .due = in->due,
-                                  .owed = sign * (in->net + in->tax),
-                                  .net = sign * in->net,
-                                  .tax = sign * in->tax,
+                                  .owed = owed,
+                                  .net = owed - tax,
+                                  .tax = tax,
                                   .invoice = in};
+}
+
+struct journal_entry journal_producer_entry(const struct journal_entry *entry)
+{
+    require(entry->kind == ENTRY_PRODUCER_INVOICE);
+    struct journal_entry hers = *entry;
+    hers.kind = ENTRY_PRODUCER_SALE;
+    hers.party = entry->invoice->seller.party;
+    hers.name = entry->invoice->seller.name;
+    hers.owed = hers.net = -entry->owed;
+    return hers;
 }
 
 /* An order pays the community's earnings to another account of its own, which is no expense. */
@@ -314,9 +330,13 @@ static void post_invoice(struct writer *w, const struct invoice *in)
     const struct invoice_rates rates = invoice_rates(locale->arena, in);
     const int64_t sign = in->self_billed ? 1 : -1;
     post(w, JOURNAL_MEMBERS, -sign * (in->net + in->tax), invoice_kind(locale, in), FIGURE_UNKNOWN);
-    if (invoice_is_third_party(in)) {
+    if (in->passes_through || invoice_is_third_party(in)) {
         w->party = in->seller.party;
         w->name = in->seller.name;
+    }
+    if (in->passes_through) {
+        post(w, JOURNAL_MEMBERS, -(in->net + in->tax), invoice_kind(locale, in), FIGURE_UNKNOWN);
+        return;
     }
     for (size_t i = 0; i < in->line_count; i++) {
         const struct invoice_line *l = &in->lines[i];

@@ -31,6 +31,8 @@ enum journal_account {
 enum journal_kind {
     ENTRY_INVOICE, /* also its credit and debit notes */
     ENTRY_SELF_BILLED,
+    ENTRY_PRODUCER_INVOICE, /* moves its gross amount from the buyer to the producer */
+    ENTRY_PRODUCER_SALE,    /* the same as the producer sees it; only among her own entries */
     ENTRY_RECEIPT,
     ENTRY_PAYOUT,
     ENTRY_RETURN,  /* undoes an earlier payment */
@@ -142,6 +144,9 @@ bool journal_is_taxable(const struct journal_adjustment *x);
 
 /* Ordered by date, then documents, payments and adjustments; in the arena. */
 struct journal_entries journal_entries(const struct journal *j, struct arena *a);
+
+/* An ENTRY_PRODUCER_INVOICE from the producer's side. */
+struct journal_entry journal_producer_entry(const struct journal_entry *entry);
 
 /* The text, and the bank's date if the payment counts on another day. */
 const char *journal_payment_text(const struct locale *locale, const struct journal_payment *p,

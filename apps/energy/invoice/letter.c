@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/energy/invoice/exemption.h"
 #include "apps/energy/invoice/factur_x.h"
 #include "apps/energy/invoice/profile.h"
 #include "apps/formats/document/payment.h"
@@ -59,6 +60,7 @@ static void put_head(struct document *d, const struct invoice *in)
         document_fact(d, word(d, SAY_SERVICE_CODE), d->recipient.service_code);
         document_fact(d, word(d, SAY_ORDER_NUMBER), d->recipient.order_number);
     }
+    document_text(d, STYLE_NOTICE, in->sellers_copy ? word(d, SAY_SELLERS_COPY) : "");
     document_text(d, STYLE_NOTICE, in->draft ? document_phrase(d, PHRASE_DRAFT) : "");
     document_text(d, STYLE_NOTICE, invoice_reissue_mark(locale, in));
     document_text(d, STYLE_NOTICE, invoice_adds_up(locale->arena, in) ? "" : word(d, SAY_WRONG));
@@ -86,6 +88,7 @@ static void put_seller(struct document *d, const struct invoice *in)
     DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_SELLER), contact_join_lines(a, lines, ", "));
     put_identifier(d, LABEL_VAT_NUMBER, seller.vat);
     put_identifier(d, LABEL_REGISTRATION, seller.registration);
+    put_identifier(d, SAY_DELIVERED_TO, in->delivered_to == NULL ? "" : in->delivered_to);
 }
 
 /* The total is 0 unless it is known for every meter. */
@@ -156,8 +159,9 @@ static void put_line(struct document *d, const struct invoice *in, const struct 
     const struct invoice_days own = invoice_line_days(in, l);
     const bool partial = own.first != 0 && (own.first != in->first || own.last != in->last);
     const bool metered = l->quantity != 0;
-    const char *more =
-        details(locale, l->meter, partial ? period(locale, own.first, own.last) : "");
+    const char *meter =
+        in->passes_through && l->meter != NULL ? SAID(locale, SAY_PLANT, l->meter) : l->meter;
+    const char *more = details(locale, meter, partial ? period(locale, own.first, own.last) : "");
     const char *name = arena_printf(locale->arena, "%s%s%s", invoice_line_name(locale, l),
                                     more[0] == '\0' ? "" : "\n", more);
     DOCUMENT_ROW(d, STYLE_NORMAL, name, metered ? quantity_text(locale, l) : "",
@@ -212,27 +216,64 @@ static void put_amounts(struct document *d, const struct invoice *in)
     }
     DOCUMENT_ROW(d, STYLE_STRONG, word(d, taxed ? SAY_TOTAL_GROSS : SAY_TOTAL),
                  locale_money(locale, in->net + in->tax));
-    if (in->carried != 0 && in->settled_with == NULL) {
+    if (in->carried != 0 && in->settled_with == NULL && in->joint.count == 0) {
         put_carried(d, in);
     }
-    if (in->self_billed) {
-        document_text(d, STYLE_SMALL, taxed ? d->recipient.note : invoice_exemption(locale, in));
+    if (in->reasons_by_line) {
+        document_text(d, STYLE_SMALL, invoice_exemption(locale, in));
+    } else if (in->self_billed) {
+        const char *reason = taxed ? "" : invoice_exemption(locale, in);
+        document_text(d, STYLE_SMALL, reason[0] == '\0' ? d->recipient.note : reason);
     }
+}
+
+/* On the last of the documents. */
+static void put_joint(struct document *d, const struct invoice_joint *joint)
+{
+    const struct locale *locale = &d->locale;
+    int64_t owed = 0;
+    document_text(d, STYLE_HEADING, word(d, SAY_JOINT_HEADING));
+    document_table(d, "lr");
+    DOCUMENT_ROW(d, STYLE_HEADING, word(d, SAY_DOCUMENT), word(d, SAY_GROSS));
+    for (const struct invoice *x = joint->documents; x < joint->documents + joint->count; x++) {
+        const int64_t gross = (x->self_billed ? -1 : 1) * (x->net + x->tax);
+        DOCUMENT_ROW(d, STYLE_NORMAL,
+                     arena_printf(locale->arena, "%s %s", invoice_kind(locale, x), x->number),
+                     locale_money(locale, gross));
+        owed += gross;
+    }
+    if (owed != joint->payable) {
+        DOCUMENT_ROW(d, STYLE_NORMAL,
+                     owed > joint->payable ? word(d, SAY_COVERED)
+                                           : document_phrase(d, PHRASE_CARRIED_DEBT),
+                     locale_money(locale, joint->payable - owed));
+    }
+    const struct translation *const result = joint->payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
+    DOCUMENT_ROW(d, STYLE_STRONG, word(d, joint->payable == 0 ? SAY_NOTHING_DUE : result),
+                 locale_money(locale, llabs(joint->payable)));
 }
 
 static void put_payment(struct document *d, const struct invoice *in)
 {
-    const int64_t payable = invoice_payable(in);
+    const int64_t payable = invoice_requested(in);
+    const char *other = invoice_settled_with(in);
     const char *sentence = NULL;
-    if (in->settled_with != NULL) {
-        sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, in->settled_with);
+    if (other == NULL && in->joint.count > 0) {
+        put_joint(d, &in->joint);
+    }
+    if (other != NULL && in->joint.payable > 0) {
+        sentence =
+            SAID(&d->locale, SAY_JOINT_PART, locale_money(&d->locale, in->joint.payable), other);
+    } else if (other != NULL) {
+        sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, other);
     } else if (payable > 0 && payment_has_mandate(d)) {
         d->smallest_debit = in->smallest_debit;
         payment_put_debit(d, &(struct payment){payable, invoice_debit_day(in), NULL});
     } else if (payable > 0) {
         const char *reference = invoice_reference(d->locale.arena, in);
         payment_put_transfer(d, &(struct payment){payable, in->due, reference});
-    } else if (in->agent != NULL || in->earlier < 0 || (payable == 0 && in->replaced_on != 0)) {
+    } else if ((in->agent != NULL && !in->passes_through) || in->earlier < 0 ||
+               (payable == 0 && in->replaced_on != 0)) {
         /* she may owe on other invoices */
         sentence = SAID(&d->locale, payable < 0 ? SAY_CREDITED : SAY_NOTHING_LEFT,
                         locale_money(&d->locale, -payable));
@@ -282,14 +323,19 @@ static void put_usage(struct document *d, const struct invoice *in)
 
 static void put_small_print(struct document *d, const struct invoice *in)
 {
-    if (in->agent != NULL && invoice_payable(in) > 0) {
+    const char *note = exemption_other_note(d->locale.arena, in);
+    if (in->agent != NULL && !in->passes_through && invoice_payable(in) > 0) {
         document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_COLLECTS_FOR_ALL, d->sender.name));
     }
-    if (!in->self_billed) {
-        document_text(d, STYLE_SMALL, contact_clean(d->locale.arena, &in->seller).note);
+    /* The note may have served as the reason for an exemption. */
+    if (in->reasons_by_line ? strstr(invoice_exemption(&d->locale, in), note) == NULL
+                            : !in->self_billed) {
+        document_text(d, STYLE_SMALL, note);
     }
     document_text(d, STYLE_SMALL, profile_printed_notes(&d->locale, in));
-    if (in->self_billed || invoice_is_third_party(in)) {
+    if (in->passes_through) {
+        document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_AND_COLLECTED, d->sender.name));
+    } else if (in->self_billed || invoice_is_third_party(in)) {
         document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_FOR, d->sender.name));
     }
 }
@@ -306,7 +352,7 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     }
     put_figures(ret, in);
     put_amounts(ret, in);
-    if (!in->draft) {
+    if (!in->draft && !in->sellers_copy && !in->unfinished) {
         put_payment(ret, in);
     }
     if (in->earlier != 0 && in->replaced_on == 0) {
@@ -316,7 +362,8 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     if (in->usage_count > 1) {
         put_usage(ret, in);
     }
-    if (factur_x_possible(locale->arena, in)) {
+    ret->enclosed = in->joint.count > 0 && invoice_settled_with(in) != NULL;
+    if (!in->sellers_copy && factur_x_possible(locale->arena, in)) {
         factur_x_attach(ret, in);
     }
 }

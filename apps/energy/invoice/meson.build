@@ -1,8 +1,8 @@
 invoice_lib = static_library(
   'invoice',
   files(
-    'factur_x.c', 'invoice.c', 'journal.c', 'letter.c', 'profile.c', 'profile_france.c',
-    'register.c',
+    'exemption.c', 'factur_x.c', 'invoice.c', 'journal.c', 'letter.c', 'profile.c',
+    'profile_france.c', 'register.c', 'sales.c',
   ),
   dependencies: [bill_dep, document_dep],
 )

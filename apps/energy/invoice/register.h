@@ -1,5 +1,5 @@
 /* The invoice register, as tables in the locale's arena. Purchases are negative, so that a column's
- * sum is the community's result. */
+ * sum is the community's result, apart from the rows that name a producer as the seller. */
 #ifndef APPS_ENERGY_INVOICE_REGISTER_H
 #define APPS_ENERGY_INVOICE_REGISTER_H
 

@@ -81,13 +81,17 @@ static void put_content(struct buf *out, struct bytes content)
     }
 }
 
-static struct bytes body(const struct document *d)
+static struct bytes body(const struct document *d, const struct mail *m)
 {
     struct arena *a = d->locale.arena;
+    const char *titles = d->title;
+    for (const struct mail_enclosure *e = m->enclosures; e != NULL; e = e->next) {
+        titles = arena_printf(a, "%s, %s", titles, e->title);
+    }
     struct buf text;
     buf_init_in(&text, a, SIZE_MAX / 2);
     buf_printf(&text, "%s\r\n\r\n%s\r\n\r\n", PHRASE_WITH(d, PHRASE_GREETING, d->recipient.name),
-               PHRASE_WITH(d, PHRASE_ATTACHED, d->title));
+               PHRASE_WITH(d, PHRASE_ATTACHED, titles));
     for (const struct document_block *b = d->first; b != NULL; b = b->next) {
         if (b->kind != DOCUMENT_PANEL) {
             continue;
@@ -102,6 +106,15 @@ static struct bytes body(const struct document *d)
     }
     buf_printf(&text, "%s\r\n%s\r\n", document_phrase(d, PHRASE_REGARDS), d->sender.name);
     return buf_bytes(&text);
+}
+
+static void put_attachment(struct buf *out, const char *file_name, struct bytes pdf)
+{
+    buf_printf(out,
+               "--" BOUNDARY "\r\nContent-Type: application/pdf\r\n"
+               "Content-Disposition: attachment;\r\n filename=\"%s\"\r\n",
+               file_name);
+    put_content(out, pdf);
 }
 
 void mail_put(const struct document *d, const struct mail *m, struct buf *out)
@@ -121,11 +134,10 @@ void mail_put(const struct document *d, const struct mail *m, struct buf *out)
                "Content-Type: multipart/mixed; boundary=\"" BOUNDARY "\"\r\n\r\n"
                "--" BOUNDARY "\r\nContent-Type: text/plain; charset=utf-8\r\n",
                date, d->language);
-    put_content(out, body(d));
-    buf_printf(out,
-               "--" BOUNDARY "\r\nContent-Type: application/pdf\r\n"
-               "Content-Disposition: attachment;\r\n filename=\"%s\"\r\n",
-               m->file_name);
-    put_content(out, m->pdf);
+    put_content(out, body(d, m));
+    put_attachment(out, m->file_name, m->pdf);
+    for (const struct mail_enclosure *e = m->enclosures; e != NULL; e = e->next) {
+        put_attachment(out, e->file_name, e->pdf);
+    }
     buf_put_text(out, "--" BOUNDARY "--\r\n");
 }

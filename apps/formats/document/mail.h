@@ -4,10 +4,18 @@
 
 #include "apps/formats/document/document.h"
 
+/* Another document in the same e-mail. */
+struct mail_enclosure {
+    const char *title, *file_name;
+    struct bytes pdf;
+    struct mail_enclosure *next;
+};
+
 struct mail {
     const char *file_name; /* printable ASCII without quotes and backslashes */
     struct bytes pdf;
-    int64_t time_s; /* Unix time */
+    int64_t time_s;                          /* Unix time */
+    const struct mail_enclosure *enclosures; /* may be NULL */
 };
 
 /* Whether this is exactly one ASCII address such as lea@example.org. */

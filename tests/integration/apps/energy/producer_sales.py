@@ -1,0 +1,281 @@
+"""A community whose producers are the sellers: their invoices, the one amount that a member pays,
+corrections, exemptions and the books. The first month is a school that buys 300 kWh from a producer
+with excise and VAT, and 100 kWh from an exempt one."""
+import csv
+import datetime
+import email
+import html
+import json
+import re
+
+import harness
+import play_bank
+from harness import check, equal
+from managed_community import Community, meter_id
+
+OCTOBER, NOVEMBER = "2022-10-01", "2022-11-01"
+LONG_DAY = "2022-10-30"  # it has 100 quarter-hours
+DUE = datetime.date.today() + datetime.timedelta(30)
+P, Q, SCHOOL = (f"solar.lyon.m{n}" for n in (1, 2, 3))
+SMALL_BUSINESS = "TVA non applicable, art. 293 B du CGI"
+LEGAL_FORM = "Association loi 1901"
+
+
+class Lyon(Community):
+    def __init__(self, bench):
+        super().__init__(bench, "lyon", None)
+        self.meters, self.events = {}, {}
+
+    def lines(self, *words, code=0):
+        return [json.loads(line)
+                for line in self.run(*words, "--json", code=code).stdout.splitlines()]
+
+    def submit(self, event, **args):
+        self.run("submit", self.contract, event, "--as", self.manager,
+                 *(f"--arg={name}={value}" for name, value in args.items()))
+
+    def set_up(self):
+        self.bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
+        (self.home / "lyon.yaml").write_text(
+            f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+        self.run("community", "new", self.name, "--dir", self.home, "--country=AT", "--fee=0,005",
+                 f"--effective={OCTOBER}", "--price=0,12", "--surplus-price=0")
+        self.approve("ville")
+        rows = [("organiser", "Soleil", "ATU12345675", f"{SMALL_BUSINESS}. {LEGAL_FORM}", 99, "",
+                 "DE98ZZZ09999999999", "", ""),
+                (1, "Paule", "ATU10223006", "", 1, "", "", meter_id("p01"), "0,13"),
+                (2, "Quentin", "", "", 2, "", "", meter_id("p02"), "0,11"),
+                (3, "Ecole Jaures", "", "", 3, "M-3", "", meter_id("c01"), "")]
+        self.list.write_text(
+            "Member number;Name;Street;Postcode;City;Country;Email;VAT number;Note;IBAN;Mandate;"
+            "Mandate date;Creditor;Meter;Price\n" + "".join(
+                f"{who};{name};Weg {n};4020;Linz;AT;m{n}@example.org;{vat};{note};"
+                f"{play_bank.iban('FR', n)};{mandate};{mandate and '15.09.2022'};{creditor};"
+                f"{meter};{price}\n"
+                for who, name, vat, note, n, mandate, creditor, meter, price in rows), "utf-8")
+        self.run("community", "import", "members", self.list, "--contract", self.contract)
+        self.meters = {row["row"]["owner"]: row["key"][1]
+                       for row in self.lines("row", "list", self.contract, "point")}
+        self.submit("allocate", day="2022-12-01", side="made", meters=json.dumps([{
+            "meter": self.meters[Q], "energy": "9 Wh", "local": "9 Wh", "slots": 96, "values": ""}]))
+        self.submit("set_seller", since=OCTOBER, who_sells="producers", reason="Statutes")
+        self.tax(P, OCTOBER, rate="20 pct", excise="0.02998 EUR/kWh")
+        self.tax(Q, OCTOBER, why_exempt="Small plant")
+
+    def tax(self, producer, since, **args):
+        self.submit("set_meter_tax", meter=self.meters[producer], since=since, reason="Tax", **args)
+
+    def read(self, day, wh):
+        """The same energy in each quarter-hour."""
+        def curves(parties):
+            return json.dumps(sorted(
+                ({"meter": self.meters[party], "energy": [wh[party] * 1000] * slots}
+                 for party in parties), key=lambda curve: curve["meter"]))
+        slots = 100 if day == LONG_DAY else 96
+        self.events[day] = self.events.get(day, 0) + 1
+        self.submit("metering_day", day=day, no=self.events[day], made=curves([P, Q]),
+                    used=curves([SCHOOL]))
+
+    def close(self, period, *more):
+        return self.lines("community", "close", self.contract, period, *more)[0]
+
+    def bills(self, period, *more, code=0):
+        return {bill["party"]: bill for bill in self.lines(
+            "invoice", "write", self.contract, period, "--people", self.list, "--lang=en", *more,
+            code=code)}
+
+    def write(self, period):
+        return self.bills(period, "--strict", "--out", self.home / "bills")
+
+    def text(self, document):
+        page = (self.home / "bills" / f"{document['file']}.html").read_text("utf-8")
+        return " ".join(html.unescape(re.sub("<[^>]*>", " ", page.partition("<body")[2])).split())
+
+
+def amounts(documents, field="gross_cents"):
+    return [d[field] for d in documents]
+
+
+def closing(c):
+    c.read(LONG_DAY, {P: 3000, Q: 1000, SCHOOL: 5000})
+    for command in (("community", "close", c.contract, "2022-10", "--dry-run"),
+                    ("invoice", "write", c.contract, "2022-10", "--draft")):
+        check("community settle" in c.run(*command, code=1).stderr,
+              f"{command[-1]} on an unsettled day says what to run")
+    result = c.close("2022-10")
+    equal((result["documents"], result["producer_invoiced_cents"], result["invoiced_cents"]),
+          (3, 6859, 240), "closing settles the day, and bills for all three sellers")
+    equal(c.close("2022-10")["documents"], 0, "closing again issues nothing")
+
+
+def documents(c):
+    bills = c.bills("2022-10", "--strict", "--out", c.home / "bills", "--mail", c.home / "mail",
+                    "--xml", c.home / "xml")
+    of_p, of_q, fee = bought = bills[SCHOOL]["bought"]
+    equal([(d["seller"], d["gross_cents"]) for d in bought], [(P, 5759), (Q, 1100), (None, 240)],
+          "the school has an invoice of each seller")
+    equal([(line["kind"], line["net_cents"]) for line in of_p["lines"]],
+          [("local", 3900), ("excise", 899)], "the excise has its own line")
+    equal(amounts(bought, "payable_cents"), [0, 0, 7099], "the last one requests all")
+    for detail in "Paule, Weg 1", "ATU10223006", meter_id("c01"), "in the seller's name":
+        check(detail in c.text(of_p), f"a producer's invoice has {detail}")
+    check(all("€70.99" in c.text(d) for d in bought), "each document names the one amount")
+    equal(["direct debit" in c.text(d) for d in bought], [False, False, True],
+          "only one announces the debit")
+    equal([re.findall("DuePayableAmount>([0-9.]+)", (c.home / f"xml/{d['file']}.xml").read_text())
+           for d in bought], [["57.59"], ["11.00"], ["2.40"]], "each e-invoice has its own part")
+    mail, = (c.home / "mail").glob(f"*{SCHOOL}*")
+    equal({part.get_filename() for part in email.message_from_bytes(mail.read_bytes()).walk()},
+          {None, *(f"{d['file']}.pdf" for d in bought)}, "one e-mail carries all three")
+
+    check("Small plant" in c.text(of_q), "an exempt producer's invoice has the ledger's reason")
+    check(SMALL_BUSINESS not in c.text(fee), "an invoice with VAT claims no exemption")
+    check(LEGAL_FORM in c.text(fee), "it keeps the rest of the note")
+
+    sales = bills[P]["sales"]
+    equal(sales["rates"], [{"vat_pct": "20", "mwh": 300 * 10**6, "energy_cents": 3900,
+                            "excise_cents": 899, "vat_cents": 960, "gross_cents": 5759}],
+          "a producer sees what she declares")
+    equal(sales["payout_cents"], 5759, "she is paid the gross amount")
+    check("Copy for the seller" in c.text(sales), "her overview is followed by copies")
+    check("70.99" not in c.text(sales), "they say nothing about the buyer's payment")
+    return bought
+
+
+def own_profiles(c):
+    def run_as(party, *words):
+        home = f"{c.bench.folder}/{party}"
+        return c.bench.lines(*words, "--people", str(c.list), profile=f"{home}/profile.json")
+    for party in SCHOOL, P:
+        home = f"{c.bench.folder}/{party}"
+        c.bench.run("party", "write-profile", party, "--dir", home)
+        c.bench.run("key", "new", party, "--out", f"{home}/{party}.key")
+        c.bench.run("party", "add", party, "--key", f"{home}/{party}.key.pub",
+                    "--as", "ville.officer")
+        run_as(party, "letter", "write", "statement", c.contract, "--html", f"{home}/account.html")
+        with open(f"{home}/account.html", encoding="utf-8") as f:
+            check("57.59" in f.read(), f"the own statement of {party} lists the sale")
+    own, = run_as(SCHOOL, "invoice", "write", c.contract, "2022-10", "--draft")
+    equal(amounts(own["bought"], "payable_cents"), [0, 0, 7099], "a buyer gets her own documents")
+    equal(own["bought"][1]["lines"][0]["exemption"], "Small plant", "she reads the seller's reason")
+    own, = run_as(P, "invoice", "write", c.contract, "2022-10", "--draft")
+    equal(amounts(own["sales"]["documents"]), [5759], "a producer gets her own sales")
+
+
+def debit(c, bought):
+    batch, = c.lines("bank", "export", c.contract, "--people", c.list, "--only=collect",
+                     "--due", DUE, "--out", c.home)[0]["batches"]
+    equal([(o["who"], o["amount"]) for o in batch["orders"]], [(SCHOOL, "70.99 EUR")],
+          "one debit collects all")
+    with open(batch["file"], encoding="utf-8") as f:
+        text, = re.findall("<Ustrd>(.*?)<", f.read())
+    equal(text.split()[-3:], [d["number"] for d in reversed(bought)], "its text cites all three")
+    bank = play_bank.Bank(play_bank.iban("FR", 99))
+    bank.take(batch["file"])
+    bank.receive(DUE, 100, "", f"Facture {bought[0]['number']}")
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
+    equal(c.bills("2022-10")[SCHOOL]["credit_cents"], 100,
+          "a transfer that quotes a producer's number is the buyer's")
+
+
+def books(c):
+    report, = c.lines("community", "report", c.contract, "--out", c.home / "books", "--lang=en")
+    equal([(v["net_cents"], v["vat_cents"]) for v in report["vat"]], [(200, 40)],
+          "the community declares only the VAT of its fee")
+    equal({a["account"]: a["cents"] for a in report["accounts"]},
+          {"members": 240, "fees": -200, "output-vat": -40}, "sales pass through the accounts")
+    equal([(p["party"], p["energy_cents"], p["excise_cents"], p["vat_cents"])
+           for p in report["producers"]], [(P, 3900, 899, 960), (Q, 1100, 0, 0)],
+          "each producer has her totals")
+    table, = (c.home / "books").glob("*-producers.csv")
+    equal([row[-1] for row in csv.reader(table.read_text("utf-8-sig").splitlines())][1:],
+          ["57.59", "11.00"], "so does the accountant's table")
+
+
+def correction(c, bought):
+    """Q has become liable for VAT since, and her meter was wrong."""
+    c.tax(Q, NOVEMBER, rate="20 pct")
+    c.read(LONG_DAY, {P: 2000, Q: 2000, SCHOOL: 5000})
+    c.run("community", "settle", c.contract)
+    equal(amounts(c.bills("2022-10", "--draft", "--member", Q)[Q]["sales"]["documents"]),
+          [1100, 1100], "a producer's draft has her note")
+    equal(c.close("2022-10", "--member", SCHOOL)["documents"], 2, "the fee needs no note")
+    after = c.write("2022-10")[SCHOOL]["bought"]
+    equal(amounts(after[:3], "payable_cents"), [0, 0, 7099], "the invoices request what they did")
+    equal([(d["kind"], d["cites"], d["gross_cents"]) for d in after[3:]],
+          [("credit_note", bought[0]["number"], -1919), ("debit_note", bought[1]["number"], 1100)],
+          "each producer issues a note")
+    equal(amounts(after[3:], "payable_cents"), [0, -919], "the last one has her whole credit")
+    check("Small plant" in c.text(after[4]), "a note of an earlier month has the old reason")
+
+
+def prices_by_time(c):
+    """The first 48 quarter-hours have one price, and the others two."""
+    day = "2022-11-15"
+    prices = ["0.09000 EUR/kWh"] * 48 + ["0.15000 EUR/kWh"] * 47 + ["0.16000 EUR/kWh"]
+    c.submit("set_schedule", name="hours", period=NOVEMBER, bands='["Night", "Day"]',
+             days=json.dumps([{"day": day, "prices": prices, "bands": [0] * 48 + [1] * 48}]))
+    c.submit("set_time_price", meter=c.meters[Q], since=NOVEMBER, prices="hours", reason="Agreed")
+    c.read(day, {P: 1000, Q: 500000, SCHOOL: 501000})
+    c.run("community", "settle", c.contract)
+    c.submit("close_sale", period=NOVEMBER, months=1, who=SCHOOL, producer=P)
+    equal(amounts(c.bills("2022-11")[SCHOOL]["bought"], "payable_cents"), [0],
+          "an interrupted closing requests nothing")
+    c.close("2022-11")
+    bill = c.bills("2022-11", "--out", c.home / "bills")[SCHOOL]
+    equal(amounts(bill["bought"], "settled_with")[:2], [bill["bought"][2]["number"]] * 2,
+          "closing again completes it")
+    of_q = bill["bought"][1]
+    equal([(line["band"], line["average_price"], line["net_cents"]) for line in of_q["lines"]],
+          [("Night", False, 216000), ("Day", True, 360500)], "only a varying price is an average")
+    check("Local energy: Day (average price)" in c.text(of_q), "the invoice says so")
+    check("Small plant" not in c.text(of_q), "a producer who is liable claims no exemption")
+
+
+def only_sums(c):
+    """Q's first of December has only the grid operator's sums."""
+    c.read("2022-12-02", {P: 1000, Q: 0, SCHOOL: 1000})
+    for only in (), ("--member", SCHOOL):
+        refusal = c.run("community", "close", c.contract, "2022-12", *only, code=1).stderr
+        check(f"cannot bill {Q}" in refusal, f"a day without quarter-hours stops close {only}")
+    equal({row["key"][0] for row in c.lines("row", "list", c.contract, "sale_document")},
+          {OCTOBER, NOVEMBER}, "not even the other producer has billed")
+
+
+def change_of_seller(c):
+    """The community was the seller in October after all, and then exempt."""
+    c.submit("set_seller", since=NOVEMBER, who_sells="producers", reason="Statutes")
+    c.submit("set_seller", since=OCTOBER, who_sells="community", reason="Mistake")
+    c.submit("set_prices", since=OCTOBER, vat_rate="0 pct", reason="Mistake")
+    c.close("2022-10")
+    bills = c.write("2022-10")
+    equal([bills[party]["sales"]["gross_cents"] for party in (P, Q)], [0, 0],
+          "a corrected seller takes the producers' invoices back")
+    last = bills[SCHOOL]["bought"][-1]
+    check(SMALL_BUSINESS in c.text(last), "without a reason in the ledger, the note gives it")
+    c.submit("set_prices", since=OCTOBER, why_exempt="Article 261", fee="0 EUR/kWh", reason="Law")
+    c.close("2022-10")
+    newest = c.write("2022-10")[SCHOOL]["bought"][-1]
+    check("Article 261" in c.text(newest), "the ledger's reason comes first")
+    check("Article 261" not in c.text(last), "a reprint keeps its reason")
+    check("agree with the ledger" in c.run("community", "report", c.contract).stdout,
+          "the books still agree with the accounts")
+
+
+def main(bench, _):
+    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    c = Lyon(bench)
+    c.set_up()
+    closing(c)
+    bought = documents(c)
+    books(c)
+    own_profiles(c)
+    debit(c, bought)
+    correction(c, bought)
+    prices_by_time(c)
+    only_sums(c)
+    change_of_seller(c)
+
+
+if __name__ == "__main__":
+    harness.main(main)
