@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "apps/energy/import/import.h"
+#include "apps/energy/import/import_settling.h"
 #include "apps/energy/import/mapping_file.h"
 #include "apps/energy/import/meter_options.h"
 #include "apps/energy/import/operator_shares.h"
@@ -42,7 +43,7 @@ static const struct option OPTIONS[] = {
     {"ignore-allocation", NULL, "do not compare the grid operator's allocation", false},
     {"event", "NAME",
      "event to submit; this and the next five options default to what the\n"
-     "contract declares",
+     "contract declares. `metering` records a community by the quarter-hour",
      false},
     {"start", "NAME", "event argument for the start time of the interval", false},
     {"made", "NAME", "event argument for the producers' readings", false},
@@ -146,6 +147,9 @@ static void report_json(const struct import *im, double seconds)
     if (im->allocation.members != NULL) {
         json_object_set_new(all, "allocation", allocation_json(&im->allocation, im->plan));
     }
+    if (im->settlement.settled + im->settlement.left > 0) {
+        json_object_set_new(all, "settlement", settle_json(&im->settlement));
+    }
     show_json_line(all);
 }
 
@@ -174,6 +178,7 @@ static void report_text(const struct import *im, double seconds)
         printf("%zu of the accepted are corrections\n", c->corrected);
     }
     print_reasons(&im->refused, "times");
+    settle_print(&im->settlement);
     if (given_has(im->session->given, "dry-run")) {
         puts("dry run: nothing was submitted");
     }
@@ -280,10 +285,13 @@ static const char *party_of(const struct import *im)
     return arena_text(&im->plan->arena, facts->signers[0]);
 }
 
-static struct plan_options plan_options_of(const struct given *g)
+static struct plan_options plan_options_of(const struct given *g, const struct law *law)
 {
+    const char *event = given_value(g, "event");
+    const bool is_default =
+        event != NULL && strcmp(event, DAY_EVENT) == 0 && day_event_is_known(law->programs[0]);
     return (struct plan_options){
-        .event = given_value(g, "event"),
+        .event = is_default ? NULL : event,
         .start = given_value(g, "start"),
         .made = given_value(g, "made"),
         .used = given_value(g, "used"),
@@ -307,7 +315,7 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     const struct given *g = im->session->given;
     struct meter_options *o = &given->options;
     *ret_good = false;
-    const struct plan_options options = plan_options_of(g);
+    const struct plan_options options = plan_options_of(g, im->law);
     TRY(plan_open(im->session, im->law, &options, p));
     if (!meter_given_members(g, list_import_names_meters(im->law), given)) {
         return err_ok();
@@ -322,6 +330,9 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     TRY(plan_points(p, im->meter));
     im->mirror = mirror_new(im->session, im->law->programs[0]);
     TRY(operator_shares_choose(im));
+    if (im->by_operator && !only_checks(g)) {
+        TRY(import_settle_before(im));
+    }
     size_t faults = p->fault_count;
     TRY(slots_arguments(p, &p->arena, &im->arguments));
     if (p->fault_count == faults) { /* else no event could be made at all */
@@ -353,6 +364,28 @@ static void count_settled(struct import *im)
     }
 }
 
+/* Submits the events, or writes them to the file of --out, and settles their days. */
+static err record(struct import *im)
+{
+    struct session *s = im->session;
+    const bool is_unsigned = given_has(s->given, "out");
+    im->unsigned_as = is_unsigned ? party_of(im) : NULL;
+    if (im->by_operator) {
+        TRY(operator_shares_send(im));
+    } else if (!is_unsigned) {
+        im->counts.requests = im->counts.fresh = im->counts.corrected = 0;
+        TRY(import_send(im));
+    } else {
+        im->counts.requests = 0;
+        if (im->unsigned_as[0] == '\0') {
+            return err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY");
+        }
+        TRY(import_send(im));
+        TRY(unsigned_write(&im->unsent, s));
+    }
+    return import_settle(im);
+}
+
 static int import_all(struct import *im, struct meter_given *given, struct mapping_file *mapping,
                       err *ret)
 {
@@ -371,18 +404,8 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
     }
     count_settled(im);
     im->counts.requests = im->counts.planned;
-    if (good && im->by_operator && (given_has(g, "out") || !given_has(g, "dry-run"))) {
-        *ret = operator_shares_send(im);
-    } else if (good && given_has(g, "out")) {
-        im->counts.requests = 0;
-        im->unsigned_as = party_of(im);
-        *ret = im->unsigned_as[0] == '\0'
-                   ? err_fail(&s->why, ERR_INVALID, "no signer: give --as PARTY")
-                   : import_send(im);
-        *ret = failed(*ret) ? *ret : unsigned_write(&im->unsent, s);
-    } else if (good && !given_has(g, "dry-run")) {
-        im->counts.requests = im->counts.fresh = im->counts.corrected = 0;
-        *ret = import_send(im);
+    if (good && (given_has(g, "out") || !given_has(g, "dry-run"))) {
+        *ret = record(im);
     }
     double seconds = (double)(clock_monotonic_ns(&clock) - began) / 1e9;
     const bool any = im->unit_count > 0 || (im->by_operator && im->counts.slots > 0);
@@ -392,7 +415,7 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
         report_text(im, seconds);
     }
     bool taken = im->refused.count == 0 && im->counts.kept == 0 && im->counts.waiting == 0 &&
-                 im->counts.rejected == 0;
+                 im->counts.rejected == 0 && im->settlement.left == 0;
     if (!good) {
         return im->plan->rejected && !im->plan->untyped ? EXIT_REFUSED : EXIT_USAGE;
     }
@@ -459,7 +482,9 @@ const struct command IMPORT_READINGS = {
     "each member and month. Nothing is submitted while a member is missing. The event\n"
     "and its arguments are derived from the contract.\n\n"
     "Settled readings are skipped; changed values are shown and submitted as\n"
-    "corrections. To resume after an interruption, run the same command again.",
+    "corrections. To resume after an interruption, run the same command again.\n\n"
+    "A community of version 3 is recorded a day at a time, and the import ends by\n"
+    "settling its days. The report still counts quarter-hours.",
     OPTIONS,
     "  concordat community import readings november.xlsx --print\n"
     "  concordat community import readings portal.csv --print --unit kWh --save-mapping "

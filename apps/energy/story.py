@@ -13,6 +13,7 @@ examples:
 """
 import argparse
 import json
+import math
 import shutil
 from datetime import date, datetime
 from decimal import Decimal
@@ -26,6 +27,7 @@ from apps.energy.demo import bank, people, readings
 CONTRACT, MANAGER = "solar.roq", "roq.office"
 ZONE = "Europe/Paris"
 EARLY_PAYERS = 3
+QUARTER_HOURS_PER_DAY = 96
 # What the importer asks for when a file is ambiguous.
 FILE_OPTIONS = ("unit", "stamped", "dates", "decimal", "step", "steps", "meter-id", "column",
                 "mapping", "leave-out")
@@ -74,9 +76,10 @@ class Community:
             story.cli, "community", "import", "readings", *source, "--contract", CONTRACT, "--as",
             MANAGER,
             "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
+        days = math.ceil(len(self.survey.starts) / QUARTER_HOURS_PER_DAY)
         with log.open("w", encoding="utf-8") as file:
-            if not readings.import_and_kill_leader(command, story.folder, len(self.survey.starts),
-                                                   story.detail, file):
+            if not readings.import_and_kill_leader(command, story.folder, days, story.detail, file,
+                                                   unit="days"):
                 raise Failure(f"the import failed:\n{log.read_text(encoding='utf-8')}")
         height, digest = readings.wait_for_agreement(story.cli, story.folder)
         story.detail(f"all three nodes agree: height {height}, digest {digest[:16]}")

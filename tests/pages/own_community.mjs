@@ -208,7 +208,9 @@ async function importReadings(stage, page, slots) {
 
   await page.upload("community.files", meterFile(stage, "Rest.csv", slots.slice(4)));
   await page.press("community.record");
-  await page.sees("community.recorded", { count: 8, all: 8 });
+  const meters = new Set(slots.flatMap(([, all]) => Object.keys(all))).size;
+  const events = 1 + 5 + 1 + Math.ceil(meters / 6); // the day; steps to share, queue and price it
+  await page.sees("community.recorded", { count: events, all: events });
   stage.ok("columns and answers are confirmed once, and the operator's allocation is compared");
 }
 

@@ -114,8 +114,9 @@ def progress(cli: str | Path, lab: Path) -> tuple[int, str | None]:
     return status.get("size", 0), next(leaders, None)
 
 
-def import_and_kill_leader(command: Sequence[str | Path], lab: Path, slots: int,
-                           say: Callable[[str], None], log: IO[str] | None = None) -> bool:
+def import_and_kill_leader(command: Sequence[str | Path], lab: Path, events: int,
+                           say: Callable[[str], None], log: IO[str] | None = None,
+                           unit: str = "slots") -> bool:
     """Kills the leader a quarter into the import, and restarts it. True if the import succeeds."""
     begin, _ = progress(command[0], lab)
     process = subprocess.Popen(command, stdout=log, stderr=log)
@@ -123,8 +124,8 @@ def import_and_kill_leader(command: Sequence[str | Path], lab: Path, slots: int,
         while process.poll() is None:
             time.sleep(0.1)
             size, leader = progress(command[0], lab)
-            if leader and size - begin > slots // 4 and process.poll() is None:
-                say(f"{size - begin} of {slots} slots are recorded; now the leader dies: "
+            if leader and size - begin > events // 4 and process.poll() is None:
+                say(f"{size - begin} of {events} {unit} are recorded; now the leader dies: "
                     f"kill -9 {leader}")
                 execute(ROOT / "deploy/lab", "kill", leader, "--dir", lab)
                 time.sleep(DOWNTIME_SECONDS)

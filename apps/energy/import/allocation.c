@@ -28,8 +28,8 @@ static bool has_table(const struct rules_program *program, const char *name)
     return false;
 }
 
-/* Recognises the solar and community templates, which share in proportion to the readings. */
-static bool shares_pro_rata(const struct plan *p)
+/* Recognises the solar and community templates, whose shares expected_shares.h computes. */
+static bool has_known_shares(const struct plan *p)
 {
     const struct rules_program *program = p->law->programs[0];
     return p->inlet_count == 2 && has_table(program, "interval") &&
@@ -55,42 +55,53 @@ static bool is_allocated(const struct slots *slot, const struct slot_value *v)
     return v->point != SLOT_NO_POINT && slot->allocated_mwh[v->point] >= 0;
 }
 
-void allocation_add(struct allocation *a, const struct slots *slot, const struct slot_value *values,
-                    size_t count)
+static void compare_slot(struct allocation *a, const struct slots *slot,
+                         const struct slot_value *values, size_t count)
 {
-    double totals[2] = {0, 0}; /* consumed, produced */
-    bool any = false;
-    for (size_t i = 0; i < count; i++) {
-        totals[values[i].inlet->made] += (double)values[i].mwh;
-        any = any || is_allocated(slot, &values[i]);
-    }
-    if (!any || a->skipped || slot->plan->options.ignore_allocation) {
-        return;
-    }
+    double *shares = mem_new(count, sizeof *shares);
     if (a->members == NULL) {
-        a->skipped = !shares_pro_rata(slot->plan);
-        if (a->skipped) {
-            return;
-        }
         a->member_count = slot->plan->point_count;
         a->members = mem_new(a->member_count, sizeof *a->members);
     }
-    if (a->day != slot->day) {
-        end_day(a);
-        a->day = slot->day;
-    }
-    const double shared = totals[0] < totals[1] ? totals[0] : totals[1];
+    expected_shares(&a->key, values, count, shares);
     for (const struct slot_value *v = values; v < values + count; v++) {
         if (is_allocated(slot, v)) {
             struct allocation_member *m = &a->members[v->point];
             const double theirs = (double)slot->allocated_mwh[v->point];
-            const double ours = shared > 0 ? shared * (double)v->mwh / totals[v->inlet->made] : 0;
+            const double ours = shares[v - values];
             m->by_operator += theirs;
             m->by_contract += ours;
             m->day_difference += ours - theirs;
             m->day_tolerance += ours + theirs > 0 ? ROUNDING_MWH : 0;
         }
     }
+    free(shares);
+}
+
+err allocation_add(struct allocation *a, const struct slots *slot, const struct slot_value *values,
+                   size_t count)
+{
+    bool any = false;
+    for (size_t i = 0; i < count; i++) {
+        any = any || is_allocated(slot, &values[i]);
+    }
+    if (!any || a->skipped || slot->plan->options.ignore_allocation) {
+        return err_ok();
+    }
+    if (a->day != slot->day) {
+        end_day(a);
+        a->day = slot->day;
+        a->skipped = !has_known_shares(slot->plan);
+        if (a->skipped) {
+            return err_ok();
+        }
+        TRY(expected_key_read(slot->plan->law, a->day, &a->key));
+        a->hidden_days += a->key.is_hidden;
+    }
+    if (!a->key.is_hidden) {
+        compare_slot(a, slot, values, count);
+    }
+    return err_ok();
 }
 
 /* "2026-10-01..2026-10-03, 2026-10-09" */
@@ -128,6 +139,12 @@ void allocation_finish(struct allocation *a, struct plan *p)
                         p->points[i].party, p->points[i].inlet->made ? "producer" : "consumer",
                         m->by_operator / 1e6, m->by_contract / 1e6, days_text(m, &p->arena));
         }
+    }
+    if (a->hidden_days > 0) {
+        plan_notice(p,
+                    "the grid operator's allocation is not compared on %zu days: this profile may "
+                    "not read their key in %s/key_part",
+                    a->hidden_days, p->law->name);
     }
     if (a->differing > 0 && has_table(p->law->programs[0], "allocated")) {
         plan_notice(p, "the grid operator's allocation differs from the contract's; check the "
@@ -175,5 +192,6 @@ void allocation_done(struct allocation *a)
         free(a->members[i].days);
     }
     free(a->members);
+    expected_key_done(&a->key);
     *a = (struct allocation){0};
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "apps/common/retention/retention.h"
+#include "apps/energy/import/import_settling.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -17,7 +18,8 @@ enum { EVENT_JSON_MAX = 4 << 20, NAMES_MAX = 160 };
 struct judging {
     struct import *im;
     size_t cancelled;
-    int32_t floor; /* of the readings, or NO_DAY */
+    size_t day_from, day_cancelled; /* the current day's first unit; its part of `cancelled` */
+    int32_t floor;                  /* of the readings, or NO_DAY */
     struct import_reasons untyped;
     struct import_reason before; /* the contract's first day */
 };
@@ -68,6 +70,20 @@ static int compare_values(const void *a, const void *b)
     const struct slot_value *y = b;
     int order = strcmp(x->party, y->party);
     return order != 0 ? order : (x->inlet > y->inlet) - (x->inlet < y->inlet);
+}
+
+/* What the ledger has in an inlet for the event's slot. */
+static err read_settled(struct import *im, const struct plan_inlet *inlet,
+                        const struct slot_event *e, const struct settled_reading **ret,
+                        size_t *ret_count)
+{
+    TRY(by_day_enter(&im->day, e->day));
+    if (by_day_has_settled(&im->day)) {
+        *ret_count = by_day_settled(&im->day, inlet, e->start_s, ret);
+        return err_ok();
+    }
+    const char *party = inlet->in->list.size > 0 ? NULL : e->values[0].party;
+    return settled_read(im->settled, inlet->in, party, e->start_s, ret, ret_count);
 }
 
 /* A reading that confirms a substitute is a change, where the contract keeps the mark. Version
@@ -125,7 +141,6 @@ static size_t count_in(const struct slot_event *e, const struct plan_inlet *inle
 err import_merge(struct import *im, const struct slot_event *e, struct import_compared *ret)
 {
     struct import_compared c = {.same = true, .count = e->count};
-    bool whole_slot = e->intake->inlets[0].list.size > 0;
     im->merged = mem_resize(im->merged, e->count + 1, sizeof *im->merged);
     memcpy(im->merged, e->values, e->count * sizeof *im->merged);
     for (size_t i = 0; i < im->plan->inlet_count; i++) {
@@ -135,13 +150,14 @@ err import_merge(struct import *im, const struct slot_event *e, struct import_co
         if (inlet->intake != e->intake) {
             continue;
         }
-        TRY(settled_read(im->settled, inlet->in, whole_slot ? NULL : e->values[0].party, e->start_s,
-                         &list, &count));
+        TRY(read_settled(im, inlet, e, &list, &count));
         size_t had = c.count;
         merge_inlet(im, inlet, list, count, e->day, &c);
         /* What the files have and the ledger has not: as many fewer were found again. */
         c.same = c.same && count_in(e, inlet) + (c.count - had) == count;
-        qsort(im->merged, c.count, sizeof *im->merged, compare_values);
+        if (c.count > had) {
+            qsort(im->merged, c.count, sizeof *im->merged, compare_values);
+        }
     }
     c.values = im->merged;
     *ret = c;
@@ -149,6 +165,14 @@ err import_merge(struct import *im, const struct slot_event *e, struct import_co
 }
 
 /* ---- what becomes of a settled slot ---- */
+
+static void add_rejection(struct import_reasons *reasons, const struct rules_out *out,
+                          int64_t start_s)
+{
+    const bool fault = out->end == RULES_FAULT;
+    import_reason(reasons, out->clause, fault ? bytes_text(rules_fault_name(out->fault)) : out->why,
+                  start_s);
+}
 
 err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted,
                struct import_reasons *reasons)
@@ -163,13 +187,41 @@ err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted
     r = failed(r) ? r : mirror_try(im->mirror, im->law, &typed, &a, &out);
     *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
     if (!failed(r) && out.end != RULES_ACCEPTED) {
-        bool fault = out.end == RULES_FAULT;
-        import_reason(reasons, out.clause,
-                      fault ? bytes_text(rules_fault_name(out.fault)) : out.why, e->start_s);
+        add_rejection(reasons, &out, e->start_s);
     }
     arena_done(&a);
     arena_done(&args);
     return r;
+}
+
+/* Later parts depend on the first one's effects, so the ledger alone judges them. */
+err import_try_day(struct import *im, const struct import_day_trial *trial, bool *ret_accepted)
+{
+    struct day_request request;
+    struct arena a;
+    struct rules_out out;
+    require(trial->from < trial->until);
+    arena_reset(&im->arena);
+    TRY(by_day_request(&im->day, im->units[trial->from].number, &im->arena, &request));
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    const err r = mirror_try(im->mirror, im->law, &request.parts[0], &a, &out);
+    *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
+    for (size_t i = trial->from; !failed(r) && !*ret_accepted && i < trial->until; i++) {
+        if (im->units[i].state == trial->state) {
+            add_rejection(trial->reasons, &out, im->units[i].start_s);
+        }
+    }
+    arena_done(&a);
+    return r;
+}
+
+static const char *why_no_correction(const struct recorded_day *day)
+{
+    if (day->is_collecting) {
+        return "this day was not settled yet; import it again";
+    }
+    return day->has_curves ? "this day is recorded as curves, which only " DAY_EVENT " corrects"
+                           : "the contract has no event that corrects a settled slot";
 }
 
 /* Finds the event and the number that correct a slot; else it is kept, with the contract's
@@ -207,8 +259,7 @@ static err find_correction(struct import *im, const struct slot_event *e,
         }
     }
     if (!any) {
-        import_reason(&im->kept, bytes_text(""),
-                      bytes_text("the contract has no event that corrects a settled slot"),
+        import_reason(&im->kept, bytes_text(""), bytes_text(why_no_correction(&im->day.recorded)),
                       e->start_s);
     }
     return err_ok();
@@ -232,14 +283,13 @@ static err note_changes(struct import *im, const struct slot_event *e)
 {
     for (size_t i = 0; i < im->plan->inlet_count; i++) {
         const struct plan_inlet *inlet = &im->plan->inlets[i];
-        const char *party = inlet->in->list.size > 0 ? NULL : e->values[0].party;
         const struct settled_reading *list;
         size_t count;
         size_t at = 0;
         if (inlet->intake != e->intake) {
             continue;
         }
-        TRY(settled_read(im->settled, inlet->in, party, e->start_s, &list, &count));
+        TRY(read_settled(im, inlet, e, &list, &count));
         for (size_t k = 0; k < e->count; k++) {
             const struct slot_value *v = &e->values[k];
             while (v->inlet == inlet && at < count && strcmp(list[at].party, v->party) < 0) {
@@ -319,6 +369,30 @@ void import_note_signers(struct import *im, const struct law_event *e)
     }
 }
 
+/* Whether the day's curves can be changed is decided for all its slots, by judge_day. */
+static err judge_change(struct judging *j, const struct slot_event *e,
+                        const struct import_compared *c, struct unit *ret)
+{
+    if (ret->in_curves) {
+        ret->state = UNIT_CORRECT;
+        j->day_cancelled += c->cancelled;
+    } else {
+        TRY(find_correction(j->im, e, c, ret));
+        j->cancelled += ret->state == UNIT_CORRECT ? c->cancelled : 0;
+    }
+    return note_changes(j->im, e);
+}
+
+static void add_unit(struct import *im, struct unit unit)
+{
+    if (im->unit_count == im->unit_room) {
+        im->unit_room = im->unit_room == 0 ? 4096 : 2 * im->unit_room;
+        im->units = mem_resize(im->units, im->unit_room, sizeof unit);
+    }
+    unit.was = unit.state;
+    im->units[im->unit_count++] = unit;
+}
+
 static err judge_event(struct judging *j, const struct slot_event *e)
 {
     struct import *im = j->im;
@@ -326,7 +400,14 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     struct import_compared c;
     struct unit unit = {.start_s = (uint32_t)e->start_s, .readings = (uint16_t)e->count};
     arena_reset(&im->arena);
-    err r = import_type(im, e, &im->arena, &typed);
+    err r = err_ok();
+    if (im->day.as_curves) {
+        typed = by_day_event(&im->day);
+        unit.in_curves = true;
+        unit.number = (uint32_t)im->day.recorded.events + 1;
+    } else {
+        r = import_type(im, e, &im->arena, &typed);
+    }
     if (err_is(r, ERR_INVALID) || err_is(r, ERR_LIMIT)) {
         import_reason(&j->untyped, bytes_text(""), bytes_text(im->session->why.text), e->start_s);
         return err_ok();
@@ -340,7 +421,7 @@ static err judge_event(struct judging *j, const struct slot_event *e)
         return err_ok();
     }
     TRY(import_merge(im, e, &c));
-    allocation_add(&im->allocation, &im->slots, c.values, c.count);
+    TRY(allocation_add(&im->allocation, &im->slots, c.values, c.count));
     if (!c.settled) {
         unit.state = is_whole(im, e) ? UNIT_NEW : UNIT_WAITS;
     } else if (c.unknown) {
@@ -350,21 +431,84 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     } else if (e->day < j->floor) {
         keep_expired(j, e, &unit);
     } else {
-        TRY(find_correction(im, e, &c, &unit));
-        TRY(note_changes(im, e));
-        j->cancelled += unit.state == UNIT_CORRECT ? c.cancelled : 0;
+        TRY(judge_change(j, e, &c, &unit));
     }
-    if (unit.state == UNIT_NEW || unit.state == UNIT_CORRECT ||
-        typed.program == law_today(im->law)) {
+    const bool is_sent = unit.state == UNIT_NEW || unit.state == UNIT_CORRECT;
+    if (is_sent || typed.program == law_today(im->law)) {
         import_note_signers(im, &typed);
     }
-    unit.was = unit.state;
-    count_request(im, e, &typed, unit.state == UNIT_NEW);
-    if (im->unit_count == im->unit_room) {
-        im->unit_room = im->unit_room == 0 ? 4096 : 2 * im->unit_room;
-        im->units = mem_resize(im->units, im->unit_room, sizeof unit);
+    if (!unit.in_curves) {
+        count_request(im, e, &typed, unit.state == UNIT_NEW);
+    } else if (is_sent) {
+        by_day_put(&im->day, e->start_s, c.values, c.count);
     }
-    im->units[im->unit_count++] = unit;
+    add_unit(im, unit);
+    return err_ok();
+}
+
+/* ---- days ---- */
+
+static size_t count_in_day(const struct judging *j, enum unit_state state)
+{
+    size_t count = 0;
+    for (size_t i = j->day_from; i < j->im->unit_count; i++) {
+        count += j->im->units[i].state == state;
+    }
+    return count;
+}
+
+/* Quarter-hours without any reading are no correction, so they can still be sent one by one. */
+static void keep_curves(struct judging *j)
+{
+    struct import *im = j->im;
+    for (struct unit *unit = &im->units[j->day_from]; unit < im->units + im->unit_count; unit++) {
+        unit->in_curves = false;
+        unit->state = unit->was = unit->state == UNIT_CORRECT ? UNIT_KEPT : unit->state;
+    }
+    im->day.as_curves = false;
+    j->day_cancelled = 0;
+}
+
+/* After the last slot of a day. */
+static err judge_day(struct judging *j)
+{
+    struct import *im = j->im;
+    const size_t fresh = count_in_day(j, UNIT_NEW);
+    if (fresh + count_in_day(j, UNIT_CORRECT) == 0) {
+        return err_ok();
+    }
+    im->counts.planned += im->day.as_curves && fresh > 0;
+    if (im->day.as_curves && im->day.recorded.has_curves) {
+        const struct import_day_trial trial = {j->day_from, im->unit_count, UNIT_CORRECT,
+                                               &im->kept};
+        bool accepted = false;
+        TRY(import_try_day(im, &trial, &accepted));
+        if (!accepted) {
+            keep_curves(j);
+        }
+    }
+    j->cancelled += j->day_cancelled;
+    return fresh > 0 || count_in_day(j, UNIT_CORRECT) > 0 ? import_forecast_day(im) : err_ok();
+}
+
+static err judge_all(struct judging *j)
+{
+    struct import *im = j->im;
+    struct slot_event e;
+    for (bool more = slots_next(&im->slots); more;) {
+        j->day_from = im->unit_count;
+        j->day_cancelled = 0;
+        TRY(by_day_enter(&im->day, im->slots.day));
+        for (; more && im->slots.day == im->day.day; more = slots_next(&im->slots)) {
+            im->counts.slots++;
+            im->counts.readings += im->slots.count;
+            summary_slot(&im->summary, &im->slots);
+            while (slots_event(&im->slots, &e)) {
+                TRY(judge_event(j, &e));
+            }
+        }
+        TRY(judge_day(j));
+    }
     return err_ok();
 }
 
@@ -417,21 +561,12 @@ err import_judge(struct import *im)
     struct retention_floors floors;
     TRY(retention_read_floors(im->law, "readings", &floors));
     struct judging *j = mem_new(1, sizeof *j);
-    struct slot_event e;
-    err r = err_ok();
     j->im = im;
     j->floor = floors.earliest;
     arena_init(&im->arena, IMPORT_ARENA);
     summary_init(&im->summary, im->plan, im->meter);
     import_begin(im);
-    while (!failed(r) && slots_next(&im->slots)) {
-        im->counts.slots++;
-        im->counts.readings += im->slots.count;
-        summary_slot(&im->summary, &im->slots);
-        while (!failed(r) && slots_event(&im->slots, &e)) {
-            r = judge_event(j, &e);
-        }
-    }
+    const err r = judge_all(j);
     import_note_outside(im);
     if (j->cancelled > 0) {
         plan_notice(im->plan,

@@ -11,6 +11,7 @@
 
 enum { ATTEMPTS_MAX = 1000 };
 #define IMPORT_AGAIN_TAG "concordat/import-again/v1\n"
+#define CLAUSE_OTHER_EVENT_FAILED "0.7" /* in an atomic request */
 
 /* ---- a pass over the files ---- */
 
@@ -20,6 +21,8 @@ void import_begin(struct import *im)
     slots_init(&im->slots, im->plan, im->meter);
     settled_free(im->settled);
     im->settled = settled_new(im->session, im->law->programs[0]);
+    im->day.plan = im->plan;
+    by_day_leave(&im->day);
     im->has_ahead = im->in_slot = false;
     im->next_unit = 0;
     im->cut_count = 0;
@@ -43,6 +46,78 @@ static void pass_event(struct import *im)
 {
     im->has_ahead = false;
     im->next_unit++;
+}
+
+/* A day's curves take its corrections along with what is new. */
+static bool has_turn(const struct unit *unit, enum unit_state turn)
+{
+    return unit->state == turn ||
+           (unit->in_curves && turn == UNIT_NEW && unit->state == UNIT_CORRECT);
+}
+
+/* ---- days that are sent as curves ---- */
+
+static err put_in_curves(struct import *im, const struct unit *unit)
+{
+    const struct slot_event *e = &im->ahead;
+    struct import_compared c = {.values = e->values, .count = e->count};
+    TRY(unit->number == 1 ? by_day_enter_empty(&im->day, e->day) : by_day_enter(&im->day, e->day));
+    if (!im->day.is_known) {
+        return err_wrapf(&im->session->why, (err){ERR_DENIED}, "cannot read the recorded curves");
+    }
+    if (unit->was == UNIT_CORRECT) {
+        TRY(import_merge(im, e, &c));
+    }
+    by_day_put(&im->day, e->start_s, c.values, c.count);
+    return err_ok();
+}
+
+/* Passes the day of the next unit, and lays the units that have their turn over its curves. */
+static err pass_day(struct import *im, enum unit_state turn, bool *ret_any)
+{
+    const int32_t day = im->ahead.day;
+    *ret_any = false;
+    for (; import_next_event(im) && im->ahead.day == day; pass_event(im)) {
+        const struct unit *unit = &im->units[im->next_unit];
+        require(unit->in_curves);
+        if (has_turn(unit, turn)) {
+            TRY(put_in_curves(im, unit));
+            *ret_any = true;
+        }
+    }
+    return err_ok();
+}
+
+static struct event event_of(const struct import *im, const struct law_event *typed)
+{
+    return (struct event){.contract = bytes_text(im->law->name),
+                          .action = typed->action,
+                          .args = typed->args,
+                          .has_legal_date = typed->has_legal,
+                          .legal_date = typed->legal};
+}
+
+/* A day is one request, because requests may overtake each other and its parts are numbered. */
+static err gather_day(struct import *im, struct sending_item *item, uint32_t *ret_count)
+{
+    const size_t from = im->next_unit;
+    struct day_request request;
+    bool any = false;
+    TRY(pass_day(im, im->turn, &any));
+    if (!any) {
+        return err_ok();
+    }
+    TRY(by_day_request(&im->day, im->units[from].number, &im->arena, &request));
+    for (size_t i = 0; i < request.part_count; i++) {
+        im->events[(*ret_count)++] = event_of(im, &request.parts[i]);
+    }
+    for (struct unit *unit = &im->units[from]; unit < im->units + im->next_unit; unit++) {
+        if (has_turn(unit, im->turn)) {
+            item->readings += unit->readings;
+            unit->state = UNIT_SENT;
+        }
+    }
+    return err_ok();
 }
 
 /* ---- requests ---- */
@@ -69,11 +144,7 @@ static err make_event(struct import *im, const struct unit *unit, struct event *
     struct law_event typed;
     TRY(as_sent(im, unit, &e));
     TRY(import_type(im, &e, &im->arena, &typed));
-    *ret = (struct event){.contract = bytes_text(im->law->name),
-                          .action = e.intake->event,
-                          .args = typed.args,
-                          .has_legal_date = typed.has_legal,
-                          .legal_date = typed.legal};
+    *ret = event_of(im, &typed);
     *ret_bound = typed.bound;
     return err_ok();
 }
@@ -92,6 +163,9 @@ static err gather(struct import *im, bool all, struct sending_item *item, uint32
         struct rules_bound bound;
         struct event event;
         require(im->next_unit < im->unit_count);
+        if (unit->in_curves && !all) {
+            return fill.events > 0 ? err_ok() : gather_day(im, item, ret_count);
+        }
         bool chosen = all || unit->state == im->turn;
         if (!chosen && im->turn != UNIT_NEW) {
             pass_event(im);
@@ -130,12 +204,19 @@ static void make_id(const struct import *im, uint32_t count, uint8_t ret[REQUEST
     }
 }
 
+/* A day that lacks a part would be shared among too few meters. */
+static bool is_atomic(const struct import_cut *cut)
+{
+    return cut->day_parts > 1;
+}
+
 /* The body depends on nothing but the events, the ledger and the key. */
 static void make_message(struct import *im, uint32_t count, struct buf *message)
 {
     struct buf wire;
     struct body body = {.events = im->events,
                         .event_count = count,
+                        .atomic = is_atomic(&im->cuts[im->cut_count - 1]),
                         .on_behalf = bytes_text(im->signers.list[0].party)};
     memcpy(body.ledger_id, im->session->profile.ledger_id, sizeof body.ledger_id);
     make_id(im, count, body.request_id);
@@ -169,6 +250,7 @@ static uint32_t next_request(struct import *im, struct sending_item *ret)
         return 0;
     }
     cut.until = (uint32_t)im->next_unit;
+    cut.day_parts = im->units[cut.until - 1].in_curves ? count : 0;
     if (im->cut_count % 256 == 0) {
         im->cuts = mem_resize(im->cuts, im->cut_count + 256, sizeof cut);
     }
@@ -210,13 +292,24 @@ static void take_outcome(struct import *im, struct unit *unit, const struct even
     }
 }
 
+/* That of the part which has failed, if there is one. */
+static const struct event_outcome *outcome_of_day(const struct submit_reply *reply)
+{
+    size_t i = 0;
+    while (i + 1 < reply->outcome_count &&
+           bytes_equal(reply->outcomes[i].clause, bytes_text(CLAUSE_OTHER_EVENT_FAILED))) {
+        i++;
+    }
+    return &reply->outcomes[i];
+}
+
 static err take_answer(struct import *im, const struct import_cut *cut,
                        const struct client_result *r, struct errtext *reterr)
 {
     struct arena a;
     struct submit_reply *reply;
-    size_t sent = 0;
-    for (uint32_t i = cut->from; i < cut->until; i++) {
+    size_t sent = cut->day_parts;
+    for (uint32_t i = cut->from; i < cut->until && cut->day_parts == 0; i++) {
         sent += im->units[i].state == UNIT_SENT;
     }
     arena_init(&a, (size_t)16 << 20);
@@ -228,7 +321,8 @@ static err take_answer(struct import *im, const struct import_cut *cut,
     size_t at = 0;
     for (uint32_t i = cut->from; i < cut->until && !failed(e); i++) {
         if (im->units[i].state == UNIT_SENT) {
-            take_outcome(im, &im->units[i], &reply->outcomes[at++],
+            take_outcome(im, &im->units[i],
+                         cut->day_parts > 0 ? outcome_of_day(reply) : &reply->outcomes[at++],
                          im->unsigned_as != NULL || (reply->duplicate && r->attempts == 1));
         }
     }
@@ -269,8 +363,10 @@ static bool on_answer(void *ctx, const struct sending_item *item, const struct c
 static err keep_request(struct import *im, const struct import_cut *cut, uint32_t count)
 {
     struct session *s = im->session;
-    struct body body = {
-        .events = im->events, .event_count = count, .on_behalf = bytes_text(im->unsigned_as)};
+    struct body body = {.events = im->events,
+                        .event_count = count,
+                        .atomic = is_atomic(cut),
+                        .on_behalf = bytes_text(im->unsigned_as)};
     struct get_outcome_request q = {.party = body.on_behalf};
     struct client_result known = {.node = "the ledger"};
     make_id(im, count, body.request_id);
@@ -325,7 +421,7 @@ static size_t send_turn(struct import *im, enum unit_state turn)
                               .silent = im->session->given->json};
     size_t count = 0;
     for (size_t i = 0; i < im->unit_count; i++) {
-        bool chosen = im->units[i].state == turn;
+        bool chosen = has_turn(&im->units[i], turn);
         sending.readings += chosen ? im->units[i].readings : 0;
         count += chosen;
     }
@@ -342,23 +438,42 @@ static size_t send_turn(struct import *im, enum unit_state turn)
     return count;
 }
 
+/* Passes the next unit, or its whole day. *ret_accepted is false if it is OLD, and the ledger would
+ * still refuse it. */
+static err try_old(struct import *im, bool *ret_accepted)
+{
+    const struct unit *unit = &im->units[im->next_unit];
+    struct import_day_trial trial = {im->next_unit, 0, UNIT_OLD, &im->refused};
+    struct slot_event e;
+    bool any = false;
+    *ret_accepted = true;
+    if (unit->in_curves) {
+        TRY(pass_day(im, UNIT_OLD, &any));
+        trial.until = im->next_unit;
+        return any ? import_try_day(im, &trial, ret_accepted) : err_ok();
+    }
+    if (unit->state == UNIT_OLD) {
+        TRY(as_sent(im, unit, &e));
+        TRY(import_try(im, &e, ret_accepted, &im->refused));
+    }
+    pass_event(im);
+    return err_ok();
+}
+
 /* Of what was refused before, only that is sent again which the ledger would accept now. */
 static err judge_old(struct import *im)
 {
     mirror_forget(im->mirror);
     import_begin(im);
-    for (; import_next_event(im); pass_event(im)) {
+    while (import_next_event(im)) {
         struct unit *unit = &im->units[im->next_unit];
-        struct slot_event e;
         bool accepted = false;
-        if (unit->state != UNIT_OLD) {
-            continue;
-        }
-        TRY(as_sent(im, unit, &e));
-        TRY(import_try(im, &e, &accepted, &im->refused));
-        if (!accepted) {
-            unit->state = UNIT_REFUSED;
-            im->counts.skipped++;
+        TRY(try_old(im, &accepted));
+        for (; !accepted && unit < im->units + im->next_unit; unit++) {
+            if (unit->state == UNIT_OLD) {
+                unit->state = UNIT_REFUSED;
+                im->counts.skipped++;
+            }
         }
     }
     return err_ok();
@@ -453,6 +568,7 @@ void import_done(struct import *im)
 {
     slots_done(&im->slots);
     settled_free(im->settled);
+    by_day_leave(&im->day);
     mirror_free(im->mirror);
     list_import_done(&im->days);
     allocation_done(&im->allocation);
@@ -464,4 +580,5 @@ void import_done(struct import *im)
     free(im->units);
     free(im->events);
     free(im->cuts);
+    free(im->unsettled.items);
 }

@@ -11,6 +11,9 @@
  *                     KEPT     the contract takes no such correction: told, not sent
  *   incomplete        WAITS    the contract wants readings that are not there yet: told, not sent
  *
+ * Where a community records days as curves, the NEW and CORRECT units of a day are sent together,
+ * and share their outcome (by_day.h).
+ *
  * A request that was refused before gives the old answer for ever (OLD). Its units are judged anew
  * on the present state and, if they would be accepted, sent in a request with another id. */
 #ifndef CLI_IMPORT_H
@@ -18,6 +21,8 @@
 
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/import/allocation.h"
+#include "apps/energy/import/by_day.h"
+#include "apps/energy/import/settle.h"
 #include "apps/energy/import/settled.h"
 #include "apps/energy/import/slots.h"
 #include "apps/energy/import/summary.h"
@@ -42,10 +47,11 @@ enum unit_state {
 
 struct unit {
     uint32_t start_s; /* Unix time until 2106 */
-    uint32_t number;  /* CORRECT: of the correction */
+    uint32_t number;  /* CORRECT: of the correction; in_curves: of the day's next event */
     uint16_t readings;
     uint8_t state, was; /* was: what the first pass found */
     uint8_t intake;     /* CORRECT: of the plan */
+    bool in_curves;     /* sent with its whole day; true for all units of a day, or none */
 };
 
 struct import_reason {
@@ -60,7 +66,7 @@ struct import_reasons {
 };
 
 struct import_counts {
-    /* Events; skipped: settled already, or their request had been answered before this run. */
+    /* Units; skipped: settled already, or their request had been answered before this run. */
     size_t accepted, rejected, faults, skipped, kept, waiting;
     size_t fresh, corrected; /* found by the first pass, or accepted */
     size_t slots, readings, requests;
@@ -70,6 +76,7 @@ struct import_counts {
 /* Units of one request. */
 struct import_cut {
     uint32_t from, until;
+    uint32_t day_parts; /* events that bring one day as curves; 0: an event for each unit */
     uint8_t id[REQUEST_ID_SIZE];
     bool reused; /* the ledger has this id with another body; its outcome is still to be read */
 };
@@ -95,10 +102,13 @@ struct import {
     struct import_counts counts;
     struct import_reasons refused, kept, waits; /* by the ledger; not sent */
     struct import_reasons expired;              /* not sent either: before the retention floor */
+    struct settle_days unsettled;               /* owned; see import_settling.h */
+    struct settle_result settlement;
     struct errtext why;
     /* A pass over the files: */
     struct slots slots;
     struct settled *settled;
+    struct by_day day;
     struct arena arena;        /* arguments of the request that is being made */
     struct slot_value *merged; /* owned; see import_merge */
     struct slot_event ahead;   /* of unit next_unit */
@@ -161,6 +171,16 @@ err import_merge(struct import *im, const struct slot_event *e,
 /* Tries an event on the state as it is: would the ledger accept it? If not, the reason is added. */
 err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted,
                struct import_reasons *reasons) ERR_MUST_USE;
+
+/* The same for the curves that im->day has so far. The reason is added for each unit from..until
+ * in that state. */
+struct import_day_trial {
+    size_t from, until;
+    enum unit_state state;
+    struct import_reasons *reasons;
+};
+err import_try_day(struct import *im, const struct import_day_trial *trial,
+                   bool *ret_accepted) ERR_MUST_USE;
 
 void import_reason(struct import_reasons *list, struct bytes clause, struct bytes text,
                    int64_t start_s);

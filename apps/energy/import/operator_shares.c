@@ -1,7 +1,9 @@
 #include "apps/energy/import/operator_shares.h"
 
 #include <stdlib.h>
+#include <string.h>
 
+#include "apps/energy/import/import_settling.h"
 #include "apps/energy/meter/curve.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -11,14 +13,14 @@
 #include "rules/model/civil.h"
 
 enum {
-    EVENT_METERS_MAX = 80,  /* the list argument of `allocate` */
-    ROUNDING_MWH = 1000,    /* operators round to 0.001 kWh */
-    CACHED_ROWS_MAX = 4000, /* curves are large, and each is read once */
+    EVENT_METERS_MAX = 80, /* the list of `allocate`; so many also fit `allocate_day` */
+    ROUNDING_MWH = 1000,   /* operators round to 0.001 kWh */
     TEXT_MAX = 1 << 16,
     NONE = CURVE_NONE,
 };
 
-/* Quarter-hours of a meter's day. The ledger keeps only the number of its substitutes. */
+/* Quarter-hours of a meter's day. For a row of `curve`, the ledger keeps only the number of its
+ * substitutes. */
 struct marks {
     int recorded;    /* substitutes so far */
     int listed;      /* in the files */
@@ -27,8 +29,9 @@ struct marks {
 };
 
 struct curve {
-    struct curve_slot slots[CURVE_SLOTS_MAX];
-    const char *recorded; /* as text; "" if there is none */
+    struct recorded_meter meter;           /* as it will be sent */
+    const struct recorded_meter *recorded; /* NULL if there is none */
+    bool is_allocated;                     /* the recorded shares are the operator's */
     struct marks marks;
 };
 
@@ -44,10 +47,12 @@ struct merger {
     struct arena texts;        /* of the day */
     int32_t day;
     char date[CIVIL_DATE_TEXT_MAX];
-    int64_t midnight_s;
+    struct recorded_day recorded;
+    enum day_allocation takes;
     int32_t month;          /* whose substitutes were read last; 0: none */
     struct map substitutes; /* the recorded count by "DATE METER", unless it is 0 */
-    size_t cached, unusable;
+    size_t unusable;
+    size_t unallocated;         /* consumers' readings that keep the ledger's share */
     int128 local[2], tolerance; /* of all days */
 };
 
@@ -100,27 +105,38 @@ static err load_substitutes(struct merger *m)
     return rows_for_each(m->im->session, &scan, false, &rows);
 }
 
-static err load_side(struct merger *m, const struct direction *side)
+static bool is_priced(const struct merger *m)
 {
-    for (size_t i = 0; i < side->roster->count; i++) {
-        struct curve *c = &side->curves[i];
-        struct bytes json = {0};
-        if (++m->cached % CACHED_ROWS_MAX == 0) {
-            mirror_forget(m->im->mirror);
-        }
-        const char *place = arena_printf(&m->texts, "curve[%s, %s, \"%s\"]", m->date, side->name,
-                                         side->roster->list[i]);
-        TRY(read_row(m->im, place, &m->texts, &json));
-        json_t *row = json_loadb((const char *)json.data, json.size, 0, NULL);
-        c->recorded =
-            arena_text(&m->texts, session_text(json_string_value(json_object_get(row, "values"))));
-        json_decref(row);
-        curve_parse(c->recorded, c->slots);
-        const char *key = arena_printf(&m->texts, "%s %s", m->date, side->roster->list[i]);
-        const int *substitutes = map_get(&m->substitutes, bytes_text(key));
-        c->marks = (struct marks){.recorded = substitutes == NULL ? 0 : *substitutes};
+    return m->takes == DAY_TAKES_CURVES;
+}
+
+static bool has_only_count(const struct curve *c)
+{
+    return c->recorded != NULL && c->recorded->table == RECORDED_IN_CURVE;
+}
+
+static void load_curve(struct merger *m, const char *name, bool produces, struct curve *c)
+{
+    const int *substitutes =
+        map_get(&m->substitutes, bytes_text(arena_printf(&m->texts, "%s %s", m->date, name)));
+    *c = (struct curve){.meter = {.name = name, .produces = produces},
+                        .recorded = recorded_day_find(&m->recorded, name),
+                        .marks.recorded = substitutes == NULL ? 0 : *substitutes};
+    if (c->recorded == NULL) {
+        curve_parse("", c->meter.slots);
+        return;
     }
-    return err_ok();
+    c->meter = *c->recorded;
+    c->is_allocated = has_only_count(c) ||
+                      (m->recorded.is_allocated && c->recorded->table == RECORDED_IN_DAY_CURVE);
+    for (size_t slot = 0; slot < CURVE_SLOTS_MAX; slot++) {
+        struct curve_slot *q = &c->meter.slots[slot];
+        /* What the ledger has let a producer supply does not hold for the operator's shares. */
+        q->local = produces && !c->is_allocated ? NONE : q->local;
+        /* If it is unknown which readings are substitutes, each may be one. */
+        c->meter.substitutes[slot] |=
+            has_only_count(c) && c->marks.recorded > 0 && q->energy != NONE;
+    }
 }
 
 /* ---- producers without an allocation ---- */
@@ -129,7 +145,7 @@ static int64_t local_sum(const struct direction *side, size_t slot)
 {
     int64_t sum = 0;
     for (size_t i = 0; i < side->roster->count; i++) {
-        const int64_t local = side->curves[i].slots[slot].local;
+        const int64_t local = side->curves[i].meter.slots[slot].local;
         sum += local == NONE ? 0 : local;
     }
     return sum;
@@ -142,12 +158,12 @@ static void derive(const struct merger *m, size_t slot)
     int64_t rest = local_sum(&m->sides[0], slot) - local_sum(made, slot);
     int64_t weight = 0;
     for (size_t i = 0; i < made->roster->count; i++) {
-        const struct curve_slot *q = &made->curves[i].slots[slot];
+        const struct curve_slot *q = &made->curves[i].meter.slots[slot];
         weight += q->energy != NONE && q->local == NONE ? q->energy : 0;
     }
     rest = rest > weight ? weight : rest;
     for (size_t i = 0; i < made->roster->count; i++) {
-        struct curve_slot *q = &made->curves[i].slots[slot];
+        struct curve_slot *q = &made->curves[i].meter.slots[slot];
         if (q->energy != NONE && q->local == NONE) {
             q->local = rest <= 0 || weight == 0 ? 0 : (int64_t)((int128)rest * q->energy / weight);
             rest -= q->local;
@@ -163,15 +179,15 @@ static void forget_derived(struct merger *m, size_t slot)
     int64_t *recorded = arena_new(&m->texts, made->roster->count + 1, sizeof *recorded);
     bool derived = true;
     for (size_t i = 0; i < made->roster->count; i++) {
-        recorded[i] = made->curves[i].slots[slot].local;
-        made->curves[i].slots[slot].local = NONE;
+        recorded[i] = made->curves[i].meter.slots[slot].local;
+        made->curves[i].meter.slots[slot].local = NONE;
     }
     derive(m, slot);
     for (size_t i = 0; i < made->roster->count; i++) {
-        derived = derived && recorded[i] == made->curves[i].slots[slot].local;
+        derived = derived && recorded[i] == made->curves[i].meter.slots[slot].local;
     }
     for (size_t i = 0; i < made->roster->count; i++) {
-        made->curves[i].slots[slot].local = derived ? NONE : recorded[i];
+        made->curves[i].meter.slots[slot].local = derived ? NONE : recorded[i];
     }
 }
 
@@ -191,31 +207,75 @@ static int count_substitutes(const struct marks *marks, int slots)
     return count > marks->changed ? count : marks->changed;
 }
 
-/* Appends the meter's day unless it is recorded as it is. */
-static void add_meter(struct merger *m, const char *meter, const struct curve *c, json_t *list)
+struct curve_sums {
+    int64_t energy, local;
+    int slots, substitutes;
+};
+
+static struct curve_sums sums_of(const struct curve *c)
 {
-    struct curve_slot sum = {0, 0};
-    struct buf text;
-    int count = 0;
-    buf_init_in(&text, &m->texts, TEXT_MAX);
-    curve_print(c->slots, &text);
+    struct curve_sums sums = {0};
     for (size_t i = 0; i < CURVE_SLOTS_MAX; i++) {
-        if (c->slots[i].energy == NONE) {
-            continue;
+        if (c->meter.slots[i].energy != NONE) {
+            sums.energy += c->meter.slots[i].energy;
+            sums.local += c->meter.slots[i].local;
+            sums.slots++;
+            sums.substitutes += c->meter.substitutes[i];
         }
-        sum.energy += c->slots[i].energy;
-        sum.local += c->slots[i].local;
-        count++;
     }
+    if (has_only_count(c)) {
+        sums.substitutes = count_substitutes(&c->marks, sums.slots);
+    }
+    return sums;
+}
+
+static bool has_changed(const struct curve *c)
+{
+    if (!has_only_count(c)) {
+        return !recorded_meter_equal(&c->meter, c->recorded);
+    }
+    return memcmp(c->meter.slots, c->recorded->slots, sizeof c->meter.slots) != 0 ||
+           sums_of(c).substitutes != c->marks.recorded;
+}
+
+/* Prices by time and sellers apply only to `day_curve`, so a priced day needs every meter there. */
+static bool must_send(const struct merger *m, const struct curve *c)
+{
+    const bool is_elsewhere = c->recorded != NULL && c->recorded->table != RECORDED_IN_DAY_CURVE;
+    return has_changed(c) || (c->marks.listed > 0 && !c->is_allocated) ||
+           (is_priced(m) && is_elsewhere && sums_of(c).slots > 0);
+}
+
+/* For `allocate`. */
+static json_t *sums_json(struct merger *m, const struct curve *c)
+{
+    const struct curve_sums sums = sums_of(c);
+    struct buf text;
+    buf_init_in(&text, &m->texts, TEXT_MAX);
+    curve_print(c->meter.slots, &text);
     buf_put_u8(&text, 0);
-    const int substitutes = count_substitutes(&c->marks, count);
-    if (strcmp((const char *)text.data, c->recorded) != 0 || substitutes != c->marks.recorded) {
-        json_array_append_new(list,
-                              json_pack("{ss so so si ss so*}", "meter", meter, "energy",
-                                        wh_json(sum.energy), "local", wh_json(sum.local), "slots",
-                                        count, "values", (const char *)text.data, "substitutes",
-                                        substitutes > 0 ? json_integer(substitutes) : NULL));
+    return json_pack("{ss so so si ss so*}", "meter", c->meter.name, "energy", wh_json(sums.energy),
+                     "local", wh_json(sums.local), "slots", sums.slots, "values",
+                     (const char *)text.data, "substitutes",
+                     sums.substitutes > 0 ? json_integer(sums.substitutes) : NULL);
+}
+
+/* For `allocate_day`. */
+static json_t *lists_json(const struct merger *m, const struct curve *c)
+{
+    json_t *energy = json_array();
+    json_t *local = json_array();
+    json_t *marks = sums_of(c).substitutes > 0 ? json_array() : NULL;
+    for (size_t i = 0; i < m->recorded.slot_count; i++) {
+        const struct curve_slot *q = &c->meter.slots[i];
+        json_array_append_new(energy, json_integer(q->energy));
+        json_array_append_new(local, json_integer(q->energy == NONE ? 0 : q->local));
+        if (marks != NULL) {
+            json_array_append_new(marks, json_boolean(c->meter.substitutes[i]));
+        }
     }
+    return json_pack("{ss so so so*}", "meter", c->meter.name, "energy", energy, "local", local,
+                     "substitutes", marks);
 }
 
 static err add_events(struct merger *m, const struct direction *side)
@@ -225,8 +285,11 @@ static err add_events(struct merger *m, const struct direction *side)
         json_t *list = json_array();
         bool recorded = false;
         for (; i < side->roster->count && json_array_size(list) < EVENT_METERS_MAX; i++) {
-            add_meter(m, side->roster->list[i], &side->curves[i], list);
-            recorded = recorded || side->curves[i].recorded[0] != '\0';
+            const struct curve *c = &side->curves[i];
+            if (must_send(m, c)) {
+                json_array_append_new(list, is_priced(m) ? lists_json(m, c) : sums_json(m, c));
+            }
+            recorded = recorded || (c->is_allocated && !recorded_meter_equal(c->recorded, NULL));
         }
         if (json_array_size(list) == 0) {
             counts->skipped += recorded;
@@ -234,6 +297,7 @@ static err add_events(struct merger *m, const struct direction *side)
             continue;
         }
         ++*(recorded ? &counts->corrected : &counts->fresh);
+        m->im->days.event = bytes_text(is_priced(m) ? "allocate_day" : "allocate");
         TRY(list_import_add(
             &m->im->days, m->date, m->day,
             json_pack("{ss ss so}", "day", m->date, "side", side->name, "meters", list)));
@@ -248,10 +312,6 @@ static err begin_day(struct merger *m)
     struct import *im = m->im;
     const struct rules_program *in_force = NULL;
     m->day = im->slots.day;
-    m->midnight_s = im->slots.start_s;
-    while (plan_day(im->plan, m->midnight_s - METER_QUARTER_S) == m->day) {
-        m->midnight_s -= METER_QUARTER_S;
-    }
     civil_day_print(m->day, m->date);
     arena_reset(&m->texts);
     TRY(law_in_force(im->law, m->day, &in_force));
@@ -261,12 +321,15 @@ static err begin_day(struct merger *m)
                         m->date, im->law->name);
     }
     TRY(load_substitutes(m));
-    TRY(load_side(m, &m->sides[1]));
-    TRY(load_side(m, &m->sides[0]));
-    if (mirror_sifted(im->mirror)) {
-        return err_fail(&im->session->why, ERR_DENIED,
-                        "this profile does not read all recorded days; use that of the party that "
-                        "signs the readings");
+    recorded_day_done(&m->recorded);
+    TRY(recorded_day_open(im->law, m->day, &m->recorded));
+    TRY(recorded_day_read_meters(&m->recorded));
+    TRY(import_day_allocation(im, m->day, &m->takes));
+    for (size_t made = 0; made < 2; made++) {
+        const struct direction *side = &m->sides[made];
+        for (size_t i = 0; i < side->roster->count; i++) {
+            load_curve(m, side->roster->list[i], made == 1, &side->curves[i]);
+        }
     }
     for (size_t slot = 0; slot < CURVE_SLOTS_MAX; slot++) {
         forget_derived(m, slot);
@@ -300,7 +363,7 @@ static void report_unusable(struct merger *m, const struct slot_value *v, bool m
 static void merge_slot(struct merger *m)
 {
     const struct slots *s = &m->im->slots;
-    const size_t slot = (size_t)((s->start_s - m->midnight_s) / METER_QUARTER_S);
+    const size_t slot = (size_t)((s->start_s - m->recorded.midnight_s) / METER_QUARTER_S);
     int64_t most_made = NONE;
     require(slot < CURVE_SLOTS_MAX);
     for (const struct slot_value *v = s->values; v < s->values + s->count; v++) {
@@ -308,7 +371,7 @@ static void merge_slot(struct merger *m)
     }
     for (const struct slot_value *v = s->values; v < s->values + s->count; v++) {
         struct curve *c = &m->sides[v->inlet->made].curves[s->plan->points[v->point].member];
-        struct curve_slot *q = &c->slots[slot];
+        struct curve_slot *q = &c->meter.slots[slot];
         int64_t local = s->allocated_mwh[v->point];
         const bool missing = local == NONE && !v->inlet->made;
         if (missing ? v->mwh > 0 && most_made != 0 : local > v->mwh + ROUNDING_MWH) {
@@ -316,11 +379,14 @@ static void merge_slot(struct merger *m)
         }
         local = missing ? 0 : local;
         local = local > v->mwh ? v->mwh : local;
-        const bool other_share = q->local != NONE && local != NONE && q->local != local;
+        const bool other_share =
+            c->is_allocated && q->local != NONE && local != NONE && q->local != local;
         const bool substitute = v->substitute && v->inlet->in->marks;
         c->marks.listed++;
         c->marks.substitutes += substitute;
-        c->marks.changed += substitute && (q->energy != v->mwh || other_share);
+        const bool is_new = !c->is_allocated || q->energy != v->mwh || other_share;
+        c->marks.changed += substitute && is_new;
+        c->meter.substitutes[slot] = substitute && (is_new || c->meter.substitutes[slot]);
         if (q->energy != NONE && q->energy != v->mwh) {
             summary_change(&m->im->summary, s, v, q->energy);
         } else if (other_share) {
@@ -340,11 +406,21 @@ static err end_day(struct merger *m)
         plan_notice(im->plan, "%s is not over yet and is left out", m->date);
         return err_ok();
     }
+    if (m->takes == DAY_TAKES_NONE && m->recorded.is_unsettled) {
+        im->plan->rejected = true;
+        plan_fault(im->plan, "%s is not settled yet; run `concordat community settle %s` first",
+                   m->date, im->law->name);
+        return err_ok();
+    }
     for (const struct direction *side = m->sides; side < m->sides + 2; side++) {
         for (size_t i = 0; i < side->roster->count; i++) {
+            struct curve *c = &side->curves[i];
             if (!roster_counts(side->roster, i, m->day)) {
                 /* Its departure may have been entered late. */
-                curve_parse("", side->curves[i].slots);
+                curve_parse("", c->meter.slots);
+                memset(c->meter.substitutes, 0, sizeof c->meter.substitutes);
+            } else if (!c->meter.produces && !c->is_allocated) {
+                m->unallocated += (size_t)(sums_of(c).slots - c->marks.listed);
             }
         }
     }
@@ -353,8 +429,13 @@ static err end_day(struct merger *m)
         m->local[0] += local_sum(&m->sides[0], slot);
         m->local[1] += local_sum(&m->sides[1], slot);
     }
+    const size_t earlier_events = im->days.row_count;
     TRY(add_events(m, &m->sides[1]));
-    return add_events(m, &m->sides[0]);
+    TRY(add_events(m, &m->sides[0]));
+    if (is_priced(m) && im->days.row_count > earlier_events) {
+        import_expect_unsettled(im, m->day, SETTLE_QUEUE);
+    }
+    return err_ok();
 }
 
 static err merge_all(struct merger *m)
@@ -372,6 +453,11 @@ static err merge_all(struct merger *m)
         TRY(end_day(m));
     }
     import_note_outside(im);
+    if (m->unallocated > 0) {
+        plan_notice(im->plan,
+                    "%zu recorded readings are not in the files and keep the ledger's shares",
+                    m->unallocated);
+    }
     if (m->unusable == 0 && num_abs(m->local[0] - m->local[1]) > (uint128)m->tolerance) {
         plan_notice(im->plan,
                     "the grid operator allocates %.3f kWh to consumers but %.3f kWh from "
@@ -406,6 +492,7 @@ err operator_shares_plan(struct import *im)
     summary_init(&im->summary, im->plan, im->meter);
     list_import_begin(im->law, &im->plan->options.days, "allocate", &im->days);
     const err e = merge_all(&m);
+    recorded_day_done(&m.recorded);
     map_done(&m.substitutes);
     arena_done(&m.texts);
     free(m.sides[0].curves);

@@ -1,7 +1,8 @@
 /* Imports the grid operator's allocation into a contract of the community template.
  *
  * The ledger need not share each quarter-hour then, so it gets one row per meter and day. The files
- * are merged into the recorded load curves, and only days that change are sent. */
+ * are merged into the recorded load curves, and only days that change are sent: with `allocate_day`
+ * where sellers or prices depend on the quarter-hour, and otherwise with `allocate`. */
 #ifndef APPS_ENERGY_IMPORT_OPERATOR_SHARES_H
 #define APPS_ENERGY_IMPORT_OPERATOR_SHARES_H
 

@@ -117,13 +117,18 @@ static void on_unsettled(struct recorded_day *d, struct table_row *row)
     d->is_collecting = strcmp(field_text(row, "stage"), "collect") == 0;
 }
 
-err recorded_day_open(struct law *law, int32_t day, struct recorded_day *ret)
+err recorded_day_open_empty(struct law *law, int32_t day, struct recorded_day *ret)
 {
-    struct rows intervals;
     require(law->count > 0);
     *ret = (struct recorded_day){.day = day, .law = law};
     arena_init(&ret->arena, DAY_ARENA_MAX);
-    TRY(find_midnight(ret));
+    return find_midnight(ret);
+}
+
+err recorded_day_open(struct law *law, int32_t day, struct recorded_day *ret)
+{
+    struct rows intervals;
+    TRY(recorded_day_open_empty(law, day, ret));
     TRY(read_by_day(ret, "recorded", on_recorded));
     TRY(read_by_day(ret, "allocated", on_allocated));
     TRY(read_by_day(ret, "unsettled", on_unsettled));
@@ -230,6 +235,19 @@ err recorded_day_read_meters(struct recorded_day *d)
 const struct recorded_meter *recorded_day_find(const struct recorded_day *d, const char *name)
 {
     return map_get(&d->by_name, bytes_text(name));
+}
+
+bool recorded_meter_equal(const struct recorded_meter *a, const struct recorded_meter *b)
+{
+    if (b != NULL) {
+        return memcmp(a->slots, b->slots, sizeof a->slots) == 0 &&
+               memcmp(a->substitutes, b->substitutes, sizeof a->substitutes) == 0;
+    }
+    size_t gaps = 0;
+    while (gaps < CURVE_SLOTS_MAX && a->slots[gaps].energy == CURVE_NONE) {
+        gaps++;
+    }
+    return gaps == CURVE_SLOTS_MAX;
 }
 
 void recorded_day_done(struct recorded_day *d)

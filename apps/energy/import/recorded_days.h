@@ -51,11 +51,17 @@ struct recorded_day {
  * rows. INVALID: not a contract of the community template, or a malformed row. TIMEOUT. */
 err recorded_day_open(struct law *law, int32_t day, struct recorded_day *ret) ERR_MUST_USE;
 
+/* The same without asking the ledger: the day is taken to have nothing. INVALID. */
+err recorded_day_open_empty(struct law *law, int32_t day, struct recorded_day *ret) ERR_MUST_USE;
+
 /* Reads the meters, once. Fails like recorded_day_open. */
 err recorded_day_read_meters(struct recorded_day *d) ERR_MUST_USE;
 
 /* NULL if the day has nothing of that meter. */
 const struct recorded_meter *recorded_day_find(const struct recorded_day *d, const char *name);
+
+/* Whether they have the same energy, shares and marks. `b` may be NULL, which has only gaps. */
+bool recorded_meter_equal(const struct recorded_meter *a, const struct recorded_meter *b);
 
 /* Accepts an all-zero struct. */
 void recorded_day_done(struct recorded_day *d);

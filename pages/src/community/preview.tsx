@@ -56,47 +56,76 @@ interface Allocation {
   }[];
 }
 
-type Readings = { meter: string; energy: string }[];
-type Days = { meter: string; energy: string; local: string }[];
-export type ReadingsJob = Job<Report, { made: Readings; used: Readings; meters: Days }>;
+/** An amount, or the mWh of each quarter-hour with -1 for a gap. */
+type Energy = string | number[];
+type Readings = { meter: string; energy: Energy }[];
+type Days = { meter: string; energy: Energy; local: Energy }[];
+export type ReadingsJob = Job<
+  Report,
+  { day?: string; no?: number; made: Readings; used: Readings; meters: Days }
+>;
 
-export const isAllocation = ({ events }: ReadingsJob) =>
-  events.length > 0 && events.every(({ action }) => action === "allocate");
+const ALLOCATIONS = ["allocate", "allocate_day"];
+export const READING_ACTIONS = ["metering", "correct", "metering_day", "settle_day", ...ALLOCATIONS];
+
+const withReadings = ({ events }: ReadingsJob) =>
+  events.filter(({ action }) => action !== "settle_day");
+
+export function isAllocation(job: ReadingsJob): boolean {
+  const events = withReadings(job);
+  return events.length > 0 && events.every(({ action }) => ALLOCATIONS.includes(action));
+}
+
+/** How many quarter-hours are new, and how many corrected. Only the report knows that of curves. */
+export function quarterHoursOf(job: ReadingsJob): { fresh: number; corrections: number } {
+  const { report } = job;
+  const count = (name: string) => job.events.filter(({ action }) => action === name).length;
+  if (!report || count("metering_day") === 0) {
+    return { fresh: count("metering"), corrections: count("correct") };
+  }
+  const left = [...report.not_sent, ...report.waiting].reduce((sum, one) => sum + one.count, 0);
+  const corrections = report.corrected;
+  return { fresh: report.slots - report.skipped - left - corrections, corrections };
+}
 
 const REMARKS: Record<string, Word> = {
   "zero throughout": "community.remark.zero",
   "more at night than at noon": "community.remark.night",
 };
 
-function milliwattHours(text: string): bigint {
-  const { count, decimals, unit } = new Amount(text);
+function milliwattHours(energy: Energy): bigint {
+  if (Array.isArray(energy)) return energy.reduce((sum, mwh) => sum + BigInt(Math.max(mwh, 0)), 0n);
+  const { count, decimals, unit } = new Amount(energy);
   return (count * 10n ** (unit === "kWh" ? 6n : 3n)) / 10n ** BigInt(decimals);
 }
 
 /** New readings add up to the table's energy, or to less where some quarter-hours are not new. */
 export function checkReadings(job: ReadingsJob): void {
-  const { report, events } = job;
+  const { report } = job;
+  const events = withReadings(job);
   if (isAllocation(job)) return; // `Allocated` shows the events themselves
-  insist(!events.some(({ action }) => action === "allocate"), "an allocation among readings");
+  insist(!events.some(({ action }) => ALLOCATIONS.includes(action)), "an allocation among readings");
   const rest = new Map<string, bigint>();
   const add = (key: string, mwh: bigint) => rest.set(key, (rest.get(key) ?? 0n) + mwh);
   for (const { member, produces, mwh } of report?.members ?? []) {
     add(`${member} ${produces ? "made" : "used"}`, BigInt(mwh));
   }
-  const fresh = events.filter(({ action }) => action === "metering");
+  // A later event of a day repeats its recorded readings, which the table does not show.
+  const curves = events.filter(({ action }) => action === "metering_day");
+  const newDays = new Set(curves.filter(({ args }) => args.no === 1).map(({ args }) => args.day));
+  const fresh = events.filter(({ action, args }) => action === "metering" || newDays.has(args.day));
+  const isAllNew = fresh.length === events.length && quarterHoursOf(job).fresh === report?.slots;
   for (const { args } of fresh) {
     for (const side of ["made", "used"] as const) {
       for (const { meter, energy } of args[side]) add(`${meter} ${side}`, -milliwattHours(energy));
     }
   }
   for (const [key, mwh] of rest) {
-    insist(fresh.length === report?.slots ? mwh === 0n : mwh >= 0n, `${key}: ${mwh} mWh apart`);
+    insist(isAllNew ? mwh === 0n : mwh >= 0n, `${key}: ${mwh} mWh apart`);
   }
   insist(events.length <= (report?.slots ?? 0), "more events than quarter-hours");
-  insist(
-    events.length - fresh.length <= (report?.corrected ?? 0),
-    "corrections beyond those shown",
-  );
+  const corrections = events.filter(({ action }) => action === "correct");
+  insist(corrections.length <= (report?.corrected ?? 0), "corrections beyond those shown");
 }
 
 function remarkOf({ look_at }: Line) {
@@ -213,9 +242,9 @@ function Comparison({ agrees, members }: Allocation) {
 }
 
 /** The days that the grid operator's figures will replace, added up by meter. */
-export function Allocated({ events }: ReadingsJob) {
+export function Allocated(job: ReadingsJob) {
   const sums = new Map<string, { meter: string; days: number; energy: number; local: number }>();
-  for (const { meter, energy, local } of events.flatMap(({ args }) => args.meters)) {
+  for (const { meter, energy, local } of withReadings(job).flatMap(({ args }) => args.meters)) {
     const sum = sums.get(meter) ?? { meter, days: 0, energy: 0, local: 0 };
     sum.days++;
     sum.energy += Number(milliwattHours(energy));

@@ -16,7 +16,15 @@ import type { Community } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Columns, useMapping } from "./mapping";
 import { Fold, Lines, ListField, Said, useList } from "./parts";
-import { Allocated, checkReadings, isAllocation, Preview, type ReadingsJob } from "./preview";
+import {
+  Allocated,
+  checkReadings,
+  isAllocation,
+  Preview,
+  quarterHoursOf,
+  READING_ACTIONS,
+  type ReadingsJob,
+} from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
 
 const EXIT_FAULTS = 2;
@@ -32,7 +40,7 @@ async function readFiles(
   points?: File,
 ): Promise<ReadingsJob> {
   const job: ReadingsJob = await runJob(
-    { name: "import-readings", actions: ["metering", "correct", "allocate"], of, as: visit() },
+    { name: "import-readings", actions: READING_ACTIONS, of, as: visit() },
     { options, files: [...filesOf("meter", files), ...filesOf("points", [points])] },
   );
   if (
@@ -58,8 +66,8 @@ function askedIn(job: ReadingsJob): Question[] {
 function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone(): void }) {
   const { of, as, job } = props;
   const [done, setDone] = useState(false);
-  const fresh = job.events.filter(({ action }) => action !== "correct").length;
-  const corrections = job.events.length - fresh;
+  const { fresh, corrections } = quarterHoursOf(job);
+  const onlyCorrects = fresh === 0 && corrections > 0;
   const month = job.report?.members.at(-1)?.month ?? "";
   if (job.events.length === 0) {
     return (
@@ -85,7 +93,7 @@ function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone():
       <Recording
         as={as}
         requests={job.requests}
-        label={t(fresh > 0 ? "community.record" : "community.record.corrections")}
+        label={t(onlyCorrects ? "community.record.corrections" : "community.record")}
         onDone={() => {
           setDone(true);
           props.onDone();
