@@ -67,7 +67,7 @@ def work(office, plan, args, deletes):
         office.begin_cases(taxes=year <= last)
         if deletes and year == FIRST_YEAR:
             send_mail(office)  # the first run only notes what exists
-        office.settle_cases(args.quarter_hours)
+        office.settle_cases(args.quarter_hours, has_curves=True)
     if year == last and not args.history:
         office.empty_lists()
     office.go(date(year, 6, 1))

@@ -24,9 +24,22 @@ def days(year, count):
             for n in range(count)]
 
 
+def meters_of(members):
+    return sorted([f"{who}.m" for who in members] + [f"n{n:02}" for n in range(NEIGHBORS)])
+
+
+def day_of_curves(members, year):
+    """The day before those of `readings`, with one quarter-hour at noon."""
+    def curve(meter, mwh):
+        return {"meter": meter, "energy": [-1] * 48 + [mwh] + [-1] * 47}
+
+    return "metering_day", {"day": date(year, 2, 1), "no": 1, "made": [curve("roof", 900_000_000)],
+                            "used": [curve(meter, 2_000_000) for meter in meters_of(members)]}
+
+
 def readings(members, year, count):
     start = datetime.datetime(year, 2, 2, tzinfo=datetime.timezone.utc)
-    meters = sorted([f"{who}.m" for who in members] + [f"n{n:02}" for n in range(NEIGHBORS)])
+    meters = meters_of(members)
     return [("metering", {
         "start": f"{start + datetime.timedelta(minutes=15 * n):%FT%TZ}",
         "made": [{"meter": "roof", "energy": "900 kWh"}],
@@ -91,7 +104,7 @@ class Office(Institutions):
         self.store_list(CARE, names(people, "client") + names(people, "caregiver"))
         self.store_list(TAX, self.taxpayers)
 
-    def settle_cases(self, quarter_hours):
+    def settle_cases(self, quarter_hours, has_curves=False):
         year = self.town.today.year
         self.go(date(year, 3, 2))
         for caregiver in dict.fromkeys(client.caregiver for client in self.clients):
@@ -104,6 +117,8 @@ class Office(Institutions):
             self.recover(client)
         if self.taxpayers:
             self.collect_taxes(year)
+        if has_curves:
+            self.send(GRID, ENERGY, [day_of_curves(self.members, year)])
         self.bill_energy(year, quarter_hours)
 
     def begin_care(self, who, caregiver, year):

@@ -30,8 +30,8 @@ REFERENCES = [
     (ENERGY, "document", "period", ["closed"], "period"),
 ]
 PROOFS = {"attestation", "agreement", "budget", "claim", "credit", "payout", "bank_item",
-          "bank_entry", "recovery", "bill", "document", "reading", "archive", "people list",
-          "party"}
+          "bank_entry", "recovery", "bill", "document", "reading", "day_curve", "archive",
+          "people list", "party"}
 
 # `table` is also "archive", "people list" or "party". `text` is searched for names.
 Item = collections.namedtuple("Item", "contract table key")
@@ -99,7 +99,8 @@ def rows(path):
             keys = [column["name"] for column in mirror.execute(f'pragma table_info("{name}")')
                     if column["pk"]]
             left_out = {"_position", *IGNORED.get(table, ())}
-            condition = "where meter like 'zq%'" * (table == "reading")  # the others are many
+            # The other meters are many.
+            condition = "where meter like 'zq%'" * (table in ("reading", "day_curve"))
             for row in mirror.execute(f'select * from "{name}" {condition}'):
                 fields = {field: comparable(value, field in keys)
                           for field, value in dict(row).items() if field not in left_out}

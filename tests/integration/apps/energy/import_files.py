@@ -12,6 +12,7 @@ import re
 import shutil
 import subprocess
 
+import day_import_checks
 import harness
 import read_calls
 from harness import check, equal
@@ -456,16 +457,25 @@ def certificates(bench, files):
     check(report["corrected"] == report["accepted"] == 1, "a revised consumption is corrected")
 
 
+def by_day(bench, files):
+    """The community template records days as curves."""
+    del files
+    day_import_checks.check_usual_days(bench)
+
+
 def main(bench, args):
     """Meter files into every delivered contract that takes readings."""
-    del args
     files = Files(bench.folder)
     bench.up(3)
+    if args.rare:
+        day_import_checks.check_rare_days(bench)
+        return
     for part in (same_requests, part_sight, corrections, members, stays, lists, questions,
-                 both_ways, real_ids, refused, shares, substitutes, rejoined, certificates):
+                 both_ways, real_ids, refused, shares, substitutes, rejoined, certificates,
+                 by_day):
         print(f"-- {part.__doc__.splitlines()[0]}")
         part(bench, files)
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, rare=False)

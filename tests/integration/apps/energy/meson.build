@@ -12,6 +12,7 @@ scripts += {
   'demo_energy_day': [files('demo_energy.py'), ['--data', 'day']],
   'handover': [files('handover.py'), []],
   'import_files': [files('import_files.py'), []],
+  'import_files_rare': [files('import_files.py'), ['--rare']],
   'import_on_busy_machine': [files('import_on_busy_machine.py'), []],
   'issued_documents': [files('issued_documents.py'), []],
   'manager_input': [files('manager_input.py'), []],

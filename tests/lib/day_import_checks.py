@@ -1,0 +1,208 @@
+"""What `community import readings` must do with a community that records days as curves."""
+import datetime
+import time
+
+from day_community import (CONSUMERS, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated,
+                           last_sunday, starts)
+from harness import check, equal
+
+SHORT, LONG = last_sunday(3), last_sunday(10)
+JUNE = [datetime.date(YEAR, 6, day) for day in range(10, 16)]
+HALVES = [{"meter": "flat", "share": "50 pct"}, {"meter": "school", "share": "50 pct"}]
+
+
+def only(readings, keep):
+    return {(start, meter): mwh for (start, meter), mwh in readings.items() if keep(start, meter)}
+
+
+def steady(day, wh):
+    """The same Wh in each of a day's 96 quarter-hours."""
+    return {(start, meter): 1000 * wh[meter] for start in starts(day) for meter in wh}
+
+
+def actions(requests):
+    return {action for events in requests for action, _ in events}
+
+
+class Twins:
+    """The same files go into a community by day and into one by the quarter-hour."""
+
+    def __init__(self, bench):
+        self.days = DayCommunity(bench, "test.days")
+        self.slots = DayCommunity(bench, "test.slots", readings_by="quarter_hour")
+
+    def load(self, what, readings, *options, **how):
+        reports = [c.load(readings, *options, **how) for c in (self.days, self.slots)]
+        by_day, by_slot = ({key: value for key, value in report.items() if key not in
+                            ("seconds", "requests", "sent_again", "settlement", "said")}
+                           for report in reports)
+        check(by_day == by_slot, f"{what}: both ways report the same")
+        check(self.days.sums() == self.slots.sums(), f"{what}: and give the same sums")
+        return reports[0]
+
+
+def both_ways_agree(bench):
+    twins = Twins(bench)
+    days = twins.days
+    slots = starts(SHORT - datetime.timedelta(1)) + starts(SHORT) + starts(LONG)
+    truth = generated(slots)
+    first = only(truth, lambda start, meter: slots[48] <= start < slots[-50] and meter != "shop"
+                 and (start, meter) != (slots[140], "flat"))
+    equal(twins.load("a dry run", first, "--without=shop", "--dry-run")["requests"], 3,
+          "each day is a request")
+    report = twins.load("noon to noon", first, "--without=shop", marked={(slots[60], "school")})
+    equal(report["accepted"], 48 + 92 + 50, "the report counts quarter-hours")
+    equal([len(row["energy"]) for key, row in days.rows("day_curve").items() if key[2] == "flat"],
+          [96, 92, 100], "a curve is as long as its day")
+    equal(days.rows("interval"), {}, "no quarter-hour is a row")
+    equal(twins.slots.rows("recorded"), {}, "unless the term readings_by asks for it")
+    report = twins.load("the rest, and final values", truth, "--rate=100000")
+    equal((report["accepted"], report["corrected"]), (288, 190), "a late meter is a correction")
+    equal(twins.load("the same again", truth)["requests"], 0, "nothing is sent twice")
+
+    changed = only(truth, lambda start, meter: start in slots[100:104])
+    changed[slots[100], "school"] += 5000
+    del changed[slots[101], "flat"]
+    (_, args), = days.unsigned(changed)[0]
+    equal([curve["meter"] for curve in args["made"] + args["used"]], ["school"],
+          "a correction has only the changed meter")
+    equal(twins.load("a correction with a blank", changed)["differ"], 1, "a blank removes nothing")
+    said = days.load(truth, "--dry-run", reader=ORGANISER)["said"]
+    check("sees only some rows of 'day_curve'" in said, "hidden curves are reported")
+    check("metering_day" not in actions(days.unsigned(truth, reader=ORGANISER)),
+          "and are not overwritten")
+
+    for c in days, twins.slots:
+        c.tell("leave", who="shop.owner", last_day=SHORT)
+    twins.load("a departure that is entered late", truth)
+    equal(days.rows("monthly")[f"{YEAR}-10-01", "shop"]["energy"], "0.000 Wh",
+          "her later readings are taken back")
+    last_over = int(time.time() - 60) // 900 * 900 - 900
+    for end in last_over - 1800, last_over:
+        twins.load("the day so far", generated([end - 900, end]))
+    equal(days.rows("unshared"), twins.slots.rows("unshared"), "both ways leave the same surplus")
+
+
+def late_days(bench):
+    day = datetime.date(YEAR - 3, 6, 10)
+    c = DayCommunity(bench, "test.late", day.replace(month=1, day=1), window_months=14)
+    truth, noon = generated(starts(day)), starts(day)[48]
+    c.load(only(truth, lambda start, _: start < noon))
+    report = c.load(truth | {(noon - 900, "flat"): 1}, code=1)
+    equal([(one["why"], one["count"]) for one in report["not_sent"]],
+          [("too late for a correction", 1)], "a correction after the window is not sent")
+    equal({row["slots"] for row in c.rows("daily").values()}, {96},
+          "the rest of that day is still recorded")
+    c.tell("raise_floor", kind="readings", before=day.replace(day=1))
+    before = generated(starts(day.replace(month=5)))
+    equal(c.load(before, code=1)["rejected"], 96, "a day before the floor is rejected")
+    again = c.load(before, code=1)
+    equal([(one["why"], one["count"]) for one in again["reasons"]],
+          [("this lies before the retention floor", 96)], "a second run gives the reason again")
+
+
+def large_day(bench):
+    c = DayCommunity(bench, "test.large")
+    more = [f"roof.{n:03}" for n in range(98)] + [f"home.{n:03}" for n in range(297)]
+    c.admit(more)
+    wh = {meter: 3000 if meter.startswith("roof") else 2000
+          for meter in CONSUMERS + PRODUCERS + more}
+    c.load(steady(JUNE[0], wh))
+    equal(list(c.rows("recorded").values()), [{"events": 2, "made": 100, "used": 300}],
+          "400 meters are sent in two parts")
+    equal(set(c.local_wh(JUNE[0]).values()), {96 * 3000, 96 * 1000}, "which are shared together")
+
+
+def upgraded(bench):
+    c = DayCommunity(bench, "test.upgraded", released=True)
+    truth = generated(starts(JUNE[0]) + starts(JUNE[1]) + starts(JUNE[2]))
+    c.load(only(truth, lambda start, _: start < starts(JUNE[1])[48]))
+    bench.run("proposal", "new", "upgrades", "community", "--repair", f"--effective={JUNE[1]}",
+              "--settings", c.settings())
+    truth[starts(JUNE[0])[40], "flat"] += 1000
+    report = c.load(truth)
+    equal((report["accepted"], report["corrected"]), (1 + 48 + 96, 1), "one import takes both ways")
+    equal(list(c.rows("recorded")), [(str(JUNE[2]),)], "a begun day goes on by the quarter-hour")
+
+    c.tell("set_key", since=JUNE[1], parts=HALVES, reason="agreed")
+    c.settle()
+    equal(c.load(truth, "--event=metering")["skipped"], 288,
+          "readings that have become curves are recognised")
+    truth[starts(JUNE[1])[40], "flat"] += 1000
+    requests = c.unsigned(truth, "--event=metering")
+    equal(actions(requests), {"correct", "settle_day"}, "--event corrects them by the quarter-hour")
+    c.sign(requests[:1])
+    report = c.load(truth)
+    equal(report["skipped"], 288, "a reading that waits for its curve counts as recorded")
+    equal(report["settlement"], {"settled": 1, "left": 0}, "and its day is settled")
+    truth[starts(JUNE[2])[40], "flat"] += 1000
+    [kept] = c.load(truth, "--event=metering", code=1)["not_sent"]
+    check("recorded as curves" in kept["why"], "--event cannot correct a day that came as curves")
+
+
+def operator_after_key(bench):
+    c = DayCommunity(bench, "test.lyon")
+    wh = {"flat": 100, "school": 900, "shop": 400, "roof.a": 600, "roof.b": 400}
+    by_key = {"flat": 100, "school": 500, "shop": 0, "roof.a": 360, "roof.b": 240}
+    theirs = {"flat": 100, "school": 600, "shop": 50, "roof.a": 550, "roof.b": 200}
+    day = JUNE[0]
+    readings = steady(day, wh)
+
+    def is_billed(shares, on=day):
+        return c.local_wh(on) == {meter: 96 * share for meter, share in shares.items()}
+
+    c.tell("set_key", since=day, parts=HALVES, reason="agreed")
+    check(c.load(readings, "--dry-run", shares=steady(day, by_key))["allocation"]["agrees"],
+          "the operator's shares are compared with the day's key")
+    report = c.load(readings, "--dry-run", shares=steady(day, theirs), code=1)
+    equal([one["member"] for one in report["allocation"]["members"]],
+          ["roof.a", "roof.b", "school", "shop"], "differences are reported in both directions")
+    c.sign(c.unsigned(readings))
+    check(is_billed(by_key), "unsigned requests share a day by its key")
+    c.load(readings, "--shares=operator", shares=steady(day, theirs))
+    check(is_billed(theirs), "the operator's shares replace them, also the producers' own")
+
+    other = JUNE[1]
+    c.sign(c.unsigned(steady(other, wh))[:1])
+    consumers = only(steady(other, wh), lambda _, meter: meter in CONSUMERS)
+    options = "--shares=operator", "--without=roof.a", "--without=roof.b"
+    check("community settle" in c.load(consumers, *options, "--dry-run",
+                                       shares=steady(other, theirs), code=1)["said"],
+          "a dry run names a day that is half shared")
+    c.load(consumers, *options, shares=steady(other, theirs))
+    check(is_billed(theirs | {"roof.a": 450, "roof.b": 300}, other),
+          "producers that the files lack supply by their recorded production")
+
+    c.tell("set_seller", since=day.replace(day=1), who_sells="producers", reason="agreed")
+    school = only(readings, lambda _, meter: meter == "school")
+    without = [f"--without={meter}" for meter in wh if meter != "school"]
+    c.sign(c.unsigned(school, *without, shares=steady(day, theirs)))
+    equal({key[2] for key in c.rows(f"day_curve[{day}]")}, set(wh),
+          "once the producers sell, all meters of a day are sent as curves")
+    equal(c.rows("monthly")[str(day.replace(day=1)), "school"]["priced"], "57600.000 Wh",
+          "and priced")
+    theirs |= {"school": 500, "roof.a": 450}
+    report = c.load(readings, shares=steady(day, theirs), marked={(starts(day)[0], "school")})
+    equal((report["shares"], report["corrected"]), ("operator", 2), "they are corrected")
+    check(is_billed(theirs), "with the new shares")
+    equal(c.rows(f"day_curve[{day}]")[str(day), "used", "school"]["substitutes"],
+          [True] + [False] * 95, "and their marks")
+    equal(c.load(readings, shares=steady(day, theirs),
+                 marked={(starts(day)[0], "school")})["requests"], 0, "only once")
+
+    july = datetime.date(YEAR, 7, 1)
+    c.tell("set_time_price", meter="roof.a", since=july, prices="spot", reason="agreed")
+    report = c.load(steady(july, wh), code=1)
+    equal(report["accepted"], 96, "a day that its schedule lacks is recorded")
+    check("community import prices" in report["said"], "and the import names what is missing")
+
+
+def check_usual_days(bench):
+    both_ways_agree(bench)
+    operator_after_key(bench)
+
+
+def check_rare_days(bench):
+    late_days(bench)
+    large_day(bench)
+    upgraded(bench)
