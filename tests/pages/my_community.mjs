@@ -103,13 +103,15 @@ async function settledDay(stage, page, figures) {
     /^barn21\.00\skWh$/,
     /^millPleines: 4\.00\skWh, on average at 0\.16.*Creuses: 3\.00\skWh.*7\.00\skWh$/,
   ]);
-  await expect(figure(page, "my.used.money")).toHaveText("≈ €7.37");
+  const cost = page.getByRole("row", { name: page.t("my.used.money") }).getByRole("cell");
+  await expect(cost, "no estimate without the producers' invoices").toHaveText(["–", "–"]);
   await stage.audit(page, "my-sellers");
-  stage.ok("her month says from whom she has bought how much, and what all sellers will bill");
+  stage.ok("her month says from whom she has bought how much");
 }
 
 // The barn's invoice is 2.73 + 0.63 excise + 0.67 VAT, the mill's 0.64 + 0.30, the community's 2.40.
 async function invoices(stage, page) {
+  await expect(figure(page, "my.used.money")).toHaveText("€7.37");
   await page.go("#/");
   await expect(page.getByRole("listitem").filter({ hasText: "Bill for October 2025" })).toHaveText([/€7\.37/]);
   await page.go("#/my/account");

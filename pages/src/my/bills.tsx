@@ -296,12 +296,14 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
   const { bought, sold, sales, notices, being_collected_cents: collected } = bill;
   // Only the documents of community.rules have `settled_with`.
   const isPaidAsOne = bought.some((one) => one.seller && one.settled_with !== undefined);
+  // Between two members this notice always applies, since each lacks the other's rows.
+  const shown = notices.filter(({ code }) => code !== "uncompared" || !(isPaidAsOne || sales));
   return (
     <>
       <p class="on-paper">
         {t("entry.name")}: <b>{visit().party}</b>
       </p>
-      {notices.map(({ code, text }) => (
+      {shown.map(({ code, text }) => (
         <Notice key={code} tone={code === "wrong" ? "bad" : "info"}>
           {translateText(text).replace(/^./, (letter) => letter.toUpperCase())}
         </Notice>

@@ -39,6 +39,8 @@ async function draftOf({ schema }: Meter, month: string): Promise<Money> {
   if ([...(await unsettledDays(schema)).keys()].some((day) => day.startsWith(month))) return {};
   const options = { contract: nameOf(schema), month, lang: language(), draft: "true" };
   const bill = JSON.parse((await desk("bill", { options })).output || "{}");
+  // She cannot draft a producer's invoice, and the sums of no draft are not an estimate of zero.
+  if (bill.notices?.some(({ code }: { code: string }) => code === "uncompared")) return {};
   return { used: bill.bought_gross_cents, made: bill.sold_gross_cents, isEstimate: true };
 }
 
