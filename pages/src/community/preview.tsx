@@ -66,7 +66,13 @@ export type ReadingsJob = Job<
 >;
 
 const ALLOCATIONS = ["allocate", "allocate_day"];
-export const READING_ACTIONS = ["metering", "correct", "metering_day", "settle_day", ...ALLOCATIONS];
+export const READING_ACTIONS = [
+  "metering",
+  "correct",
+  "metering_day",
+  "settle_day",
+  ...ALLOCATIONS,
+];
 
 const withReadings = ({ events }: ReadingsJob) =>
   events.filter(({ action }) => action !== "settle_day");
@@ -104,7 +110,10 @@ export function checkReadings(job: ReadingsJob): void {
   const { report } = job;
   const events = withReadings(job);
   if (isAllocation(job)) return; // `Allocated` shows the events themselves
-  insist(!events.some(({ action }) => ALLOCATIONS.includes(action)), "an allocation among readings");
+  insist(
+    !events.some(({ action }) => ALLOCATIONS.includes(action)),
+    "an allocation among readings",
+  );
   const rest = new Map<string, bigint>();
   const add = (key: string, mwh: bigint) => rest.set(key, (rest.get(key) ?? 0n) + mwh);
   for (const { member, produces, mwh } of report?.members ?? []) {
