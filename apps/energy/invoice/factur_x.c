@@ -133,10 +133,10 @@ struct factors {
 };
 
 /* Whether the price is an average, so rounded that the quantity would give another amount. */
-static bool has_inexact_average(const struct invoice *in, const struct invoice_line *l)
+static bool has_inexact_average(const struct invoice_line *l)
 {
     const int128 cent = num_power10(KWH_DECIMALS + PRICE_DECIMALS - EUR_DECIMALS);
-    return !in->general && l->item == ITEM_ENERGY && l->text != NULL &&
+    return l->average &&
            2 * num_abs(((int128)l->quantity * l->price) - (l->net * cent)) > (uint128)cent;
 }
 
@@ -155,7 +155,7 @@ static struct factors factors_of(const struct writer *w, const struct invoice_li
     struct factors f = {.unit = too_fine ? "WHR" : unit,
                         .price = locale_digits(w->arena, llabs(l->price), PRICE_DECIMALS, 2),
                         .basis = too_fine ? "1000" : NULL};
-    if (has_inexact_average(w->in, l)) {
+    if (has_inexact_average(l)) {
         quantity = net < 0 ? -llabs(quantity) : llabs(quantity);
         f.price = amount(w, llabs(net));
         f.basis = locale_digits(w->arena, llabs(quantity), decimals, 3);
@@ -290,12 +290,18 @@ static bool member_pays(const struct writer *w)
     return w->in->self_billed == (w->sign < 0);
 }
 
+/* Of documents that are paid in one amount, the last. Its request applies to all of them. */
+static const struct invoice *requesting(const struct invoice *in)
+{
+    return in->joint.count == 0 ? in : &in->joint.documents[in->joint.count - 1];
+}
+
 /* No debit is collected for this document: a later one includes its amount. */
 static bool waits_for_debit(const struct writer *w)
 {
-    const int64_t debit = w->in->joint.count > 0 ? w->in->joint.payable : invoice_payable(w->in);
+    const struct invoice *last = requesting(w->in);
     return member_pays(w) && payment_has_mandate(w->document) && amount_due(w->in) > 0 &&
-           debit < w->in->smallest_debit;
+           invoice_requested(last) < last->smallest_debit;
 }
 
 /* UNTDID 4461. */
@@ -401,7 +407,7 @@ static void put_settlement(const struct writer *w)
     const enum means means = choose_means(w, payee);
     put_raw(w, "<ram:ApplicableHeaderTradeSettlement>\n");
     put(w, "CreditorReferenceID", means == MEANS_DEBIT ? compact(w, d->sender.creditor) : NULL);
-    put(w, "PaymentReference", invoice_reference(w->arena, in));
+    put(w, "PaymentReference", invoice_reference(w->arena, requesting(in)));
     put(w, "InvoiceCurrencyCode", "EUR");
     /* A payee is named only if it differs from the seller (BR-17). */
     if (invoice_is_third_party(in) && member_pays(w) && strcmp(payee->name, w->seller->name) != 0) {
@@ -415,7 +421,7 @@ static void put_settlement(const struct writer *w)
         put(w, "Description", PHRASE_WITH(d, PHRASE_SETTLED_WITH, invoice_settled_with(in)));
     } else if (waits_for_debit(w)) {
         put(w, "Description",
-            PHRASE_WITH(d, PHRASE_DEBIT_LATER, locale_money(&d->locale, amount_due(in))));
+            PHRASE_WITH(d, PHRASE_DEBIT_LATER, locale_money(&d->locale, invoice_requested(in))));
     }
     put_date(w, "DueDateDateTime", in->due);
     put(w, "DirectDebitMandateID", means == MEANS_DEBIT ? d->recipient.mandate : NULL);
@@ -468,8 +474,9 @@ static void put_invoice(const struct writer *w)
     put_party(w, "BuyerTradeParty", w->buyer);
     put_in(w, "BuyerOrderReferencedDocument", "IssuerAssignedID", w->buyer->order_number);
     put_in(w, "ContractReferencedDocument", "IssuerAssignedID", in->contract);
-    put_raw(w, "</ram:ApplicableHeaderTradeAgreement>\n"
-               "<ram:ApplicableHeaderTradeDelivery><ram:ActualDeliverySupplyChainEvent>\n");
+    put_raw(w, "</ram:ApplicableHeaderTradeAgreement>\n<ram:ApplicableHeaderTradeDelivery>");
+    put_in(w, "ShipToTradeParty", "ID", in->delivered_to);
+    put_raw(w, "<ram:ActualDeliverySupplyChainEvent>\n");
     put_date(w, "OccurrenceDateTime", invoice_supply_days(in).last);
     put_raw(w, "</ram:ActualDeliverySupplyChainEvent></ram:ApplicableHeaderTradeDelivery>\n");
     put_settlement(w);

@@ -333,7 +333,7 @@ class FrenchInvoices(Documents):
         invoice(9, "roof", 0, energy(900, 0, reverse=True), self_billed=True),
         invoice(10, "abroad", 40, charge(200)),
         # The exact average is 0.123454 EUR/kWh.
-        invoice(11, "shop", 49382, energy(20000, text="Heures creuses", price=12345, net=246908)),
+        invoice(11, "shop", 49382, energy(20000, average=True, price=12345, net=246908)),
         invoice(12, "home", 0, energy(100, 0), seller="small")]
 
     @classmethod

@@ -124,6 +124,9 @@ def documents(c):
           "only one announces the debit")
     equal([re.findall("DuePayableAmount>([0-9.]+)", (c.home / f"xml/{d['file']}.xml").read_text())
            for d in bought], [["57.59"], ["11.00"], ["2.40"]], "each e-invoice has its own part")
+    xml = (c.home / f"xml/{of_p['file']}.xml").read_text()
+    check(f"{fee['number']}</ram:PaymentReference>" in xml, "and the one payment's reference")
+    check(f"ShipToTradeParty><ram:ID>{meter_id('c01')}<" in xml, "it names the buyer's meter")
     mail, = (c.home / "mail").glob(f"*{SCHOOL}*")
     equal({part.get_filename() for part in email.message_from_bytes(mail.read_bytes()).walk()},
           {None, *(f"{d['file']}.pdf" for d in bought)}, "one e-mail carries all three")

@@ -27,6 +27,7 @@ static void read_lines(const json_t *list, struct arena *a, struct invoice *in)
                                                         .price = NUMBER("price"),
                                                         .net = NUMBER("net"),
                                                         .rate = NUMBER("rate"),
+                                                        .average = FLAG("average"),
                                                         .reverse = FLAG("reverse"),
                                                         .billed_before = FLAG("billed_before")};
         if (NUMBER("total") != 0) {
