@@ -8,10 +8,12 @@ model knows only the final values. Two more runs have as many meters as the cont
 """
 import argparse
 import random
+import tempfile
 from collections import Counter
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from decimal import ROUND_HALF_UP, Decimal
+from pathlib import Path
 
 from contracts_play import ROOT, Run, number
 
@@ -19,6 +21,7 @@ ORGANISER, GRID, NOW, MONTH = "pmo.roquefort", "enedis", "2026-11-02T08:00:00Z",
 # The first second of each day, and its quarter-hours. The clock goes back on the second.
 DAYS = {"2026-10-24": (datetime(2026, 10, 23, 22), 96),
         "2026-10-25": (datetime(2026, 10, 24, 22), 100)}
+CONTRACT = ROOT / "contracts/community.rules"
 GAP, MILLION, BANDS = -1, 1000000, ["a", "b", "c"]
 # Prices are in 0.00001 EUR/kWh, and energy in mWh.
 FIXED_PRICE, HIGHEST_PRICE = 12000, 50000
@@ -293,10 +296,50 @@ class History:
 
 
 def check(concordat, community, counts):
-    with Run(concordat, ROOT / "contracts/community.rules") as run:
+    with Run(concordat, CONTRACT) as run:
         history = History(run, community, counts)
         history.play()
         history.check_lines(history.check_energy())
+
+
+def rejection(run, event, by, **args):
+    """Why the event is not accepted, or None."""
+    outcome = run.send({"event": event, "by": [by], "now": NOW, "args": args})[-1]["outcome"]
+    return outcome.get("why", outcome.get("kind"))
+
+
+def check_forty_sellers(concordat):
+    """A 41st curve holds the day up, until the readings of the replaced meter are taken back."""
+    day, meters = min(DAYS), [f"p{n:02}" for n in range(41)]
+    with Run(concordat, CONTRACT) as run:
+        assert not rejection(run, "set_seller", ORGANISER, since=MONTH, who_sells="producers",
+                             reason="Vote")
+        for meter in meters:
+            assert not rejection(run, "admit", ORGANISER, owner=meter, meter=meter,
+                                 price=price_text(1))
+            if meter == meters[0]:
+                assert not rejection(run, "leave", ORGANISER, who=meter, last_day=MONTH)
+                run.send({"given": "daily", "key": [MONTH, meter, "made", day],
+                          "row": {"energy": "0 Wh", "local": "0 Wh", "slots": 0}})
+        assert not rejection(run, "metering_day", GRID, day=day, no=1, used=[],
+                             made=[{"meter": meter, "energy": [1] * 96} for meter in meters])
+        assert rejection(run, "settle_day", GRID, day=day) == "at most 40 producing meters can sell"
+        assert not rejection(run, "metering_day", GRID, day=day, no=2, used=[],
+                             made=[{"meter": meters[0], "energy": [0] * 96}])
+        assert not any(rejection(run, "settle_day", GRID, day=day) for _ in range(13))
+        assert not run.rows("unsettled")
+
+
+def check_terms(concordat):
+    """A contract's own tests cannot change a term."""
+    for default, other, why in (("day", "quarter_hour", "records quarter-hours"),
+                                ("ledger", "operator", "the grid operator's shares")):
+        with tempfile.NamedTemporaryFile("w", suffix=".rules") as file:
+            print(CONTRACT.read_text().replace(f'" = "{default}"', f'" = "{other}"'), file=file,
+                  flush=True)
+            with Run(concordat, Path(file.name)) as run:
+                assert why in rejection(run, "metering_day", GRID, day=min(DAYS), no=1, made=[],
+                                        used=[])
 
 
 def main():
@@ -318,6 +361,8 @@ def main():
         full.key = (split(900001, dict.fromkeys(full.used, 1)),
                     {meter: max(n, 1) for n, meter in enumerate(full.used)}, 5)
         check(options.concordat, full, Counter())
+    check_forty_sellers(options.concordat)
+    check_terms(options.concordat)
     wanted = ["metering", "correct", "metering_day", "withdraw_key", "close_sale",
               *(f"stage {stage}" for stage in ("collect", "share", "queue", "price"))]
     missed = [name for name in wanted if not counts[name]]
