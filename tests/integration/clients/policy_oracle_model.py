@@ -161,6 +161,7 @@ def community(w, t, h):
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
     yield "table vat_paid, account vat_due", to(h.tax_office)
     yield f"table {RETENTION}", EVERYBODY
+    yield "table key_part", to(h.grid)
     yield "table interval_total", to(h.grid)
 
 
