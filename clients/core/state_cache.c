@@ -17,6 +17,7 @@ enum { PAGE_ARENA = 64 << 20, KEY_MAX = 1 << 20 };
 
 struct pair {
     struct bytes key, row;
+    bool removed; /* by mirror_apply */
 };
 
 /* All rows of a table from one key up to another. */
@@ -54,6 +55,9 @@ struct mirror {
     struct map assumed;        /* rows by key; see mirror_assume */
     struct map assumed_quanta; /* by account; see mirror_assume_postings */
     struct bytes ignored;      /* a table's prefix; see mirror_ignore */
+    struct bytes omitted;      /* likewise; see mirror_omit */
+    struct page applied;       /* only its rows, in assumed_arena; see mirror_apply */
+    size_t applied_capacity;
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     const char *signer;
     err failure;
@@ -81,8 +85,8 @@ static err read_rows(struct mirror *m, struct page *page, const struct rows_repl
         buf_clear(&key);
         buf_clear(&row);
         e = rules_row_parse(m->program, page->table, r->rows[i].json, &key, &row, &m->session->why);
-        page->rows[i] = (struct pair){arena_copy(&page->arena, buf_bytes(&key)),
-                                      arena_copy(&page->arena, buf_bytes(&row))};
+        page->rows[i] = (struct pair){.key = arena_copy(&page->arena, buf_bytes(&key)),
+                                      .row = arena_copy(&page->arena, buf_bytes(&row))};
     }
     page->count = r->row_count;
     page->until = arena_copy(&page->arena, r->next_page_token);
@@ -182,12 +186,22 @@ static size_t at_least(const struct page *p, struct bytes key)
 
 /* ---- the store ---- */
 
+static bool is_in_table(struct bytes key, struct bytes table)
+{
+    return table.size > 0 && bytes_has_prefix(key, table);
+}
+
 static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
     const struct mirror *m = ctx;
     const struct bytes *assumed = map_get(&m->assumed, key);
-    if (m->ignored.size > 0 && bytes_has_prefix(key, m->ignored)) {
+    const size_t applied = at_least(&m->applied, key);
+    if (is_in_table(key, m->ignored) || is_in_table(key, m->omitted)) {
         return false;
+    }
+    if (applied < m->applied.count && bytes_equal(m->applied.rows[applied].key, key)) {
+        *ret_row = m->applied.rows[applied].row;
+        return !m->applied.rows[applied].removed;
     }
     if (assumed != NULL) {
         *ret_row = *assumed;
@@ -202,8 +216,8 @@ static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
     return true;
 }
 
-static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
-                 bool (*on_row)(void *to, struct bytes key, struct bytes row))
+static void scan_recorded(void *ctx, struct bytes prefix, struct bytes from, void *to,
+                          bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
     struct buf at;
     buf_init(&at, KEY_MAX);
@@ -222,6 +236,49 @@ static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
         }
     }
     buf_done(&at);
+}
+
+/* A scan that merges the applied rows into the recorded ones. */
+struct merging {
+    const struct page *applied;
+    size_t next;
+    bool more;
+    void *to;
+    bool (*on_row)(void *to, struct bytes key, struct bytes row);
+};
+
+static void pass_applied(struct merging *s)
+{
+    const struct pair *p = &s->applied->rows[s->next++];
+    s->more = p->removed || s->on_row(s->to, p->key, p->row);
+}
+
+static bool merge_row(void *to, struct bytes key, struct bytes row)
+{
+    struct merging *s = to;
+    bool replaced = false;
+    while (s->more && s->next < s->applied->count &&
+           order(s->applied->rows[s->next].key, key) <= 0) {
+        replaced = bytes_equal(s->applied->rows[s->next].key, key);
+        pass_applied(s);
+    }
+    s->more = s->more && (replaced || s->on_row(s->to, key, row));
+    return s->more;
+}
+
+static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
+                 bool (*on_row)(void *to, struct bytes key, struct bytes row))
+{
+    const struct mirror *m = ctx;
+    struct merging s = {&m->applied, at_least(&m->applied, from), true, to, on_row};
+    if (is_in_table(prefix, m->omitted)) {
+        return;
+    }
+    scan_recorded(ctx, prefix, from, &s, merge_row);
+    while (s.more && s.next < m->applied.count &&
+           bytes_has_prefix(m->applied.rows[s.next].key, prefix)) {
+        pass_applied(&s);
+    }
 }
 
 struct seeking {
@@ -498,13 +555,54 @@ void mirror_assume(struct mirror *m, const struct rules_out *out)
     }
 }
 
-void mirror_ignore(struct mirror *m, const char *table)
+static struct pair *applied_row(struct mirror *m, struct bytes key)
+{
+    struct page *p = &m->applied;
+    const size_t i = at_least(p, key);
+    if (i < p->count && bytes_equal(p->rows[i].key, key)) {
+        return &p->rows[i];
+    }
+    if (p->count == m->applied_capacity) {
+        m->applied_capacity = (2 * p->count) + 1;
+        struct pair *rows = arena_new(&m->assumed_arena, m->applied_capacity, sizeof *rows);
+        p->rows = p->count == 0 ? rows : memcpy(rows, p->rows, p->count * sizeof *rows);
+    }
+    memmove(&p->rows[i + 1], &p->rows[i], (p->count++ - i) * sizeof *p->rows);
+    p->rows[i] = (struct pair){.key = arena_copy(&m->assumed_arena, key)};
+    return &p->rows[i];
+}
+
+void mirror_apply(struct mirror *m, const struct rules_out *out)
+{
+    require(out->end == RULES_ACCEPTED);
+    for (const struct rules_row_change *c = out->rows; c < out->rows + out->row_count; c++) {
+        struct pair *p = applied_row(m, c->key);
+        p->removed = c->removed;
+        if (!c->removed && !bytes_equal(p->row, c->row)) {
+            p->row = arena_copy(&m->assumed_arena, c->row);
+        }
+    }
+}
+
+/* Empty if the contract has no such table. */
+static struct bytes prefix_of(const struct mirror *m, const char *table)
 {
     for (size_t i = 0; i < rules_program_facts(m->program)->table_count; i++) {
         if (bytes_equal(rules_program_table(m->program, i)->name, bytes_text(table))) {
-            m->ignored = m->tables[i];
+            return m->tables[i];
         }
     }
+    return bytes_of(NULL, 0);
+}
+
+void mirror_ignore(struct mirror *m, const char *table)
+{
+    m->ignored = prefix_of(m, table);
+}
+
+void mirror_omit(struct mirror *m, const char *table)
+{
+    m->omitted = prefix_of(m, table);
 }
 
 static void assume_quanta(struct mirror *m, struct bytes account, int64_t quanta)

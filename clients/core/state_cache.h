@@ -39,6 +39,13 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
  * balances stay as the ledger has them. */
 void mirror_assume(struct mirror *m, const struct rules_out *out);
 
+/* From now on, every lookup, scan and count sees the rows that this accepted event sets or removes.
+ * Balances stay as the ledger has them. */
+void mirror_apply(struct mirror *m, const struct rules_out *out);
+
+/* From now on, this one table is empty and never fetched. */
+void mirror_omit(struct mirror *m, const char *table);
+
 /* From now on, a lookup by full key finds no row of this one table. */
 void mirror_ignore(struct mirror *m, const char *table);
 
