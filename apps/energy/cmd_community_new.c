@@ -20,15 +20,20 @@
 enum { COMMUNITY_NAME_MAX = 32 }; /* leaves room for a member number in a party name */
 
 static const struct option OPTIONS[] = {
+    {"template", "community|solar",
+     "the contract; default: community, but solar if only --seller\n"
+     "producers is given. solar has no keys, own VAT rates or books",
+     false},
     {"seller", "community|producers",
-     "who invoices the members: the community (the default, template\n"
-     "community) or each producer (template solar)",
+     "who invoices the members: the community (the default) or each\n"
+     "producer; give --template community with the latter",
      false},
     {"country", "AT|FR", "defaults for time zone, VAT and the member list's language", false},
     {"title", "TEXT", "full name of the community", false},
     {"effective", "DATE", "first day of the first month to bill, as YYYY-MM-01", false},
     {"zone", "ZONE", "time zone, such as Europe/Vienna", false},
     {"vat", "PERCENT", "VAT rate", false},
+    {"exemption", "TEXT", "why the community charges no VAT, printed beside such lines", false},
     {"price", "PRICE", "what members pay the community in EUR per shared kWh", false},
     {"fee", "PRICE", "the community's fee in EUR per shared kWh", false},
     {"monthly-fee", "AMOUNT", "the community's fee in EUR per member and month", false},
@@ -50,21 +55,30 @@ static const struct option OPTIONS[] = {
 static const struct country {
     const char *code, *zone, *vat;
     const char *invoice_prefix, *credit_prefix;
-    const char *header, *seller_headings, *rows; /* of the member list */
+    /* Of the member list: for all, for the template community, and if its producers sell. */
+    const char *header, *community_headings, *sale_headings, *rows;
     const char *language_option;
 } COUNTRIES[] = {
     {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
      "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
-     ";VAT rate (%);Email", "organiser\r\nsupplier\r\n", ""},
+     ";VAT rate (%);Email;VAT exemption;Price since;Share (%);Rank;Rounds;Key since;Schedule;"
+     "Markup (EUR/kWh);Lowest price (EUR/kWh);Highest price (EUR/kWh)",
+     ";Excise (EUR/MWh);Invoice prefix;First number", "organiser\r\nsupplier\r\n", ""},
     {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
      "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
-     ";Steuersatz (%);E-Mail", "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
+     ";Steuersatz (%);E-Mail;Steuerbefreiung;Preis ab;Anteil (%);Rang;Runden;Schlüssel "
+     "ab;Preisplan;"
+     "Aufschlag (EUR/kWh);Mindestpreis (EUR/kWh);Höchstpreis (EUR/kWh)",
+     ";Elektrizitätsabgabe (EUR/MWh);Rechnungspräfix;Erste Rechnungsnummer",
+     "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
     {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
      "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
-     ";Taux de TVA (%);Courriel", "PMO\r\nAcheteur\r\n", " --lang fr"},
+     ";Taux de TVA (%);Courriel;Exonération de TVA;Prix depuis;Part (%);Rang;Tours;Clé depuis;"
+     "Grille tarifaire;Majoration (EUR/kWh);Prix plancher (EUR/kWh);Prix plafond (EUR/kWh)",
+     ";Accise (EUR/MWh);Préfixe de facture;Premier numéro", "PMO\r\nAcheteur\r\n", " --lang fr"},
 };
 
 struct question {
@@ -82,7 +96,8 @@ struct setup {
     const struct country *country;
     struct prompt prompt;
     bool interactive;
-    bool sells; /* the community is the seller */
+    bool is_solar;      /* else the template is community */
+    const char *seller; /* as it was given or answered, in lower case; or NULL */
     struct template_input input;
     struct template_build built;
     struct errtext why;
@@ -177,7 +192,7 @@ static err resolve(struct setup *s, const struct question *q)
         template_settings_text(&s->input.from.defaults, q->kind, q->name) == NULL) {
         return value == NULL
                    ? err_ok()
-                   : err_fail(&s->why, ERR_INVALID, "--%s needs --seller community", q->option);
+                   : err_fail(&s->why, ERR_INVALID, "--%s needs --template community", q->option);
     }
     const bool asks = value == NULL && s->interactive && q->prompt != NULL;
     for (;;) {
@@ -230,6 +245,36 @@ static err add_optional_contracts(struct setup *s)
     return err_ok();
 }
 
+static bool producers_sell(const struct setup *s)
+{
+    const char *seller = template_settings_text(&s->input.settings, SETTING_TERM, "seller");
+    return s->is_solar || (seller != NULL && strcmp(seller, "producers") == 0);
+}
+
+static err resolve_seller(struct setup *s)
+{
+    const struct question seller = {"seller", SETTING_TERM, "seller", NULL, NULL, NULL};
+    if (!s->is_solar && s->seller != NULL) {
+        TRY(try_value(s, &seller, s->seller));
+    }
+    if (!s->is_solar && producers_sell(s) && given_has(s->given, "price")) {
+        return err_fail(
+            &s->why, ERR_INVALID,
+            "--price needs --seller community; producers' prices go in the member list");
+    }
+    return err_ok();
+}
+
+/* It is asked for only where the community charges no VAT. */
+static err resolve_exemption(struct setup *s)
+{
+    const struct question exemption = {
+        "exemption", SETTING_TERM, "exemption", "", "Reason for charging no VAT", NULL};
+    const char *vat = template_settings_text(&s->input.settings, SETTING_TERM, "vat");
+    const bool asks = s->interactive && vat[strspn(vat, "0.")] == ' ';
+    return asks || given_has(s->given, "exemption") ? resolve(s, &exemption) : err_ok();
+}
+
 static err resolve_all(struct setup *s)
 {
     TRY(choose_country(s));
@@ -265,9 +310,13 @@ static err resolve_all(struct setup *s)
                         saved, name.fallback);
     }
     TRY(try_value(s, &name, name.fallback));
+    TRY(resolve_seller(s));
     for (size_t i = 0; i < sizeof questions / sizeof *questions; i++) {
-        TRY(resolve(s, &questions[i]));
+        struct question q = questions[i];
+        q.prompt = producers_sell(s) && strcmp(q.name, "energy_price") == 0 ? NULL : q.prompt;
+        TRY(resolve(s, &q));
     }
+    TRY(resolve_exemption(s));
     TRY(resolve_roles(s));
     return template_build(&s->input.from, &s->input.settings, bytes_of(NULL, 0), &s->input.env,
                           &s->built, &s->why);
@@ -323,8 +372,10 @@ static err write_files(struct setup *s)
     TRY(keyfile_write_public(path_of(s, s->name, "yaml"), buf_bytes(&yaml), &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "access"), source->policy, &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "rules"), source->text, &s->why));
-    const char *blank = TEXT(s, "\xef\xbb\xbf%s%s\r\n%s", s->country->header,
-                             s->sells ? s->country->seller_headings : "", s->country->rows);
+    const char *blank =
+        TEXT(s, "\xef\xbb\xbf%s%s%s\r\n%s", s->country->header,
+             s->is_solar ? "" : s->country->community_headings,
+             !s->is_solar && producers_sell(s) ? s->country->sale_headings : "", s->country->rows);
     return access(list, F_OK) == 0 ? err_ok()
                                    : keyfile_write_secret(list, bytes_text(blank), &s->why);
 }
@@ -347,7 +398,7 @@ static void print_next_steps(struct setup *s)
     printf("  concordat proposal new contract %s.rules\n", s->name);
     printf("Ask it whether the ledger has registry.directory, which --register needs.\n\n");
     printf("Fill in %s.%s\nAfter the vote:\n", list,
-           s->sells ? " To pay VAT, add a row with the number `tax office`." : "");
+           s->is_solar ? "" : " To pay VAT, add a row with the number `tax office`.");
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
@@ -356,7 +407,7 @@ static void print_next_steps(struct setup *s)
            "appoint one yourself later.\n\nEach month:\n");
     printf("  concordat community import readings %s FILE... --points %s --as %s\n", contract, list,
            template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
-    if (s->sells) {
+    if (!s->is_solar) {
         printf("  concordat invoice write %s YYYY-MM --people %s --draft\n", contract, list);
         printf("  concordat community close %s YYYY-MM\n", contract);
     } else {
@@ -368,12 +419,40 @@ static void print_next_steps(struct setup *s)
     printf("  concordat bank export %s --people %s --due DATE --out bank\n", contract, list);
 }
 
+static void add_warning(json_t *warnings, const char *text)
+{
+    complain(EXIT_DONE, "warning: %s", text);
+    json_array_append_new(warnings, json_string(text));
+}
+
+static void warn_about_solar(struct setup *s, json_t *warnings)
+{
+    const char *price = template_settings_text(&s->input.settings, SETTING_TERM, "surplus_price");
+    const char *sample =
+        template_settings_text(&s->input.from.defaults, SETTING_TERM, "surplus_price");
+    if (s->seller != NULL && !given_has(s->given, "template")) {
+        complain(EXIT_DONE,
+                 "this is the template solar, which has one VAT rate, and no keys, prices by time "
+                 "or books; for a new community, give --template community --seller producers");
+    }
+    if (!given_has(s->given, "surplus-price") && strcmp(price, sample) == 0) {
+        add_warning(warnings,
+                    TEXT(s,
+                         "producers are paid the sample's %s for their surplus; give "
+                         "--surplus-price with the price that a buyer has agreed to, or 0",
+                         price));
+    }
+}
+
 static void report(struct setup *s)
 {
     struct arena *a = &s->input.arena;
     const struct template_settings *settings = &s->built.output.settings;
     const bool has_key = !given_has(s->given, "no-key");
     json_t *warnings = template_report_warnings(&s->input, &s->built);
+    if (s->is_solar) {
+        warn_about_solar(s, warnings);
+    }
     const char *example = template_example_text(&s->input, &s->built);
     if (s->given->json) {
         show_json_line(json_pack(
@@ -404,29 +483,57 @@ static void report(struct setup *s)
 static err open_template(struct setup *s, const char *settings)
 {
     template_input_close(&s->input);
-    return template_input_open_named(s->given, NULL, s->sells ? "community" : "solar", settings,
+    return template_input_open_named(s->given, NULL, s->is_solar ? "solar" : "community", settings,
                                      &s->input, &s->why);
 }
 
-/* Settings with a fee but no price for members are those of the solar template. */
-static err choose_template(struct setup *s, const char *settings)
+/* *ret is NULL, or the one of the two words that the value is in any letter case. */
+static err choose(struct setup *s, const char *option, const char *value, const char *other,
+                  const char **ret)
+{
+    *ret = NULL;
+    if (value == NULL) {
+        return err_ok();
+    }
+    *ret = strcasecmp(value, other) == 0 ? other : "community";
+    return strcasecmp(value, *ret) == 0
+               ? err_ok()
+               : err_fail(&s->why, ERR_INVALID, "--%s: expected community or %s", option, other);
+}
+
+/* Without --template, `--seller producers` has always meant solar. Settings with a fee but no price
+ * for members are those of that template. */
+static bool implies_solar(const struct setup *s)
 {
     const struct template_settings *saved = &s->input.settings;
-    const char *seller = given_value(s->given, "seller");
-    s->sells = true;
+    if (producers_sell(s)) {
+        return false;
+    }
+    return s->seller != NULL
+               ? strcmp(s->seller, "producers") == 0
+               : template_settings_text(saved, SETTING_TERM, "energy_price") == NULL &&
+                     template_settings_text(saved, SETTING_TERM, "member_fee") != NULL;
+}
+
+static err choose_template(struct setup *s, const char *settings)
+{
+    const char *template = NULL;
+    const char *answer = NULL;
+    TRY(choose(s, "template", given_value(s->given, "template"), "solar", &template));
+    TRY(choose(s, "seller", given_value(s->given, "seller"), "producers", &s->seller));
     TRY(open_template(s, settings));
-    if (seller == NULL && s->interactive && settings == NULL) {
-        TRY(ask(s, "Who invoices the members (community, producers)", "community", &seller));
+    s->is_solar = template != NULL ? strcmp(template, "solar") == 0 : implies_solar(s);
+    if (s->is_solar && s->seller != NULL && strcmp(s->seller, "producers") != 0) {
+        return err_fail(&s->why, ERR_INVALID, "--seller community needs --template community");
     }
-    if (seller != NULL && strcasecmp(seller, "community") != 0 &&
-        strcasecmp(seller, "producers") != 0) {
-        return err_fail(&s->why, ERR_INVALID, "--seller: expected community or producers");
+    if (s->is_solar) {
+        return open_template(s, settings);
     }
-    s->sells = seller != NULL
-                   ? strcasecmp(seller, "community") == 0
-                   : template_settings_text(saved, SETTING_TERM, "energy_price") != NULL ||
-                         template_settings_text(saved, SETTING_TERM, "member_fee") == NULL;
-    return s->sells ? err_ok() : open_template(s, settings);
+    if (s->seller != NULL || !s->interactive || settings != NULL) {
+        return err_ok();
+    }
+    TRY(ask(s, "Who invoices the members (community, producers)", "community", &answer));
+    return choose(s, "seller", answer, "producers", &s->seller);
 }
 
 static int run(const struct given *g)
@@ -472,5 +579,6 @@ const struct command COMMUNITY_NEW = {
     OPTIONS,
     "  concordat community new sonnental\n"
     "  concordat community new beauval --country FR --title 'Soleil de Beauval' \\\n"
-    "      --effective 2027-01-01 --vat 20 --price 0.14 --fee 0 --monthly-fee 1\n",
+    "      --effective 2027-01-01 --vat 20 --price 0.14 --fee 0 --monthly-fee 1\n"
+    "  concordat community new lyon --country FR --template community --seller producers\n",
     run};

@@ -30,9 +30,11 @@ def real_october():
 def first_community(bench, readings):
     c = Community(bench, "sonnental", readings)
     bench.run("party", "write-profile", c.manager, "--dir", str(c.home))
-    c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
-          "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01",
-          "--seller", "producers")
+    said = c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
+                 "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01",
+                 "--seller", "producers").stderr
+    check("--template community" in said, "--seller alone writes solar, and names its successor")
+    check("--surplus-price" in said, "the sample's surplus price gets a warning")
     c.approve("ville")
     c.settle(19)
     check(c.commands == 6, "the manager ran six commands")
@@ -42,16 +44,33 @@ def first_community(bench, readings):
     return c
 
 
-def second_community(bench):
-    """Set up on a terminal, with one wrong answer."""
-    c = Community(bench, "beauval", SMALL)
-    command = ["community", "new", c.name, "--dir", str(c.home)]
+def answer(bench, command, answers):
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"producers\nfr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n\n\n\n")
+    os.write(keyboard, answers)
     done = subprocess.run([bench.cli, *command, "--profile", bench.role("enedis")], stdin=terminal,
                           capture_output=True, text=True, timeout=120, check=False)
     os.close(keyboard)
     os.close(terminal)
+    return done
+
+
+def selling_producers(bench):
+    home = Path(bench.folder, "lyon")
+    command = ["community", "new", "lyon", "--no-key", "--dir", str(home)]
+    answer(bench, command, b"producers\nfr\nLyon\n2022-10-01\n\n0\n\n\n\n\nart. 293 B\n\n")
+    bench.run(*command, "--seller=producers")
+    text = (home / "lyon.rules").read_text("utf-8")
+    check(re.search(r'parameter seller:.*= "producers"', text), "the questions lead to community")
+    check(re.search(r'parameter exemption:.*= "art. 293 B"', text), "and ask why there is no VAT")
+    check("Accise" in (home / "members.csv").read_text("utf-8"), "its list has sellers' columns")
+
+
+def second_community(bench):
+    """Set up on a terminal, with one wrong answer."""
+    c = Community(bench, "beauval", SMALL)
+    command = ["community", "new", c.name, "--dir", str(c.home)]
+    done = answer(bench, [*command, "--template=solar"],
+                  b"fr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n\n\n\n")
     check(done.returncode == 0 and "first of a month" in done.stderr, "it asks until it is right")
     c.list.write_bytes(c.list.read_bytes().replace(b"PMO", b"pmo"))
     kept = {path: path.read_bytes() for path in (c.list, c.home / f"{c.manager}.key")}
@@ -124,6 +143,7 @@ def main(bench, args):
     readings = real_october() if args.data == "real" else SMALL
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     mistyped_price(bench)
+    selling_producers(bench)
     first = first_community(bench, readings)
     if args.data != "real":
         separation(bench, first, second_community(bench))
