@@ -12,6 +12,7 @@
 #include "apps/energy/import/billed_months.h"
 #include "apps/energy/import/member_changes.h"
 #include "apps/energy/import/member_points.h"
+#include "apps/energy/import/settle.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
@@ -24,6 +25,7 @@ static const struct option OPTIONS[] = {
      "cancel the recorded meters and spans that a listed member's\n"
      "rows lack, also for the past",
      false},
+    {"withdraw-key", "DATE", "take back the allocation key that begins on this day", true},
     LIST_COMMAND_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -150,20 +152,67 @@ static err finish_storing(struct session *session, struct storing *s)
     return unsigned_append(&s->unsent, session);
 }
 
+static struct settle_forecast forecast_of(const struct list_import *m)
+{
+    struct settle_forecast forecast = {.first_changed = CIVIL_DAY_MAX,
+                                       .last_changed = CIVIL_DAY_MAX};
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        const struct law_event *event = &row->typed;
+        if (bytes_equal(event->action, bytes_text("set_key")) ||
+            bytes_equal(event->action, bytes_text("withdraw_key")) ||
+            bytes_equal(event->action, bytes_text("set_time_price"))) {
+            forecast.changes_days = true;
+            forecast.first_changed =
+                event->legal < forecast.first_changed ? event->legal : forecast.first_changed;
+        }
+    }
+    return forecast;
+}
+
+/* Such a list settles even if it sends nothing, which finishes an interrupted import. */
+static bool states_key_or_schedule(const struct list_import *m)
+{
+    bool states = given_has(m->session->given, "withdraw-key");
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        states |= json_is_string(json_object_get(row->extra, "key_since")) ||
+                  json_is_string(json_object_get(row->extra, "schedule"));
+    }
+    return states;
+}
+
+static err settle(struct list_command *c, struct settle_result *ret)
+{
+    struct list_import *m = &c->import;
+    const struct settle_forecast forecast = forecast_of(m);
+    const struct settle_request request = settle_request_of(m->law);
+    if (m->options.write_unsigned) {
+        return forecast.changes_days ? settle_append_unsigned(&request, &forecast) : err_ok();
+    }
+    if (given_has(m->session->given, "dry-run") ||
+        !(forecast.changes_days || states_key_or_schedule(m))) {
+        return err_ok();
+    }
+    TRY(settle_run(&request, &m->findings, ret));
+    c->code = ret->left > 0 ? EXIT_REFUSED : c->code;
+    return err_ok();
+}
+
 static err import(const struct given *g, struct list_command *c, json_t *names,
-                  struct storing *storing)
+                  struct storing *storing, struct settle_result *settled)
 {
     struct list_import *m = &c->import;
     struct list_import_options options = list_import_options_of(g);
     TRY(law_load(&c->session, given_value(g, "contract"), &c->law));
     options.member_dates = member_changes_supported(&c->law);
     options.member_amounts = options.member_dates && member_changes_take_amounts(&c->law);
+    options.member_terms = options.member_dates && member_changes_take_terms(&c->law);
     TRY(list_import_read(&c->law, &options, true, m));
     if (m->by_state && m->findings.fault_count == 0) {
         check_member_list(m, names);
     }
     if (m->by_state) {
-        TRY(member_changes_plan(m, given_has(g, "remove-missing"),
+        const struct option_values withdrawn_keys = given_all(g, "withdraw-key");
+        TRY(member_changes_plan(m, given_has(g, "remove-missing"), &withdrawn_keys,
                                 json_object_get(names, "changes")));
         use_recorded_names(m, json_object_get(names, "meters"));
     }
@@ -176,12 +225,18 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
         return err_ok();
     }
     TRY(list_command_send(c));
-    return storing->wanted && json_array_size(m->taken) == 0 ? finish_storing(m->session, storing)
-                                                             : err_ok();
+    if (json_array_size(m->taken) > 0) {
+        return err_ok();
+    }
+    if (storing->wanted) {
+        TRY(finish_storing(m->session, storing));
+    }
+    return settle(c, settled);
 }
 
 static void report_members(const struct list_import *m, json_t *names,
-                           const struct storing *storing, bool check)
+                           const struct storing *storing, const struct settle_result *settled,
+                           bool check)
 {
     if (storing->done && !m->session->given->json) {
         list_store_print(&storing->store);
@@ -190,16 +245,17 @@ static void report_members(const struct list_import *m, json_t *names,
     json_t *changes = json_object_get(names, "changes");
     if (!m->session->given->json) {
         member_changes_print(changes);
+        settle_print(settled);
         billed_months_print(m->law, changes);
     }
     if (m->session->given->json) {
-        show_json_line(json_pack("{sI sI sI sI sO sO sO so sO so*}", "members", (json_int_t)listed,
-                                 "there", (json_int_t)m->there, "admitted", (json_int_t)m->accepted,
-                                 "rejected", (json_int_t)m->rejected, "taken", m->taken, "people",
-                                 json_object_get(names, "people"), "meters",
-                                 json_object_get(names, "meters"), "skipped_rows",
-                                 list_command_skipped_json(m), "changes", changes, "directory",
-                                 storing->done ? list_store_json(&storing->store) : NULL));
+        show_json_line(json_pack(
+            "{sI sI sI sI sO sO sO so sO so so*}", "members", (json_int_t)listed, "there",
+            (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
+            (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
+            "meters", json_object_get(names, "meters"), "skipped_rows",
+            list_command_skipped_json(m), "changes", changes, "days", settle_json(settled),
+            "directory", storing->done ? list_store_json(&storing->store) : NULL));
     } else if (check) {
         printf("%zu would be admitted, %zu are there already\n", listed - m->there - m->rejected,
                m->there);
@@ -218,9 +274,11 @@ static int run(const struct given *g)
     }
     struct storing storing = {0};
     json_t *names = json_pack("{s[] s[] s[]}", "people", "meters", "changes");
-    const err e = import(g, &c, names, &storing);
+    struct settle_result settled = {0};
+    const err e = import(g, &c, names, &storing, &settled);
     if (list_command_report(&c, e)) {
-        report_members(&c.import, names, &storing, given_has(g, "out") || given_has(g, "dry-run"));
+        report_members(&c.import, names, &storing, &settled,
+                       given_has(g, "out") || given_has(g, "dry-run"));
     }
     json_decref(names);
     list_store_done(&storing.store);
@@ -245,6 +303,11 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "balance` is what a member owed on `Opening day`; credit is negative. Changes are\n"
     "shown with their old value, new value and first day. Members who are not in the\n"
     "list stay as they are.\n\n"
+    "`Share`, `Rank` and `Rounds` state the allocation key from `Key since`; other\n"
+    "meters keep their parts. `Price since` also dates `VAT rate`, `VAT exemption`,\n"
+    "`Excise`, and `Schedule` with `Markup`, `Lowest price` and `Highest price`.\n"
+    "`Invoice prefix` and `First number` are a selling producer's. Days that a change\n"
+    "affects are settled again.\n\n"
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
     "With --register, and in every later import, FILE also replaces the stored people\n"
@@ -254,5 +317,6 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "  concordat community import members solar.roq members.csv --same-person lea.martin\n"
     "  concordat community import members solar.roq members.csv --arg "
     "opening_day=2026-12-31\n"
+    "  concordat community import members solar.roq members.csv --arg key_since=2027-03-01\n"
     "  concordat community import members solar.roq members.xlsx --dry-run\n",
     run};

@@ -71,6 +71,19 @@ struct bytes rules_party_in_role(const struct rules_program *program, struct byt
     return bytes_of(NULL, 0);
 }
 
+int32_t rules_term_since(const struct rules_program *program, struct bytes name, int32_t day)
+{
+    int32_t since = INT32_MIN;
+    for (size_t i = 0; i < program->term_count; i++) {
+        const struct term *t = program->terms[i];
+        const bool wanted = bytes_equal(t->name, name);
+        for (size_t k = 0; wanted && k < t->count && t->values[k].from <= day; k++) {
+            since = t->values[k].from;
+        }
+    }
+    return since;
+}
+
 struct bytes rules_term_text(const struct rules_program *program, struct bytes name, int32_t day)
 {
     struct bytes text = bytes_text("");

@@ -237,6 +237,7 @@ err list_import_read(struct law *law, const struct list_import_options *options,
                                                 .decimal = (enum meter_decimal)decimal},
                                    .member_dates = options->member_dates,
                                    .member_amounts = options->member_amounts,
+                                   .member_terms = options->member_terms,
                                    .split = options->split}};
     const err e = convert(ret, members, &s);
     if (members && ret->findings.fault_count > 0) {
@@ -280,6 +281,14 @@ err list_import_replace(struct list_import *m, struct import_row *row, const cha
 err list_import_omit(struct list_import *m, struct import_row *row, const char *name)
 {
     json_object_del(row->args, name);
+    row->typed = (struct law_event){0};
+    return type_row(m, row);
+}
+
+err list_import_put(struct list_import *m, struct import_row *row, const char *name,
+                    const char *value)
+{
+    json_object_set_new(row->args, name, json_string(value));
     row->typed = (struct law_event){0};
     return type_row(m, row);
 }

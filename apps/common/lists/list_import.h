@@ -79,6 +79,10 @@ err list_import_replace(struct list_import *m, struct import_row *row, const cha
 /* Removes an optional argument from a row. */
 err list_import_omit(struct list_import *m, struct import_row *row, const char *name) ERR_MUST_USE;
 
+/* Sets an argument of a row. */
+err list_import_put(struct list_import *m, struct import_row *row, const char *name,
+                    const char *value) ERR_MUST_USE;
+
 /* How many requests list_import_submit needs for them. */
 size_t list_import_request_count(struct list_import *m);
 

@@ -15,6 +15,7 @@ struct list_import_options {
     struct option_values same_people;  /* confirmed party names, or "*" */
     bool split;                        /* rows that exceed a list argument make several events */
     bool member_dates, member_amounts; /* see struct list_options */
+    bool member_terms;                 /* likewise */
     bool check;
     bool quiet;          /* no progress */
     bool write_unsigned; /* requests go to a file instead of a node */

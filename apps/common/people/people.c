@@ -105,10 +105,10 @@ static void report_unused(struct reading *r, const struct row *row, const struct
             used |= r->parts.columns[p] == i;
         }
         const struct member_columns *m = &r->members;
-        used |= r->numbered &&
-                (i == m->meter || i == m->price || i == m->side || i == m->since ||
-                 i == m->last_day || i == m->price_since || i == m->vat_rate ||
-                 i == m->consumer_price || i == m->opening_balance || i == m->opening_day);
+        used |= r->numbered && (i == m->meter || i == m->price || i == m->side || i == m->since ||
+                                i == m->last_day || i == m->price_since || i == m->vat_rate ||
+                                i == m->consumer_price || i == m->opening_balance ||
+                                i == m->opening_day || member_term_of(row->cells[i].text) != NULL);
         if (used && clean[0] != '\0') {
             list_check_nul(&r->list, i);
         } else if (!used) {

@@ -25,7 +25,8 @@ static const char *earliest_change(const json_t *changes)
         const char *field = json_string_value(json_object_get(change, "field"));
         const char *since = json_string_value(json_object_get(change, "since"));
         since = since != NULL ? since : "";
-        if (strcmp(field, "opening_balance") != 0 &&
+        if (strcmp(field, "opening_balance") != 0 && strcmp(field, "invoice_prefix") != 0 &&
+            strcmp(field, "first_number") != 0 &&
             (earliest == NULL || strcmp(since, earliest) < 0)) {
             earliest = since;
         }

@@ -3,10 +3,13 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include "apps/energy/import/consumer_prices.h"
+#include "apps/energy/import/listed_prices.h"
+#include "apps/energy/import/member_keys.h"
 #include "apps/energy/import/member_list.h"
+#include "apps/energy/import/member_numbers.h"
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/member_prices.h"
+#include "apps/energy/import/member_taxes.h"
 #include "apps/energy/import/membership.h"
 #include "apps/energy/import/opening_balances.h"
 #include "apps/formats/table/meter_number.h"
@@ -38,6 +41,8 @@ struct comparison {
     struct list_import *import;
     struct arena *arena;
     bool per_meter, dated, remove_missing;
+    const struct option_values *withdrawn_keys;
+    json_t *rates; /* see member_taxes_prepare */
     struct held_meter *first, *last;
     struct map meters, listed_owners, holders;
 };
@@ -57,6 +62,12 @@ bool member_changes_take_amounts(const struct law *law)
 {
     return program_has_field(law_today(law), "meter_price", "price") &&
            program_has_field(law_today(law), "adjustment", "amount");
+}
+
+bool member_changes_take_terms(const struct law *law)
+{
+    return program_has_field(law->programs[0], "key_part", "share") &&
+           program_has_field(law->programs[0], "meter_tax", "excise");
 }
 
 static const char *text_of(const json_t *object, const char *name)
@@ -462,22 +473,32 @@ static err add_results(struct comparison *c, const struct held_meter *meter, jso
     return err_ok();
 }
 
+static err plan_on_trial(struct comparison *c, struct member_trial *trial, json_t *changes)
+{
+    const struct list_import *m = c->import;
+    TRY(listed_prices_plan(trial, changes));
+    TRY(member_taxes_plan(trial, c->rates, changes));
+    if (m->options.member_terms) {
+        TRY(member_keys_plan(trial, c->withdrawn_keys, changes));
+        TRY(member_numbers_plan(trial, changes));
+    }
+    if (json_object_get(m->rows[0].extra, "opening_balance") != NULL) {
+        TRY(opening_balances_plan(trial, c->remove_missing, changes));
+    }
+    return err_ok();
+}
+
 static err plan_amounts(struct comparison *c, json_t *changes)
 {
     const json_t *columns = c->import->rows[0].extra;
-    const bool has_prices = json_object_get(columns, "consumer_price") != NULL;
-    const bool has_balances = json_object_get(columns, "opening_balance") != NULL;
-    if (!has_prices && !has_balances) {
+    if (!c->import->options.member_terms && json_object_size(c->rates) == 0 &&
+        json_object_get(columns, "consumer_price") == NULL &&
+        json_object_get(columns, "opening_balance") == NULL) {
         return err_ok();
     }
     struct member_trial trial;
     err e = member_trial_open(c->import, &trial);
-    if (!failed(e) && has_prices) {
-        e = consumer_prices_plan(&trial, changes);
-    }
-    if (!failed(e) && has_balances) {
-        e = opening_balances_plan(&trial, c->remove_missing, changes);
-    }
+    e = failed(e) ? e : plan_on_trial(c, &trial, changes);
     member_trial_done(&trial);
     return e;
 }
@@ -489,6 +510,7 @@ static err plan_changes(struct comparison *c, json_t *changes)
     for (size_t i = 0; i < m->row_count; i++) {
         TRY(read_row(c, &m->rows[i]));
     }
+    TRY(member_taxes_prepare(m, c->rates));
     TRY(member_list_compare(m));
     if (m->findings.fault_count > 0) {
         return err_ok();
@@ -515,8 +537,15 @@ static err plan_changes(struct comparison *c, json_t *changes)
     return plan_amounts(c, changes);
 }
 
-err member_changes_plan(struct list_import *m, bool remove_missing, json_t *changes)
+err member_changes_plan(struct list_import *m, bool remove_missing,
+                        const struct option_values *withdrawn_keys, json_t *changes)
 {
+    if (withdrawn_keys->count > 0 && m->findings.fault_count == 0 &&
+        (!m->options.member_terms || m->row_count == 0)) {
+        return err_fail(&m->session->why, ERR_INVALID,
+                        "--withdraw-key needs version 3 of the community template, and a list with "
+                        "at least one meter");
+    }
     if (!m->options.member_dates || !bytes_equal(m->event, bytes_text("admit")) ||
         m->row_count == 0) {
         return member_list_compare(m);
@@ -525,8 +554,11 @@ err member_changes_plan(struct list_import *m, bool remove_missing, json_t *chan
                            .arena = &m->arena,
                            .per_meter = list_import_names_meters(m->law),
                            .dated = json_object_get(m->rows[0].extra, "last_day") != NULL,
-                           .remove_missing = remove_missing};
+                           .remove_missing = remove_missing,
+                           .withdrawn_keys = withdrawn_keys,
+                           .rates = json_object()};
     const err e = plan_changes(&c, changes);
+    json_decref(c.rates);
     map_done(&c.meters);
     map_done(&c.listed_owners);
     map_done(&c.holders);

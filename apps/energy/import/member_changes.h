@@ -12,11 +12,16 @@ bool member_changes_supported(const struct law *law);
 /* Whether the version in force also has consumers' own prices and opening balances. */
 bool member_changes_take_amounts(const struct law *law);
 
+/* Whether the newest version also has keys, meters' taxes, prices by time and sellers' numbers. */
+bool member_changes_take_terms(const struct law *law);
+
 /* Instead of member_list_compare: also appends events to the import, and to `changes` objects
  * {meter, number, field, old, new, since}. For the field `opening_balance`, `meter` is the member,
  * and `old_since` the old day. `remove_missing` cancels the meters, spans and opening balances that
- * the list lacks, of the members whom it has. DENIED, TIMEOUT. */
-err member_changes_plan(struct list_import *m, bool remove_missing, json_t *changes) ERR_MUST_USE;
+ * the list lacks, of the members whom it has. `withdrawn_keys` has the first days of keys to take
+ * back. INVALID: the contract has no keys. DENIED, TIMEOUT. */
+err member_changes_plan(struct list_import *m, bool remove_missing,
+                        const struct option_values *withdrawn_keys, json_t *changes) ERR_MUST_USE;
 
 void member_changes_print(const json_t *changes);
 

@@ -1,11 +1,13 @@
 #include "apps/energy/import/member_list.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "apps/energy/import/intake.h"
 #include "apps/energy/meter/take.h"
 #include "apps/formats/list/schema.h"
+#include "apps/formats/table/decimal.h"
 #include "clients/core/state_cache.h"
 #include "rules/model/civil.h"
 #include "rules/tools/contract_zone.h"
@@ -198,6 +200,104 @@ const char *member_list_party(struct list_import *m, const struct import_row *ro
         *at = (char)tolower((unsigned char)*at);
     }
     return party;
+}
+
+/* The contract converts units and gives the notation, so the price passes through an event. */
+static json_t *typed_price(const struct rules_program *p, const json_t *cell)
+{
+    enum { PRICE_ARGS_MAX = 4096 };
+    const struct bytes event = bytes_text("correct_price");
+    json_t *given = json_pack("{ss ss sO ss}", "meter", "meter", "since", "2000-01-01", "price",
+                              cell, "reason", "");
+    char *text = json_dumps(given, JSON_COMPACT);
+    struct errtext unused;
+    struct buf args;
+    struct buf json;
+    buf_init(&args, PRICE_ARGS_MAX);
+    buf_init(&json, PRICE_ARGS_MAX);
+    const bool valid =
+        !failed(rules_args_from_json(p, event, session_text(text), &args, &unused)) &&
+        rules_args_to_json(p, event, buf_bytes(&args), &json);
+    json_t *typed = valid ? json_loadb((const char *)json.data, json.size, 0, NULL) : NULL;
+    json_t *price = json_incref(json_object_get(typed, "price"));
+    json_decref(typed);
+    json_decref(given);
+    free(text);
+    buf_done(&args);
+    buf_done(&json);
+    return price;
+}
+
+json_t *member_list_price(struct list_import *m, const struct import_row *row, const json_t *cell)
+{
+    if (!json_is_string(cell)) {
+        return cell == NULL ? NULL : json_null();
+    }
+    json_t *price = typed_price(m->law->programs[0], cell);
+    if (price == NULL) {
+        find_fault(&m->findings, &row->at, bytes_text(json_string_value(cell)),
+                   "expected a price such as 0.095 EUR/kWh, with at most 5 decimals");
+    }
+    return price;
+}
+
+bool member_list_millionths(const char *percentage, int64_t *ret)
+{
+    enum { MILLIONTHS_PER_PERCENT = 10000 };
+    const size_t size = strcspn(percentage, " ");
+    struct decimal d;
+    bool rounded = false;
+    return strcmp(percentage + size, " pct") == 0 &&
+           decimal_parse(bytes_of(percentage, size), &d) && !d.negative &&
+           decimal_to_mwh(d, MILLIONTHS_PER_PERCENT, ret, &rounded) && !rounded;
+}
+
+const char *member_list_percentage_text(struct list_import *m, int64_t millionths)
+{
+    return arena_printf(&m->arena, "%lld.%04lld pct", (long long)(millionths / 10000),
+                        (long long)(millionths % 10000));
+}
+
+json_t *member_list_percentage(struct list_import *m, const struct import_row *row,
+                               const json_t *cell)
+{
+    int64_t millionths = 0;
+    if (!json_is_string(cell)) {
+        return cell == NULL ? NULL : json_null();
+    }
+    if (!member_list_millionths(json_string_value(cell), &millionths) || millionths > 1000000) {
+        find_fault(&m->findings, &row->at, bytes_text(json_string_value(cell)),
+                   "expected a percentage between 0 and 100, with at most 4 decimals");
+        return NULL;
+    }
+    return json_string(member_list_percentage_text(m, millionths));
+}
+
+int64_t member_list_count(struct list_import *m, const struct import_row *row, const char *column)
+{
+    const json_t *cell = json_object_get(row->extra, column);
+    if (cell != NULL && !json_is_null(cell) && json_integer_value(cell) < 1) {
+        find_fault(&m->findings, &row->at, session_text(json_string_value(cell)),
+                   "a rank, a number of rounds or a first number is a whole number from 1 on");
+        return 0;
+    }
+    return json_integer_value(cell);
+}
+
+err member_list_has_event(struct list_import *m, const char *event, int32_t day, bool *ret)
+{
+    const struct rules_program *in_force = NULL;
+    TRY(law_in_force(m->law, day, &in_force));
+    *ret = rules_program_event_find(in_force, bytes_text(event)) != NULL;
+    return err_ok();
+}
+
+err member_list_first_day(struct list_import *m, int32_t *ret)
+{
+    const struct rules_program *earliest = NULL;
+    TRY(law_in_force(m->law, CIVIL_DAY_MIN, &earliest));
+    *ret = rules_program_facts(earliest)->effective;
+    return err_ok();
 }
 
 err member_list_today(struct list_import *m, int32_t *ret)

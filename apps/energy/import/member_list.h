@@ -20,6 +20,28 @@ json_t *member_list_day_json(int32_t day);
 const char *member_list_party(struct list_import *m, const struct import_row *row,
                               const char *argument);
 
+/* A cell of the further columns, or an argument: a new string in the ledger's notation, or null if
+ * it is blank. NULL if there is no such column, or after an error. */
+json_t *member_list_price(struct list_import *m, const struct import_row *row, const json_t *cell);
+json_t *member_list_percentage(struct list_import *m, const struct import_row *row,
+                               const json_t *cell);
+
+/* The millionths of a text such as "12.5 pct". False if it is none, or has more decimals. */
+bool member_list_millionths(const char *percentage, int64_t *ret);
+
+/* "12.5000 pct", in the import's arena. */
+const char *member_list_percentage_text(struct list_import *m, int64_t millionths);
+
+/* The whole number in a row's further column; 0 if there is none, or after an error. */
+int64_t member_list_count(struct list_import *m, const struct import_row *row, const char *column);
+
+/* Whether the version in force on that day has the event. DENIED, TIMEOUT. */
+err member_list_has_event(struct list_import *m, const char *event, int32_t day,
+                          bool *ret) ERR_MUST_USE;
+
+/* The first day of the contract's first version. DENIED, TIMEOUT. */
+err member_list_first_day(struct list_import *m, int32_t *ret) ERR_MUST_USE;
+
 /* By the ledger's clock, in the contract's zone. DENIED, TIMEOUT. */
 err member_list_today(struct list_import *m, int32_t *ret) ERR_MUST_USE;
 

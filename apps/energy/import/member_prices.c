@@ -13,6 +13,7 @@ struct pricing {
     struct mirror *mirror;
     struct arena scratch;
     json_t *prices, *rates; /* {party: {first day: value}}, with ascending days */
+    json_t *meter_rates;    /* likewise */
     json_t *changes;
 };
 
@@ -36,6 +37,13 @@ static void on_rate(void *ctx, struct table_row *row)
         remember(ctx, field_text(row, "who"), field_text(row, "since"),
                  field_true(row, "reverse") ? "reverse_charge" : field_text(row, "rate"));
     }
+}
+
+/* An empty text stands for the owner's rate. */
+static void on_meter_rate(void *ctx, struct table_row *row)
+{
+    remember(ctx, field_text(row, "meter"), field_text(row, "since"),
+             field_has(row, "rate") ? field_text(row, "rate") : "");
 }
 
 static json_t *value_on(json_t *history, const char *day)
@@ -62,7 +70,12 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
         strcmp(since, "0001-01-01") == 0) {
         return false;
     }
-    json_t *old = value_on(json_object_get(price != NULL ? p->prices : p->rates, party), since);
+    json_t *old =
+        value_on(json_object_get(price != NULL ? p->prices : p->meter_rates, party), since);
+    const char *owner = json_string_value(json_object_get(row->args, "owner"));
+    if (price == NULL && json_string_length(old) == 0 && owner != NULL) {
+        old = value_on(json_object_get(p->rates, owner), since);
+    }
     if (json_equal(old, value)) {
         return false;
     }
@@ -181,6 +194,7 @@ static err plan_prices(struct pricing *p)
         {program, "producer", NULL, ROWS_OPTIONAL, on_price, p->prices},
         {program, "tariff", NULL, ROWS_OPTIONAL, on_price, p->prices},
         {program, "taxation", NULL, ROWS_OPTIONAL, on_rate, p->rates},
+        {program, "meter_tax", NULL, ROWS_OPTIONAL, on_meter_rate, p->meter_rates},
     };
     for (size_t i = 0; i < sizeof scans / sizeof *scans; i++) {
         struct rows rows;
@@ -206,12 +220,14 @@ err member_prices_plan(struct list_import *m, json_t *changes)
                         .mirror = mirror_new(m->session, m->law->programs[0]),
                         .prices = json_object(),
                         .rates = json_object(),
+                        .meter_rates = json_object(),
                         .changes = changes};
     arena_init(&p.scratch, RULES_APPLY_ARENA_MAX);
     const err e = plan_prices(&p);
     arena_done(&p.scratch);
     json_decref(p.prices);
     json_decref(p.rates);
+    json_decref(p.meter_rates);
     mirror_free(p.mirror);
     return e;
 }

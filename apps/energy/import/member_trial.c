@@ -1,23 +1,32 @@
 #include "apps/energy/import/member_trial.h"
 
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/require.h"
+#include "clients/core/row_fields.h"
 #include "clients/core/state_cache.h"
+#include "rules/host/lookup.h"
 
 enum { ROW_TEXT_MAX = 4096 };
 
 err member_trial_open(struct list_import *m, struct member_trial *ret)
 {
-    *ret =
-        (struct member_trial){.import = m, .mirror = mirror_new(m->session, m->law->programs[0])};
+    *ret = (struct member_trial){.import = m,
+                                 .mirror = mirror_new(m->session, m->law->programs[0]),
+                                 .recorded = mirror_new(m->session, m->law->programs[0])};
+    /* It has a row for each quarter-hour, and only decides how a changed day is settled. */
+    mirror_omit(ret->mirror, "interval");
     arena_init(&ret->scratch, RULES_APPLY_ARENA_MAX);
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (row->there || row->derived) {
+        if (row->there) {
             continue;
         }
         struct rules_out out;
         arena_reset(&ret->scratch);
         TRY(mirror_try(ret->mirror, m->law, &row->typed, &ret->scratch, &out));
         if (out.end == RULES_ACCEPTED) {
-            mirror_assume(ret->mirror, &out);
+            mirror_apply(ret->mirror, &out);
         }
     }
     return err_ok();
@@ -28,7 +37,7 @@ static err find_value(struct member_trial *t, const struct member_event *event,
 {
     const struct rules_program *program = t->import->law->programs[0];
     for (const struct rules_row_change *c = out->rows; c < out->rows + out->row_count; c++) {
-        if (c->removed ||
+        if (c->removed || event->table == NULL ||
             !bytes_equal(rules_program_table(program, c->table)->name, bytes_text(event->table))) {
             continue;
         }
@@ -60,7 +69,7 @@ static err evaluate(struct member_trial *t, struct member_event event, bool keep
     TRY(mirror_try(t->mirror, m->law, &m->rows[m->row_count - 1].typed, &t->scratch, &out));
     ret->accepted = out.end == RULES_ACCEPTED;
     if (ret->accepted && keep) {
-        mirror_assume(t->mirror, &out);
+        mirror_apply(t->mirror, &out);
     } else {
         (void)list_import_take_back(m);
     }
@@ -83,9 +92,130 @@ err member_trial_run(struct member_trial *t, struct member_event event, struct m
     return evaluate(t, event, false, ret);
 }
 
+err member_trial_send(struct member_trial *t, struct member_event event, bool *ret_accepted)
+{
+    struct member_outcome outcome;
+    TRY(member_trial_add(t, event, &outcome));
+    if (outcome.malformed) {
+        find_fault(&t->import->findings, &event.at, bytes_of(NULL, 0), "%s",
+                   t->import->session->why.text);
+    }
+    *ret_accepted = outcome.accepted;
+    return err_ok();
+}
+
+/* ---- tables ---- */
+
+struct collection {
+    const struct rules_program *program;
+    size_t table;
+    json_t *rows;
+    struct buf text;
+    err failure;
+};
+
+static err collect_row(struct collection *c, struct bytes key, struct bytes row)
+{
+    buf_clear(&c->text);
+    TRY(rules_key_print(c->program, key, &c->text));
+    const size_t key_size = c->text.size;
+    TRY(rules_row_print(c->program, c->table, row, &c->text));
+    const char *text = (const char *)c->text.data;
+    json_t *fields = json_loadb(text + key_size, c->text.size - key_size, JSON_ALLOW_NUL, NULL);
+    require(fields != NULL);
+    json_object_set_new(fields, "keys", json_loadb(text, key_size, 0, NULL));
+    json_array_append_new(c->rows, fields);
+    return err_ok();
+}
+
+static bool on_row(void *to, struct bytes key, struct bytes row)
+{
+    struct collection *c = to;
+    c->failure = collect_row(c, key, row);
+    return !failed(c->failure);
+}
+
+err member_trial_rows(struct member_trial *t, enum member_state state, json_t **ret,
+                      const char *prefix, ...)
+{
+    struct mirror *mirror = state == MEMBER_PLANNED ? t->mirror : t->recorded;
+    const struct rules_store *store = mirror_store(mirror);
+    struct collection c = {.program = t->import->law->programs[0]};
+    char text[ROW_TEXT_MAX];
+    struct buf key;
+    va_list args;
+    va_start(args, prefix);
+    (void)vsnprintf(text, sizeof text, prefix, args);
+    va_end(args);
+    arena_reset(&t->scratch);
+    buf_init_in(&key, &t->scratch, ROW_TEXT_MAX);
+    buf_init_in(&c.text, &t->scratch, ROW_TEXT_MAX);
+    TRY(rules_row_prefix(c.program, bytes_text(text), &key, &c.table, &t->import->session->why));
+    c.rows = json_array();
+    store->scan(store->ctx, buf_bytes(&key), buf_bytes(&key), &c, on_row);
+    const err e = failed(c.failure) ? c.failure : mirror_failure(mirror);
+    if (failed(e)) {
+        json_decref(c.rows);
+        return e;
+    }
+    *ret = c.rows;
+    return err_ok();
+}
+
+const char *member_row_key(const json_t *row)
+{
+    const json_t *keys = json_object_get(row, "keys");
+    return json_string_value(json_array_get(keys, json_array_size(keys) - 1));
+}
+
+int32_t member_row_day(const json_t *row)
+{
+    int32_t day = 0;
+    const bool is_day = rules_day_parse(session_text(member_row_key(row)), &day);
+    require(is_day);
+    return day;
+}
+
+json_t *member_rows_on(const json_t *rows, int32_t day)
+{
+    size_t count = json_array_size(rows);
+    while (count > 0 && member_row_day(json_array_get(rows, count - 1)) > day) {
+        count--;
+    }
+    return count == 0 ? NULL : json_array_get(rows, count - 1);
+}
+
+err member_trial_parameter(struct member_trial *t, const struct rules_program *program,
+                           const char *name, int32_t day, const char **ret)
+{
+    json_t *rows = NULL;
+    *ret = NULL;
+    if (!program_has_field(program, name, "value")) {
+        return err_ok();
+    }
+    TRY(member_trial_rows(t, MEMBER_RECORDED, &rows, "%s", name));
+    const json_t *row = member_rows_on(rows, day);
+    if (row != NULL && member_row_day(row) >= rules_term_since(program, bytes_text(name), day)) {
+        *ret = arena_text(&t->import->arena,
+                          session_text(json_string_value(json_object_get(row, "value"))));
+    }
+    json_decref(rows);
+    return err_ok();
+}
+
+err member_trial_check_complete(const struct member_trial *t)
+{
+    if (mirror_sifted(t->recorded)) {
+        return err_fail(&t->import->session->why, ERR_DENIED,
+                        "this profile does not read all members; use that of %s", "the organiser");
+    }
+    return err_ok();
+}
+
 void member_trial_done(struct member_trial *t)
 {
     arena_done(&t->scratch);
     mirror_free(t->mirror);
+    mirror_free(t->recorded);
     *t = (struct member_trial){0};
 }

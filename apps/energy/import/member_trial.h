@@ -1,5 +1,5 @@
-/* Evaluates the events that follow from a member list before any is sent, as if the list's
- * admissions were recorded. */
+/* Evaluates the events that follow from a member list before any is sent, as if the import's
+ * earlier events were recorded, and reads the tables with or without those events. */
 #ifndef APPS_ENERGY_IMPORT_MEMBER_TRIAL_H
 #define APPS_ENERGY_IMPORT_MEMBER_TRIAL_H
 
@@ -8,7 +8,8 @@
 
 struct member_trial {
     struct list_import *import;
-    struct mirror *mirror;
+    struct mirror *mirror;   /* with the import's events */
+    struct mirror *recorded; /* without */
     struct arena scratch;
 };
 
@@ -16,7 +17,7 @@ struct member_event {
     struct place at; /* of the row that it follows from */
     const char *name;
     json_t *args;              /* each function below takes this reference */
-    const char *table, *field; /* what it writes; see struct member_outcome */
+    const char *table, *field; /* what it writes, or NULL; see struct member_outcome */
     bool quiet;                /* a rejection is not a fault of the list */
 };
 
@@ -37,6 +38,32 @@ err member_trial_run(struct member_trial *t, struct member_event event,
  * Pointers to rows become invalid. */
 err member_trial_add(struct member_trial *t, struct member_event event,
                      struct member_outcome *ret) ERR_MUST_USE;
+
+/* Like member_trial_add, for arguments that were checked: a malformed one is a fault as well. */
+err member_trial_send(struct member_trial *t, struct member_event event,
+                      bool *ret_accepted) ERR_MUST_USE;
+
+enum member_state { MEMBER_RECORDED, MEMBER_PLANNED };
+
+/* A new array of the rows under a prefix such as `tariff["roof"]`, in key order. Each has its
+ * fields, and its keys in the array "keys". DENIED, TIMEOUT. */
+err member_trial_rows(struct member_trial *t, enum member_state state, json_t **ret,
+                      const char *prefix, ...) ERR_PRINTF(4, 5) ERR_MUST_USE;
+
+/* The last key of such a row, as a text and as a day. */
+const char *member_row_key(const json_t *row);
+int32_t member_row_day(const json_t *row);
+
+/* Of such rows whose last key is a day, the latest that is not after `day`; or NULL. */
+json_t *member_rows_on(const json_t *rows, int32_t day);
+
+/* The value that an event has given a parameter for that day, in the import's arena. NULL if the
+ * value in the text of `program`, the version in force, applies. DENIED, TIMEOUT. */
+err member_trial_parameter(struct member_trial *t, const struct rules_program *program,
+                           const char *name, int32_t day, const char **ret) ERR_MUST_USE;
+
+/* DENIED if rows that were read are hidden from the profile. */
+err member_trial_check_complete(const struct member_trial *t) ERR_MUST_USE;
 
 void member_trial_done(struct member_trial *t);
 

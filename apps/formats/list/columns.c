@@ -111,7 +111,9 @@ static void match_loosely(const struct row *header, struct list_mapping *m, stru
         const struct bytes unit = heading_suffix(f, text, names);
         const bool of_consumers =
             i == m->members.consumer_price && list_text_is(f->field.name, "price");
-        if (!is_mapped(m, i) && !of_consumers &&
+        const bool is_term =
+            m->numbered && list_text_is(f->field.name, "price") && member_term_of(text) != NULL;
+        if (!is_mapped(m, i) && !of_consumers && !is_term &&
             (list_text_is(text, names) || may_be_unit(f, unit))) {
             f->suffix = unit;
             assign(f, i);
@@ -177,12 +179,54 @@ static void add_extra(const struct row *header, struct extra_column extra,
     }
 }
 
+static void add_term(const struct row *header, const struct member_term *term,
+                     const struct list_options *options, struct list_mapping *m)
+{
+    const struct list_argument field = {.name = bytes_text(term->name),
+                                        .optional = true,
+                                        .kind = term->kind,
+                                        .unit = bytes_text(term->unit)};
+    struct list_field f = field_of(header, field, false, options);
+    f.extra = true;
+    if (f.heading == NULL && f.constant == NULL) {
+        f.column = f.duplicate = NO_COLUMN;
+        if (term->needs != NULL && list_mapping_extra(m, term->needs) == NULL) {
+            return;
+        }
+        for (uint32_t i = 0; i < header->count; i++) {
+            if (!is_mapped(m, i) && member_term_of(list_text(header, i)) == term) {
+                f.suffix = list_heading_unit(list_text(header, i), term->headings);
+                assign(&f, i);
+            }
+        }
+    }
+    if (!is_open(&f)) {
+        add_field(m, f);
+    }
+}
+
+static bool has_field(const struct list_mapping *m, const char *name)
+{
+    for (size_t i = 0; i < m->count; i++) {
+        if (bytes_equal(m->fields[i].field.name, bytes_text(name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Dates come first, because their headings may begin with that of an amount. */
 static void add_member_extras(const struct row *header, const struct list_options *options,
                               struct list_mapping *m)
 {
     add_extra(header, (struct extra_column){"last_day", HEADINGS_LAST_DAY, NULL}, options, m);
     add_extra(header, (struct extra_column){"price_since", HEADINGS_PRICE_SINCE, NULL}, options, m);
+    if (!has_field(m, "vat_rate")) { /* the admission takes none, so it is only checked */
+        add_extra(header, (struct extra_column){"vat_rate", HEADINGS_VAT_RATE, "pct"}, options, m);
+    }
+    for (size_t i = 0; i < MEMBER_TERMS && options->member_terms; i++) {
+        add_term(header, &MEMBER_TERM_COLUMNS[i], options, m);
+    }
     if (!options->member_amounts) {
         return;
     }
@@ -291,6 +335,24 @@ static bool has_values(const struct list *l, uint32_t column)
     return false;
 }
 
+static void report_unread_term(const struct list *l, const struct list_options *options,
+                               const struct member_term *term, struct bytes heading)
+{
+    if (!options->member_terms && term->needs == NULL) {
+        find_notice(l->findings, NULL, heading,
+                    "these columns are NOT applied; they need version 3 of the community "
+                    "template, so upgrade with `concordat contract new community --replaces`");
+    } else if (options->member_terms && term->needs != NULL &&
+               strcmp(term->needs, "schedule") == 0) {
+        find_notice(l->findings, NULL, heading,
+                    "these columns are NOT applied without a column 'Schedule'");
+    } else if (options->member_terms && term->needs != NULL) {
+        find_notice(l->findings, NULL, heading,
+                    "these columns are NOT applied without a day; if they are an allocation key, "
+                    "add a column 'Key since', or give --arg key_since=YYYY-MM-DD");
+    }
+}
+
 /* Released versions ignored these columns, so the import goes on without them. */
 static void report_unread_amounts(const struct list *l, const struct list_options *options,
                                   const struct list_mapping *m)
@@ -301,8 +363,11 @@ static void report_unread_amounts(const struct list *l, const struct list_option
             continue;
         }
         const char *balance = "balance|saldo|solde|kontostand|guthaben|offener betrag|tegoed";
-        if (!options->member_amounts &&
-            (i == m->members.consumer_price || i == m->members.opening_balance)) {
+        const struct member_term *term = member_term_of(heading);
+        if (term != NULL) {
+            report_unread_term(l, options, term, heading);
+        } else if (!options->member_amounts &&
+                   (i == m->members.consumer_price || i == m->members.opening_balance)) {
             find_notice(l->findings, NULL, heading,
                         "these columns are NOT applied; they need version 2 of the community "
                         "template, so upgrade with `concordat contract new community --replaces`");

@@ -15,6 +15,7 @@ struct list_options {
     struct list_notation notation;
     bool member_dates;   /* also read the columns `last_day` and `price_since` */
     bool member_amounts; /* and `consumer_price`, `opening_balance` and `opening_day` */
+    bool member_terms;   /* and MEMBER_TERM_COLUMNS */
     bool split;          /* more items than a list argument holds become further events */
 };
 

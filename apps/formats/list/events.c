@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "apps/formats/list/shares.h"
 #include "apps/formats/table/number.h"
 #include "base/mem.h"
 
@@ -231,10 +232,11 @@ static void convert_row(struct conversion *c, const struct row *row)
 static void complete_notation(const struct list *l, struct list_field *f)
 {
     const struct bytes heading = list_text(&l->header, f->column);
-    const bool day_first = list_text_is(heading, HEADINGS_SINCE_DAY_FIRST) ||
-                           (f->extra && list_text_is(heading, HEADINGS_LAST_DAY_FIRST
-                                                     "|" HEADINGS_PRICE_SINCE_DAY_FIRST
-                                                     "|" HEADINGS_OPENING_DAY_FIRST));
+    const bool day_first =
+        list_text_is(heading, HEADINGS_SINCE_DAY_FIRST) ||
+        (f->extra && list_text_is(heading, HEADINGS_LAST_DAY_FIRST
+                                  "|" HEADINGS_PRICE_SINCE_DAY_FIRST "|" HEADINGS_OPENING_DAY_FIRST
+                                  "|" HEADINGS_KEY_SINCE_DAY_FIRST));
     list_notation_infer(l, f->column, day_first, &f->notation);
 }
 
@@ -283,6 +285,9 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
     for (size_t i = 0; i < c.mapping.count && count > 0; i++) {
         struct list_field *f = &c.mapping.fields[i];
         complete_notation(l, f);
+        if (f == list_mapping_extra(&c.mapping, "share")) {
+            list_shares_prepare(l, f);
+        }
         if (c.personal && f->column == NO_COLUMN && f->constant == NULL) {
             find_notice(l->findings, NULL, f->field.name,
                         "no column was found for these optional values, so they stay empty");

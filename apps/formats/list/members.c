@@ -10,6 +10,53 @@
 /* Too short for a surname, a meter number or an IBAN. */
 enum { NUMBER_BYTES_MAX = 12, NUMBER_LETTERS_MAX = 3 };
 
+const struct member_term MEMBER_TERM_COLUMNS[MEMBER_TERMS] = {
+    {"key_since", "key since|" HEADINGS_KEY_SINCE_DAY_FIRST, CELL_DATE, "", NULL},
+    {"share",
+     "share|key share|anteil|schlusselanteil|part|quote "
+     "part|coefficient|aandeel|" HEADINGS_SHARE_FRACTION,
+     CELL_AMOUNT, "pct", "key_since"},
+    {"rank", "rank|priority|rang|prioritat|prioritaet|priorite|prioriteit", CELL_INT, "",
+     "key_since"},
+    {"rounds", "rounds|runden|tours|rondes", CELL_INT, "", "key_since"},
+    {"vat_exemption",
+     "vat exemption|steuerbefreiung|ust befreiung|exoneration de tva|exoneration tva|"
+     "btw vrijstelling",
+     CELL_STRING, "", NULL},
+    {"excise", "excise|elektrizitatsabgabe|stromsteuer|accise|accijns|energiebelasting",
+     CELL_AMOUNT, "EUR/kWh", NULL},
+    {"schedule", "schedule|price schedule|preisplan|tarifplan|grille tarifaire|prijsschema",
+     CELL_STRING, "", NULL},
+    {"markup", "markup|aufschlag|majoration|opslag", CELL_AMOUNT, "EUR/kWh", "schedule"},
+    {"lowest_price", "lowest price|mindestpreis|prix plancher|minimumprijs", CELL_AMOUNT, "EUR/kWh",
+     "schedule"},
+    {"highest_price", "highest price|hochstpreis|hoechstpreis|prix plafond|maximumprijs",
+     CELL_AMOUNT, "EUR/kWh", "schedule"},
+    {"invoice_prefix",
+     "invoice prefix|rechnungsprafix|rechnungspraefix|prefixe de facture|factuurprefix",
+     CELL_STRING, "", NULL},
+    {"first_number",
+     "first number|first invoice number|erste rechnungsnummer|premier numero|"
+     "premier numero de facture|eerste factuurnummer",
+     CELL_INT, "", NULL},
+};
+
+const struct member_term *member_term_of(struct bytes heading)
+{
+    for (const struct member_term *t = MEMBER_TERM_COLUMNS; t < MEMBER_TERM_COLUMNS + MEMBER_TERMS;
+         t++) {
+        const struct bytes unit = list_heading_unit(heading, t->headings);
+        /* "Part sociale" and "Anteil (EUR)" are shares in a cooperative. */
+        const bool has_unit = t->kind == CELL_AMOUNT && unit.size > 0 &&
+                              (strcmp(t->name, "share") != 0 ||
+                               strcmp(stated_unit_read(unit, bytes_text("pct")).name, "pct") == 0);
+        if (has_unit || list_text_is(heading, t->headings)) {
+            return t;
+        }
+    }
+    return NULL;
+}
+
 /* The heading may end in a unit. */
 static uint32_t find_amount(const struct row *header, const char *headings)
 {
@@ -49,6 +96,7 @@ struct member_columns member_columns_find(const struct row *header)
     };
     for (uint32_t i = 0; i < header->count && c.price == NO_COLUMN; i++) {
         if (i != c.price_since && i != c.consumer_price &&
+            member_term_of(list_text(header, i)) == NULL &&
             list_heading_unit(list_text(header, i), HEADINGS_PRICE).size > 0) {
             c.price = i;
         }

@@ -6,6 +6,7 @@
 #define APPS_FORMATS_LIST_MEMBERS_H
 
 #include "apps/formats/list/list.h"
+#include "apps/formats/list/schema.h"
 #include "base/limits.h"
 
 /* Folded headings. */
@@ -35,6 +36,30 @@
 #define HEADINGS_OPENING_DAY                                                                       \
     ("opening day|opening date|opening balance date|" HEADINGS_OPENING_DAY_FIRST)
 #define HEADINGS_VAT_RATE "vat rate|steuersatz|ust satz|mwst satz|taux de tva|taux tva|btw tarief"
+
+#define HEADINGS_KEY_SINCE_DAY_FIRST                                                               \
+    "schlussel ab|schluessel ab|aufteilung ab|cle depuis|date de la cle|sleutel vanaf|"            \
+    "verdeelsleutel vanaf"
+/* Shares of which 1 is everything, as Spain writes them. */
+#define HEADINGS_SHARE_FRACTION                                                                    \
+    "share fraction|anteil bruchteil|part fraction|aandeel fractie|coeficiente|"                   \
+    "coeficiente de reparto"
+
+/* A column for keys, taxes, prices by time or invoice numbers. */
+struct member_term {
+    const char *name, *headings;
+    enum list_kind kind;
+    const char *unit;  /* of an amount */
+    const char *needs; /* the column without which it is not read, or NULL */
+};
+
+enum { MEMBER_TERMS = 12 };
+
+/* A column comes before those that need it, and those whose headings begin its own. */
+extern const struct member_term MEMBER_TERM_COLUMNS[MEMBER_TERMS];
+
+/* The column with that heading, which may end in a unit; or NULL. */
+const struct member_term *member_term_of(struct bytes heading);
 
 /* NO_COLUMN where the header has none. */
 struct member_columns {

@@ -257,6 +257,131 @@ def own_days(c: Office) -> None:
     check(written(2) == sent, "the archived invoice keeps its days")
 
 
+def shown(changes: Any) -> list[tuple[str, Any, Any]]:
+    return [(one["field"], one["old"], one["new"]) for one in changes]
+
+
+def keys(c: Office) -> None:
+    """Each of two quarter-hours a day has 9 kWh, and members 1, 2 and 3 use 1, 2 and 0.4."""
+    rows = [*PLAIN, (3, 3, 0, 0)]
+    header = "Member number;Meter;Share;Rank;Key since\n"
+
+    def got(day: int) -> list[int]:
+        return [int(line["row"]["local"].split(".")[0]) // 2
+                for line in c.lines("row", "list", c.contract, "daily")
+                if line["key"][2:] == ["used", date(day)]]
+
+    def said(text: str, *more: str) -> str:
+        c.list.write_text(text, "utf-8")
+        return str(c.run("community", "import", "members", c.list, "--contract", c.contract,
+                         *more).stderr)
+
+    c.state(rows)
+    c.read(rows)
+    check("key_since" in said("Mitgliedsnummer;Zählpunkt;Anteil\n1;AT0001;100 €\n"),
+          "shares without a day get a notice")
+    equal(c.lines("row", "list", c.contract, "allocation_key"), [], "and are not applied")
+    for heading, cell in (("Part", "12,5 %"), ("Aandeel", "12.5"), ("Anteil (%)", "12,500"),
+                          ("Share (fraction)", "0,125000")):
+        text = f"Member number;Meter;{heading};Clé depuis\n2;AT0002;{cell};01/02/2023\n"
+        equal(shown(c.send(text, "--dry-run"))[0], ("share", None, "12.5000 pct"), heading)
+    for text, cause in (("1;AT0001;0,125;;2023-01-12\n", "a fraction or a percentage"),
+                        ("1;AT0001;60;;2023-01-12\n2;AT0002;50;;2023-01-12\n", "110.0000 pct"),
+                        ("1;AT0001;60;;2023-01-12\n2;AT0002;30;;\n", "has no day"),
+                        ("1;AT0001;;first;2023-01-12\n", "whole number")):
+        check(cause in c.send(header + text, code=2), f"refused: {cause}")
+    first = header + "1;AT0001;10;;2023-01-12\n2;AT0002;12.5;;2023-01-12\n"
+    notices = said(first)
+    check(re.search(rf"{c.party(3)}\..*NO energy|NO energy.*{c.party(3)}", notices),
+          "a member who gets nothing is named")
+    check("only 22.5000 pct" in notices, "so is a total below 100 percent")
+    equal((got(11), got(12)), ([1000, 2000, 400], [900, 1125, 0]), "the key applies from its day")
+    equal(c.send(first), [], "a key is sent once")
+    c.send(header + "3;AT0003;;1;2023-01-14\n")
+    equal(got(14), [900, 1125, 400], "a later key keeps the other meters' parts")
+    later = header + "3;AT0003;;1;2023-01-16\n"
+    check("--withdraw-key 2023-01-14" in said(later), "a key that began too early is named")
+    for count in 2, 0:
+        equal(len(c.send(later, "--withdraw-key=2023-01-14")), count, "and withdrawn once")
+    equal((got(15)[2], got(16)[2]), (0, 400), "it then begins on the right day")
+    c.send(header + "1;AT0001;5;;2023-01-12\n")
+    equal(got(17), [450, 1125, 400], "a corrected share also changes later keys")
+    c.send("Member number;Meter\n1;AT0001\n", "--arg=key_since=2023-01-17", "--arg=rounds=2")
+    equal(got(17)[0], 450 + 7425 * 5 // 100, "a second round offers what is left")
+    default = header + "".join(f"{n};AT000{n};;;2023-01-18\n" for n in (1, 2, 3))
+    requests = c.home / "requests.jsonl"
+    c.send(default, "--out", str(requests))
+    check("settle_day" in requests.read_text(), "unsigned requests settle the changed days")
+    c.send(default)
+    equal(got(18), [1000, 2000, 400], "empty cells return to the default key")
+
+
+def taxes(c: Office) -> None:
+    header = "Member number;Meter;Price;VAT rate;VAT exemption;Accise (EUR/MWh);Price since\n"
+
+    def recorded(member: int) -> list[Any]:
+        return [(line["key"][1], line["row"])
+                for line in c.lines("row", "list", c.contract, "meter_tax")
+                if line["key"][0].startswith(c.party(member))]
+
+    first = header + "8;AT0008;0.1;20;;29,98;\n"
+    c.send(first)
+    equal(recorded(8), [("2023-01-01", {"excise": "0.02998 EUR/kWh"})], "an excise from the start")
+    equal(c.send(first), [], "is sent once")
+    equal(shown(c.send("Member number;Meter;Price;VAT rate;Price since\n"
+                       "8;AT0008;0.1;5,5;2023-03-01\n")),
+          [("vat_rate", "20.0000 pct", "5.5000 pct")], "a dated rate is one change")
+    equal(recorded(8)[1:], [("2023-03-01", {"rate": "5.5000 pct", "excise": "0.02998 EUR/kWh"})],
+          "that keeps the excise")
+    c.send(header + "8;AT0008;0.1;0;art. 293 B;;2023-02-01\n")
+    equal([row for _, row in recorded(8)[1:]],
+          [{"rate": "0.0000 pct", "exemption": "art. 293 B"}] * 2,
+          "a correction replaces later values too")
+    c.send(header + "7;AT0005;0.1;;;;\n7;AT0006;0.1;13;;;\n")
+    equal(([line["row"]["rate"] for line in c.lines("row", "list", c.contract, "taxation")
+            if line["key"][0] == c.party(7)], recorded(7)), (["13.0000 pct"], []),
+          "an empty rate is that of her other meter")
+    two = header + "6;AT0015;0.1;13;;;\n6;AT0016;0.1;0;;;\n"
+    check("state this one's too" in c.send(two + "6;AT0017;0.1;;;;\n", code=2),
+          "unless they differ")
+    c.send(two)
+    equal(recorded(6), [("0001-01-01", {"rate": "0.0000 pct"})], "each roof has its rate")
+    equal(c.send(two), [], "also after a second import")
+    check("import prices" in c.send("Member number;Meter;Consumer price\n1;AT0001;0.07\n", code=2),
+          "where the producers sell, a consumer price is refused")
+    numbers = "Member number;Meter;Price;Invoice prefix;First number\n8;AT0008;0.1;SUN-;41\n"
+    equal([shown(c.send(numbers)) for _ in range(2)],
+          [[("invoice_prefix", None, "SUN-"), ("first_number", None, "41")], []],
+          "a producer's numbers are set once")
+
+
+def schedules(c: Office) -> None:
+    header = "Member number;Meter;Price;Schedule;Markup (EUR/MWh);Price since\n"
+
+    def follows(table: str, member: int) -> list[Any]:
+        return [line["row"].get("by_time", {}).get("markup")
+                for line in c.lines("row", "list", c.contract, table)
+                if line["key"][0].startswith(c.party(member))]
+
+    rows = header + "4;AT0004;;spot;-5;\n5;AT0055;0.1;spot;20;\n"
+    c.send(rows)
+    equal((follows("meter_price", 4), follows("tariff", 5)),
+          (["-0.00500 EUR/kWh"], [None, "0.02000 EUR/kWh"]), "new meters follow a schedule")
+    equal(c.send(rows), [], "a schedule is sent once")
+    equal(c.send("Member number;Meter;Consumer price\n4;AT0004;0.07\n"), [],
+          "a list without the column keeps a consumer's schedule")
+    c.send("Member number;Meter;Price\n5;AT0055;0.2\n")
+    equal(follows("tariff", 5)[1:], ["0.02000 EUR/kWh"] * 2, "and a producer's, at another price")
+    c.send(header + "5;AT0055;0.2;spot;30;2023-01-01\n")
+    equal(follows("tariff", 5)[1:], ["0.03000 EUR/kWh"] * 2, "a markup is corrected")
+    ended = header + "4;AT0004;;;;2023-06-01\n5;AT0055;0.2;;;2023-06-01\n"
+    c.send(ended)
+    equal((follows("meter_price", 4)[1:], follows("tariff", 5)[2:]), ([None], [None, None]),
+          "an empty cell ends a schedule")
+    equal(c.send(ended), [], "once")
+    check("needs a schedule" in c.send(header + "4;AT0004;;;5;\n", code=2), "a markup alone")
+
+
 def released_contract(bench: Any) -> None:
     """Version 1 is in force, and version 2 is deployed for later."""
     c = Office(bench, "glen", "--price=0.12", "--shares=ledger", deploy=False)
@@ -276,6 +401,12 @@ def released_contract(bench: Any) -> None:
     check("version 2" in c.run("community", "import", "members", c.list,
                                "--contract", c.contract).stderr,
           "version 1 admits her, and names the upgrade")
+    check("version 3" in c.send("Member number;Meter;Price;VAT rate\n"
+                                "9;AT0008;0.1;13\n9;AT0009;0.1;0\n", code=2),
+          "version 1 cannot bill a member's roofs at two rates")
+    c.state(PLAIN)
+    check("version 3" in c.send("Member number;Meter;Price;VAT rate\n9;AT0008;0.1;13\n", code=2),
+          "also if the other roof is not in the list")
     c.state(PLAIN)
     c.read(PLAIN, provisional=2)
     later = datetime.date.today() + datetime.timedelta(62)
@@ -303,7 +434,11 @@ def main(bench: Any, _args: Any) -> None:
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     hill = Office(bench, "hill", "--price=0.12", "--shares=ledger")
     dale = Office(bench, "dale", "--price=0.12", "--shares=operator")
-    for c in hill, dale, Office(bench, "moor", "--seller=producers"):
+    moor = Office(bench, "moor", "--seller=producers")
+    rate = "Member number;Meter;Price;VAT rate\n9;AT0009;0.10;{}\n"
+    check("--template community" in moor.send(rate.format(0), code=2), "solar has one VAT rate")
+    equal(moor.send(rate.format("20 %"), "--dry-run"), [], "which a list may state")
+    for c in hill, dale, moor:
         c.state(PLAIN)
         c.follows(PLAIN, "the first import")
         columns(c)
@@ -317,6 +452,10 @@ def main(bench: Any, _args: Any) -> None:
     opening_balances(dale)
     own_days(dale)
     follow_guide(hill)
+    vale = Office(bench, "vale")
+    keys(vale)
+    schedules(vale)
+    taxes(Office(bench, "lyon", "--template=community", "--seller=producers"))
     released_contract(bench)
 
 

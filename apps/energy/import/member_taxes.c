@@ -1,0 +1,334 @@
+#include "apps/energy/import/member_taxes.h"
+
+#include "apps/energy/import/dated_values.h"
+#include "apps/energy/import/member_list.h"
+#include "apps/formats/table/number.h"
+#include "rules/host/lookup.h"
+
+#define TAX_EVENT "set_meter_tax"
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+static bool produces(const struct import_row *row)
+{
+    return json_object_get(row->args, "price") != NULL;
+}
+
+static bool has_rates_by_meter(const struct list_import *m)
+{
+    return rules_program_event_find(law_today(m->law), bytes_text(TAX_EVENT)) != NULL;
+}
+
+static void report_two_rates(struct list_import *m, const struct import_row *row, const char *owner)
+{
+    find_fault(&m->findings, &row->at, bytes_text(owner),
+               "this member's meters have different VAT rates, but the contract bills one rate "
+               "for a member; upgrade to version 3 of the community template, or number the "
+               "rows separately, as 17a and 17b");
+}
+
+/* ---- rates in the list ---- */
+
+/* The solar template has one rate for all sellers. */
+static err check_single_rate(struct list_import *m)
+{
+    const struct rules_program *program = law_today(m->law);
+    const int32_t effective = rules_program_facts(program)->effective;
+    int32_t today = 0;
+    TRY(member_list_today(m, &today));
+    const int64_t billed =
+        rules_term_number(program, bytes_text("vat"), today < effective ? effective : today);
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        const char *rate = text_of(row->extra, "vat_rate");
+        int64_t stated = 0;
+        if (produces(row) && rate != NULL &&
+            (!member_list_millionths(rate, &stated) || stated != billed)) {
+            find_fault(&m->findings, &row->at, bytes_text(rate),
+                       "this contract bills every producer's sales at %s; for a rate of her own, "
+                       "set up a community with `concordat community new NAME --template "
+                       "community --seller producers`, or else empty the cell",
+                       member_list_percentage_text(m, billed));
+        }
+    }
+    return err_ok();
+}
+
+/* `by_owner` gets each member's one rate, or false if her rows state several. */
+static void collect_rates(struct list_import *m, json_t *by_meter, json_t *by_owner)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        const json_t *cell = produces(row) ? json_object_get(row->args, "vat_rate") : NULL;
+        json_t *rate = member_list_percentage(m, row, cell);
+        if (rate == NULL) {
+            continue;
+        }
+        const char *meter = member_list_party(m, row, "meter");
+        const char *owner = member_list_party(m, row, "owner");
+        const json_t *of_meter = json_object_get(by_meter, meter);
+        const json_t *of_owner = json_object_get(by_owner, owner);
+        if (of_meter != NULL && !json_equal(of_meter, rate)) {
+            find_fault(&m->findings, &row->at, session_text(json_string_value(cell)),
+                       "an earlier row of this meter has another VAT rate; give all its rows the "
+                       "latest one");
+        }
+        json_object_set(by_owner, owner,
+                        of_owner == NULL || json_equal(of_owner, rate) ? rate : json_false());
+        json_object_set_new(by_meter, meter, rate);
+    }
+}
+
+struct preparation {
+    struct list_import *import;
+    bool by_meter; /* the version in force has a rate for each meter */
+    json_t *rates, *owners_rates, *recorded;
+};
+
+static void on_point(void *ctx, struct table_row *row)
+{
+    json_object_set_new(ctx, field_text(row, "meter"), json_true());
+}
+
+static err prepare_row(struct preparation *p, struct import_row *row)
+{
+    struct list_import *m = p->import;
+    const char *meter = member_list_party(m, row, "meter");
+    const char *owner = member_list_party(m, row, "owner");
+    json_t *owners_rate = json_object_get(p->owners_rates, owner);
+    if (json_is_false(owners_rate) && !p->by_meter) {
+        report_two_rates(m, row, owner);
+    } else if (json_is_false(owners_rate) && text_of(p->rates, meter) == NULL) {
+        find_fault(&m->findings, &row->at, bytes_text(owner),
+                   "this member's other meters have different VAT rates; state this one's too");
+    } else if (owners_rate != NULL && text_of(p->rates, meter) == NULL) {
+        json_object_set(p->rates, meter, owners_rate);
+    }
+    const char *rate = text_of(p->rates, meter);
+    if (!p->by_meter || rate == NULL) {
+        return err_ok();
+    }
+    if (text_of(row->extra, "price_since") != NULL && json_object_get(p->recorded, meter) != NULL) {
+        return list_import_omit(m, row, "vat_rate"); /* it would apply from the coming month */
+    }
+    return text_of(row->args, "vat_rate") == NULL ? list_import_put(m, row, "vat_rate", rate)
+                                                  : err_ok();
+}
+
+static err prepare_rows(struct preparation *p)
+{
+    struct list_import *m = p->import;
+    const struct table_scan scan = {m->law->programs[0], "point",  NULL,
+                                    ROWS_OPTIONAL,       on_point, p->recorded};
+    struct rows rows;
+    collect_rates(m, p->rates, p->owners_rates);
+    if (json_object_size(p->rates) == 0) {
+        return err_ok();
+    }
+    TRY(rows_for_each(m->session, &scan, false, &rows));
+    for (struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (produces(row)) {
+            TRY(prepare_row(p, row));
+        }
+    }
+    return err_ok();
+}
+
+err member_taxes_prepare(struct list_import *m, json_t *rates)
+{
+    if (json_object_get(m->rows[0].extra, "vat_rate") != NULL) {
+        return check_single_rate(m);
+    }
+    struct preparation p = {.import = m,
+                            .by_meter = has_rates_by_meter(m),
+                            .rates = rates,
+                            .owners_rates = json_object(),
+                            .recorded = json_object()};
+    const err e = prepare_rows(&p);
+    json_decref(p.owners_rates);
+    json_decref(p.recorded);
+    return e;
+}
+
+/* ---- the dated value ---- */
+
+static void read_row(struct list_import *m, const struct import_row *row, const json_t *rates,
+                     json_t *cells)
+{
+    dated_value_copy(rates, member_list_party(m, row, "meter"), cells, "vat_rate");
+    json_object_set(cells, "vat_exemption", json_object_get(row->extra, "vat_exemption"));
+    json_object_set_new(cells, "excise",
+                        member_list_price(m, row, json_object_get(row->extra, "excise")));
+}
+
+/* The contract's `rate_of`: the member's own rate, or the producers' general one. */
+static err read_owners_rate(const struct dated_meter *meter, enum member_state state, int32_t day,
+                            json_t *value)
+{
+    struct list_import *m = meter->trial->import;
+    const struct rules_program *in_force = NULL;
+    const char *general = NULL;
+    json_t *rows = NULL;
+    TRY(law_in_force(m->law, day, &in_force));
+    TRY(member_trial_parameter(meter->trial, in_force, "producer_vat", day, &general));
+    TRY(member_trial_rows(meter->trial, state, &rows, "taxation[\"%s\", \"made\"]", meter->owner));
+    const json_t *own = member_rows_on(rows, day);
+    if (own != NULL && !json_is_boolean(json_object_get(own, "general"))) {
+        dated_value_copy(own, "rate", value, "vat_rate");
+    } else {
+        const int64_t in_text = rules_term_number(in_force, bytes_text("producer_vat"), day);
+        general = general != NULL ? general : member_list_percentage_text(m, in_text);
+        json_object_set_new(value, "vat_rate", json_string(general));
+    }
+    json_decref(rows);
+    return err_ok();
+}
+
+/* An excise of 0 and an empty reason are the same as none. */
+static err normalize(const struct dated_meter *meter, int32_t day, json_t *value)
+{
+    const char *excise = text_of(value, "excise");
+    if (excise != NULL && excise[strspn(excise, "0.")] == ' ') {
+        json_object_del(value, "excise");
+    }
+    if (number_blank(session_text(text_of(value, "vat_exemption")))) {
+        json_object_del(value, "vat_exemption");
+    }
+    return err_ok();
+}
+
+static err read_value(const struct dated_meter *meter, enum member_state state, int32_t day,
+                      const json_t *row, json_t *value)
+{
+    dated_value_copy(row, "rate", value, "vat_rate");
+    if (text_of(value, "vat_rate") == NULL) {
+        TRY(read_owners_rate(meter, state, day, value));
+    }
+    dated_value_copy(row, "exemption", value, "vat_exemption");
+    dated_value_copy(row, "excise", value, "excise");
+    return normalize(meter, day, value);
+}
+
+/* The event replaces the whole row. A meter that follows its owner's rate goes on doing so. */
+static err make_event(const struct dated_meter *meter, int32_t day, const json_t *value,
+                      struct member_event *event)
+{
+    json_t *rows = NULL;
+    TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
+    const bool has_own_rate = text_of(member_rows_on(rows, day), "rate") != NULL;
+    json_decref(rows);
+    json_t *owners = json_object();
+    const err e = read_owners_rate(meter, MEMBER_PLANNED, day, owners);
+    if (has_own_rate ||
+        !json_equal(json_object_get(owners, "vat_rate"), json_object_get(value, "vat_rate"))) {
+        dated_value_copy(value, "vat_rate", event->args, "rate");
+    }
+    json_decref(owners);
+    dated_value_copy(value, "vat_exemption", event->args, "why_exempt");
+    dated_value_copy(value, "excise", event->args, "excise");
+    event->name = TAX_EVENT;
+    return e;
+}
+
+/* The admission gives a new meter its own rate from the start, but earlier versions ignore that. */
+static err check_first_month(const struct dated_meter *meter, const struct dated_kind *kind)
+{
+    struct list_import *m = meter->trial->import;
+    int32_t first = 0;
+    bool by_meter = false;
+    json_t *rows = NULL;
+    if (!meter->is_new) {
+        return err_ok();
+    }
+    TRY(member_list_first_day(m, &first));
+    first = meter->first_day > first ? civil_day_month(meter->first_day) : first;
+    TRY(member_list_has_event(m, TAX_EVENT, first, &by_meter));
+    TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
+    if (!by_meter && text_of(member_rows_on(rows, first), "rate") != NULL) {
+        find_fault(&m->findings, &meter->at, session_text(meter->number),
+                   "this meter's VAT rate is not its owner's, and months before version 3 of the "
+                   "contract bill one rate for a member; enter a first day in a later month in "
+                   "'Since', or number the rows separately, as 17a and 17b");
+    }
+    json_decref(rows);
+    return err_ok();
+}
+
+static const struct dated_kind TAXES = {.table = "meter_tax",
+                                        .of_producers = true,
+                                        .shared = "vat_rate",
+                                        .read_row = read_row,
+                                        .read_value = read_value,
+                                        .normalize = normalize,
+                                        .make_event = make_event,
+                                        .check = check_first_month};
+
+/* ---- versions with one rate for a member ---- */
+
+/* Whether she has a producing meter without a last day that the list lacks. */
+static bool has_unlisted_meter(const json_t *points, const char *owner, const json_t *rates)
+{
+    bool has = false;
+    for (size_t i = 0; i < json_array_size(points); i++) {
+        const json_t *point = json_array_get(points, i);
+        has |= strcmp(text_of(point, "owner"), owner) == 0 &&
+               strcmp(text_of(point, "until"), "9999-12-31") == 0 &&
+               json_object_get(rates, member_row_key(point)) == NULL;
+    }
+    return has;
+}
+
+/* A new meter's rate would replace that of its owner's other meters. */
+static err check_new_meter(struct member_trial *t, const struct import_row *row,
+                           const json_t *points, const json_t *rates)
+{
+    struct list_import *m = t->import;
+    const struct dated_meter meter = {.trial = t,
+                                      .meter = member_list_party(m, row, "meter"),
+                                      .owner = member_list_party(m, row, "owner")};
+    const json_t *rate = json_object_get(rates, meter.meter);
+    json_t *recorded = NULL;
+    if (rate == NULL || !has_unlisted_meter(points, meter.owner, rates)) {
+        return err_ok();
+    }
+    TRY(member_trial_rows(t, MEMBER_RECORDED, &recorded, "point[\"made\", \"%s\"]", meter.meter));
+    json_t *owners = json_object();
+    const err e = read_owners_rate(&meter, MEMBER_RECORDED, CIVIL_DAY_MAX, owners);
+    if (!failed(e) && json_array_size(recorded) == 0 &&
+        !json_equal(json_object_get(owners, "vat_rate"), rate)) {
+        report_two_rates(m, row, meter.owner);
+    }
+    json_decref(owners);
+    json_decref(recorded);
+    return e;
+}
+
+static err check_new_meters(struct member_trial *t, const json_t *rates)
+{
+    struct list_import *m = t->import;
+    json_t *points = NULL;
+    err e = member_trial_rows(t, MEMBER_PLANNED, &points, "point[\"made\"]");
+    for (size_t i = 0; i < m->row_count - m->derived && !failed(e); i++) {
+        e = check_new_meter(t, &m->rows[i], points, rates);
+    }
+    json_decref(points);
+    return e;
+}
+
+err member_taxes_plan(struct member_trial *t, const json_t *rates, json_t *changes)
+{
+    struct list_import *m = t->import;
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count - m->derived; row++) {
+        if (!produces(row) && (text_of(row->extra, "vat_exemption") != NULL ||
+                               text_of(row->extra, "excise") != NULL)) {
+            find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
+                        "an exemption and an excise belong to the selling meter, so they are not "
+                        "used in a consumer's row");
+        }
+    }
+    if (!has_rates_by_meter(m) && json_object_size(rates) > 0) {
+        TRY(check_new_meters(t, rates));
+    }
+    return m->options.member_terms ? dated_values_plan(t, &TAXES, rates, changes) : err_ok();
+}
