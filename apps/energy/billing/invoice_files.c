@@ -244,8 +244,11 @@ static err write_all(struct writing *w)
 
 int invoice_files_write(const struct bill_options *options, const struct invoice_run *run)
 {
-    const struct invoice_problems found =
+    struct invoice_problems found =
         invoice_checks_report(run->invoices, run->count, options->people != NULL);
+    for (size_t i = 0; i < run->sales_count; i++) {
+        found.draft = found.draft || run->sales[i].has_draft;
+    }
     const bool to_send = bill_options_for_sending(options);
     if ((to_send && (found.draft || found.wrong || found.incomplete)) ||
         (options->xml != NULL && found.no_country)) {

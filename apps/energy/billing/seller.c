@@ -514,7 +514,7 @@ err seller_read(struct seller *s)
     TRY(seller_read_rows(s, "bank_asked", NO_DAY, on_pending_debit));
     for (size_t i = 0; i < s->member_count; i++) {
         TRY(read_balance(s, s->members[i]));
-        if (s->members[i]->suppliers != NULL) {
+        if (s->members[i]->suppliers != NULL || s->members[i]->sells) {
             order_documents(s->members[i]);
         }
     }

@@ -215,6 +215,7 @@ static void add_sales(struct output *o, struct statement *st)
             copy->sellers_copy = true;
             sales_add(&sales.totals, copy, o->arena);
             sales.gross += copy->net + copy->tax;
+            sales.has_draft = sales.has_draft || copy->draft;
             sales.count++;
         }
     }

@@ -99,10 +99,6 @@ static void put_invoices(struct document *d, const struct sales *sales)
 
 void sales_letter(const struct sales *sales, const struct locale *locale, struct document *ret)
 {
-    bool has_draft = false;
-    for (size_t i = 0; i < sales->count; i++) {
-        has_draft = has_draft || sales->copies[i].draft;
-    }
     document_init(ret, locale, &sales->community, &sales->producer);
     document_title(ret, word(ret, SAY_YOUR_SALES));
     document_fact(ret, word(ret, SAY_PERIOD),
@@ -110,7 +106,7 @@ void sales_letter(const struct sales *sales, const struct locale *locale, struct
                                locale_date(&ret->locale, sales->last)));
     document_fact(ret, document_phrase(ret, PHRASE_MEMBER), ret->recipient.party);
     document_fact(ret, document_phrase(ret, PHRASE_YOUR_VAT), ret->recipient.vat);
-    document_text(ret, STYLE_NOTICE, has_draft ? document_phrase(ret, PHRASE_DRAFT) : "");
+    document_text(ret, STYLE_NOTICE, sales->has_draft ? document_phrase(ret, PHRASE_DRAFT) : "");
     document_text(ret, STYLE_NORMAL, word(ret, SAY_SALES_LEAD));
     put_totals(ret, sales);
     put_invoices(ret, sales);

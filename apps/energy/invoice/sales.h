@@ -27,6 +27,7 @@ struct sales {
     int32_t first, last;
     const struct invoice *copies; /* of her invoices */
     size_t count;
+    bool has_draft;
     struct sales_total *totals;
     int64_t gross;
     int64_t own; /* what the documents addressed to her charge; negative: they credit */

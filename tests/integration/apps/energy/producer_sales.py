@@ -202,6 +202,7 @@ def correction(c, bought):
     c.run("community", "settle", c.contract)
     equal(amounts(c.bills("2022-10", "--draft", "--member", Q)[Q]["sales"]["documents"]),
           [1100, 1100], "a producer's draft has her note")
+    c.bills("2022-10", "--draft", "--member", Q, "--mail", c.home / "mail", code=1)
     equal(c.close("2022-10", "--member", SCHOOL)["documents"], 2, "the fee needs no note")
     after = c.write("2022-10")[SCHOOL]["bought"]
     equal(amounts(after[:3], "payable_cents"), [0, 0, 7099], "the invoices request what they did")
