@@ -42,6 +42,8 @@ static void copy_payment(struct details d, struct invoice *in)
     details_number(d, "smallest_debit", &in->smallest_debit);
     details_day(d, "debit_day", &in->debit_day);
     if (in->joint.count > 0) {
+        const char *last = in->joint.documents[in->joint.count - 1].number;
+        details_text(d, "paid_with", &last); /* the mail service groups by it */
         details_number(d, "joint_payable", &in->joint.payable);
     }
 }

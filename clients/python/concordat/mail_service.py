@@ -6,7 +6,7 @@ any moment. A repeat has the same Message-ID.
 import contextlib
 import logging
 import time
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
@@ -21,6 +21,11 @@ from .mail_texts import language_of
 log = logging.getLogger("concordat.mail")
 
 
+def paid_with(record: Row) -> str:
+    """The number of the invoice that requests one amount for this one and others, or ""."""
+    return str(record.get("details", {}).get("state", {}).get("paid_with", ""))
+
+
 class Service:
     def __init__(self, ledger: Ledger, config: Config, outbox: Outbox) -> None:
         self._ledger, self._config, self._outbox = ledger, config, outbox
@@ -29,6 +34,7 @@ class Service:
         self._read_at: dict[tuple[str, str], tuple[tuple[int, int], int]] = {}
         self._followed: dict[str, list[object]] = {}  # by contract, the stamp of its files
         self._reported: set[str] = set()
+        self._enclosed: set[str] = set()  # items that this round has sent with another
         self.problems: dict[str, Exception] = {}  # of the last round
 
     def _contract(self, name: str) -> Contract:
@@ -115,10 +121,12 @@ class Service:
             raise Undeliverable("the e-mail address is not valid", permanent=True)
         return address, language_of(row["language"], self._config.language)
 
-    def _transmit(self, item: Item, letter: Letter) -> None:
+    def _transmit(self, item: Item, letter: Letter, enclosed: Collection[str] = ()) -> None:
         send(self._config, letter)
+        self._enclosed.update(enclosed)
         with self._outbox.db:
-            self._outbox.finish(item.id)
+            for id_ in item.id, *enclosed:
+                self._outbox.finish(id_)
             if letter.text == "task":
                 self._outbox.note_notice(letter.address)
         log.info("sent %s %s", "notice" if letter.text == "task" else item.kind, letter.id)
@@ -132,6 +140,21 @@ class Service:
             self._outbox.postpone(item, last + DAY_S)
         else:
             self._outbox.finish(item.id)
+
+    def _enclosures(self, contract: Contract, item: Item,
+                    record: Row) -> dict[str, tuple[str, bytes]]:
+        """By item, her other invoices that are paid with this one. One that cannot be sent now
+        has its own turn."""
+        found = {}
+        for other in self._outbox.items("waiting") if paid_with(record) else ():
+            if other.id != item.id and (other.kind, other.contract, other.party) == (
+                    "document", item.contract, item.party):
+                with contextlib.suppress(ConcordatError, Undeliverable):
+                    its = contract.record(other.detail["name"], other.detail["seal"])
+                    if (paid_with(its) == paid_with(record) and contract.is_backed_up(its)
+                            and archived_at(its) >= other.detail["not_before"]):
+                        found[other.id] = its["number"], contract.content(its)
+        return found
 
     def _send(self, item: Item) -> None:
         contract, record = self._contract(item.contract), {}
@@ -148,8 +171,10 @@ class Service:
             self._transmit(item, Letter(item.id, address, language, item.kind))
         elif contract.is_backed_up(record):
             text = "invoice" if record["kind"] == "invoice" else "letter"
+            enclosures = self._enclosures(contract, item, record)
             self._transmit(item, Letter(item.id, address, language, text, record["number"],
-                                        contract.content(record)))
+                                        contract.content(record), tuple(enclosures.values())),
+                           enclosures)
         else:
             raise Undeliverable("no backup has the document yet; if this lasts, see `journalctl -u "
                                 "concordat-directory-backup`", permanent=False)
@@ -186,8 +211,9 @@ class Service:
             with self._step(name):
                 self._read(self._contract(name))
         try:
+            self._enclosed.clear()
             for item in self._waiting():
-                if item.contract in self._contracts:
+                if item.contract in self._contracts and item.id not in self._enclosed:
                     with self._step(item.contract):
                         self._deliver(item)
         except RelayDown as error:

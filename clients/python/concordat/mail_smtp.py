@@ -38,6 +38,7 @@ class Letter:
     text: str  # a key of TEXTS
     number: str = ""
     pdf: bytes = b""
+    enclosures: tuple[tuple[str, bytes], ...] = ()  # further numbers with their PDFs
 
 
 def header_text(text: str) -> str:
@@ -55,10 +56,9 @@ def compose(config: Config, letter: Letter) -> bytes:
     message["Message-ID"] = f"<{letter.id}@{config.sender.partition('@')[2]}>"
     message["Auto-Submitted"] = "auto-generated"  # RFC 3834: no out-of-office replies
     message.set_content(FRAMES[letter.language].format(f"{body}\n\n{config.gateway}", config.name))
-    if letter.pdf:
-        name = re.sub(r"[^A-Za-z0-9._-]", "_", letter.number)[:60]
-        message.add_attachment(letter.pdf, maintype="application", subtype="pdf",
-                               filename=f"{name}.pdf")
+    for number, pdf in ((letter.number, letter.pdf), *letter.enclosures) if letter.pdf else ():
+        name = re.sub(r"[^A-Za-z0-9._-]", "_", number)[:60]
+        message.add_attachment(pdf, maintype="application", subtype="pdf", filename=f"{name}.pdf")
     message["Content-Language"] = letter.language
     return message.as_bytes()
 

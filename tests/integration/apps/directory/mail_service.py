@@ -266,6 +266,30 @@ def invoices(mail: Mail) -> None:
         check(attachment(message) == refused, "--retry sends it")
 
 
+def paid_together(mail: Mail) -> None:
+    """Member 2 buys from member 1, and pays the community's fee on that energy."""
+    story, buyer, roof = mail.story, f"{SOLAR}.m2", f"{SOLAR}.m1.roof"
+    month = care.month(story, -1)
+    points = story.run("row", "list", SOLAR, "point", "--json", party=MANAGER).splitlines()
+    [flat] = [row["key"][1] for row in map(json.loads, points) if row["row"]["owner"] == buyer]
+    made, used = ([{"meter": meter, "energy": [10**6] * 96}] for meter in (roof, flat))
+    events: dict[str, dict[str, object]] = {
+        "admit": {"owner": f"{SOLAR}.m1", "meter": roof, "price": "0.1 EUR/kWh",
+                  "vat_rate": "20 pct"},
+        "set_seller": {"since": month, "who_sells": "producers", "reason": "Statutes"},
+        "metering_day": {"day": month, "no": 1, "made": json.dumps(made), "used": json.dumps(used)}}
+    for event, args in events.items():
+        story.run("submit", SOLAR, event, "--as", MANAGER,
+                  *(f"--arg={name}={value}" for name, value in args.items()), party=MANAGER)
+    story.run("community", "close", SOLAR, f"{month:%Y-%m}", "--member", buyer, party=MANAGER)
+    story.run("invoice", "write", SOLAR, f"{month:%Y-%m}", "--member", buyer,
+              "--out", story.folder / "bills", party=MANAGER)
+    (story.folder / "directory/.backup").touch()
+    equal([len(list(message.iter_attachments())) for message in mail.once()], [2],
+          "two invoices that are paid together go in one message")
+    equal(mail.once(), [], "neither is sent again")
+
+
 def ask(story: Story, sender: str, who: str) -> None:
     story.submit(sender, REQUESTS, "ask", who=who, hash="11" * 32, of=care.REGISTERS,
                  action="set_cap", from_position=0, until=story.today() + timedelta(9),
@@ -414,6 +438,7 @@ def main(bench: Any, _args: Any) -> None:
         configuration(mail)
     invoices(mail)
     with mail.relay.running():
+        paid_together(mail)
         notices(mail)
         warnings(mail)
         sensitive_document(mail)

@@ -57,7 +57,8 @@ class Lyon(Community):
         self.meters = {row["row"]["owner"]: row["key"][1]
                        for row in self.lines("row", "list", self.contract, "point")}
         self.submit("allocate", day="2022-12-01", side="made", meters=json.dumps([{
-            "meter": self.meters[Q], "energy": "9 Wh", "local": "9 Wh", "slots": 96, "values": ""}]))
+            "meter": self.meters[Q], "energy": "9 Wh", "local": "9 Wh", "slots": 96,
+            "values": ""}]))
         self.submit("set_seller", since=OCTOBER, who_sells="producers", reason="Statutes")
         self.tax(P, OCTOBER, rate="20 pct", excise="0.02998 EUR/kWh")
         self.tax(Q, OCTOBER, why_exempt="Small plant")
