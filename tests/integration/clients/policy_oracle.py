@@ -63,9 +63,8 @@ class Contract(Source):
     def item(self, kind, name, values):
         parties = set()
         refers = kind in ("table", "account") and name not in self.secret
-        for field in self.party_fields(kind, name) if refers else ():
-            value = values.get(field, [])
-            parties.update(value if isinstance(value, list) else [value])
+        if refers:
+            parties.update(self.parties_in(self.fields_of_place(kind, name), values))
         return Item(kind, name, SimpleNamespace(**values), parties)
 
     def apply(self, effect, position):

@@ -53,21 +53,36 @@ class Source:
         self.secret = {name for names in re.findall(r'(?m)^secret ".*"\s+on table (.*)', policy)
                        for name in names.split(", ")}
         flat = re.sub(r"\s*\n +| +", " ", re.sub(r"//.*", "", text))
-        self.flat = re.sub(r"(?m)^parameter (\w+): (\S+) .*",
+        self.flat = re.sub(r"(?m)^parameter (\w+): (.+?) ?= .*",
                            r"table \1 [since: date] { value: \2 }", flat)
         self.name, = self.find(r"^contract (\S+)")
         self.header = dict(self.find(r'^party (\w+) = "(.*?)"'))
         self.tables = {name: (fields_of(keys), fields_of(fields)) for name, keys, fields in
                        self.find(r"^table (\w+) ?(?:\[(.*?)\])?[^{]*\{(.*?)\}")}
+        self.record_types = {name: fields_of(fields) for name, fields in
+                             self.find(r"^record (\w+) \{(.*?)\}")}
         self.accounts = {name: (fields_of(keys), measure) for name, keys, measure in
                          self.find(r"^account (\w+) ?(?:\[(.*?)\])?: (\S+)")}
 
     def find(self, pattern):
         return re.findall(pattern, self.flat, re.M)
 
+    def fields_of_place(self, kind, name):
+        return sum(self.tables[name], []) if kind == "table" else self.accounts[name][0]
+
     def party_fields(self, kind, name):
-        fields = sum(self.tables[name], []) if kind == "table" else self.accounts[name][0]
-        return [field for field, _, text in fields if re.match("party|list<party", text)]
+        return [field for field, _, text in self.fields_of_place(kind, name)
+                if re.match("party|list<party", text)]
+
+    def parties_in(self, fields, values):
+        """Also those in lists and records."""
+        for field, _, text in fields:
+            kind, value = re.match(r"(?:list<)?(\w*)", text)[1], values.get(field, [])
+            for item in value if isinstance(value, list) else [value]:
+                if kind == "party":
+                    yield item
+                elif kind in self.record_types:
+                    yield from self.parties_in(self.record_types[kind], item)
 
     def put(self, table):
         keys, fields = self.tables[table]
