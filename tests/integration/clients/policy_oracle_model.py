@@ -162,7 +162,7 @@ def community(w, t, h):
     yield "table vat_paid, account vat_due", to(h.tax_office)
     yield f"table {RETENTION}", EVERYBODY
     yield "table key_part", to(h.grid)
-    yield "table interval_total key_part", to(h.grid)
+    yield "table interval_total", to(h.grid)
 
 
 def directory(_w, t, h):
