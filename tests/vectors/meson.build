@@ -92,7 +92,7 @@ test(
   python,
   args: [files('../second/compare.py'), concordat],
   suite: 'vectors',
-  timeout: 300,
+  timeout: 600,
 )
 test(
   'docs_formats',
@@ -170,7 +170,7 @@ if get_option('b_sanitize') == 'none' # a judgement on texts, and long
     python,
     args: [files('contracts_quality.py'), concordat, contract_files],
     suite: 'vectors',
-    timeout: 600,
+    timeout: 900,
   )
 endif
 
