@@ -1,7 +1,9 @@
 subdir('meter')
+subdir('prices')
+subdir('keys')
 subdir('bill')
 subdir('invoice')
-energy_app_deps = [office_dep, meter_dep, invoice_dep]
+energy_app_deps = [office_dep, meter_dep, prices_dep, invoice_dep, config_file_dep]
 energy_app_dep = declare_dependency(
   link_with: static_library(
     'energy_app',
@@ -22,6 +24,9 @@ energy_app_dep = declare_dependency(
       'import/member_list.c', 'import/member_points.c',
       'import/billed_months.c',
       'cmd_community_settle.c', 'import/settle.c', 'import/settle_causes.c',
+      'cmd_community_keys.c', 'cmd_community_prices.c', 'import/meter_numbers.c',
+      'import/pair_changes.c', 'import/point_table.c', 'import/price_report.c',
+      'import/schedule_changes.c',
       'import/member_changes.c', 'import/member_prices.c', 'import/membership.c',
       'import/member_trial.c', 'import/opening_balances.c', 'import/dated_values.c',
       'import/listed_prices.c', 'import/member_taxes.c', 'import/member_keys.c',
@@ -32,6 +37,7 @@ energy_app_dep = declare_dependency(
       'import/recorded_days.c', 'import/by_day.c', 'import/day_event.c',
       'import/expected_shares.c', 'import/import_settling.c',
     ),
+    key_sources,
     dependencies: energy_app_deps,
   ),
   dependencies: energy_app_deps,

@@ -354,6 +354,13 @@ err config_file_load(const struct config_schema *schema, const char *path, void 
     return e;
 }
 
+err config_text_load(const struct config_schema *schema, struct config_text from, void *target,
+                     struct arena *arena, struct errtext *reterr)
+{
+    struct loader l = {.schema = schema, .path = from.name, .arena = arena, .reterr = reterr};
+    return load_text(&l, from.text, target);
+}
+
 static void print_comment(const char *text, FILE *to)
 {
     for (size_t column = COLUMNS, size = 0; *text != '\0'; text += size + (text[size] == ' ')) {

@@ -57,6 +57,14 @@ struct config_schema {
 err config_file_load(const struct config_schema *schema, const char *path, void *target,
                      struct arena *arena, struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for a file that is compiled into the program. */
+struct config_text {
+    const char *name; /* for messages */
+    struct bytes text;
+};
+err config_text_load(const struct config_schema *schema, struct config_text from, void *target,
+                     struct arena *arena, struct errtext *reterr) ERR_MUST_USE;
+
 /* Prints each key below its description. Optional keys are commented out. */
 void config_file_print_keys(const struct config_schema *schema, FILE *to);
 

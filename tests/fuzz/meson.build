@@ -17,6 +17,7 @@ foreach folder, parts : {
   ],
   'meter': [['workbook', 'documents', 'table', 'curve'], [meter_dep], []],
   'list': [['events'], [energy_app_dep], []],
+  'energy': [['prices', 'key_layout'], [energy_app_dep], []],
   'net': [['frame', 'http', 'session', 'wire'], [net_dep], files('../unit/net/echo.c')],
   'proto': [
     ['envelope', 'block', 'record', 'genesis', 'service', 'chunks'], [proto_dep, protobuf_c_dep], [],
@@ -33,7 +34,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'document', 'gateway', 'list', 'meter', 'template', 'verify']
+    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'document', 'energy', 'gateway', 'list', 'meter', 'template', 'verify']
       seeds = [files(folder / 'seeds.py'), target]
     elif name in ['rules_policy', 'rules_expand']
       seeds = [files('rules/seeds.py'), target]

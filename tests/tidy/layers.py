@@ -40,7 +40,8 @@ SUBFOLDERS = {
     "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "letters",
                     "schedule", "yearly"],
     "apps/ballot": ["format", "election", "."],
-    "apps/energy": ["meter", "bill", "invoice", "import", "billing", "books", "."],
+    "apps/energy": ["meter", "prices", "bill", "invoice", "import", "keys", "billing", "books",
+                    "."],
     "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "."],
     "gateway": ["json", "http", "jobs", "."],
 }

@@ -6,9 +6,8 @@
 #include "base/clock.h"
 #include "cli/common/findings_report.h"
 
-/* The number of the word that an option says, from 1; 0: it is not there. False: another word. */
-static bool word_of(const struct given *g, const char *option, const char *first,
-                    const char *second, int *ret)
+bool meter_given_word(const struct given *g, const char *option, const char *first,
+                      const char *second, int *ret)
 {
     const char *value = given_value(g, option);
     *ret = value == NULL ? 0 : strcmp(value, first) == 0 ? 1 : 2;
@@ -57,11 +56,11 @@ bool meter_given_read(const struct given *g, struct meter_given *ret)
     int consumption = 0;
     uint64_t minutes = 0;
     *ret = (struct meter_given){0};
-    if (!word_of(g, "stamped", "start", "end", &stamped) ||
-        !word_of(g, "dates", "dmy", "mdy", &dates) ||
-        !word_of(g, "decimal", "point", "comma", &decimal) ||
-        !word_of(g, "steps", "split", "", &steps) ||
-        !word_of(g, "consumption", "net", "gross", &consumption) ||
+    if (!meter_given_word(g, "stamped", "start", "end", &stamped) ||
+        !meter_given_word(g, "dates", "dmy", "mdy", &dates) ||
+        !meter_given_word(g, "decimal", "point", "comma", &decimal) ||
+        !meter_given_word(g, "steps", "split", "", &steps) ||
+        !meter_given_word(g, "consumption", "net", "gross", &consumption) ||
         !given_number(g, "step", 1, 60, &minutes)) {
         return false;
     }

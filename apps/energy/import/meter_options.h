@@ -50,6 +50,11 @@ struct meter_given {
     struct points_list points; /* of --points; options.known shows it */
 };
 
+/* The number of the word that an option says, from 1; 0: it is not there. False: it is another
+ * word, and an error was printed. */
+bool meter_given_word(const struct given *g, const char *option, const char *first,
+                      const char *second, int *ret);
+
 /* Reads them all; usual_zone is the caller's. False: it was said what is wrong, and nothing is
  * owned. */
 bool meter_given_read(const struct given *g, struct meter_given *ret);

@@ -408,7 +408,18 @@ static err find_quarter_hours(const struct listing *l, int32_t from, int32_t *re
     return rows_close(&rows);
 }
 
-/* Narrows the listing to that span, and adds its days with readings. */
+static bool is_listed(const struct listing *l, int32_t day)
+{
+    for (size_t i = 0; i < l->days.count; i++) {
+        if (l->days.items[i].day == day) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Narrows the listing to that span, and adds its days with readings. A day that has curves is not
+ * collected again. */
 static err add_changed_days(struct listing *l, int32_t first, int32_t last)
 {
     l->first = first > l->first ? first : l->first;
@@ -419,7 +430,9 @@ static err add_changed_days(struct listing *l, int32_t first, int32_t last)
         if (day == NO_DAY) {
             break;
         }
-        add_day(l, day, SETTLE_COLLECT);
+        if (!is_listed(l, day)) {
+            add_day(l, day, SETTLE_COLLECT);
+        }
     }
     return err_ok();
 }

@@ -356,3 +356,27 @@ void clock_days(const struct clock_rows *c, int64_t step_s, struct civil_zone zo
         *ret_ends += all_there(c, from + step_s, until + step_s, step_s, zone, local);
     }
 }
+
+bool clock_instant(struct clock_rows *c, int64_t local_s, bool ends, struct civil_zone zone,
+                   int64_t *ret_s)
+{
+    int64_t other;
+    const bool later = clock_later(c, local_s, zone);
+    switch (zone_instant(zone, local_s, ret_s)) {
+    case ZONE_TWICE:
+        *ret_s += later ? HOUR_S : 0;
+        return true;
+    case ZONE_NEVER:
+        /* The end of the last quarter-hour before the leap may be written 02:00. */
+        return ends && zone_instant(zone, local_s - 1, &other) != ZONE_NEVER;
+    case ZONE_ONCE:
+        break;
+    }
+    if (!ends || local_s % HOUR_S != 0) {
+        return true;
+    }
+    /* 03:00 in October closes both hours; in March, beside 02:00, the one that is not there. */
+    const enum zone_times before = zone_instant(zone, local_s - 1, &other);
+    *ret_s -= before == ZONE_TWICE && !later ? HOUR_S : 0;
+    return before != ZONE_NEVER || !clock_has(c, local_s - HOUR_S);
+}

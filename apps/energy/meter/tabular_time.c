@@ -302,32 +302,11 @@ static enum slot_end bad_time(struct tabular *s, const struct row *row, uint32_t
     return SLOT_BAD;
 }
 
-/* The instant that a local time shows; UNREAL: the clock leapt over it. */
 static enum slot_end instant_of(struct tabular *s, struct series *series, int64_t local_s,
                                 int64_t *ret_s)
 {
-    int64_t other;
-    bool later = clock_later(&series->clock, local_s, s->zone);
-    switch (zone_instant(s->zone, local_s, ret_s)) {
-    case ZONE_TWICE:
-        *ret_s += later ? HOUR_S : 0;
-        return SLOT_GOOD;
-    case ZONE_NEVER:
-        /* The end of the last quarter-hour before the leap may be written 02:00. */
-        return s->ends && zone_instant(s->zone, local_s - 1, &other) != ZONE_NEVER ? SLOT_GOOD
-                                                                                   : SLOT_UNREAL;
-    case ZONE_ONCE:
-        break;
-    }
-    if (s->ends && local_s % HOUR_S == 0) {
-        enum zone_times before = zone_instant(s->zone, local_s - 1, &other);
-        /* 03:00 in October closes both hours; in March, beside 02:00, the one that is not there. */
-        *ret_s -= before == ZONE_TWICE && !later ? HOUR_S : 0;
-        if (before == ZONE_NEVER && clock_has(&series->clock, local_s - HOUR_S)) {
-            return SLOT_UNREAL;
-        }
-    }
-    return SLOT_GOOD;
+    return clock_instant(&series->clock, local_s, s->ends, s->zone, ret_s) ? SLOT_GOOD
+                                                                           : SLOT_UNREAL;
 }
 
 static enum slot_end hour_slot(struct tabular *s, struct series *series, const struct row *row,

@@ -233,6 +233,17 @@ static bool assume_missing_parts(struct stated_unit *u, struct bytes expected)
     return lacks_name || lacks_per;
 }
 
+/* False if a part stays unknown. */
+static bool complete_by_option(struct stated_unit *unit, const struct list_unit *u)
+{
+    struct stated_unit whole = *unit;
+    if (assume_missing_parts(&whole, u->expected)) {
+        stated_unit_merge(unit, &u->option);
+        whole = *unit;
+    }
+    return !assume_missing_parts(&whole, u->expected);
+}
+
 /* Contracts convert neither currencies nor power. Only those names end in a capital letter. */
 static bool is_convertible(const struct stated_unit *u, const struct stated_unit *expected)
 {
@@ -261,6 +272,12 @@ bool list_unit_of_cell(const struct list *l, const struct row *row, const struct
         find_fault(l->findings, LIST_AT(l, row), cell->text,
                    "this cell's number format shows a time, or another unit or scale; format "
                    "it as a plain number and state the unit in the heading");
+        return false;
+    }
+    if (u->must_be_stated && !complete_by_option(&unit, u) && !unit.ambiguous && !unit.mismatch) {
+        find_fault(l->findings, LIST_AT(l, &l->header), u->heading,
+                   "the unit of this column is not stated; add it to the heading, or give --unit");
+        findings_suggest(l->findings, "unit", NULL);
         return false;
     }
     const struct stated_unit expected = stated_unit_of(u->expected);

@@ -14,6 +14,10 @@ struct list_unit {
     struct stated_unit title;
     bool by_row;
     uint32_t unit_column; /* if by_row */
+    /* For a column whose usual units differ by orders of magnitude: `expected` is not assumed. What
+     * the list leaves open comes from `option`, the value of --unit, or is an error. */
+    bool must_be_stated;
+    struct stated_unit option;
 };
 
 /* Moves the first row to l->units if it has only units, one of them in this column of amounts. */

@@ -1,0 +1,101 @@
+#include "apps/energy/import/price_report.h"
+
+#include <stdio.h>
+
+#include "apps/energy/import/member_list.h"
+#include "cli/common/show.h"
+
+static const char *text_of(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+/* Takes the reference. */
+static void print_line(json_t *line, bool json)
+{
+    const char *key = NULL;
+    const char *separator = "";
+    json_t *value = NULL;
+    if (json) {
+        show_json_line(line);
+        return;
+    }
+    json_object_foreach(line, key, value)
+    {
+        printf("%s%s", separator, json_is_string(value) ? json_string_value(value) : "-");
+        separator = "\t";
+    }
+    printf("\n");
+    json_decref(line);
+}
+
+static void print_day(const struct schedules *all, const char *name, const struct price_day *d,
+                      bool json)
+{
+    struct arena arena;
+    arena_init(&arena, SESSION_ARENA);
+    for (size_t begin = 0, end = 0; begin < d->local.slot_count; begin = end) {
+        const struct price_slot slot = d->slots[begin];
+        char from[SCHEDULE_CLOCK_TEXT_SIZE];
+        char to[SCHEDULE_CLOCK_TEXT_SIZE];
+        while (end < d->local.slot_count && price_slots_equal(d->slots[end], slot)) {
+            end++;
+        }
+        print_line(json_pack("{ss so ss ss ss? ss?}", "schedule", name, "day",
+                             member_list_day_json(d->local.day), "from",
+                             local_day_clock(all->zone, &d->local, begin, from), "to",
+                             local_day_clock(all->zone, &d->local, end, to), "band", slot.band,
+                             "price", slot.band == NULL ? NULL : price_text(slot.price, &arena)),
+                   json);
+    }
+    arena_done(&arena);
+}
+
+void price_report_files(const struct price_files *files, bool json)
+{
+    const struct schedules *all = &files->schedules;
+    struct arena arena;
+    for (const struct schedule *s = all->items; s < all->items + all->count; s++) {
+        for (size_t i = 0; i < s->day_count; i++) {
+            print_day(all, s->name, s->days[i], json);
+        }
+    }
+    arena_init(&arena, SESSION_ARENA);
+    for (const struct pair_row *row = files->pairs.first; row != NULL; row = row->next) {
+        arena_reset(&arena);
+        print_line(json_pack("{so ss so ss}", "producer", show_text(bytes_text(row->producer)),
+                             "buyer", row->buyer, "since",
+                             row->since == NO_DAY ? json_null() : member_list_day_json(row->since),
+                             "price", pair_terms_text(&row->terms, &arena)),
+                   json);
+    }
+    arena_done(&arena);
+}
+
+static void print_month(const json_t *month)
+{
+    const json_t *change = json_object_get(month, "first_change");
+    const json_t *old = json_object_get(change, "old");
+    const json_t *new = json_object_get(change, "new");
+    printf("%s %s: %lld days added, %lld changed; %s to %s\n", text_of(month, "schedule"),
+           text_of(month, "month"), json_integer_value(json_object_get(month, "added")),
+           json_integer_value(json_object_get(month, "changed")), text_of(month, "lowest"),
+           text_of(month, "highest"));
+    if (change != NULL) {
+        printf("  first on %s at %s: %s (%s) becomes %s (%s)\n", text_of(change, "day"),
+               text_of(change, "time"), text_of(old, "price"), text_of(old, "band"),
+               text_of(new, "price"), text_of(new, "band"));
+    }
+}
+
+void price_report_changes(const struct price_changes *c)
+{
+    for (size_t i = 0; i < json_array_size(c->schedules); i++) {
+        print_month(json_array_get(c->schedules, i));
+    }
+    for (size_t i = 0; i < json_array_size(c->pairs); i++) {
+        const json_t *pair = json_array_get(c->pairs, i);
+        printf("%s to %s from %s: %s becomes %s\n", text_of(pair, "meter"), text_of(pair, "buyer"),
+               text_of(pair, "since"), text_of(pair, "old"), text_of(pair, "new"));
+    }
+}
