@@ -62,22 +62,22 @@ static const struct country {
     {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
      "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
-     ";VAT rate (%);Email;VAT exemption;Price since;Share (%);Rank;Rounds;Key since;Schedule;"
-     "Markup (EUR/kWh);Lowest price (EUR/kWh);Highest price (EUR/kWh)",
+     ";VAT rate (%);Email;VAT exemption;Tax since;Price since;Share (%);Rank;Rounds;Key since;"
+     "Schedule;Markup (EUR/kWh);Lowest price (EUR/kWh);Highest price (EUR/kWh)",
      ";Excise (EUR/MWh);Invoice prefix;First number", "organiser\r\nsupplier\r\n", ""},
     {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
      "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
-     ";Steuersatz (%);E-Mail;Steuerbefreiung;Preis ab;Anteil (%);Rang;Runden;Schlüssel "
-     "ab;Preisplan;"
-     "Aufschlag (EUR/kWh);Mindestpreis (EUR/kWh);Höchstpreis (EUR/kWh)",
+     ";Steuersatz (%);E-Mail;Steuerbefreiung;Steuer ab;Preis ab;Anteil (%);Rang;Runden;"
+     "Schlüssel ab;Preisplan;Aufschlag (EUR/kWh);Mindestpreis (EUR/kWh);Höchstpreis (EUR/kWh)",
      ";Elektrizitätsabgabe (EUR/MWh);Rechnungspräfix;Erste Rechnungsnummer",
      "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
     {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
      "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
-     ";Taux de TVA (%);Courriel;Exonération de TVA;Prix depuis;Part (%);Rang;Tours;Clé depuis;"
-     "Grille tarifaire;Majoration (EUR/kWh);Prix plancher (EUR/kWh);Prix plafond (EUR/kWh)",
+     ";Taux de TVA (%);Courriel;Exonération de TVA;Taxes depuis;Prix depuis;Part (%);Rang;Tours;"
+     "Clé depuis;Grille tarifaire;Majoration (EUR/kWh);Prix plancher (EUR/kWh);"
+     "Prix plafond (EUR/kWh)",
      ";Accise (EUR/MWh);Préfixe de facture;Premier numéro", "PMO\r\nAcheteur\r\n", " --lang fr"},
 };
 

@@ -121,7 +121,9 @@ static err send_event(const struct comparison *c, struct member_event event, int
         find_fault(
             &c->import->findings, &event.at, bytes_of(text, civil_day_print(day, text)),
             "the contract takes this change only from the first day of its version %d; enter the "
-            "first of a later month in 'Price since', and correct earlier months with a charge",
+            "first of a later month in 'Price since' or 'Tax since', and correct earlier months "
+            "with "
+            "a charge",
             strcmp(event.name, "set_meter_price") == 0 ? 2 : 3);
     }
     return err_ok();
@@ -289,7 +291,7 @@ static err plan_row(struct comparison *c, const struct import_row *row, const js
         .owner = member_list_party(m, row, "owner"),
         .number = json_string_value(json_object_get(row->extra, "number")),
         .cells = json_object(),
-        .since = member_list_day(m, row, json_object_get(row->extra, "price_since"), NO_DAY),
+        .since = member_list_day(m, row, json_object_get(row->extra, c->kind->since), NO_DAY),
         .first_day = member_list_day(m, row, json_object_get(row->args, "since"), NO_DAY)};
     meter.since = meter.since != NO_DAY && meter.since < c->founded ? c->founded : meter.since;
     c->kind->read_row(m, row, context, meter.cells);

@@ -3,7 +3,7 @@
  * A value is an object of texts by the list's column names, without the blank ones. A row's cells
  * replace those of the recorded value, so a column that the list lacks changes nothing. They apply:
  *
- *     with `price since`    from that day, also in place of later values
+ *     with a day            from that day, also in place of later values
  *     without               from the coming month, until a later value
  *                           or, if it is the first of a meter without readings, from its start
  *
@@ -27,6 +27,7 @@ struct dated_meter {
 
 struct dated_kind {
     const char *table;  /* whose keys are the meter and a day */
+    const char *since;  /* the column that dates it */
     bool of_producers;  /* else of consuming meters */
     bool restores;      /* the import's earlier events overwrite it, which is undone */
     const char *shared; /* a column that the admission also applies, or NULL */

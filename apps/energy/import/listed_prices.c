@@ -209,6 +209,7 @@ static err make_producer_event(const struct dated_meter *meter, int32_t day, con
 }
 
 static const struct dated_kind CONSUMERS = {.table = "meter_price",
+                                            .since = "price_since",
                                             .read_row = read_consumer_row,
                                             .read_value = read_consumer_price,
                                             .normalize = normalize,
@@ -216,6 +217,7 @@ static const struct dated_kind CONSUMERS = {.table = "meter_price",
                                             .check = check_consumer};
 
 static const struct dated_kind PRODUCERS = {.table = "tariff",
+                                            .since = "price_since",
                                             .of_producers = true,
                                             .restores = true,
                                             .read_row = read_producer_row,

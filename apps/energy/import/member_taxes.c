@@ -109,7 +109,7 @@ static err prepare_row(struct preparation *p, struct import_row *row)
     if (!p->by_meter || rate == NULL) {
         return err_ok();
     }
-    if (text_of(row->extra, "price_since") != NULL && json_object_get(p->recorded, meter) != NULL) {
+    if (text_of(row->extra, "tax_since") != NULL && json_object_get(p->recorded, meter) != NULL) {
         return list_import_omit(m, row, "vat_rate"); /* it would apply from the coming month */
     }
     return text_of(row->args, "vat_rate") == NULL ? list_import_put(m, row, "vat_rate", rate)
@@ -256,6 +256,7 @@ static err check_first_month(const struct dated_meter *meter, const struct dated
 }
 
 static const struct dated_kind TAXES = {.table = "meter_tax",
+                                        .since = "tax_since",
                                         .of_producers = true,
                                         .shared = "vat_rate",
                                         .read_row = read_row,

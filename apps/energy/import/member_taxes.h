@@ -2,7 +2,8 @@
  *
  * A stated rate is applied or refused. An empty rate is the one that the member's other rows state,
  * and otherwise changes nothing. The admission applies a rate that has no day; whatever it leaves
- * is a dated value (dated_values.h). */
+ * is a dated value (dated_values.h). The day is in `tax since`: lists keep the `price since` of
+ * their last price change, which must not move a new rate into the past. */
 #ifndef APPS_ENERGY_IMPORT_MEMBER_TAXES_H
 #define APPS_ENERGY_IMPORT_MEMBER_TAXES_H
 

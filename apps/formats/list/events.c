@@ -234,9 +234,10 @@ static void complete_notation(const struct list *l, struct list_field *f)
     const struct bytes heading = list_text(&l->header, f->column);
     const bool day_first =
         list_text_is(heading, HEADINGS_SINCE_DAY_FIRST) ||
-        (f->extra && list_text_is(heading, HEADINGS_LAST_DAY_FIRST
-                                  "|" HEADINGS_PRICE_SINCE_DAY_FIRST "|" HEADINGS_OPENING_DAY_FIRST
-                                  "|" HEADINGS_KEY_SINCE_DAY_FIRST));
+        (f->extra &&
+         list_text_is(heading, HEADINGS_LAST_DAY_FIRST
+                      "|" HEADINGS_PRICE_SINCE_DAY_FIRST "|" HEADINGS_OPENING_DAY_FIRST
+                      "|" HEADINGS_KEY_SINCE_DAY_FIRST "|" HEADINGS_TAX_SINCE_DAY_FIRST));
     list_notation_infer(l, f->column, day_first, &f->notation);
 }
 

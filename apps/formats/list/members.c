@@ -19,6 +19,7 @@ const struct member_term MEMBER_TERM_COLUMNS[MEMBER_TERMS] = {
     {"rank", "rank|priority|rang|prioritat|prioritaet|priorite|prioriteit", CELL_INT, "",
      "key_since"},
     {"rounds", "rounds|runden|tours|rondes", CELL_INT, "", "key_since"},
+    {"tax_since", "tax since|taxes since|" HEADINGS_TAX_SINCE_DAY_FIRST, CELL_DATE, "", NULL},
     {"vat_exemption",
      "vat exemption|steuerbefreiung|ust befreiung|exoneration de tva|exoneration tva|"
      "btw vrijstelling",

@@ -36,6 +36,7 @@
 #define HEADINGS_OPENING_DAY                                                                       \
     ("opening day|opening date|opening balance date|" HEADINGS_OPENING_DAY_FIRST)
 #define HEADINGS_VAT_RATE "vat rate|steuersatz|ust satz|mwst satz|taux de tva|taux tva|btw tarief"
+#define HEADINGS_TAX_SINCE_DAY_FIRST "steuer ab|steuern ab|taxe depuis|taxes depuis|belasting vanaf"
 
 #define HEADINGS_KEY_SINCE_DAY_FIRST                                                               \
     "schlussel ab|schluessel ab|aufteilung ab|cle depuis|date de la cle|sleutel vanaf|"            \
@@ -53,7 +54,7 @@ struct member_term {
     const char *needs; /* the column without which it is not read, or NULL */
 };
 
-enum { MEMBER_TERMS = 12 };
+enum { MEMBER_TERMS = 13 };
 
 /* A column comes before those that need it, and those whose headings begin its own. */
 extern const struct member_term MEMBER_TERM_COLUMNS[MEMBER_TERMS];

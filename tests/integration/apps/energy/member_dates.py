@@ -317,7 +317,7 @@ def keys(c: Office) -> None:
 
 
 def taxes(c: Office) -> None:
-    header = "Member number;Meter;Price;VAT rate;VAT exemption;Accise (EUR/MWh);Price since\n"
+    header = "Member number;Meter;Price;VAT rate;VAT exemption;Accise (EUR/MWh);Taxes depuis\n"
 
     def recorded(member: int) -> list[Any]:
         return [(line["key"][1], line["row"])
@@ -328,7 +328,7 @@ def taxes(c: Office) -> None:
     c.send(first)
     equal(recorded(8), [("2023-01-01", {"excise": "0.02998 EUR/kWh"})], "an excise from the start")
     equal(c.send(first), [], "is sent once")
-    equal(shown(c.send("Member number;Meter;Price;VAT rate;Price since\n"
+    equal(shown(c.send("Member number;Meter;Price;VAT rate;Tax since\n"
                        "8;AT0008;0.1;5,5;2023-03-01\n")),
           [("vat_rate", "20.0000 pct", "5.5000 pct")], "a dated rate is one change")
     equal(recorded(8)[1:], [("2023-03-01", {"rate": "5.5000 pct", "excise": "0.02998 EUR/kWh"})],
@@ -337,6 +337,9 @@ def taxes(c: Office) -> None:
     equal([row for _, row in recorded(8)[1:]],
           [{"rate": "0.0000 pct", "exemption": "art. 293 B"}] * 2,
           "a correction replaces later values too")
+    c.send("Member number;Meter;Price;VAT rate;Price since\n8;AT0008;0.1;10;2023-02-01\n")
+    equal([row["rate"] for _, row in recorded(8)[1:]], ["0.0000 pct"] * 2 + ["10.0000 pct"],
+          "the day of a price does not date a rate")
     c.send(header + "7;AT0005;0.1;;;;\n7;AT0006;0.1;13;;;\n")
     equal(([line["row"]["rate"] for line in c.lines("row", "list", c.contract, "taxation")
             if line["key"][0] == c.party(7)], recorded(7)), (["13.0000 pct"], []),
