@@ -163,6 +163,7 @@ static err write_output(const struct output *o, struct arena *a, struct errtext 
                  policy_file_beside(o->path, a), o->path);
     }
     template_warn_overridden(o->step);
+    template_note_withheld(o->step, a);
     return keyfile_write_public(o->path, o->built.output.source.text, reterr);
 }
 

@@ -176,6 +176,7 @@ static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
     struct template_source next = {.name = u->contract, .text = base->text};
     TRY(render_step(p, plan.first, true, &next));
     template_warn_overridden(plan.first);
+    template_note_withheld(plan.first, a);
     u->detail = arena_printf(a, "version %lld", version + 1);
     const char *day = template_settings_text(&plan.first->settings, SETTING_EFFECTIVE, "");
     if (strcmp(day, template_settings_text(request.changes, SETTING_EFFECTIVE, "")) != 0) {

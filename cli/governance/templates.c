@@ -226,6 +226,19 @@ void template_warn_overridden(const struct upgrade_step *step)
     }
 }
 
+void template_note_withheld(const struct upgrade_step *step, struct arena *a)
+{
+    for (const struct withheld_default *w = step->withheld; w != NULL; w = w->next) {
+        const char *usual = setting_display(w->term, a);
+        complain(EXIT_DONE,
+                 "note: %s: the new term %s is %s, which keeps the earlier behaviour; new "
+                 "contracts have %s. To opt in, now or in a later upgrade, give --settings a file "
+                 "with `terms: {%s: %s}`",
+                 template_settings_text(&step->settings, SETTING_NAME, ""), w->term->name,
+                 w->term->upgraded, usual, w->term->name, usual);
+    }
+}
+
 const char *template_example_fault(const struct contract_template *from,
                                    const struct template_build *built)
 {

@@ -71,6 +71,9 @@ err template_render_upgrade(void *ctx, const struct contract_template *candidate
 /* Warns if a step discards changes that were voted for its day. */
 void template_warn_overridden(const struct upgrade_step *step);
 
+/* Says which new terms do not get their default, and how to choose it. */
+void template_note_withheld(const struct upgrade_step *step, struct arena *a);
+
 /* Reads a file that is not empty and no larger than a contract. */
 err template_file_read(const char *path, struct arena *a, struct bytes *ret,
                        struct errtext *reterr) ERR_MUST_USE;

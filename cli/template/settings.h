@@ -42,6 +42,7 @@ struct template_setting {
     const char *comment;  /* of a template's default, or NULL */
     bool needs_review;    /* the template says "check before use" */
     const char *stand_in; /* of a role whose comment says "if omitted: ROLE", or NULL */
+    const char *upgraded; /* of a term whose comment says "if upgraded: VALUE", or NULL */
     bool is_optional;     /* of a default: without this setting, the contract is not read at all */
     bool is_omitted;      /* it is printed as a comment */
 };

@@ -173,18 +173,26 @@ static err add_default(struct contract_template *t, enum setting_kind kind, cons
     return template_settings_put(&t->defaults, s, reterr);
 }
 
+/* What follows a mark in a comment, up to one of the characters `ends`; NULL without the mark. */
+static const char *text_after(const char *comment, const char *mark, const char *ends,
+                              struct arena *a)
+{
+    const char *at = strstr(comment, mark);
+    if (at == NULL) {
+        return NULL;
+    }
+    at += strlen(mark);
+    return arena_printf(a, "%.*s", (int)strcspn(at, ends), at);
+}
+
 /* A role that a later version adds must not go to the sample's party when older settings omit it.
  * Its comment names an earlier role, whose party then has both. */
 static const char *stand_in_of(const struct contract_template *t, const char *comment)
 {
-    static const char MARK[] = "if omitted: ";
-    const char *mark = strstr(comment, MARK);
-    if (mark == NULL) {
-        return NULL;
-    }
-    const char *role = mark + strlen(MARK);
-    role = arena_printf(t->arena, "%.*s", (int)strcspn(role, " .,;\r\n"), role);
-    return template_settings_find(&t->defaults, SETTING_PARTY, role) != NULL ? role : NULL;
+    const char *role = text_after(comment, "if omitted: ", " .,;\r\n", t->arena);
+    const bool is_known =
+        role != NULL && template_settings_find(&t->defaults, SETTING_PARTY, role) != NULL;
+    return is_known ? role : NULL;
 }
 
 static err add_declarations(struct contract_template *t, const struct source_tokens *k,
@@ -202,6 +210,7 @@ static err add_declarations(struct contract_template *t, const struct source_tok
     for (size_t i = 0; i < p->term_count; i++) {
         if (template_term_setting(p, p->terms[i], t->arena, &s)) {
             describe(k, p->terms[i]->token, t->arena, &s);
+            s.upgraded = text_after(s.comment, "if upgraded: ", ";\r\n", t->arena);
             TRY(template_settings_put(&t->defaults, s, reterr));
         }
     }

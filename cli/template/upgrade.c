@@ -151,6 +151,28 @@ err template_inherit_settings(const struct contract_template *t,
     return err_ok();
 }
 
+/* Whether a version lacks a term whose default would change what that version did. */
+static bool predates(const struct origin *origin, const struct template_setting *preset)
+{
+    return preset->upgraded != NULL &&
+           template_settings_find(&origin->values, preset->kind, preset->name) == NULL;
+}
+
+/* Gives such terms the template's value for upgrades. It is an ordinary setting from then on, so
+ * the header records it, and later upgrades keep it. */
+static err add_upgrade_values(const struct planner *p, struct origin *origin)
+{
+    for (size_t i = 0; i < p->t->defaults.count; i++) {
+        const struct template_setting *preset = &p->t->defaults.list[i];
+        if (predates(origin, preset)) {
+            TRY(template_settings_put(
+                &origin->settings,
+                setting_of(preset->kind, preset->name, preset->upgraded, p->t->arena), p->why));
+        }
+    }
+    return err_ok();
+}
+
 static err read_origin(const struct planner *p, const struct deployed_version *v,
                        struct origin *ret)
 {
@@ -176,7 +198,7 @@ static err read_origin(const struct planner *p, const struct deployed_version *v
     ret->values = old.defaults;
     ret->same_template = strcmp(header.hash, template_identity(&t->source, t->arena)) == 0;
     template_close(&old);
-    return e;
+    return failed(e) ? e : add_upgrade_values(p, ret);
 }
 
 /* The same for a version that is only compared. If it is not from this template, it has none. */
@@ -292,6 +314,21 @@ static err note_overridden(const struct planner *p, const struct deployed_versio
 
 /* ---- the plan ---- */
 
+static void note_withheld(const struct planner *p, const struct origin *base,
+                          struct upgrade_step *step)
+{
+    struct arena *a = p->t->arena;
+    for (size_t i = 0; i < p->t->defaults.count; i++) {
+        const struct template_setting *preset = &p->t->defaults.list[i];
+        if (predates(base, preset) &&
+            template_settings_find(&p->changes, preset->kind, preset->name) == NULL) {
+            struct withheld_default *w = arena_new(a, 1, sizeof *w);
+            *w = (struct withheld_default){step->withheld, preset};
+            step->withheld = w;
+        }
+    }
+}
+
 /* The version whose settings a step on this day continues. */
 static const struct deployed_version *base_of(const struct planner *p, int32_t day)
 {
@@ -314,6 +351,7 @@ static err plan_step(const struct planner *p, const struct upgrade_step *previou
     TRY(read_origin(p, base, &origin));
     step->based_on = base->number;
     step->settings = origin.settings;
+    note_withheld(p, &origin, step);
     if (base->effective > h->today && follows_newer(h, base)) {
         TRY(catch_up(p, base, previous, &step->settings));
     }
@@ -367,6 +405,7 @@ static err plan_steps(const struct planner *p, struct upgrade_step **ret)
         bool needed = false;
         step->effective = day;
         step->overridden = "";
+        step->withheld = NULL;
         TRY(plan_step(p, previous, step, &needed));
         if (needed) {
             previous = *ret = step;

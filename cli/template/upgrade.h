@@ -36,12 +36,19 @@ struct upgrade_request {
     bool even_unchanged; /* a new date gets a version anyway; a plan without a step fails */
 };
 
+/* A new term that gets the template's value for upgrades, because the request does not set it. */
+struct withheld_default {
+    const struct withheld_default *next;
+    const struct template_setting *term; /* the template's default */
+};
+
 struct upgrade_step {
     struct upgrade_step *next;
     int32_t effective;
     int64_t based_on; /* the version whose settings it continues */
     struct template_settings settings;
     const char *overridden; /* "terms.vat, parties.payer": pending changes that are lost; or "" */
+    const struct withheld_default *withheld;
 };
 
 struct upgrade_plan {

@@ -117,6 +117,7 @@ def upgraded(bench):
     c = DayCommunity(bench, "test.upgraded", released=True)
     truth = generated(starts(JUNE[0]) + starts(JUNE[1]) + starts(JUNE[2]))
     c.load(only(truth, lambda start, _: start < starts(JUNE[1])[48]))
+    c.terms["readings_by"] = "day"
     bench.run("proposal", "new", "upgrades", "community", "--repair", f"--effective={JUNE[1]}",
               "--settings", c.settings())
     truth[starts(JUNE[0])[40], "flat"] += 1000

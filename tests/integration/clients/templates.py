@@ -124,6 +124,18 @@ def moved_tests(bench):
           "moving a template's tests causes no upgrade")
 
 
+def new_term(bench):
+    released = f"{harness.ROOT}/contracts/released/0.4/community.rules"
+    bench.run("contract", "deploy", new(bench, released, "new.term", effective="2024-01-01"))
+    _, numbers = upgrade(bench, "community")
+    origin, _ = show(bench, *numbers)
+    check({"key": "terms.readings_by", "value": "quarter_hour"} in origin["settings"],
+          "a new term gets the template's value for upgrades")
+    equal((origin["status"], origin["policy"]), ("verified", "template"), "which voters can verify")
+    vote(bench, *numbers)
+    equal(upgrade(bench, "community"), (["current"], []), "and which is proposed only once")
+
+
 def main(bench, _options):
     bench.up()
     community(bench)
@@ -131,6 +143,7 @@ def main(bench, _options):
     bench.raise_level()
     batches(bench)
     moved_tests(bench)
+    new_term(bench)
 
 
 if __name__ == "__main__":
