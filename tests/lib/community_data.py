@@ -14,6 +14,7 @@ from harness import check
 CONTRACT = "solar.roquefort"
 ZONE = zoneinfo.ZoneInfo("Europe/Berlin")
 CONSUMERS, PRODUCERS = 28, 6
+FIRST_DAY = "2022-10-01"
 
 
 def points_of(consumers, producers):
@@ -65,8 +66,16 @@ def largest_remainder(total, weights):
     return shares
 
 
-def rows(bench, place):
-    return bench.lines("rows", CONTRACT, place, profile=bench.role("enedis"))
+def mwh(text):
+    amount, _, unit = text.partition(" ")
+    assert unit == "Wh", text
+    whole, _, part = amount.partition(".")
+    assert len(part) == 3, text
+    return int(whole) * 1000 + int(part)
+
+
+def rows(bench, place, contract=CONTRACT):
+    return bench.lines("rows", contract, place, profile=bench.role("enedis"))
 
 
 def admit_all(bench, folder, names=tuple(POINTS)):
@@ -80,10 +89,27 @@ def admit_all(bench, folder, names=tuple(POINTS)):
               profile=bench.role("pmo.roquefort"))
 
 
-def import_command(bench, path, rate=0, names=tuple(POINTS)):
+def deploy_community(bench, contract, names=tuple(POINTS), **terms):
+    """The template `community` of the lab's command, with a member for each meter."""
+    stem = os.path.join(bench.folder, contract)
+    settings = {"name": contract, "effective": FIRST_DAY} | ({"terms": terms} if terms else {})
+    with open(f"{stem}.yaml", "w", encoding="utf-8") as f:
+        json.dump(settings, f)
+    bench.run("contract", "new", "community", f"--settings={stem}.yaml", f"--out={stem}.rules")
+    bench.run("contract", "deploy", f"{stem}.rules")
+    with open(f"{stem}.jsonl", "w", encoding="utf-8") as f:
+        for name in names:
+            price = {"price": "0.10 EUR/kWh"} if name[0] == "p" else {}
+            print(json.dumps({"contract": contract, "action": "admit",
+                              "args": {"owner": f"{name}.owner", "meter": name, **price}}), file=f)
+    bench.run("submit", "--events", f"{stem}.jsonl", "--as", "pmo.roquefort",
+              profile=bench.role("pmo.roquefort"))
+
+
+def import_command(bench, path, rate=0, names=tuple(POINTS), contract=CONTRACT):
     there = {name for _, values in read_wide(path) for name in values}
     late = [name for name in names if name not in there]  # they join after the days of this file
-    return [bench.cli, "import", "readings", path, "--contract", CONTRACT, "--as", "enedis",
+    return [bench.cli, "import", "readings", path, "--contract", contract, "--as", "enedis",
             "--json", "--profile", bench.role("enedis"), *(["--rate", str(rate)] if rate else []),
             *(f"--without={name}" for name in late)]
 

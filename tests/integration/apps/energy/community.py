@@ -7,11 +7,12 @@ runs; the result must be the same, byte for byte.
 import datetime
 import json
 import os
+import subprocess
 
 import harness
-from community_data import (CONTRACT, ZONE, admit_all, generate, largest_remainder, read_wide, rows,
-                            run_import)
-from harness import check
+from community_data import (CONTRACT, ZONE, admit_all, deploy_community, generate, import_command,
+                            largest_remainder, mwh, read_wide, rows, run_import)
+from harness import check, equal
 
 
 def settle(path):
@@ -55,14 +56,6 @@ def expected_of_vector(path):
     return vector, months
 
 
-def mwh(text):
-    amount, _, unit = text.partition(" ")
-    assert unit == "Wh", text
-    whole, _, part = amount.partition(".")
-    assert len(part) == 3, text
-    return int(whole) * 1000 + int(part)
-
-
 def recorded(bench):
     """What the ledger says, in the shape of settle()."""
     months = {}
@@ -104,6 +97,25 @@ def dump(bench):
     return json.dumps(state, sort_keys=True)
 
 
+def by_day(bench, path, vector):
+    """The template `community`, with its default settings, must give the same shares."""
+    name = "solar.days"
+    deploy_community(bench, name)
+    done = subprocess.run(import_command(bench, path, contract=name), capture_output=True,
+                          text=True, check=False)
+    check(done.returncode == 0,
+          f"`community` imports the file {done.stderr[-2000:] if done.returncode else ''}")
+    equal(rows(bench, "interval", name), [], "as days, without a row for a quarter-hour")
+    got = {(row["key"][0][:7], row["key"][1]): (mwh(row["row"]["energy"]), mwh(row["row"]["local"]))
+           for row in rows(bench, "monthly", name)}
+    want = {(month, meter): (sums["in"], sums[local])
+            for month, sides in vector["months"].items()
+            for side, local in (("consumers", "q"), ("producers", "used"))
+            for meter, sums in sides[side].items()}
+    equal(*({key: sums for key, sums in one.items() if any(sums)} for one in (got, want)),
+          f"all {len(want)} monthly readings and shares are exact")
+
+
 def main(bench, args):
     """Import a community, compare every total, on 3, 5 or 7 nodes, with or without faults."""
     vector = None
@@ -139,6 +151,8 @@ def main(bench, args):
     again, _ = run_import(bench, path, False)
     check(again["skipped"] == slots and again["accepted"] == 0, "a second import changes nothing")
     check(dump(bench) == before, "the state is the same after it")
+    if vector:
+        by_day(bench, path, vector)
     if args.dump:
         with open(args.dump, "w", encoding="utf-8") as f:
             f.write(before)
