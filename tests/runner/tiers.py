@@ -84,6 +84,7 @@ FULL_ONLY = [
     "rules_matrix",                           # builds with other compilers
     "office_nodes_*",                         # CI runs the bank files with `office_energy`
     "office_energy_upgrade",                  # CI runs a story on this release
+    "community_upgrade",                      # CI upgrades the contract in `templates`
     "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "office_retention_run",                   # CI runs the command in `office_retention`
@@ -107,7 +108,7 @@ MONTHS_AHEAD = 15
 APPLICATIONS = [
     # applications
     "bank*", "bills", "bridge", "care", "collective", "community_3", "community_year",
-    "member_dates", "community_books", "community_prices",
+    "member_dates", "community_books", "community_prices", "community_upgrade",
     "import_files", "list_import", "manager_input", "own_community", "residents", "seller",
     "handover", "operator_figures", "pending_versions",
     "producer_sales",

@@ -7,6 +7,7 @@ scripts += {
   'community_books': [files('community_books.py'), []],
   'community_faults': [files('community.py'), ['--nodes', '3', '--days', '20', '--faults']],
   'community_prices': [files('community_prices.py'), []],
+  'community_upgrade': [files('community_upgrade.py'), []],
   'community_year': [files('community_year.py'), []],
   'demo_energy': [files('demo_energy.py'), []],
   'demo_energy_day': [files('demo_energy.py'), ['--data', 'day']],
