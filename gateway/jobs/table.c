@@ -85,6 +85,9 @@ static const struct job JOBS[] = {
         {"zone", JOB_TEXT, 0},
         {"meter-id", JOB_TEXT, 0},
         {"shares", JOB_WORD, 0},
+        {"allocation-files", JOB_TEXT, JOB_MANY}, /* only compared with the uploads' names */
+        {"rest-files", JOB_TEXT, JOB_MANY},
+        {"consumption", JOB_WORD, 0},
         {"plausible", JOB_FLAG, 0},
         {"without", JOB_TEXT, JOB_MANY},
         {"leave-out", JOB_TEXT, JOB_MANY},
@@ -100,6 +103,22 @@ static const struct job JOBS[] = {
         {"withdraw-key", JOB_WORD, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
         {"arg", JOB_TEXT, JOB_MANY},
+    }},
+    {"import-prices", JOB_MANAGERS, "community import prices --json --out out/requests.jsonl", {
+        {"prices", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
+        {"contract", JOB_WORD, JOB_NEEDED},
+        {"points", JOB_FILE, 0},
+        {"schedule", JOB_TEXT, 0},
+        {"from", JOB_WORD, 0},
+        {"through", JOB_WORD, 0},
+        {"reason", JOB_TEXT, 0},
+        {"unit", JOB_TEXT, 0},
+        {"column", JOB_TEXT, 0},
+        {"zone", JOB_TEXT, 0},
+        {"stamped", JOB_WORD, 0},
+        {"step", JOB_WORD, 0},
+        {"dates", JOB_WORD, 0},
+        {"decimal", JOB_WORD, 0},
     }},
     {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
@@ -260,6 +279,21 @@ static const struct job JOBS[] = {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"strict", JOB_FLAG, 0},
+    }},
+    {"community-settle", JOB_MANAGERS, "community settle --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"as", JOB_PARTY, 0},
+        {"from", JOB_WORD, 0},
+        {"through", JOB_WORD, 0},
+    }},
+    {"community-keys", JOB_MANAGERS, "community write-keys --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"points", JOB_FILE, JOB_NEEDED | JOB_STORED},
+        {"layout", JOB_WORD, 0}, /* a delivered one; or upload one under the role of that name */
+        {"layout", JOB_FILE, 0},
+        {"operation", JOB_WORD, 0},
+        {"allow-gaps", JOB_FLAG, 0},
     }},
 };
 /* clang-format on */
