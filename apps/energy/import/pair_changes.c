@@ -163,6 +163,7 @@ static void list_row(struct planner *p, const struct pair_row *row)
         find_fault(&p->import->findings, &row->at, bytes_text(row->producer),
                    "no producer has this meter number or member number in that month or later; "
                    "import the member list first, or give the meter mapping with --points");
+        findings_suggest(&p->import->findings, "points", NULL);
     } else if (by_number > 0 && by_owner > 0 && found > 1) {
         find_fault(&p->import->findings, &row->at, bytes_text(row->producer),
                    "this is both a meter number and a member number; write the party's name");

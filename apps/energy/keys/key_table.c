@@ -75,6 +75,7 @@ static void add_columns(const struct key_request *r, struct key_table *t)
             find_fault(r->findings, NULL, bytes_text(point->name),
                        "this meter takes part in the month, and the list lacks its number; give a "
                        "list that has it with --points");
+            findings_suggest(r->findings, "points", NULL);
         }
     }
 }
