@@ -1,6 +1,6 @@
 // A manager sets up her community and reaches bills, a debit file and booked payments: in German,
 // under strict reads and with her key alone. --data FILE takes October 2022 from a table with the
-// columns ts (Unix seconds), cNN and pNN (Wh).
+// columns ts (Unix seconds), cNN and pNN (Wh). --only de or --only fr runs one of its two stories.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { unzipSync } from "fflate";
 import { expect } from "./expect.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
+import { lyon } from "./own_community_lyon.mjs";
 import { play } from "./stage.mjs";
 
 const [NAME, ZONE] = ["sonnental", "Europe/Vienna"];
@@ -208,9 +209,8 @@ async function importReadings(stage, page, slots) {
 
   await page.upload("community.files", meterFile(stage, "Rest.csv", slots.slice(4)));
   await page.press("community.record");
-  const meters = new Set(slots.flatMap(([, all]) => Object.keys(all))).size;
-  const events = 1 + 5 + 1 + Math.ceil(meters / 6); // the day; steps to share, queue and price it
-  await page.sees("community.recorded", { count: events, all: events });
+  await page.sees(/Erfasst: (\d+) von \1\./);
+  await page.sees(new RegExp(`^${page.t("community.fresh")}\\s*8$`));
   stage.ok("columns and answers are confirmed once, and the operator's allocation is compared");
 }
 
@@ -455,14 +455,20 @@ async function ownPresentation(stage, page) {
   stage.ok("the contract has its template's translations, and a local file overrides them");
 }
 
+async function sonnental(stage) {
+  const slots = october(stage.options.data);
+  const page = await stage.visit(GERMAN);
+  await approve(stage, page, await apply(stage, page));
+  const later = stage.options.data ? [] : [nextMonth, household, quarter, corrections];
+  for (const step of [admit, importReadings, bill, book, ...later, ownPresentation])
+    await step(stage, page, slots);
+  await page.context().close();
+}
+
 await play(
   async (stage) => {
-    const slots = october(stage.options.data);
-    const page = await stage.visit(GERMAN);
-    await approve(stage, page, await apply(stage, page));
-    const later = stage.options.data ? [] : [nextMonth, household, quarter, corrections];
-    for (const step of [admit, importReadings, bill, book, ...later, ownPresentation])
-      await step(stage, page, slots);
+    for (const [language, story] of Object.entries({ de: sonnental, fr: lyon }))
+      if ((stage.options.only ?? language) === language) await story(stage);
   },
-  { options: { data: { type: "string" } } },
+  { options: { data: { type: "string" }, only: { type: "string" } } },
 );

@@ -4,6 +4,7 @@ import { Form } from "../forms/form";
 import { euros } from "../my/bills";
 import { save } from "../shell/controls";
 import type { Work } from "../shell/desk";
+import * as format from "../shell/format";
 import { Card, Facts, Figure, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
@@ -14,7 +15,7 @@ import { earlier, todayIn } from "./calendar";
 import type { Community } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Letters } from "./letters";
-import { Fold, Person, Said, shortDay, useList } from "./parts";
+import { Fold, kwh, Person, Said, shortDay, useList } from "./parts";
 import { type Range, RangeForm, rangeText } from "./range";
 import { Vat, type VatTotal } from "./vat";
 
@@ -27,6 +28,12 @@ interface OpenAmount {
   deposit_cents: number;
 }
 
+/** A producer's own sales at one VAT rate. */
+type ProducerTotal = { party: string; name: string; vat_pct: string } & Record<
+  "mwh" | "energy_cents" | "excise_cents" | "vat_cents" | "gross_cents",
+  number
+>;
+
 /** docs/reference/books.md. */
 interface Report {
   today: string;
@@ -35,6 +42,7 @@ interface Report {
   closed_through: string | null;
   parties: OpenAmount[];
   vat: VatTotal[];
+  producers?: ProducerTotal[];
   account_names: Record<string, string>;
   bank: Record<"opening_cents" | "in_cents" | "out_cents" | "closing_cents", number>;
 }
@@ -102,6 +110,37 @@ function OpenAmounts({ report }: { report: Report }) {
           ...(hasDeposits ? [column("community.books.deposits", deposit)] : []),
         ]}
       />
+    </Card>
+  );
+}
+
+function ProducerSales({ rows }: { rows: ProducerTotal[] }) {
+  if (rows.length === 0) return null;
+  const column = (head: Word, field: keyof ProducerTotal & `${string}_cents`) => ({
+    head: t(head),
+    cell: (one: ProducerTotal) => euros(one[field]),
+    figures: true,
+  });
+  return (
+    <Card title={t("community.sales")}>
+      <Table
+        caption={t("community.sales")}
+        rows={rows}
+        columns={[
+          { head: t("community.producer"), cell: (one) => <Person {...one} /> },
+          {
+            head: t("community.sales.rate"),
+            cell: (one) => `${format.number(one.vat_pct)}\u00a0%`,
+            figures: true,
+          },
+          { head: t("community.energy"), cell: (one) => kwh(one.mwh), figures: true },
+          column("community.sales.net", "energy_cents"),
+          column("my.line.excise", "excise_cents"),
+          column("community.vat.title", "vat_cents"),
+          column("community.sales.gross", "gross_cents"),
+        ]}
+      />
+      <p class="hint">{t("community.sales.help")}</p>
     </Card>
   );
 }
@@ -186,6 +225,7 @@ export function Books({ of }: { of: Community }) {
                 {of.closesBooks && <Closing of={of} report={report} onDone={load.again} />}
               </Card>
               <Vat of={of} totals={report.vat} from={report.from} to={report.to} />
+              <ProducerSales rows={report.producers ?? []} />
               <OpenAmounts report={report} />
               <BankMovement bank={report.bank} />
             </>

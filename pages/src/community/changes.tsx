@@ -1,25 +1,54 @@
-/** What a member list changes in recorded days, prices, VAT rates and opening balances. */
+/** What a member list changes in recorded days, keys, prices, taxes, numbers and opening balances. */
 import { Amount } from "concordat";
+import { percentText } from "../my/allocation";
 import { type Event, insist } from "../outbox/requests";
-import * as format from "../shell/format";
 import { Table } from "../shell/layout";
 import { t } from "../shell/words";
-import { balanceText, shortDay, withName } from "./parts";
+import { balanceText, NOTHING, shortDay, withName } from "./parts";
+import { perKwh } from "./price-text";
+import { TERM_EVENTS } from "./term-events";
 
 /** The events that record an amount of the list, with the field of their change. */
 export const AMOUNT_EVENTS: Record<string, Change["field"]> = {
   set_meter_price: "consumer_price",
   adjust: "opening_balance",
 };
-export const LIST_EVENTS = ["admit", "leave", "correct_price", ...Object.keys(AMOUNT_EVENTS)];
+export const METER_EVENTS = ["admit", "leave", "correct_price"];
+export const LIST_EVENTS = [
+  ...METER_EVENTS,
+  ...Object.keys(AMOUNT_EVENTS),
+  ...TERM_EVENTS,
+  "settle_day",
+];
+
+const asItIs = (value: string) => value;
+
+/** The fields that `TERM_EVENTS` change, each with the text of its value. */
+const TERM_FIELDS = {
+  share: (value: string) => percentText(new Amount(value)),
+  rank: asItIs,
+  rounds: asItIs,
+  key: shortDay,
+  vat_exemption: asItIs,
+  excise: perKwh,
+  schedule: asItIs,
+  markup: perKwh,
+  lowest_price: perKwh,
+  highest_price: perKwh,
+  invoice_prefix: asItIs,
+  first_number: asItIs,
+};
+type TermField = keyof typeof TERM_FIELDS;
+
+const isTermField = (field: string): field is TermField => field in TERM_FIELDS;
 
 type Days = { first?: string; last?: string };
 type Value = Days[] | string | null;
 export interface Change {
-  /** For an opening balance, the member. */
+  /** The member for an opening balance and invoice numbers; the contract for rounds and a key. */
   meter: string;
   number?: string;
-  field: "days" | "price" | "vat_rate" | "consumer_price" | "opening_balance";
+  field: "days" | "price" | "vat_rate" | "consumer_price" | "opening_balance" | TermField;
   old: Value;
   new: Value;
   since?: string;
@@ -28,7 +57,7 @@ export interface Change {
 }
 
 export type ListArgs = { meter: string } & Partial<
-  Record<"who" | "price" | "since" | "day" | "kind" | "amount", string>
+  Record<"who" | "price" | "vat_rate" | "since" | "day" | "kind" | "amount", string>
 >;
 
 function describes(change: Change, { action, args }: Event<ListArgs>): boolean {
@@ -50,10 +79,16 @@ export function checkAmounts(changes: Change[], events: Event<ListArgs>[]): void
   }
 }
 
-/** Without the zeros at its end, but with cents. */
-export function perKwh(price: Amount): string {
-  const fraction = /\.(\d*?)0* /.exec(`${price}`)?.[1] ?? "";
-  return format.amount(price, { decimals: Math.max(fraction.length, 2) });
+/** Whether the change follows from one of `METER_EVENTS`. */
+export function describesMeter({ field }: Change): boolean {
+  return !isTermField(field) && !Object.values(AMOUNT_EVENTS).includes(field);
+}
+
+/** The first day on which the changes may alter an invoice: "" for the start, undefined for none. */
+export function firstDayBilled(changes: Change[]): string | undefined {
+  const unbilled = ["opening_balance", "invoice_prefix", "first_number"];
+  const billed = changes.filter(({ field }) => !unbilled.includes(field));
+  return billed.map(({ since }) => since ?? "").sort()[0];
 }
 
 export function consumerPriceText(own: Amount | undefined): string {
@@ -68,14 +103,18 @@ function daysText({ first, last }: Days): string {
   return `${firstDay(first)} – ${last ? shortDay(last) : t("community.change.open")}`;
 }
 
-function rateText(rate: string | null): string {
+export function rateText(rate: string | null): string {
   if (rate === null) return t("community.change.default");
   if (rate === "reverse_charge") return t("community.change.reverse");
-  return format.amount(new Amount(rate));
+  return percentText(new Amount(rate));
 }
 
 function valueText({ field }: Change, value: Value): string {
   if (Array.isArray(value)) return value.map(daysText).join("; ") || t("community.change.none");
+  if (isTermField(field)) {
+    const text = value === null ? NOTHING : TERM_FIELDS[field](value);
+    return t(`community.value.${field}`, { value: text });
+  }
   if (field === "vat_rate") return t("community.change.vat", { rate: rateText(value) });
   if (field === "consumer_price") return consumerPriceText(value ? new Amount(value) : undefined);
   if (field === "opening_balance") {
@@ -90,13 +129,15 @@ function oldText(change: Change): string {
 }
 
 export function Changes({ changes }: { changes: Change[] }) {
-  if (changes.length === 0) return null;
+  // `TermEvents` shows these values too, so a first one is left out here.
+  const rows = changes.filter(({ field, old }) => !isTermField(field) || old !== null);
+  if (rows.length === 0) return null;
   const meterOf = ({ meter, number = "" }: Change) => `${withName(meter)} ${number}`;
   return (
     <>
       <Table
         caption={t("community.change.table")}
-        rows={changes}
+        rows={rows}
         columns={[
           { head: t("community.member"), cell: meterOf },
           { head: t("community.change.old"), cell: oldText },

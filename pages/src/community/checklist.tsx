@@ -20,12 +20,15 @@ type Issued = { who?: string; payer?: string; due: string };
 
 /** What the parties that were billed in the period owe today. */
 async function debtsOf(of: Community, period: string) {
-  const [documents, orders, reminders] = await Promise.all([
-    rowsOf<Issued>(of, "document", [`${monthsOfPeriod(period)[0]}-01`]),
+  const first = [`${monthsOfPeriod(period)[0]}-01`];
+  const [own, sales, orders, reminders] = await Promise.all([
+    rowsOf<Issued>(of, "document", first),
+    of.hasKeys ? rowsOf<Issued>(of, "sale_document", first) : [],
     rowsOf<{ who: string; amount: Amount }>(of, "bank_asked"),
     rowsOf<{ who: string; pay_by: string }>(of, "reminder"),
   ]);
   const today = todayIn(of);
+  const documents = [...own, ...sales].sort((a, b) => a.due.localeCompare(b.due));
   const dueBy = new Map(documents.map((one) => [`${one.who ?? one.payer}`, one.due]));
   const asked = new Map(orders.map(({ who, amount }) => [who, amount]));
   const reminded = new Set(reminders.filter((one) => one.pay_by >= today).map(({ who }) => who));

@@ -15,11 +15,13 @@ export interface Community {
   /** Signs the readings, and alone sees them all. */
   grid: string;
   zone: string;
-  /** The community sells, not each producer. */
+  /** The template `community`, which keeps all accounts; else `solar`. */
   isSeller?: boolean;
   /** Version 2 of the template: also meter prices, correctable VAT rates and VAT refunds. */
   hasAdjustments?: boolean;
   hasDeposits?: boolean;
+  /** Version 3: keys, producers as sellers, prices by time, and days that wait to be settled. */
+  hasKeys?: boolean;
   closesBooks?: boolean;
 }
 
@@ -50,6 +52,7 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
         isSeller: isSeller(schema),
         hasAdjustments: declares(schema.events, ["adjust"]),
         hasDeposits: declares(schema.events, ["set_deposit"]),
+        hasKeys: declares(schema.events, ["set_key"]),
         closesBooks: declares(schema.events, ["close_books"]),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
@@ -141,6 +144,16 @@ export async function accountHoldersOf(c: Community): Promise<string[]> {
   const [members, { supplier }] = await Promise.all([membersOf(c), rolesOf(c)]);
   const owners = ownersOf(members).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   return [...new Set([...owners, ...(supplier ? [supplier] : [])])];
+}
+
+/** Of rows in the order of their days: the one that applies on a day, if any, and the later ones. */
+export function applyingFrom<T extends { since: string }>(rows: T[], day: string): T[] {
+  return rows.slice(
+    Math.max(
+      rows.findLastIndex(({ since }) => since <= day),
+      0,
+    ),
+  );
 }
 
 export function metersOf(members: Member[]): string[] {

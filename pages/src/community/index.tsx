@@ -21,13 +21,16 @@ import { Ordering } from "./orders";
 import { Origin } from "./origin";
 import { PeopleField, restoreList, useList } from "./parts";
 import { Readings } from "./readings";
+import { Schedules } from "./schedules";
 import { Statements } from "./statements";
 
 function tabsOf(of: Community | undefined) {
   const isManager = visit().party === of?.organiser;
   return [
     ...(["month", "import"] as const),
-    ...(isManager ? (["members", "bank"] as const) : []),
+    ...(isManager ? (["members"] as const) : []),
+    ...(isManager && of?.hasKeys ? (["prices"] as const) : []),
+    ...(isManager ? (["bank"] as const) : []),
     ...(isManager && of?.isSeller ? (["books", "adjustments"] as const) : []),
     ...(of?.isSeller ? [] : (["origin"] as const)),
   ];
@@ -89,6 +92,7 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
         {tab === "month" && <Month of={of} month={month} />}
         {tab === "import" && <Readings of={of} />}
         {tab === "members" && <Members of={of} />}
+        {tab === "prices" && <Schedules of={of} />}
         {tab === "bank" && <Bank of={of} />}
         {tab === "books" && <Books of={of} />}
         {tab === "adjustments" && <Adjustments of={of} />}

@@ -1,4 +1,4 @@
-/** The documents of a community that sells: to print, to e-mail and for the accountant. */
+/** The documents of the template `community`, also the producers': to print, to e-mail and for the accountant. */
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
 import { type Bill, euros } from "../my/bills";
@@ -10,7 +10,7 @@ import { Badge, Notice, Table } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { t, UserError, type Word } from "../shell/words";
 import { runAndSeal } from "./job";
-import { Person, Said, shortDay } from "./parts";
+import { Person, Said, shortDay, withName } from "./parts";
 
 /** Keeps a job's response within the gateway's limit. */
 const MEMBERS_PER_JOB = 50;
@@ -87,15 +87,68 @@ async function saveOne(order: Order, party: string, stem: string | undefined): P
   save(file.name, file.content);
 }
 
+/** Each selling producer's overview, with copies of her invoices. */
+function ProducerFiles({ bills, order }: { bills: Bill[]; order: Order }) {
+  const rows = bills.flatMap(({ party, name, sales }) => (sales ? { party, name, ...sales } : []));
+  if (rows.length === 0) return null;
+  return (
+    <>
+      <h3>{t("community.sales")}</h3>
+      <Table
+        caption={t("community.sales")}
+        rows={rows}
+        columns={[
+          { head: t("community.producer"), cell: (row) => <Person {...row} /> },
+          {
+            head: t("community.sales.gross"),
+            cell: (row) => euros(row.gross_cents),
+            figures: true,
+          },
+          {
+            head: t("community.sales.payout"),
+            cell: (row) => euros(row.payout_cents),
+            figures: true,
+          },
+          {
+            head: t("community.sales.file"),
+            cell: ({ party, file }) => (
+              <Action label={t("community.sales.pdf")} run={() => saveOne(order, party, file)} />
+            ),
+          },
+        ]}
+      />
+    </>
+  );
+}
+
 export function Invoices(props: { work: Work; order: Order; onReissued(): Promise<void> }) {
   const { work, order } = props;
   const { month, draft } = order.options ?? {};
-  const rows = linesOf(work.output)
-    .map((line): Bill => JSON.parse(line))
-    .flatMap(({ party, name, bought, sold }) => [
-      ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
-      ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
-    ]);
+  const bills = linesOf(work.output).map((line): Bill => JSON.parse(line));
+  // A producer gets her overview with the copies, even if she has no document of her own.
+  const copies = bills.flatMap(({ party, sales }) =>
+    (sales?.documents ?? []).map(({ issued }) => ({ party, issued })),
+  );
+  const rows = bills.flatMap(({ party, name, bought, sold }) => [
+    ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
+    ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
+  ]);
+  const sellerColumn = {
+    head: t("community.bills.seller"),
+    cell: ({ seller }: (typeof rows)[0]) =>
+      seller ? withName(seller) : t("community.bills.community"),
+  };
+  const payableColumn = {
+    head: t("community.bills.payable"),
+    cell: ({ settled_with: number, payable_cents: cents = 0 }: (typeof rows)[0]) =>
+      number ? (
+        <small>{t("community.bills.with", { number })}</small>
+      ) : (
+        cents > 0 && <b>{euros(cents)}</b>
+      ),
+    figures: true,
+  };
+  const hasSellers = rows.some(({ seller }) => seller);
   async function reissue(party: string): Promise<void> {
     await filesFor("bills", { ...order, options: { ...order.options, reissue: "true" } }, [party]);
     await props.onReissued();
@@ -111,7 +164,7 @@ export function Invoices(props: { work: Work; order: Order; onReissued(): Promis
       {rows.some(({ archive }) => archive?.outdated) && (
         <Notice tone="warn">{t("archive.outdated")}</Notice>
       )}
-      {!draft && <Mailing order={order} documents={rows} />}
+      {!draft && <Mailing order={order} documents={[...rows, ...copies]} />}
       <div class="buttons">
         {work.files
           .toSorted((a, b) => a.name.localeCompare(b.name))
@@ -126,11 +179,13 @@ export function Invoices(props: { work: Work; order: Order; onReissued(): Promis
         rows={rows}
         columns={[
           { head: t("community.member"), cell: (row) => <Person {...row} /> },
+          ...(hasSellers ? [sellerColumn] : []),
           {
             head: t("community.pay_by"),
             cell: ({ due, cents }) => due && cents > 0 && shortDay(due),
           },
           { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
+          ...(hasSellers && !draft ? [payableColumn] : []),
           {
             head: t("community.bill"),
             cell: ({ party, number, file, archive }) => (
@@ -150,6 +205,8 @@ export function Invoices(props: { work: Work; order: Order; onReissued(): Promis
           },
         ]}
       />
+      {hasSellers && <p class="hint">{t("community.bills.as_one")}</p>}
+      <ProducerFiles bills={bills} order={order} />
     </>
   );
 }

@@ -20,6 +20,9 @@ const FIELDS = {
     "consumption",
     "production",
     "allocation",
+    "rest",
+    "production-allocation",
+    "production-rest",
   ],
   statements: [
     "date",

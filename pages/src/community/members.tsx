@@ -1,8 +1,9 @@
 /** Who takes part, at which price and with which balance; joining and leaving. */
 
-import { Amount } from "concordat";
+import type { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
+import type { Price } from "../my/prices";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
 import { href } from "../shell/address";
@@ -19,15 +20,18 @@ import { language, t, UserError } from "../shell/words";
 import { addDays } from "../values/days";
 import { todayIn } from "./calendar";
 import {
-  AMOUNT_EVENTS,
   type Change,
   Changes,
   checkAmounts,
   consumerPriceText,
+  describesMeter,
+  firstDayBilled,
   LIST_EVENTS,
   type ListArgs,
-  perKwh,
+  METER_EVENTS,
+  rateText,
 } from "./changes";
+import { CloseAgain } from "./close-again";
 import {
   ALWAYS,
   balancesOf,
@@ -40,21 +44,24 @@ import {
   takesPart,
 } from "./contract";
 import { filesOf, runJob } from "./job";
+import { Keys } from "./keys";
 import { AdmitOne, SamePerson } from "./names";
 import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "./parts";
-import { Prices } from "./prices";
+import { type PriceRow, perKwh, timePriceText } from "./price-text";
+import { Prices, termsOf } from "./prices";
+import { Producers } from "./producers";
 import { Ambiguities } from "./questions";
+import { TermEvents } from "./term-events";
 import { Terms } from "./terms";
+import { Unsettled } from "./unsettled";
 
-/** A consumer's own price ends with a row that has none. */
-type Tariff = { meter: string; since: string; price?: Amount };
-type Listed = Member & { balance: Amount; tariffs: Tariff[] };
+type Listed = Member & { balance: Amount; tariffs: PriceRow[] };
 
 async function listOf(of: Community): Promise<Listed[]> {
   const [members, producers, consumers] = await Promise.all([
     membersOf(of),
-    rowsOf<Tariff>(of, "tariff"),
-    of.hasAdjustments ? rowsOf<Tariff>(of, "meter_price") : [],
+    rowsOf<PriceRow>(of, "tariff"),
+    of.hasAdjustments ? rowsOf<PriceRow>(of, "meter_price") : [],
   ]);
   const tariffs = { made: producers, used: consumers };
   members.sort((a, b) => a.owner.localeCompare(b.owner, "en", { numeric: true }));
@@ -68,12 +75,16 @@ async function listOf(of: Community): Promise<Listed[]> {
 }
 
 function priceOf({ side, price, tariffs }: Listed, today: string): string {
-  const now = tariffs.filter(({ since }) => since <= today).at(-1)?.price ?? price;
-  const text = (one?: Amount) => (side === "made" && one ? perKwh(one) : consumerPriceText(one));
+  const now = tariffs.filter(({ since }) => since <= today).at(-1) ?? { price };
+  function text(one: Price): string {
+    if (one.by_time) return timePriceText(one.by_time);
+    return side === "made" && one.price ? perKwh(one.price) : consumerPriceText(one.price);
+  }
+  const isOwn = ({ price, by_time }: Price) => Boolean(price ?? by_time);
   const later = tariffs
     .filter(({ since }) => since > today)
-    .map((one) => t("community.from", { what: text(one.price), day: shortDay(one.since) }));
-  return now || later.length > 0 ? [text(now), ...later].join("; ") : "";
+    .map((one) => t("community.from", { what: text(one), day: shortDay(one.since) }));
+  return isOwn(now) || later.length > 0 ? [text(now), ...later].join("; ") : "";
 }
 
 function presenceOf(member: Member, today: string): string {
@@ -148,13 +159,16 @@ async function droppedBy(of: Community, people: { party: string }[]): Promise<nu
 
 /** Each event is shown itself, unless the job describes the change to its meter. */
 function admissionsOf(changes: Change[], events: Event<ListArgs>[]): ListArgs[] {
-  const amountFields = Object.values(AMOUNT_EVENTS);
-  const described = new Set(
-    changes.filter(({ field }) => !amountFields.includes(field)).map(({ meter }) => meter),
-  );
+  const described = new Set(changes.filter(describesMeter).map(({ meter }) => meter));
   return events
-    .filter(({ action, args }) => !(action in AMOUNT_EVENTS) && !described.has(args.meter))
+    .filter(({ action, args }) => METER_EVENTS.includes(action) && !described.has(args.meter))
     .map(({ args }) => args);
+}
+
+/** A member or the contract counts only if none of its meters does; their names extend its own. */
+function countOf(changes: Change[], admitted: ListArgs[]): number {
+  const names = [...new Set([...changes, ...admitted].map(({ meter }) => meter))];
+  return names.filter((name) => !names.some((other) => other.startsWith(`${name}.`))).length;
 }
 
 function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
@@ -176,6 +190,10 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
     setAdmitted(true);
   }
   const side = ({ price }: ListArgs) => t(price ? "community.made" : "community.used");
+  const rateColumn = {
+    head: t("community.vat.title"),
+    cell: ({ vat_rate }: ListArgs) => vat_rate && rateText(vat_rate),
+  };
   return (
     <>
       <Ambiguities
@@ -200,8 +218,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
           }
           const changes = report.changes ?? [];
           const admitted = admissionsOf(changes, events);
-          const changed = new Set(changes.map(({ meter }) => meter));
-          for (const { meter } of admitted) changed.delete(meter);
+          const since = firstDayBilled(changes);
           return (
             <>
               {findings.length > 0 && (
@@ -210,7 +227,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
               <Notice tone="info" live="status">
                 <p>
                   {t("community.list.says", {
-                    fresh: admitted.length + changed.size,
+                    fresh: countOf(changes, admitted),
                     there: report.there,
                   })}
                 </p>
@@ -225,8 +242,9 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                     { head: t("community.does"), cell: side },
                     {
                       head: t("community.price"),
-                      cell: ({ price }) => price && perKwh(new Amount(price)),
+                      cell: ({ price }) => price && perKwh(price),
                     },
+                    ...(admitted.some(({ vat_rate }) => vat_rate) ? [rateColumn] : []),
                     {
                       head: t("community.first_day"),
                       cell: ({ since }) => since && shortDay(since),
@@ -234,6 +252,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                   ]}
                 />
               )}
+              <TermEvents events={events} />
               {events.length > 0 && (
                 <Recording
                   as={job.as}
@@ -242,7 +261,8 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                   onDone={finish}
                 />
               )}
-
+              {isAdmitted && <Unsettled of={of} />}
+              {isAdmitted && since !== undefined && <CloseAgain of={of} since={since} />}
               {hasNames && dropped > 0 && (
                 <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>
               )}
@@ -258,14 +278,17 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
 }
 
 /** The set-up command writes it, with headings in its country's language. */
-async function saveBlankList({ zone, isSeller }: Community): Promise<void> {
+async function saveBlankList(of: Community): Promise<void> {
+  const { zone, isSeller } = of;
+  const { seller } = (await termsOf(of)).terms;
   const country = { de: "AT", fr: "FR", en: "", nl: "" }[language()];
   const options = {
     name: "blank",
     effective: "2026-01-01",
     zone,
     vat: "0",
-    ...(isSeller ? { price: "0.1" } : { seller: "producers" }),
+    template: isSeller ? "community" : "solar",
+    ...(isSeller && seller !== "producers" ? { price: "0.1" } : { seller: "producers" }),
     ...(country && { country }),
   };
   const { files, messages } = await desk("community-new", { options });
@@ -330,6 +353,8 @@ export function Members({ of }: { of: Community }) {
           <Prices of={of} version={load.value} />
         </Card>
       )}
+      {of.hasKeys && members.length > 0 && <Keys of={of} members={members} onDone={load.again} />}
+      {of.hasKeys && <Producers of={of} members={members} onDone={load.again} />}
       <Card title={t("community.members")}>
         <Loaded load={load}>{(all) => <List of={of} members={all} />}</Loaded>
         {members.length > 0 && (

@@ -3,6 +3,8 @@
 import type { Amount } from "concordat";
 import { useMemo, useState } from "preact/hooks";
 import { Form } from "../forms/form";
+import { awaitsShares } from "../my/curves";
+import { monthsOfPeriod } from "../my/periods";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";
@@ -12,10 +14,12 @@ import { t } from "../shell/words";
 import { Bills } from "./bills";
 import { addMonths, todayIn } from "./calendar";
 import { Checklist } from "./checklist";
+import { Coefficients } from "./coefficients";
 import { type Community, membersOf, rowsOf, total } from "./contract";
 import { type Daily, Gaps, stripsOf } from "./gaps";
 import { Fold, shortDay, withName } from "./parts";
 import { ClosePeriod, dryRun, periodAround } from "./period";
+import { Unsettled, unsettledOf } from "./unsettled";
 
 interface Of {
   of: Community;
@@ -51,20 +55,21 @@ async function billingOf({ of, month }: Of) {
 
 async function stateOf({ of, month }: Of) {
   const isManager = visit().party === of.organiser;
-  const [members, daily, billing, around] = await Promise.all([
+  const [members, daily, billing, around, unsettled] = await Promise.all([
     membersOf(of),
     rowsOf<Daily>(of, "daily", [`${month}-01`]),
     isManager && !of.isSeller ? billingOf({ of, month }) : undefined,
     isManager && of.isSeller ? periodAround(of, month) : undefined,
+    unsettledOf(of),
   ]);
   const strips = stripsOf(of, month, members, daily);
   const missing = strips.reduce((sum, strip) => sum + strip.missing, 0);
-  return { members, daily, billing, around, isManager, strips, missing };
+  return { members, daily, billing, around, unsettled, isManager, strips, missing };
 }
 
 type State = Awaited<ReturnType<typeof stateOf>>;
 
-function Energy({ daily }: { daily: Daily[] }) {
+function Energy({ daily, isShared }: { daily: Daily[]; isShared: boolean }) {
   const sum = (side: string, field: "energy" | "local") => {
     const amounts = daily.filter((row) => row.side === side).map((row) => row[field]);
     return format.energy(total(amounts, daily[0]?.energy.unit ?? "Wh"));
@@ -73,13 +78,19 @@ function Energy({ daily }: { daily: Daily[] }) {
     <div class="grid">
       <Figure label={t("community.sum.made")} value={sum("made", "energy")} />
       <Figure label={t("community.sum.used")} value={sum("used", "energy")} />
-      <Figure label={t("community.sum.local")} value={sum("used", "local")} />
+      <Figure
+        label={t("community.sum.local")}
+        value={isShared ? sum("used", "local") : t("my.pending")}
+      />
     </div>
   );
 }
 
 function Recorded({ of, month, state }: Of & { state: State }) {
   const { members, daily, strips, missing } = state;
+  const isShared = !state.unsettled.some(
+    ({ day, stage }) => day.startsWith(month) && awaitsShares(stage),
+  );
   const next = members.length === 0 && state.isManager ? "members" : "import";
   return (
     <Card title={t("community.readings")}>
@@ -87,7 +98,7 @@ function Recorded({ of, month, state }: Of & { state: State }) {
         <p>{t(members.length === 0 ? "community.no_members" : "community.no_readings")}</p>
       ) : (
         <>
-          <Energy daily={daily} />
+          <Energy daily={daily} isShared={isShared} />
           <Notice tone={missing > 0 ? "warn" : "good"}>
             <p>
               {missing > 0
@@ -205,8 +216,10 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
   const isClosed = around?.isClosed ?? billing?.closed !== undefined;
   const period = (isClosed ? undefined : chosen) ?? around?.period ?? month;
   const isBillable = daily.length > 0 || isClosed;
+  const months = monthsOfPeriod(period);
+  const isSettled = !state.unsettled.some(({ day }) => months.includes(day.slice(0, 7)));
   const trial = useLoad(
-    async () => (around && isBillable ? dryRun(of, period) : undefined),
+    async () => (around && isBillable && isSettled ? dryRun(of, period) : undefined),
     [period, state],
   );
   const isDue = around
@@ -218,13 +231,15 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
         of={of}
         period={period}
         missing={daily.length > 0 ? missing : undefined}
-        closing={isDue ? "open" : isClosed && trial.state === "ready" ? "done" : "later"}
+        closing={
+          isDue ? "open" : isClosed && isSettled && trial.state === "ready" ? "done" : "later"
+        }
         version={useMemo(() => ({}), [state, reminders])}
       />
       <Recorded of={of} month={month} state={state} />
       {isBillable && around && (
         <ClosePeriod
-          {...{ month, period, isClosed, trial }}
+          {...{ month, period, isClosed, isSettled, trial }}
           hasGaps={missing > 0}
           onPeriod={setChosen}
           onDone={onChange}
@@ -232,7 +247,7 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
       )}
       {isBillable && billing && <Closing of={of} month={month} state={state} onDone={onChange} />}
       <div key={state}>
-        {isBillable && around && (!isClosed || isDue) && (
+        {isBillable && around && isSettled && (!isClosed || isDue) && (
           <Bills key={period} of={of} month={period} isDraft />
         )}
         {isClosed && <Bills of={of} month={period} />}
@@ -260,6 +275,7 @@ function OneMonth({ of, month }: Of) {
         {link(-1)}
         {link(1)}
       </nav>
+      <Unsettled asCard of={of} onDone={load.again} />
       <Loaded load={load}>
         {(state) =>
           state.isManager ? (
@@ -269,6 +285,7 @@ function OneMonth({ of, month }: Of) {
           )
         }
       </Loaded>
+      {of.hasKeys && <Coefficients of={of} month={month} />}
     </>
   );
 }

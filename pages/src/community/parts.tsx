@@ -197,6 +197,9 @@ export function Person({ party, name }: { party: string; name: string }) {
   );
 }
 
+/** In place of a value that is not set. */
+export const NOTHING = "–";
+
 export const money = (text: string) => format.amount(new Amount(text));
 
 /** In words, since a sign is easily misread. */

@@ -26,6 +26,8 @@ type Report = {
   documents: number;
   invoiced_cents: number;
   credited_cents: number;
+  producer_documents?: number;
+  producer_invoiced_cents?: number;
   readings?: ReadingIssue[];
 };
 type DryRun = Job<Report, { period: string; months: number }>;
@@ -52,7 +54,7 @@ export async function dryRun(of: Community, period: string): Promise<DryRun | un
   const months = monthsOfPeriod(period);
   if (months.some((month) => month >= todayIn(of).slice(0, 7))) return undefined;
   const job: DryRun = await runJob(
-    { name: "community-close", actions: ["close_part"], of, as: visit() },
+    { name: "community-close", actions: ["close_sale", "close_part"], of, as: visit() },
     { options: { month: period } },
   );
   for (const { args } of job.events) {
@@ -80,6 +82,15 @@ function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
       />
     </>
   );
+}
+
+function invoicedOf(report: Report): [string, string][] {
+  const own = euros(report.invoiced_cents);
+  if (!report.producer_documents) return [[t("community.period.invoiced"), own]];
+  return [
+    [t("community.period.invoiced.producers"), euros(report.producer_invoiced_cents ?? 0)],
+    [t("community.period.invoiced.community"), own],
+  ];
 }
 
 function Outcome({
@@ -116,7 +127,7 @@ function Outcome({
           <Facts
             items={[
               [t("community.period.documents"), format.number(report.documents)],
-              [t("community.period.invoiced"), euros(report.invoiced_cents)],
+              ...invoicedOf(report),
               [t("community.period.credited"), euros(report.credited_cents)],
             ]}
           />
@@ -138,6 +149,7 @@ export function ClosePeriod(props: {
   period: string;
   isClosed: boolean;
   hasGaps: boolean;
+  isSettled: boolean;
   trial: Load<DryRun | undefined>;
   onPeriod(period: string): void;
   onDone(): void;
@@ -156,7 +168,13 @@ export function ClosePeriod(props: {
       )}
       {!isClosed && props.hasGaps && <Notice tone="warn">{t("community.close.gaps")}</Notice>}
       <Loaded load={props.trial}>
-        {(job) => (job ? <Outcome {...props} job={job} /> : <p>{t("community.period.early")}</p>)}
+        {(job) =>
+          job ? (
+            <Outcome {...props} job={job} />
+          ) : (
+            <p>{t(props.isSettled ? "community.period.early" : "community.period.unsettled")}</p>
+          )
+        }
       </Loaded>
     </Card>
   );

@@ -21,6 +21,8 @@ const CHOICES: Record<string, string[]> = {
   step: ["15", "30", "60"],
   steps: ["split"],
   plausible: ["true"],
+  "allow-gaps": ["true"],
+  consumption: ["net", "gross"],
   "meter-id": [],
 };
 

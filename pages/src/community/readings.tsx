@@ -1,5 +1,5 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { stored } from "../directory/list";
 import { Recording } from "../outbox/recording";
 import type { Actor } from "../outbox/requests";
@@ -26,8 +26,18 @@ import {
   type ReadingsJob,
 } from "./preview";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
+import { Unsettled } from "./unsettled";
 
 const EXIT_FAULTS = 2;
+
+/** The options that mark the files with the grid operator's shares, or with what sharing left. */
+const SHARE_FILES = ["allocation-files", "rest-files"] as const;
+type ShareFiles = Partial<Record<(typeof SHARE_FILES)[number], File[]>>;
+
+/** The command takes patterns; each of these matches one file. */
+function patternsOf(files: File[]): string {
+  return files.map(({ name }) => name.replace(/[*?[\\]/g, "\\$&")).join("\n");
+}
 
 function isFaulty({ exit, report }: ReadingsJob): boolean {
   return exit === EXIT_FAULTS || (exit !== 0 && (!report || report.stopped === true));
@@ -99,6 +109,7 @@ function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone():
           props.onDone();
         }}
       />
+      {done && <Unsettled of={of} />}
       {done && (
         <p>
           <a class="button" href={href("community", of.name, "month", month)}>
@@ -111,8 +122,15 @@ function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone():
 }
 
 /** Answers belong to their files: give it those as its key. */
-function Check(props: { of: Community; as: Actor; files: File[]; points: File | undefined }) {
-  const { of, as, files, points } = props;
+function Check(props: {
+  of: Community;
+  as: Actor;
+  files: File[];
+  points: File | undefined;
+  /** Where the files have the grid operator's shares. */
+  sharing: Answers;
+}) {
+  const { of, as, files, points, sharing } = props;
   const [questions, setQuestions] = useState<Question[]>([]);
   const draft = useDraft<Answers>(["readings", of.name, namesOf(files)]);
   const answers = draft.edits as Answers;
@@ -120,7 +138,7 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
   const isChecked = questions.map(idOf).every((id) => answers[id] === given[id]);
   const columns = useMapping("readings", of.name, files);
   const [shares, setShares] = useState("");
-  const options = { shares, ...columns.options, ...optionsOf(questions, given) };
+  const options = { shares, ...sharing, ...columns.options, ...optionsOf(questions, given) };
   const load = useLoad(async () => {
     const job = await readFiles(of, options, files, points);
     checkReadings(job);
@@ -131,6 +149,7 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
     ]);
     return job;
   }, [given, shares, points, columns.confirmed]);
+  const hasShareFiles = SHARE_FILES.some((option) => sharing[option]);
   const faulty = load.value !== undefined && isFaulty(load.value);
   const findings = load.value?.findings ?? [];
   const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
@@ -173,13 +192,14 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
         {(job) => (
           <>
             {job.report && <Preview of={of} report={job.report} />}
-            {of.isSeller && (shares || job.report?.allocation?.agrees === false) && (
-              <Ask
-                question={{ option: "shares", about: "operator" }}
-                value={shares}
-                onValue={setShares}
-              />
-            )}
+            {of.isSeller &&
+              (shares || hasShareFiles || job.report?.allocation?.agrees === false) && (
+                <Ask
+                  question={{ option: "shares", about: "operator" }}
+                  value={shares}
+                  onValue={setShares}
+                />
+              )}
             {!faulty && job.report && job.findings.length > 0 && (
               <>
                 <h3>{t("community.taken_for")}</h3>
@@ -206,7 +226,23 @@ function Check(props: { of: Community; as: Actor; files: File[]; points: File | 
 }
 
 export function Readings({ of }: { of: Community }) {
-  const [files, setFiles] = useState<File[]>([]);
+  const [metered, setMetered] = useState<File[]>([]);
+  const [separate, setSeparate] = useState<ShareFiles>({});
+  const [consumption, setConsumption] = useState("");
+  const upload = useMemo(() => {
+    const marked = Object.entries(separate);
+    // A file that is chosen twice counts where it is marked.
+    const all = [...metered, ...marked.flatMap(([, some]) => some)];
+    const patterns = marked.map(([option, some]) => [option, patternsOf(some)]);
+    const sharing: Answers = { ...Object.fromEntries(patterns), consumption };
+    return { files: [...new Map(all.map((file) => [file.name, file])).values()], sharing };
+  }, [metered, separate, consumption]);
+  const [drops, setDrops] = useState(0); // empties the fields
+  function dropShareFiles(): void {
+    setSeparate({});
+    setDrops(drops + 1);
+  }
+  const shareNames = Object.values(separate).flatMap((some) => some.map(({ name }) => name));
   const [points] = useList(`${of.name} points`);
   if (visit().party !== of.grid) {
     return (
@@ -223,7 +259,7 @@ export function Readings({ of }: { of: Community }) {
           multiple
           label={t("community.files")}
           hint={t("community.files.hint")}
-          onFiles={setFiles}
+          onFiles={setMetered}
         />
         <Fold
           title={points ? `${t("community.points")}: ${points.name}` : t("community.points.if")}
@@ -234,10 +270,41 @@ export function Readings({ of }: { of: Community }) {
             hint={t("community.points.hint")}
           />
         </Fold>
+        {of.isSeller && (
+          <Fold
+            title={t(
+              shareNames.length > 0 ? "community.share_files.chosen" : "community.share_files",
+              { count: shareNames.length },
+            )}
+          >
+            {SHARE_FILES.map((option) => (
+              <Files
+                key={`${option} ${drops}`}
+                multiple
+                label={t(`community.share_files.${option}`)}
+                hint={t(`community.share_files.${option}.hint`)}
+                onFiles={(some) => setSeparate({ ...separate, [option]: some })}
+              />
+            ))}
+            {shareNames.length > 0 && (
+              <p class="community-key hint">
+                {t("community.list.taken", { name: shareNames.join(", ") })}
+                <button type="button" onClick={dropShareFiles}>
+                  {t("community.share_files.drop")}
+                </button>
+              </p>
+            )}
+            <Ask
+              question={{ option: "consumption" }}
+              value={consumption}
+              onValue={setConsumption}
+            />
+          </Fold>
+        )}
       </Card>
-      {files.length > 0 && (
+      {metered.length > 0 && (
         <Card title={t("community.preview")}>
-          <Check key={files} of={of} as={visit()} files={files} points={points} />
+          <Check key={upload} of={of} as={visit()} {...upload} points={points} />
         </Card>
       )}
     </>

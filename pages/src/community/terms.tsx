@@ -1,16 +1,23 @@
-/** The forms of a community that sells: departures, prices, charges and VAT. */
-import { Form } from "../forms/form";
+/** The forms of the template `community`: departures, keys, sellers, prices, charges and VAT. */
+import type { Done } from "concordat";
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { Values } from "../forms/draft";
+import { Form, type FormProps } from "../forms/form";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { isWord, t } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { LIST_EVENTS } from "./changes";
+import { CloseAgain } from "./close-again";
 import { type Community, type Member, metersOf, ownersOf } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Fold, NeedsUpgrade, useList, withName } from "./parts";
+import { Unsettled } from "./unsettled";
 
 const EVENTS = [
   "leave",
+  "set_seller",
   "set_prices",
   "set_meter_price",
   "correct_price",
@@ -20,7 +27,19 @@ const EVENTS = [
 ];
 
 /** Events that take meters of only one direction. */
-const SIDES: Record<string, Member["side"]> = { correct_price: "made", set_meter_price: "used" };
+const SIDES: Record<string, Member["side"]> = {
+  correct_price: "made",
+  set_meter_price: "used",
+  set_key: "used",
+  set_meter_tax: "made",
+  set_pair_price: "made",
+};
+
+export interface TermsProps {
+  of: Community;
+  members: Member[];
+  onDone(): void;
+}
 
 /** The meter number behind each pseudonym, which only the member list knows. */
 async function numbersIn(of: Community, list: File): Promise<Map<string, string>> {
@@ -31,35 +50,72 @@ async function numbersIn(of: Community, list: File): Promise<Map<string, string>
   return new Map(report?.meters.map(({ party, meter }) => [party, meter]));
 }
 
-export function Terms({
-  of,
-  members,
-  onDone,
-}: {
-  of: Community;
-  members: Member[];
-  onDone(): void;
-}) {
+/** Gives a member or meter its label in a form. */
+export function useOptionOf(of: Community) {
   const [list] = useList(`${of.name} people`);
   const numbers = useLoad(async () => list && numbersIn(of, list), [list]).value;
-  const option = (value: string) => ({
+  return (value: string) => ({
     value,
     label: `${withName(value)} ${numbers?.get(value) ?? ""}`.trim(),
   });
-  function fold(event: string) {
-    const meters = members.filter(({ side }) => side === (SIDES[event] ?? side));
-    const options = { who: ownersOf(members).map(option), meter: metersOf(meters).map(option) };
-    return (
-      <Fold key={event} title={titleOf({ contract: of.name, event })}>
-        {event === "set_prices" && <p>{t("community.prices.help")}</p>}
-        {event === "set_prices" && !of.hasAdjustments && (
-          <NeedsUpgrade what={t("community.upgrade.prices")} />
-        )}
-        {event === "set_meter_price" && <p>{t("community.meter_price.help")}</p>}
-        <Form contract={of.name} event={event} options={options} onDone={onDone} />
-      </Fold>
-    );
+}
+
+type TermProps = TermsProps & Pick<FormProps, "event" | "given" | "fixed" | "name" | "options">;
+
+/** After a dated change, it offers to settle its days and names the periods to close again. */
+export function TermForm(props: TermProps & { optionOf: ReturnType<typeof useOptionOf> }) {
+  const { of, members, optionOf, onDone, ...form } = props;
+  const [since, setSince] = useState<string>();
+  const meters = members.filter(({ side }) => side === (SIDES[form.event] ?? side));
+  const meter = metersOf(meters).map(optionOf);
+  const options = {
+    who: ownersOf(members).map(optionOf),
+    producer: ownersOf(members.filter(({ side }) => side === "made")).map(optionOf),
+    meter,
+    "parts.meter": meter,
+    ...form.options,
+  };
+  function finish({ accepted }: Done, { since: day, period }: Values): void {
+    if (accepted && (day ?? period)) setSince(`${day ?? period}`);
+    onDone();
   }
-  const events = EVENTS.filter((event) => event !== "set_meter_price" || of.hasAdjustments);
-  return <>{events.map(fold)}</>;
+  return (
+    <>
+      <Form {...form} contract={of.name} options={options} onDone={finish} />
+      {since && <Unsettled of={of} />}
+      {since && <CloseAgain of={of} since={since} />}
+    </>
+  );
+}
+
+function WholeForm(props: TermProps) {
+  return <TermForm {...props} optionOf={useOptionOf(props.of)} />;
+}
+
+/** An event's form, folded away under its title. `children` replace the plain form. */
+export function Term({ children, ...props }: TermProps & { children?: ComponentChildren }) {
+  const { of, event } = props;
+  const help = `community.help.${event}`;
+  return (
+    <Fold title={titleOf({ contract: of.name, event })}>
+      {isWord(help) && <p>{t(help)}</p>}
+      {event === "set_prices" && !of.hasAdjustments && (
+        <NeedsUpgrade what={t("community.upgrade.prices")} />
+      )}
+      {children ?? <WholeForm {...props} />}
+    </Fold>
+  );
+}
+
+export function Terms(props: TermsProps) {
+  const { hasAdjustments, hasKeys } = props.of;
+  const lacks: Record<string, boolean> = { set_meter_price: !hasAdjustments, set_seller: !hasKeys };
+  const events = EVENTS.filter((event) => !lacks[event]);
+  return (
+    <>
+      {events.map((event) => (
+        <Term key={event} {...props} event={event} />
+      ))}
+    </>
+  );
 }

@@ -131,6 +131,8 @@ interface Document {
   buyer?: string;
   /** The number of the document that requests the amount. */
   settled_with?: string | null;
+  /** What it requests, also for the documents that are settled with it. */
+  payable_cents?: number;
   number: number | string | null;
   /** The name of its files, without the extension. */
   file?: string;

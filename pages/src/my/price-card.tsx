@@ -6,7 +6,7 @@ import { Loaded, useLive } from "../shell/load";
 import { useNames } from "../shell/names";
 import { Plot } from "../shell/plot";
 import { t } from "../shell/words";
-import { clockOf, quarterLabels, startsOf } from "./calendar";
+import { clockOf, quarterLabels, startsOf, type Zone } from "./calendar";
 import type { Meter } from "./holdings";
 import {
   bandNames,
@@ -39,9 +39,10 @@ async function pricesOn({ meter, day }: Place) {
   return { market, offers: await Promise.all(offersIn(market).map(withRuns)) };
 }
 
-function Runs({ meter, day, runs, names }: Place & { runs: PriceRun[]; names: string[] }) {
-  const starts = startsOf(day, meter.zone);
-  const clocks = starts.map((start) => clockOf(start, meter.zone));
+export function Runs(props: { zone: Zone; day: string; runs: PriceRun[]; names: string[] }) {
+  const { zone, day, runs, names } = props;
+  const starts = startsOf(day, zone);
+  const clocks = starts.map((start) => clockOf(start, zone));
   if (runs.length <= LISTED_RUNS_MAX) {
     return (
       <ul class="my-lines">
@@ -63,7 +64,7 @@ function Runs({ meter, day, runs, names }: Place & { runs: PriceRun[]; names: st
     <Plot
       title={t("my.price.by_quarter")}
       head={t("my.from")}
-      labels={quarterLabels(starts, meter.zone)}
+      labels={quarterLabels(starts, zone)}
       ticks={clocks}
       steps={[4, 8, 12, 24, 48]}
       unit="€/kWh"
@@ -94,7 +95,7 @@ function OfferPart(props: Place & { market: Market; offer: Priced; namesMeters: 
       {props.namesMeters && (
         <p class="hint">{t("my.meter", { meter: format.list(offer.meters) })}</p>
       )}
-      {runs && <Runs meter={meter} day={day} runs={runs} names={bandNames(market, offer)} />}
+      {runs && <Runs zone={meter.zone} day={day} runs={runs} names={bandNames(market, offer)} />}
       {by_time && !runs && <Notice tone="info">{t("my.price.unknown")}</Notice>}
       {by_time && <p class="hint">{termsText(by_time)}</p>}
       {excise && <p class="hint">{t("my.price.excise", { price: perKwh(excise) })}</p>}

@@ -153,11 +153,16 @@ export type PriceRun = { from: number; to: number; band: number; price: Amount }
 
 /** Her price through a day: the schedule's plus the markup, within the limits. */
 export function runsOf({ markup, lowest, highest }: TimePrice, day: DayPrices): PriceRun[] {
-  const runs: PriceRun[] = [];
-  for (const [slot, listed] of day.prices.entries()) {
+  const prices = day.prices.map((listed) => {
     const raised = listed.add(markup);
-    const price =
-      raised.compare(lowest) < 0 ? lowest : raised.compare(highest) > 0 ? highest : raised;
+    return raised.compare(lowest) < 0 ? lowest : raised.compare(highest) > 0 ? highest : raised;
+  });
+  return runsIn({ ...day, prices });
+}
+
+export function runsIn(day: DayPrices): PriceRun[] {
+  const runs: PriceRun[] = [];
+  for (const [slot, price] of day.prices.entries()) {
     const [band, last] = [Number(day.bands[slot]), runs.at(-1)];
     if (last?.band === band && last.price.equals(price)) last.to++;
     else runs.push({ from: slot, to: slot + 1, band, price });

@@ -14,15 +14,22 @@ const COMMON = [
 ] as const;
 const OF_SELLER = ["price", "monthly-fee", "shares"] as const;
 
+export const TEMPLATE = "community";
+
 /** The options of `concordat community new`. */
 export type Options = Record<(typeof COMMON)[number], string> &
-  Partial<Record<(typeof OF_SELLER)[number], string>>;
+  Partial<Record<(typeof OF_SELLER)[number] | "exemption", string>>;
 
-export function optionNames(seller: string | undefined): readonly (keyof Options)[] {
-  return seller === "producers" ? COMMON : [...COMMON, ...OF_SELLER];
+/** A link of release 0.4 ends with the key, so newer options follow it. Only the last may be empty. */
+function layoutOf(seller: string | undefined): Record<"before" | "after", (keyof Options)[]> {
+  return seller === "producers"
+    ? { before: [...COMMON], after: ["monthly-fee", "shares", "exemption"] }
+    : { before: [...COMMON, ...OF_SELLER], after: ["exemption"] };
 }
 
-export const templateOf = ({ seller }: Options) => (seller === "producers" ? "solar" : "community");
+export function optionNames(seller: string | undefined): (keyof Options)[] {
+  return Object.values(layoutOf(seller)).flat();
+}
 
 export interface Application {
   options: Options;
@@ -40,14 +47,18 @@ export function checkCodeOf({ key }: Application): string {
 }
 
 export function linkTo({ options, key }: Application): string {
-  const values = optionNames(options.seller).map((name) => `${options[name]}`);
-  return new URL(href("setup", ...values, key), location.href).href;
+  const { before, after } = layoutOf(options.seller);
+  const valuesOf = (names: (keyof Options)[]) => names.flatMap((name) => options[name] || []);
+  return new URL(href("setup", ...valuesOf(before), key, ...valuesOf(after)), location.href).href;
 }
 
 export function applicationOf(path: string[]): Application {
   const names = optionNames(path[0]);
-  const key = path[names.length] ?? "";
+  const values = [...path];
+  const [key = ""] = values.splice(layoutOf(path[0]).before.length, 1);
   if (!/^ed25519:[A-Za-z0-9+/]{43}=$/.test(key)) throw new UserError(t("setup.link.bad"));
-  const options = Object.fromEntries(names.map((name, index) => [name, path[index]]));
+  const options = Object.fromEntries(
+    names.slice(0, values.length).map((name, index) => [name, values[index]]),
+  );
   return { options: options as Options, key };
 }

@@ -18,7 +18,7 @@ import { loadMessages, translate } from "../shell/messages";
 import { site } from "../shell/site";
 import { isKeyRefused, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { type Application, applicationOf, checkCodeOf, templateOf } from "./application";
+import { type Application, applicationOf, checkCodeOf, TEMPLATE } from "./application";
 
 const VOTING_DAYS = 14;
 const NAME_TAKEN_CLAUSES = ["2.1", "2.4"];
@@ -37,7 +37,11 @@ interface Report {
 }
 
 async function render(application: Application) {
-  const options = { ...COUNTRIES[application.options.zone], ...application.options };
+  const options = {
+    ...COUNTRIES[application.options.zone],
+    ...application.options,
+    template: TEMPLATE,
+  };
   const [work, { events }] = await Promise.all([
     desk("community-new", { options }),
     visit().ledger.schema("ledger"),
@@ -202,8 +206,8 @@ export function Institution({ path }: { path: string[] }) {
       {(rendered) => (
         <>
           <Card title={t("setup.review")}>
-            <Violations template={templateOf(rendered.options)} violations={rendered.violations} />
-            <Settings template={templateOf(rendered.options)} settings={rendered.settings} />
+            <Violations template={TEMPLATE} violations={rendered.violations} />
+            <Settings template={TEMPLATE} settings={rendered.settings} />
           </Card>
           <Steps of={rendered} />
         </>

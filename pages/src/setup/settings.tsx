@@ -8,6 +8,8 @@ import { type Options, optionNames } from "./application";
 
 type Name = keyof Options;
 
+const EXEMPTION_BYTES_MAX = 120;
+
 function readNumber(typed: string, decimals: number, most: number): string {
   const value = Number(format.typedNumber(typed.replace(/[%€]\s*$/, ""), decimals));
   if (value < 0 || value >= most) throw new UserError(t("setup.range", { most }));
@@ -17,6 +19,12 @@ function readNumber(typed: string, decimals: number, most: number): string {
 function matching(text: string, pattern: RegExp, name: "name" | "title" | "effective"): string {
   if (!pattern.test(text)) throw new UserError(t(`setup.${name}.bad`));
   return text;
+}
+
+function readExemption(typed: string): string {
+  const fits = new TextEncoder().encode(typed).length <= EXEMPTION_BYTES_MAX;
+  if (!fits || /["\\\p{Cc}]/u.test(typed)) throw new UserError(t("setup.exemption.bad"));
+  return typed;
 }
 
 const READERS: Record<Name, (typed: string) => string> = {
@@ -29,6 +37,7 @@ const READERS: Record<Name, (typed: string) => string> = {
   price: (typed) => readNumber(typed, 5, 1),
   "monthly-fee": (typed) => readNumber(typed, 2, 1000),
   vat: (typed) => readNumber(typed, 2, 100),
+  exemption: readExemption,
   fee: (typed) => readNumber(typed, 5, 1),
   "surplus-price": (typed) => readNumber(typed, 5, 1),
 };
@@ -81,21 +90,17 @@ export function SettingsForm(props: { first?: Options; onDone(options: Options):
           t(`setup.seller.${one}`),
         ])}
       />
+      <Choice
+        {...field("shares")}
+        hint={t("setup.shares.hint")}
+        options={(["ledger", "operator"] as const).map((one) => [one, t(`setup.shares.${one}`)])}
+      />
       {typed.seller === "community" && (
-        <>
-          <Choice
-            {...field("shares")}
-            hint={t("setup.shares.hint")}
-            options={(["ledger", "operator"] as const).map((one) => [
-              one,
-              t(`setup.shares.${one}`),
-            ])}
-          />
-          <Field {...field("price")} hint={t("setup.price.hint")} inputMode="decimal" />
-          <Field {...field("monthly-fee")} inputMode="decimal" />
-        </>
+        <Field {...field("price")} hint={t("setup.price.hint")} inputMode="decimal" />
       )}
+      <Field {...field("monthly-fee")} inputMode="decimal" />
       <Field {...field("vat")} inputMode="decimal" />
+      <Field {...field("exemption")} hint={t("setup.exemption.hint")} />
       <Field {...field("fee")} hint={t("setup.fee.hint")} inputMode="decimal" />
       <Field {...field("surplus-price")} hint={t("setup.surplus-price.hint")} inputMode="decimal" />
     </Form>

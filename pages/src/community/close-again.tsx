@@ -1,0 +1,39 @@
+/** The billed periods that a change of the past concerns. */
+import { periodOf, periodText } from "../my/periods";
+import { href } from "../shell/address";
+import { Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { t } from "../shell/words";
+import { type Community, rowsOf } from "./contract";
+
+/** A month of each period, by the period's name. */
+async function billedFrom(of: Community, since: string): Promise<Map<string, string>> {
+  const rows = await rowsOf<{ period: string; months?: bigint }>(of, "closed");
+  const months = rows.filter(({ period }) => period.slice(0, 7) >= since.slice(0, 7));
+  return new Map(
+    months.map(({ period, months }) => [periodOf(period, Number(months ?? 1)), period.slice(0, 7)]),
+  );
+}
+
+/** `only` narrows them down, where the command knows which ones change. */
+export function CloseAgain(props: { of: Community; since?: string; only?: string[] }) {
+  const { of, since = "", only } = props;
+  const load = useLoad(() => billedFrom(of, since), [of.name, since]);
+  function show(billed: Map<string, string>) {
+    const periods = [...billed].filter(([period]) => only?.includes(period) ?? true);
+    if (periods.length === 0) return null;
+    return (
+      <Notice tone="warn" live="status">
+        <p>{t("community.close_again")}</p>
+        <ul class="community-periods">
+          {periods.map(([period, month]) => (
+            <li key={period}>
+              <a href={href("community", of.name, "month", month)}>{periodText(period)}</a>
+            </li>
+          ))}
+        </ul>
+      </Notice>
+    );
+  }
+  return <Loaded load={load}>{show}</Loaded>;
+}

@@ -1,0 +1,116 @@
+/** A month's allocation coefficients, as files for the grid operator (docs/reference/key-files.md). */
+import { zipSync } from "fflate";
+import { useState } from "preact/hooks";
+import { Choice, Field, Files, Form, save } from "../shell/controls";
+import { Card, Notice } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import type { Community } from "./contract";
+import { filesOf, type Job, runJob } from "./job";
+import { Fold, ListField, Said, useList } from "./parts";
+import { Ask } from "./questions";
+
+const LAYOUTS = [
+  "fr-producer",
+  "fr-operation",
+  "fr-static",
+  "es-fixed",
+  "es-hourly",
+  "own",
+] as const;
+
+function Written({ month, job }: { month: string; job: Job<object, object> }) {
+  const { exit, findings, files } = job;
+  if (exit !== 0) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+  const byName = Object.fromEntries(files.map(({ name, content }) => [name, content]));
+  return (
+    <>
+      <Notice tone="good" focus>
+        {t("community.coefficients.made", { count: files.length })}
+      </Notice>
+      {findings.length > 0 && (
+        <Said tone="warn" title={t("community.coefficients.remarks")} lines={findings} />
+      )}
+      <div class="buttons">
+        {files.length > 1 && (
+          <button type="button" onClick={() => save(`${month}-keys.zip`, zipSync(byName))}>
+            {t("community.coefficients.all")}
+          </button>
+        )}
+        {files.map(({ name, content }) => (
+          <button key={name} type="button" onClick={() => save(name, content)}>
+            {name}
+          </button>
+        ))}
+      </div>
+    </>
+  );
+}
+
+function Writing({ of, month }: { of: Community; month: string }) {
+  const list = `${of.name} points`;
+  const [points] = useList(list);
+  const [asksForList] = useState(points === undefined);
+  const [options, setOptions] = useState({
+    layout: "fr-producer",
+    operation: "",
+    "allow-gaps": "",
+  });
+  const [own, setOwn] = useState<File>();
+  const [last, setLast] = useState<{ job: Job<object, object>; options: object }>();
+  const isOwn = options.layout === "own";
+  async function run(): Promise<void> {
+    if (!points || (isOwn && !own)) throw new UserError(t("community.prices.no_file"));
+    const job = await runJob<object, object>(
+      { name: "community-keys", actions: [], of, as: visit() },
+      {
+        options: {
+          ...options,
+          month,
+          operation: options.operation.trim(),
+          ...(isOwn && { layout: "" }),
+        },
+        files: [...filesOf("points", [points]), ...filesOf("layout", isOwn ? [own] : [])],
+      },
+    );
+    setLast({ job, options });
+  }
+  const field = (name: keyof typeof options) => ({
+    value: options[name],
+    onValue: (value: string) => setOptions({ ...options, [name]: value }),
+  });
+  return (
+    <>
+      <Form label={t("community.coefficients.make")} run={run}>
+        <Choice
+          {...field("layout")}
+          label={t("community.coefficients.layout")}
+          hint={t("community.coefficients.layout.hint")}
+          options={LAYOUTS.map((one) => [one, t(`community.layout.${one}`)])}
+        />
+        {isOwn && <Files label={t("community.layout.file")} onFiles={([one]) => setOwn(one)} />}
+        <Field
+          {...field("operation")}
+          label={t("community.coefficients.operation")}
+          hint={t("community.coefficients.operation.hint")}
+        />
+        {asksForList && (
+          <ListField name={list} label={t("community.points")} hint={t("community.points.hint")} />
+        )}
+        <Ask question={{ option: "allow-gaps" }} {...field("allow-gaps")} />
+      </Form>
+      {last?.options === options && <Written key={last} month={month} job={last.job} />}
+    </>
+  );
+}
+
+export function Coefficients(props: { of: Community; month: string }) {
+  return (
+    <Card title={t("community.coefficients")}>
+      <p>{t("community.coefficients.help")}</p>
+      <Fold title={t("community.coefficients.open")}>
+        <Writing key={props.month} {...props} />
+      </Fold>
+    </Card>
+  );
+}

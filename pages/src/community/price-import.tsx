@@ -1,0 +1,192 @@
+/** Calendars, price series and prices between members: read by a job, previewed and signed. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { stored } from "../directory/list";
+import { Recording } from "../outbox/recording";
+import { Choice, Field, Files, Form } from "../shell/controls";
+import { suggests } from "../shell/findings";
+import * as format from "../shell/format";
+import { Card, Notice, Table } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { CloseAgain } from "./close-again";
+import type { Community } from "./contract";
+import { filesOf, type Job, runJob } from "./job";
+import { Said, useList } from "./parts";
+import { perKwh } from "./price-text";
+import { Ambiguities } from "./questions";
+import { ScheduleDay } from "./schedule-day";
+import { type TermArgs, TermEvents } from "./term-events";
+import { Unsettled } from "./unsettled";
+
+const ACTIONS = ["set_schedule", "set_time_price", "set_pair_price", "settle_day"];
+const UNITS = ["EUR/kWh", "ct/kWh", "EUR/MWh"];
+
+/** docs/reference/price-files.md. */
+type Report = {
+  schedules: { schedule: string; month: string; added: number; changed: number }[];
+  close_again: string[];
+};
+type Schedule = {
+  name: string;
+  period: string;
+  bands: string[];
+  days: { day: string; prices: string[]; bands: number[] }[];
+};
+type Options = Record<string, string>;
+type PricesJob = Job<Report, TermArgs & Schedule>;
+
+function priceRange({ days }: Schedule): string {
+  const distinct = new Set(days.flatMap(({ prices }) => prices));
+  const sorted = [...distinct].map((text) => new Amount(text)).sort((a, b) => a.compare(b));
+  return [...new Set([...sorted.slice(0, 1), ...sorted.slice(-1)])].map(perKwh).join(" – ");
+}
+
+/** Months, bands and prices come from the events; only the counts of days are the report's. */
+function NewSchedules(props: { of: Community; months: Schedule[]; report: Report }) {
+  const { of, months, report } = props;
+  const counted = (field: "added" | "changed") => ({
+    head: t(`community.schedule.${field}`),
+    cell: ({ name, period }: Schedule) =>
+      report.schedules.find((one) => one.schedule === name && period.startsWith(one.month))?.[
+        field
+      ],
+    figures: true,
+  });
+  async function read(name: string, day: string) {
+    const days = months.flatMap((month) => (month.name === name ? month.days : []));
+    const found = days.find((one) => one.day === day);
+    const prices = found?.prices.map((text) => new Amount(text)) ?? [];
+    return found && { prices, bands: found.bands.map(BigInt) };
+  }
+  if (months.length === 0) return null;
+  return (
+    <>
+      <Table
+        caption={t("community.schedules.new")}
+        rows={months}
+        columns={[
+          { head: t("community.month"), cell: ({ period }) => format.month(period) },
+          { head: t("community.schedule"), cell: ({ name }) => name },
+          { head: t("community.schedule.bands"), cell: ({ bands }) => bands.join(", ") },
+          { head: t("community.price"), cell: priceRange },
+          counted("added"),
+          counted("changed"),
+        ]}
+      />
+      <ScheduleDay
+        of={of}
+        months={months.map(({ name, period, bands }) => ({ name, period, names: bands }))}
+        read={read}
+      />
+    </>
+  );
+}
+
+function Preview({ of, job }: { of: Community; job: PricesJob }) {
+  const { exit, report, findings, events, requests } = job;
+  const [isDone, setDone] = useState(false);
+  if (exit !== 0 || !report) {
+    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+  }
+  const isRecorded = events.every(({ action }) => action === "settle_day");
+  const months = events.filter(({ action }) => action === "set_schedule").map(({ args }) => args);
+  return (
+    <>
+      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
+      {!isDone && <NewSchedules of={of} months={months} report={report} />}
+      {!isDone && <TermEvents events={events} />}
+      {isRecorded ? (
+        <Notice tone="good" live="status">
+          {t("community.all_there")}
+        </Notice>
+      ) : (
+        <Recording
+          as={visit()}
+          requests={requests}
+          label={t("community.prices.record")}
+          onDone={() => setDone(true)}
+        />
+      )}
+      {(isDone || isRecorded) && <Unsettled of={of} />}
+      {isDone && <CloseAgain of={of} only={report.close_again} />}
+    </>
+  );
+}
+
+/** A stored list is left out: it need not have meters, and those that it admitted need no mapping. */
+function readPrices(of: Community, files: File[], points: File | undefined, options: Options) {
+  const mapping = points && !stored.has(points) ? points : undefined;
+  return runJob<Report, TermArgs & Schedule>(
+    { name: "import-prices", actions: ACTIONS, of, as: visit() },
+    { options, files: [...filesOf("prices", files), ...filesOf("points", [mapping])] },
+  );
+}
+
+export function PriceImport({ of }: { of: Community }) {
+  const [files, setFiles] = useState<File[]>([]);
+  const [points] = useList(`${of.name} points`);
+  const [options, setOptions] = useState<Options>({});
+  const [last, setLast] = useState<{ job: PricesJob; files: File[]; options: Options }>();
+  const findings = last?.files === files ? last.job.findings : [];
+  async function run(): Promise<void> {
+    if (files.length === 0) throw new UserError(t("community.prices.no_file"));
+    setLast({ job: await readPrices(of, files, points, options), files, options });
+  }
+  /** Answers about a file must not carry over to the next. */
+  function choose(chosen: File[]): void {
+    const { from = "", through = "" } = options;
+    setFiles(chosen);
+    setOptions({ from, through });
+  }
+  const field = (
+    name: "from" | "through" | "schedule" | "reason" | "column" | "unit" | "zone",
+  ) => ({
+    label: t(`community.prices.${name}`),
+    value: options[name] ?? "",
+    onValue: (value: string) => setOptions({ ...options, [name]: value }),
+  });
+  const isAsked = (name: string) => name in options || suggests(findings, name);
+  const zones = [...new Set([of.zone, "UTC", "+01:00", "+02:00"])].map(
+    (one) => [one, one] as const,
+  );
+  const units = UNITS.map((unit) => [unit, unit] as const);
+  return (
+    <>
+      <Card title={t("community.prices.import")}>
+        <Form label={t("community.prices.preview")} run={run}>
+          <Files
+            multiple
+            label={t("community.prices.files")}
+            hint={t("community.prices.files.hint")}
+            onFiles={choose}
+          />
+          <div class="community-pairs">
+            <Field {...field("from")} hint={t("community.prices.from.hint")} type="date" />
+            <Field {...field("through")} hint={t("community.prices.through.hint")} type="date" />
+          </div>
+          {(["schedule", "column", "reason"] as const).filter(isAsked).map((name) => (
+            <Field key={name} {...field(name)} />
+          ))}
+          {isAsked("unit") && (
+            <Choice {...field("unit")} options={[["", t("community.choose")], ...units]} />
+          )}
+          <Ambiguities
+            options={["dates", "decimal", "stamped", "step"]}
+            findings={findings}
+            value={options}
+            onValue={setOptions}
+          />
+          {isAsked("zone") && (
+            <Choice {...field("zone")} options={[["", t("community.choose")], ...zones]} />
+          )}
+        </Form>
+      </Card>
+      {last?.files === files && last.options === options && (
+        <Card title={t("community.preview")}>
+          <Preview key={last} of={of} job={last.job} />
+        </Card>
+      )}
+    </>
+  );
+}
