@@ -42,6 +42,20 @@ static enum phrase lead_of(const struct invoice *in)
     return in->self_billed ? PHRASE_SELF_BILLED_LEAD : PHRASE_INVOICE_LEAD;
 }
 
+static const char *registry(const struct document *d, const struct contact *c)
+{
+    return contact_registration_label(d->locale.arena, c, word(d, LABEL_REGISTRATION));
+}
+
+/* The corrected document, or NULL. */
+static const char *cited(const struct locale *locale, const struct invoice *in)
+{
+    if (in->corrects_issued == 0 || !profile_of_invoice(locale->arena, in)->dates_cited) {
+        return in->corrects;
+    }
+    return SAID(locale, SAY_NUMBER_AND_DAY, in->corrects, locale_date(locale, in->corrects_issued));
+}
+
 static void put_head(struct document *d, const struct invoice *in)
 {
     const struct locale *locale = &d->locale;
@@ -55,7 +69,7 @@ static void put_head(struct document *d, const struct invoice *in)
                   in->draft || in->net + in->tax <= 0 ? "" : locale_date(locale, in->due));
     document_fact(d, document_phrase(d, PHRASE_MEMBER), d->recipient.party);
     document_fact(d, document_phrase(d, PHRASE_YOUR_VAT), d->recipient.vat);
-    document_fact(d, word(d, LABEL_REGISTRATION), d->recipient.registration);
+    document_fact(d, registry(d, &d->recipient), d->recipient.registration);
     if (!in->self_billed) {
         document_fact(d, word(d, SAY_SERVICE_CODE), d->recipient.service_code);
         document_fact(d, word(d, SAY_ORDER_NUMBER), d->recipient.order_number);
@@ -67,13 +81,13 @@ static void put_head(struct document *d, const struct invoice *in)
     document_text(d, STYLE_NOTICE, bill_text_missing(locale, invoice_missing(locale->arena, in)));
     document_text(
         d, STYLE_NORMAL,
-        PHRASE_WITH(d, lead_of(in), period(locale, supply.first, supply.last), in->corrects));
+        PHRASE_WITH(d, lead_of(in), period(locale, supply.first, supply.last), cited(locale, in)));
 }
 
-static void put_identifier(struct document *d, const struct translation *label, const char *id)
+static void put_identifier(struct document *d, const char *label, const char *id)
 {
     if (id[0] != '\0') {
-        DOCUMENT_ROW(d, STYLE_NORMAL, word(d, label), id);
+        DOCUMENT_ROW(d, STYLE_NORMAL, label, id);
     }
 }
 
@@ -86,9 +100,12 @@ static void put_seller(struct document *d, const struct invoice *in)
         arena_printf(a, "%s\n%s", seller.name, contact_address(a, &seller, &d->recipient));
     document_panel(d, NULL, NULL);
     DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_SELLER), contact_join_lines(a, lines, ", "));
-    put_identifier(d, LABEL_VAT_NUMBER, seller.vat);
-    put_identifier(d, LABEL_REGISTRATION, seller.registration);
-    put_identifier(d, SAY_DELIVERED_TO, in->delivered_to == NULL ? "" : in->delivered_to);
+    put_identifier(d, word(d, LABEL_VAT_NUMBER), seller.vat);
+    put_identifier(d, registry(d, &seller), seller.registration);
+    put_identifier(d, word(d, SAY_DELIVERED_TO), in->delivered_to == NULL ? "" : in->delivered_to);
+    if (in->passes_through) {
+        DOCUMENT_ROW(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_AND_COLLECTED, d->sender.name));
+    }
 }
 
 /* The total is 0 unless it is known for every meter. */
@@ -330,12 +347,13 @@ static void put_small_print(struct document *d, const struct invoice *in)
     /* The note may have served as the reason for an exemption. */
     if (in->reasons_by_line ? strstr(invoice_exemption(&d->locale, in), note) == NULL
                             : !in->self_billed) {
-        document_text(d, STYLE_SMALL, note);
+        /* Under the organiser's letterhead, a seller's legal form would read as the organiser's. */
+        const char *seller = contact_clean(d->locale.arena, &in->seller).name;
+        const bool is_named = in->passes_through && note[0] != '\0';
+        document_text(d, STYLE_SMALL, is_named ? SAID(&d->locale, LABEL_PAIR, seller, note) : note);
     }
     document_text(d, STYLE_SMALL, profile_printed_notes(&d->locale, in));
-    if (in->passes_through) {
-        document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_AND_COLLECTED, d->sender.name));
-    } else if (in->self_billed || invoice_is_third_party(in)) {
+    if (!in->passes_through && (in->self_billed || invoice_is_third_party(in))) {
         document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_FOR, d->sender.name));
     }
 }

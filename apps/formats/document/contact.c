@@ -99,6 +99,26 @@ const char *contact_address(struct arena *a, const struct contact *c, const stru
     return contact_join_lines(a, lines, "\n");
 }
 
+const char *contact_registration_label(struct arena *a, const struct contact *c,
+                                       const char *otherwise)
+{
+    enum { SIREN_DIGITS = 9, SIRET_DIGITS = 14 };
+    size_t digits = 0;
+    for (const char *at = c->registration; *at != '\0'; at++) {
+        if (isalpha((uint8_t)*at)) {
+            return otherwise;
+        }
+        digits += isdigit((uint8_t)*at) != 0;
+    }
+    if (strcmp(contact_country(a, c), "FR") != 0) {
+        return otherwise;
+    }
+    if (digits == SIREN_DIGITS) {
+        return "SIREN";
+    }
+    return digits == SIRET_DIGITS ? "SIRET" : otherwise;
+}
+
 const char *contact_iban(struct arena *a, const struct contact *c)
 {
     char compact[SEPA_ID_SIZE];

@@ -35,6 +35,10 @@ const char *contact_country(struct arena *a, const struct contact *c);
 const char *contact_country_or(struct arena *a, const struct contact *c,
                                const struct contact *home);
 
+/* "SIREN" or "SIRET" if the registration is just such a French number, or else `otherwise`. */
+const char *contact_registration_label(struct arena *a, const struct contact *c,
+                                       const char *otherwise);
+
 /* The IBAN in groups of four. */
 const char *contact_iban(struct arena *a, const struct contact *c);
 

@@ -31,9 +31,11 @@ static const char *footer(const struct document *d)
 {
     struct arena *a = d->locale.arena;
     const struct contact *c = &d->sender;
-    const char *legal = arena_printf(
-        a, "%s\n%s\n%s", c->name, labelled(d, locale_word(&d->locale, LABEL_VAT_NUMBER), c->vat),
-        labelled(d, locale_word(&d->locale, LABEL_REGISTRATION), c->registration));
+    const char *registry =
+        contact_registration_label(a, c, locale_word(&d->locale, LABEL_REGISTRATION));
+    const char *legal = arena_printf(a, "%s\n%s\n%s", c->name,
+                                     labelled(d, locale_word(&d->locale, LABEL_VAT_NUMBER), c->vat),
+                                     labelled(d, registry, c->registration));
     const char *bank = arena_printf(a, "%s\n%s", labelled(d, "IBAN", contact_iban(a, c)),
                                     labelled(d, "BIC", c->bic));
     const char *both = arena_printf(a, "%s\n%s", contact_join_lines(a, legal, " · "),
