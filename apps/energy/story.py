@@ -5,10 +5,14 @@ invoiced: three households pay at once, and direct debits are ordered for the ot
 invoiced, and left for the manager to collect in the web UI. Names, prices and the bank are
 invented, also with --data.
 
+With --lyon, a French operation bills last month instead: the producers sell, Enedis applies the
+key, and a correction gives credit notes. Its members, their numbers and Enedis are invented.
+
 The documents stay in BUILD/demo-energy until the next run; with --dir, they are in DIR/documents.
 
 examples:
   deploy/demo energy
+  deploy/demo energy --lyon
   deploy/demo energy --data november/*.csv --keep
 """
 import argparse
@@ -22,7 +26,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from apps.common.demo import Failure, Story, main, short_path
-from apps.energy.demo import bank, people, readings
+from apps.energy.demo import bank, lyon_story, people, readings
 
 CONTRACT, MANAGER = "solar.roq", "roq.office"
 ZONE = "Europe/Paris"
@@ -34,7 +38,10 @@ FILE_OPTIONS = ("unit", "stamped", "dates", "decimal", "step", "steps", "meter-i
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--data", metavar="FILE", nargs="+", type=Path,
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--lyon", action="store_true",
+                        help="a French operation with a key, selling producers and e-invoices")
+    choice.add_argument("--data", metavar="FILE", nargs="+", type=Path,
                         help="your grid operator's files instead of generated readings")
     for name in FILE_OPTIONS:
         parser.add_argument(f"--{name}", action="append", default=[], dest=name, metavar="VALUE",
@@ -166,6 +173,10 @@ class Community:
 
 
 def set_up(story: Story) -> None:
+    out = story.folder / "documents" if story.args.dir else story.build / "demo-energy"
+    if story.args.lyon:
+        lyon_story.set_up(story, ZONE, out)
+        return
     zone = ZoneInfo(story.zone_override or ZONE)
     story.found(ZONE, managers=[MANAGER])
     paths = story.args.data or [story.folder / "readings.csv"]
@@ -182,7 +193,6 @@ def set_up(story: Story) -> None:
     story.configure_gateway(institution_name="Ville de Roquefort")
     story.register(MANAGER)
     story.deploy("community", effective=months[0])
-    out = story.folder / "documents" if story.args.dir else story.build / "demo-energy"
     community = Community(story, survey, out)
     community.admit()
     story.step(f"Import {'your' if story.args.data else 'generated'} readings, "

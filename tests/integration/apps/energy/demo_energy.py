@@ -2,6 +2,7 @@
 
 generated  the demo's own; the guide to bank files then continues on its ledger
 day        one day of more households than a batch of debits holds, with real meter IDs
+lyon       those of the French operation of --lyon
 real       a real community, whose shares must equal those of plain `deploy/demo`
 """
 import csv
@@ -11,6 +12,7 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from xml.etree import ElementTree
 
 import guide
 import harness
@@ -143,8 +145,81 @@ def real(bench):
         shutil.rmtree(plain.parent)
 
 
+def fields(invoice, path):
+    return [found.text for found in invoice.iterfind(".//{*}" + path.replace("/", "/{*}"))]
+
+
+def notes(invoice):
+    return {fields(note, "SubjectCode")[0]: fields(note, "Content")[0]
+            for note in invoice.iterfind(".//{*}IncludedNote") if fields(note, "SubjectCode")}
+
+
+def french_fields(out):
+    def of(member, prefix):
+        return [ElementTree.parse(path) for path in sorted(out.glob(f"xml/*.m{member}-{prefix}-*"))]
+
+    every = [ElementTree.parse(path) for path in out.glob("xml/*.xml")]
+    equal(len(every), 33, "each invoice and note has an e-invoice")
+    equal({siren for one in every
+           for siren in fields(one, "SellerTradeParty/SpecifiedLegalOrganization/ID") or [None]},
+          {"000069005", "000069070", "000069088", "000069096"}, "every seller has her SIREN")
+    check(all({"PMD", "PMT", "AAB", "BAR"} <= notes(one).keys() for one in every),
+          "all have the terms of payment and a treatment")
+    [school], [household] = of(6, "TOITS"), of(1, "VERNHET")
+    invoice, note = of(5, "TOITS")
+    for document, path, wanted in (
+            (school, "BusinessProcessSpecifiedDocumentContextParameter/ID", ["B1"]),
+            (school, "BuyerTradeParty/GlobalID", ["21990069300017"]),
+            (school, "BuyerTradeParty/URIUniversalCommunication/URIID",
+             ["219900693_21990069300017_ECOLES"]),
+            (school, "BuyerReference", ["ECOLES"]),
+            (school, "BuyerOrderReferencedDocument/IssuerAssignedID", ["EJ-0042"]),
+            (school, "ShipToTradeParty/ID", ["09900000000006"]),
+            (school, "PayeeTradeParty/Name", ["Soleil des Tisseurs"]),
+            (school, "ChargeAmount", ["0.15", "0.09", "0.02998"]),
+            (household, "BuyerTradeParty/URIUniversalCommunication/URIID", ["lea@lyon.example"]),
+            (household, "ExemptionReasonCode", ["VATEX-FR-FRANCHISE"]),
+            (note, "ExchangedDocument/TypeCode", ["381"]),
+            (note, "InvoiceReferencedDocument/IssuerAssignedID",
+             fields(invoice, "ExchangedDocument/ID"))):
+        equal(fields(document, path), wanted, path)
+    equal([notes(one)["BAR"] for one in (school, household)], ["B2B", "B2C"], "the treatments")
+    equal(of(9, "ROUX"), [], "energy from one's own roof has no invoice")
+
+
+def french_wording(folder):
+    def last(pattern):
+        return text_of(max(folder.glob(f"*.{pattern}-*.pdf")).read_bytes())
+
+    school = last("m6-TOITS")
+    for wanted in ("SIRET 219 900 693 00017", "SIREN 000 069 070", "SIREN : 000 069 005",
+                   "Toits des Tisseurs SAS : SAS au capital", "pour le compte du vendeur"):
+        check(wanted in school, f"the school's invoice says {wanted}")
+    check(re.search(r"rectifie le document TOITS-\S+ du \d\d/", last("m5-TOITS")),
+          "a note gives the day of its invoice")
+    check("par ailleurs un solde créditeur" in last("m9-FA"),
+          "this month's sales are not called an earlier credit")
+
+
+def lyon(bench):
+    output = energy(bench, "--lyon")
+    story = json.loads(Path(bench.lab.folder, "story.json").read_text())
+    out, month = Path(story["documents"]), story["months"][0][:7]
+    equal([Path(name).exists() for name in re.findall(rf"{re.escape(str(out))}\S*", output)],
+          [True] * 10, "the files that it names exist")
+    check("4 credit notes" in output, "each of the bakery's sellers corrects her invoice")
+    french_fields(out)
+    french_wording(out / month)
+    written = bills(bench, month, "solar.lyon", f"{bench.lab.folder}/as-lyon.office/profile.json")
+    [debits] = map(ElementTree.parse, out.glob("DD*.xml"))
+    equal(sorted(round(float(amount) * 100) for amount in fields(debits, "InstdAmt")),
+          sorted(sum(one["gross_cents"] for one in written[f"solar.lyon.m{member}"]["bought"]
+                     if not one["cites"]) for member in range(1, 7)),
+          "one debit collects all of a consumer's invoices")
+
+
 def main(bench, args):
-    {"generated": generated, "day": day, "real": real}[args.data](bench)
+    {"generated": generated, "day": day, "real": real, "lyon": lyon}[args.data](bench)
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ scripts += {
   'community_year': [files('community_year.py'), []],
   'demo_energy': [files('demo_energy.py'), []],
   'demo_energy_day': [files('demo_energy.py'), ['--data', 'day']],
+  'demo_energy_lyon': [files('demo_energy.py'), ['--data', 'lyon']],
   'handover': [files('handover.py'), []],
   'import_files': [files('import_files.py'), []],
   'import_files_rare': [files('import_files.py'), ['--rare']],
