@@ -7,8 +7,8 @@ month and shows a household's bill. It ends with the address of the pages and th
 at a terminal they stay up until you press Enter. Everything it starts it stops, unless you say
 --keep.
 
-Here each producer sells to each household. For a community that sends one invoice to each member,
-with PDF files and direct debits, start with `deploy/demo energy`.
+This is the older contract `solar`. New communities use `community`, with PDF files and direct
+debits: start with `deploy/demo energy`, or `deploy/demo energy --lyon` if the producers sell.
 """
 import argparse
 import ast

@@ -365,7 +365,7 @@ const struct command CONTRACT_NEW = {
     1,
     1,
     "Create a contract from a template and settings\n\n"
-    "TEMPLATE is a delivered contract, such as solar, care, tax, local or vote, or\n"
+    "TEMPLATE is a delivered contract, such as community, care, tax or vote, or\n"
     "the path of any contract source. The command tests the template, compiles the\n"
     "result and shows an example with your values. It needs no key and submits\n"
     "nothing. If the ledger has versions with later dates, --replaces also writes\n"

@@ -93,6 +93,7 @@ FULL_ONLY = [
     "catchup", "large_tables", "person_reads_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
     "demo",                                   # CI runs its steps in other tests
+    "guide_france",                           # CI runs its steps in `demo_energy_lyon`
     "real_community_*",                       # CI runs them with generated readings
     "decades", "slow_disk", "idle",           # minutes of waiting
     # A minute or two of CPU time each. CI keeps a browser test of most applications.
