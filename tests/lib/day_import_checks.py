@@ -139,6 +139,10 @@ def upgraded(bench):
     truth[starts(JUNE[2])[40], "flat"] += 1000
     [kept] = c.load(truth, "--event=metering", code=1)["not_sent"]
     check("recorded as curves" in kept["why"], "--event cannot correct a day that came as curves")
+    noon = starts(JUNE[1])[48]
+    c.load({(noon, meter): truth[noon, meter] + 1000 for meter in CONSUMERS + PRODUCERS})
+    equal({row["slots"] for row in c.rows("daily").values()}, {96},
+          "correcting a part of a day that has become curves keeps the rest")
 
 
 def operator_after_key(bench):

@@ -404,6 +404,7 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     if (im->day.as_curves) {
         typed = by_day_event(&im->day);
         unit.in_curves = true;
+        unit.had_curves = im->day.recorded.has_curves;
         unit.number = (uint32_t)im->day.recorded.events + 1;
     } else {
         r = import_type(im, e, &im->arena, &typed);

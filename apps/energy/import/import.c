@@ -61,7 +61,7 @@ static err put_in_curves(struct import *im, const struct unit *unit)
 {
     const struct slot_event *e = &im->ahead;
     struct import_compared c = {.values = e->values, .count = e->count};
-    TRY(unit->number == 1 ? by_day_enter_empty(&im->day, e->day) : by_day_enter(&im->day, e->day));
+    TRY(unit->had_curves ? by_day_enter(&im->day, e->day) : by_day_enter_empty(&im->day, e->day));
     if (!im->day.is_known) {
         return err_wrapf(&im->session->why, (err){ERR_DENIED}, "cannot read the recorded curves");
     }

@@ -52,6 +52,7 @@ struct unit {
     uint8_t state, was; /* was: what the first pass found */
     uint8_t intake;     /* CORRECT: of the plan */
     bool in_curves;     /* sent with its whole day; true for all units of a day, or none */
+    bool had_curves;    /* in_curves: the first pass found some for its day */
 };
 
 struct import_reason {
