@@ -3,6 +3,7 @@
 #include "apps/energy/import/member_list.h"
 #include "base/map.h"
 #include "base/require.h"
+#include "rules/host/lookup.h"
 
 struct comparison {
     struct member_trial *trial;
@@ -64,6 +65,36 @@ static err apply_cells(const struct comparison *c, const struct dated_meter *met
         dated_value_copy(meter->cells, column, value, column);
     }
     return c->kind->normalize(meter, day, value);
+}
+
+err dated_values_producers_sell(struct member_trial *t, int32_t day, bool *ret)
+{
+    const struct rules_program *in_force = NULL;
+    const char *seller = NULL;
+    TRY(law_in_force(t->import->law, day, &in_force));
+    TRY(member_trial_parameter(t, in_force, "seller", day, &seller));
+    *ret = bytes_equal(seller != NULL ? bytes_text(seller)
+                                      : rules_term_text(in_force, bytes_text("seller"), day),
+                       bytes_text("producers"));
+    return err_ok();
+}
+
+/* A row also reaches later months that have the other seller, in which these would be rejected. */
+static err drop_unused(const struct comparison *c, const struct dated_meter *meter, int32_t day,
+                       json_t *value)
+{
+    const struct dated_kind *kind = c->kind;
+    bool producers_sell = false;
+    TRY(dated_values_producers_sell(c->trial, day, &producers_sell));
+    if (producers_sell == kind->of_producers) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < sizeof kind->for_one_seller / sizeof *kind->for_one_seller; i++) {
+        if (kind->for_one_seller[i] != NULL) {
+            json_object_del(value, kind->for_one_seller[i]);
+        }
+    }
+    return kind->normalize(meter, day, value);
 }
 
 /* Whether it has a text in a column that the admission does not apply. */
@@ -158,6 +189,9 @@ static err compare_day(const struct comparison *c, const struct dated_meter *met
     err e = dated_value_on(meter, kind, MEMBER_PLANNED, day, &planned);
     if (!failed(e) && day >= course->first && day <= course->last) {
         e = apply_cells(c, meter, day, wanted);
+    }
+    if (!failed(e) && day > course->first && !json_equal(wanted, planned)) {
+        e = drop_unused(c, meter, day, wanted);
     }
     const bool differs = !json_equal(wanted, planned);
     if (!failed(e) && differs) {

@@ -31,6 +31,8 @@ struct dated_kind {
     bool of_producers;  /* else of consuming meters */
     bool restores;      /* the import's earlier events overwrite it, which is undone */
     const char *shared; /* a column that the admission also applies, or NULL */
+    /* Columns that count only while the producers sell or, for consuming meters, the community. */
+    const char *for_one_seller[2];
     /* Fills `cells` from a row of that side, and reports wrong ones. */
     void (*read_row)(struct list_import *m, const struct import_row *row, const json_t *context,
                      json_t *cells);
@@ -55,6 +57,9 @@ err dated_values_plan(struct member_trial *t, const struct dated_kind *kind, con
 /* A new object: the meter's value on that day. DENIED, TIMEOUT. */
 err dated_value_on(const struct dated_meter *meter, const struct dated_kind *kind,
                    enum member_state state, int32_t day, json_t **ret) ERR_MUST_USE;
+
+/* Otherwise the community sells on that day. DENIED, TIMEOUT. */
+err dated_values_producers_sell(struct member_trial *t, int32_t day, bool *ret) ERR_MUST_USE;
 
 /* Copies a text, if `from` has one under that name. */
 void dated_value_copy(const json_t *from, const char *name, json_t *to, const char *new_name);

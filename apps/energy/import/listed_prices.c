@@ -158,24 +158,12 @@ static void make_time_price(const json_t *value, struct member_event *event)
     }
 }
 
-static err producers_sell(struct member_trial *t, int32_t day, bool *ret)
-{
-    const struct rules_program *in_force = NULL;
-    const char *seller = NULL;
-    TRY(law_in_force(t->import->law, day, &in_force));
-    TRY(member_trial_parameter(t, in_force, "seller", day, &seller));
-    *ret = bytes_equal(seller != NULL ? bytes_text(seller)
-                                      : rules_term_text(in_force, bytes_text("seller"), day),
-                       bytes_text("producers"));
-    return err_ok();
-}
-
 static err make_consumer_event(const struct dated_meter *meter, int32_t day, const json_t *value,
                                struct member_event *event)
 {
     bool is_useless = false;
     if (json_object_size(value) > 0) {
-        TRY(producers_sell(meter->trial, day, &is_useless));
+        TRY(dated_values_producers_sell(meter->trial, day, &is_useless));
     }
     if (is_useless) {
         find_fault(
@@ -210,6 +198,7 @@ static err make_producer_event(const struct dated_meter *meter, int32_t day, con
 
 static const struct dated_kind CONSUMERS = {.table = "meter_price",
                                             .since = "price_since",
+                                            .for_one_seller = {"consumer_price", "schedule"},
                                             .read_row = read_consumer_row,
                                             .read_value = read_consumer_price,
                                             .normalize = normalize,

@@ -357,6 +357,14 @@ def taxes(c: Office) -> None:
           [[("invoice_prefix", None, "SUN-"), ("first_number", None, "41")], []],
           "a producer's numbers are set once")
 
+    c.run("submit", c.contract, "set_seller", "--as", c.manager, "--arg=since=2023-03-01",
+          "--arg=who_sells=community", "--arg=reason=Agreed")
+    earlier = header + "8;AT0008;0.1;0;;10;2023-02-01\n"
+    c.send(earlier)
+    equal([row.get("excise") for _, row in recorded(8)[1:]], ["0.01000 EUR/kWh", None, None],
+          "an excise is corrected before a month in which the community sells")
+    equal(c.send(earlier), [], "once")
+
 
 def schedules(c: Office) -> None:
     header = "Member number;Meter;Price;Schedule;Markup (EUR/MWh);Price since\n"
