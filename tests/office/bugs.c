@@ -1,8 +1,10 @@
-/* Planted bugs for `concordat bank import`: $OFFICE_BUG names the fix that is removed. The linker
+/* Planted bugs for `bank import` and `community import`: $OFFICE_BUG names one. The linker
  * routes the calls from other files to these wrappers. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/energy/import/settle.h"
+#include "apps/energy/prices/schedule.h"
 #include "apps/formats/bank/kept.h"
 #include "apps/formats/bank/match_rejected.h"
 
@@ -11,6 +13,8 @@
 WRAPPED(match_rejected_cancels);
 WRAPPED(match_rejected_booked_share);
 WRAPPED(kept_statements);
+WRAPPED(settle_run);
+WRAPPED(local_day_minute);
 
 static bool is_planted(const char *name)
 {
@@ -36,4 +40,19 @@ __wrap_match_rejected_booked_share(struct match *m, const struct match_order *o,
 json_t *__wrap_kept_statements(const struct match *m, const char *const *whys)
 {
     return is_planted("early-entry-forgotten") ? json_array() : __real_kept_statements(m, whys);
+}
+
+/* An import ends without settling the days that it has listed. */
+err __wrap_settle_run(const struct settle_request *r, struct findings *findings,
+                      struct settle_result *ret)
+{
+    *ret = (struct settle_result){0};
+    return is_planted("days-left-unsettled") ? err_ok() : __real_settle_run(r, findings, ret);
+}
+
+/* A calendar puts a quarter-hour in the band of its end. */
+int32_t __wrap_local_day_minute(struct civil_zone zone, const struct local_day *d, size_t slot)
+{
+    const bool by_end = is_planted("calendar-read-by-end") && slot + 1 < d->slot_count;
+    return __real_local_day_minute(zone, d, slot + by_end);
 }

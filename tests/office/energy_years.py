@@ -4,29 +4,33 @@ import releases
 import story
 import town
 from banking import clerk
-from energy import checks, facts, model
+from energy import checks, conservation, coverage, facts, model
 from energy.facts import days, months_after
+from energy.names import CONTRACT
 from energy.office import Office
-from energy.records import CONTRACT
 
 RELEASE_0_3 = "d630bc42"
 QUIET_MONTHS = 4  # after the last readings: for late news, waiting accounts and reminders
+# Those of bugs.c in `community import`, and the checks that may find them.
+IMPORT_BUGS = {"days-left-unsettled": [conservation.SETTLED],
+               "calendar-read-by-end": ["amounts equal the model's"]}
+BUGS = clerk.BUGS | IMPORT_BUGS
 
 
 def bill(office):
-    office.tell_members()
-    office.tell_terms()
+    office.tell_agreements()
     changed = office.tell_own_vat()
     office.tell_charges()
-    periods = office.close_periods(changed.union(office.tell_readings()))
+    changed.update(office.tell_readings())
+    if office.current:
+        conservation.days_are_settled(office)
+    periods = office.close_periods(changed)
     numbers = office.records.read_documents() if periods else set()
-    old = [period for period in periods if not office.is_correctable(period)]
-    for period in old:
-        office.adjust_old_period(period)
+    office.adjust_old_periods([period for period in periods if not office.is_correctable(period)])
     office.refresh_adjustments()
     for period, wanted in office.settled.items():
         checks.period_is_billed(office, period, wanted)
-    office.send_bills(periods, numbers)
+    office.send_bills(numbers)
 
 
 def keep_books(office):
@@ -61,6 +65,8 @@ def play(told, args):
     build = releases.released(RELEASE_0_3) if setting.upgrade else town.BUILD
     with town.founded(setting.start, args, build) as place:
         clerk.plant(place, args.bug)
+        if args.bug in IMPORT_BUGS:
+            place.plant(args.bug, "community", "import")
         office = Office(place, told)
         office.world = model.World(setting, told.beliefs(setting.start))
         office.found()
@@ -70,12 +76,14 @@ def play(told, args):
                 place.go(setting.upgrade)
                 office.upgrade(town.BUILD)
             place.go(day)
-            if not office.payers.incident("holiday", day):
+            is_due = not args.sparse or n % 3 == 0 or n > setting.months
+            if is_due and not office.payers.incident("holiday", day):
                 visit(office)
         place.go(months_after(place.today, 1).replace(day=facts.VISIT_DAY))
         office.clerk.finish()
         office.records.read_documents()
         office.records.read_adjustments()
+        conservation.energy_is_conserved(office)
         checks.payments_are_booked(office)
         checks.accounts_are_settled(office)
         checks.numbers_have_no_gap(office)
@@ -84,20 +92,23 @@ def play(told, args):
             first = place.today.replace(year, 1, 1)
             checks.books(office, first, first.replace(month=12, day=31))
         late = sum(a.kind in ("sale", "purchase") for a in office.records.adjustments)
-        return (f"{setting.shares} shares, {len(office.records.documents)} documents, "
-                f"{late} late corrections, {place.cost()}"), office.bank.counts
+        coverage.count(office)
+        return (f"{coverage.summary(office)}, {len(office.records.documents)} documents, "
+                f"{late} late corrections, {place.cost()}"), office.counts
 
 
 def main():
-    options = story.parser(__doc__, clerk.BUGS)
+    options = story.parser(__doc__, BUGS)
     options.add_argument("--months", type=int, default=36, choices=range(3, 109, 3), metavar="N",
                          help="months with readings, in whole quarters")
     options.add_argument("--upgrade", action="store_true",
                          help="begin on release 0.3.0, and upgrade in July with unpaid invoices")
+    options.add_argument("--sparse", action="store_true",
+                         help="the office works once a quarter instead of once a month")
     args = options.parse_args()
     if args.upgrade and args.months < 6:
         options.error("--upgrade needs at least 6 months")
-    story.main(facts.invent, play, args, clerk.BUGS)
+    story.main(facts.invent, play, args, BUGS)
 
 
 if __name__ == "__main__":

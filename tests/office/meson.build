@@ -26,7 +26,8 @@ concordat_bugs = executable(
   c_args: cli_args,
   link_args: [
     '-Wl,--wrap=kept_statements', '-Wl,--wrap=match_rejected_booked_share',
-    '-Wl,--wrap=match_rejected_cancels',
+    '-Wl,--wrap=match_rejected_cancels', '-Wl,--wrap=settle_run',
+    '-Wl,--wrap=local_day_minute',
   ],
   dependencies: cli_dep,
   build_by_default: false,
@@ -35,6 +36,8 @@ concordat_bugs = executable(
 # Each must be found within these seeds.
 foreach bug, call : {
   'rejected-order-paid': [files('energy_years.py'), '--months', '6'],
+  'days-left-unsettled': [files('energy_years.py'), '--months', '6', '--sparse'],
+  'calendar-read-by-end': [files('energy_years.py'), '--months', '6', '--sparse'],
   'early-entry-forgotten': [files('tax.py'), '--nodes', '--brief', '--years', '1'],
   'repayment-sent-back': [files('care_years.py'), '--nodes', '--months', '6'],
 }

@@ -162,6 +162,11 @@ class Town:
                          "--as", f"{institution}.officer")
         return role
 
+    def plant(self, bug, *words):
+        """The commands that begin with these two words get that bug of bugs.c."""
+        os.environ["OFFICE_BUG"] = bug
+        self.programs[words] = f"{BUILD}/tests/office/concordat_bugs"
+
     def install(self, build):
         """Replaces the command, and the nodes one by one."""
         self.bench.cli = harness.lab_module.binary(build, "concordat")

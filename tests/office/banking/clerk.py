@@ -1,6 +1,5 @@
 """The office's dealings with its bank, by the commands of the guide "Bank files", and the checks
 that hold for every application."""
-import os
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
@@ -10,7 +9,7 @@ from typing import Any
 from banking.bank import Bank, Bar, File, Report, bars_on
 from play_bank import Batch, Payment
 from story import Failure
-from town import BUILD, Role, Town
+from town import Role, Town
 
 Json = dict[str, Any]
 AGREE = "bank and ledger agree, or the import reports the difference"
@@ -26,8 +25,7 @@ def cents_of(amount: str) -> int:
 
 def plant(town: Town, bug: str | None) -> None:
     if bug in BUGS:
-        os.environ["OFFICE_BUG"] = bug
-        town.programs["bank", "import"] = f"{BUILD}/tests/office/concordat_bugs"
+        town.plant(bug, "bank", "import")
 
 
 def check_payee(bank: Bank, payment: Payment, owed: int, today: date) -> None:

@@ -4,8 +4,9 @@ from datetime import date
 from fractions import Fraction
 
 from energy import facts, model, payers
-from energy.facts import days
-from energy.records import CONTRACT, cents_of, party_of
+from energy.facts import ROOFS, days
+from energy.names import CONTRACT, meter_id, party_of
+from energy.records import cents_of
 from story import Failure
 
 PARTIES = (*facts.MEMBERS, model.SUPPLIER)
@@ -18,25 +19,45 @@ def expect(office, check, actual, wanted, subject=""):
 
 
 def period_is_billed(office, period, wanted):
-    """Net amounts to the cent. VAT is rounded once for each rate, and for each adjustment."""
+    """To the cent. Only an adjustment of the community's own amounts rounds its VAT apart."""
+    records = office.records
     net, tax, roundings = (collections.Counter() for _ in range(3))
-    for d in office.records.documents.values():
+    for d in records.documents.values():
         if d.period == period:
             net[d.party, d.side] += d.net
             tax[d.party, d.side] += d.tax
-            roundings[d.party, d.side] = max(roundings[d.party, d.side], len(d.nets))
-    for side, sign, a in office.records.corrections(period):
+    for side, sign, a in records.corrections(period):
         net[a.party, side] += sign * (a.owed - a.tax)
         tax[a.party, side] += sign * a.tax
         roundings[a.party, side] += 1
-    for key in net.keys() | wanted.keys():
-        by_rate = wanted.get(key, {})
-        expect(office, "net amounts equal the model's", net[key], sum(by_rate.values()),
-               f"cents of {key} for {period}")
+    nets, sales = records.nets(period), records.sales(period)
+    for key in net.keys() | wanted.keys() | sales.keys():
+        by_rate, subject = wanted.get(key, {}), f"cents of {key} for {period}"
+        if model.is_sale(key[1]):
+            expect(office, "amounts equal the model's", sales[key],
+                   sum(by_rate.values()) + model.vat_of(by_rate), f"gross {subject}")
+            if not office.is_correctable(period):
+                continue
+        expect(office, "amounts equal the model's", net[key], sum(by_rate.values()),
+               f"net {subject}")
         exact = sum(Fraction(rate * cents, 100) for rate, cents in by_rate.items())
-        if abs(tax[key] - exact) > Fraction(max(roundings[key], 1), 2):
-            expect(office, "VAT differs only by rounding", tax[key], float(exact),
-                   f"cents of {key} for {period}")
+        if not roundings[key]:
+            expect(office, "VAT equals the model's", tax[key], model.vat_of(by_rate), subject)
+        elif abs(tax[key] - exact) > Fraction(roundings[key] + len(nets[key]), 2):
+            expect(office, "VAT differs only by rounding", tax[key], float(exact), subject)
+
+
+def exemptions_are_printed(office, document):
+    roofs = {meter_id(row.number): row.site for row in office.world.holdings() if row.site in ROOFS}
+    for line in document["lines"]:
+        if line["meter"] in roofs and not float(line["vat_pct"]) and not line["reverse_charge"]:
+            reasons = [office.world.roof_tax(roofs[line["meter"]], "exemption",
+                                             date.fromisoformat(line[day]))
+                       for day in ("first", "last")]
+            if reasons[0] == reasons[1]:
+                expect(office, "a line without VAT has its meter's reason", line["exemption"],
+                       reasons[0], f"{document['number']} {line}")
+                office.counts["lines with a reason for an exemption"] += bool(reasons[0])
 
 
 def payments_are_booked(office):
@@ -57,7 +78,7 @@ def debt(office, party, day):
 
 def books(office, first, last):
     """Returns the treasurer's books for that range, once they are found right."""
-    [report] = office.manager.lines("community", "books", CONTRACT, f"--from={first}",
+    [report] = office.manager.lines("community", "report", CONTRACT, f"--from={first}",
                                     f"--to={last}")
     subject = f"from {first} to {last}"
     accounts = {party_of(account["party"]): account for account in report["parties"]}
@@ -69,6 +90,15 @@ def books(office, first, last):
     vat = sum(row["vat_cents"] * (1 if row["side"] == "sales" else -1) for row in report["vat"])
     expect(office, "the books have the VAT", [vat, report["vat_due"]["charged_cents"]],
            [sum(tax for _, tax in posted)] * 2, subject)
+    sales = [d for d in office.records.documents.values()
+             if model.is_sale(d.side) and first <= d.issued <= last]
+    for party in facts.MEMBERS:
+        rows = [row for row in report["producers"] if party_of(row["party"]) == party]
+        expect(office, "the books have what producers declare",
+               [sum(row["energy_cents"] + row["excise_cents"] for row in rows),
+                sum(row["vat_cents"] for row in rows)],
+               [sum(d.net for d in sales if d.side == party),
+                sum(d.tax for d in sales if d.side == party)], f"{party} {subject}")
     expect(office, "the books have the bank's balance", report["bank"]["closing_cents"],
            office.payers.bank.balance(min(last, office.today - days(1))), subject)
     expect(office, "the journal has the documents of its days",
@@ -82,23 +112,31 @@ def books(office, first, last):
 
 
 def numbers_have_no_gap(office):
-    series = collections.defaultdict(list)
+    series, prefixes = collections.defaultdict(list), set()
     for number, document in office.records.documents.items():
-        prefix, year, serial = number.split("-")
+        prefix, year, serial = number.rsplit("-", 2)
         expect(office, "a number has the year of its issue", int(year), document.issued.year)
-        series[prefix, int(year)].append(int(serial))
-    for key, serials in series.items():
-        first = office.setting.first_number if key == ("RE", office.setting.start.year) else 1
+        series[document.side, int(year)].append(int(serial))
+        prefixes.add((document.side, f"{prefix}-"))
+    expect(office, "each seller has one prefix of her own",
+           [len(set(column)) for column in zip(*prefixes)], [len(prefixes)] * 2, prefixes)
+    firsts = {"used": office.setting.first_number}
+    if office.setting.seller == "producers":
+        producer, prefix, firsts[facts.OWN_SERIES[0]] = facts.OWN_SERIES
+        expect(office, "a producer has the prefix that she chose",
+               dict(prefixes).get(producer, prefix), prefix)
+    for (side, year), serials in series.items():
+        first = firsts.get(side, 1) if year == office.setting.start.year else 1
         expect(office, "numbers have no gap", sorted(serials),
-               list(range(first, first + len(serials))), key)
+               list(range(first, first + len(serials))), (side, year))
 
 
 def reprints_are_unchanged(office):
-    """`bill --draft` also shows whether closing any period again would issue something."""
+    """`--draft` also shows whether closing any period again would issue something."""
     folder = office.manager.home / "reprints"
     printed = set()
     for year in sorted({period.year for period in office.settled}):
-        for bill in office.manager.lines("bill", CONTRACT, year, "--lang=de", "--draft",
+        for bill in office.manager.lines("invoice", "write", CONTRACT, year, "--lang=de", "--draft",
                                          "--out", folder):
             for document in bill["bought"] + bill["sold"]:
                 expect(office, "nothing is left to bill", document["draft"], False, document)
@@ -116,7 +154,12 @@ def accounts_are_settled(office):
         wanted = office.settlement(truth, period)
         period_is_billed(office, period, wanted)
         for (party, side), by_rate in wanted.items():
-            owed[party] += sum(by_rate.values()) * (1 if side == "used" else -1)
+            net = sum(by_rate.values())
+            if model.is_sale(side):
+                owed[party] += net + model.vat_of(by_rate)
+                owed[side] -= net + model.vat_of(by_rate)
+            else:
+                owed[party] += net * (1 if side == "used" else -1)
     for _, party, _, tax in office.records.postings():
         owed[party] += tax
     for a in office.records.adjustments:

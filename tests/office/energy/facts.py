@@ -5,13 +5,16 @@ has one meter and at most one member at a time.
 """
 import dataclasses
 import datetime
+import random
 from datetime import date
 
 from banking.facts import Habits, mishaps
 from story import Episode, Story
 
-FLATS, ROOFS = (1, 2, 3, 4, 7), (5, 6)
-FOUNDERS = {1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 6: 1}  # by site; member 1 also has a roof
+FLATS, HOUSE_ROOFS = (1, 2, 3, 4, 7), (5, 6)
+BARN = 8  # keeps its member, meter and readings, so that every day has a producer
+ROOFS = (*HOUSE_ROOFS, BARN)
+FOUNDERS = {1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 6: 1, BARN: 1}  # by site; member 1 also has two roofs
 MEMBERS = range(1, 10)
 PAY_BY_TRANSFER = (4, 8)  # the others have a mandate
 READING_DAYS = (1, 14, 15, 28)  # moves and replacements fall on these too
@@ -20,6 +23,9 @@ REVERSE_CHARGE = "reverse"
 TERMS = {"energy": (9000, 12000, 13750, 21900), "fee": (0, 500, 1250), "per_month": (0, 100, 249),
          "surplus": (0, 4000, 6150), "vat_rate": (0, 10, 19, 20), "producer_rate": (0, 13),
          "exempt_fee": (False, True)}
+SELLERS = ("community", "producers")
+ALLOCATIONS = ("consumers", "both sides", "key file")
+OWN_SERIES = (1, "SUN-", 41)  # a member, and her prefix and first number if she sells at once
 frozen = dataclasses.dataclass(frozen=True)
 
 
@@ -45,6 +51,9 @@ class Setting:
     bank: Habits
     weather: int  # the seed of the readings
     upgrade: date | None  # until then the community runs release 0.3.0
+    seller: str = "community"
+    schedules: tuple = ()
+    roof_rates: tuple | None = None  # the VAT of each of ROOFS, unless their owners' applies
 
     def month_list(self):
         return [months_after(self.start, n) for n in range(self.months)]
@@ -82,11 +91,75 @@ class Term:
 
 
 @frozen
+class TimePrice:
+    schedule: str
+    markup: int
+    lowest: int | None
+    highest: int | None
+
+
+@frozen
 class Tariff:
     """What a roof earns or a flat pays. None is the community's price."""
     site: int
     since: date
-    price: int | None
+    price: int | TimePrice | None
+
+
+@frozen
+class PairPrice:
+    """None is the roof's own price."""
+    site: int
+    buyer: int
+    since: date
+    price: int | TimePrice | None
+
+
+@frozen
+class Calendar:
+    since: date
+    prices: tuple  # peak, off-peak and weekend
+
+
+@frozen
+class WrongSpot:
+    """Only as a mistake: the month's prices are another market's."""
+    month: date
+
+
+@frozen
+class Seller:
+    since: date
+    who: str
+
+
+@frozen
+class Key:
+    since: date
+    parts: tuple  # (site, share in millionths, rank); either may be None
+    rounds: int
+
+
+@frozen
+class RoofTax:
+    """`name` is rate, exemption or excise."""
+    site: int
+    name: str
+    since: date
+    value: int | str | None
+
+
+@frozen
+class Allocation:
+    """The grid operator sends shares for that month: its own, or by the community's key file."""
+    month: date
+    kind: str
+
+
+@frozen
+class Delivery:
+    month: date
+    how: str
 
 
 @frozen
@@ -166,6 +239,7 @@ class Inventor:
         self.draw, self.setting = draw, setting
         self.numbers = iter(range(100, 1000))
         self.last_news = months_after(setting.start, setting.months + 1)
+        self.unallocated = setting.month_list()
 
     def _month(self):
         return self.draw.choice(self.setting.month_list())
@@ -196,19 +270,19 @@ class Inventor:
         return self._told(fact, day, *mistakes)
 
     def move(self):
-        site, day = self.draw.choice(FLATS + FLATS + ROOFS), self._day()
+        site, day = self.draw.choice(FLATS + FLATS + HOUSE_ROOFS), self._day()
         fact = Tenant(site, day, self.draw.choice([None, None, FOUNDERS.get(site), *MEMBERS]))
         return [self._either(fact, day, dataclasses.replace(fact, since=self._near(day, True)),
                              dataclasses.replace(fact, member=self.draw.choice(MEMBERS)))]
 
     def replacement(self):
-        fact = Meter(self.draw.choice(FLATS + ROOFS), self._day(), next(self.numbers))
+        fact = Meter(self.draw.choice(FLATS + HOUSE_ROOFS), self._day(), next(self.numbers))
         return [self._told(fact, fact.since, dataclasses.replace(fact, number=next(self.numbers)),
                            dataclasses.replace(fact, since=self._near(fact.since, True)))]
 
     def swap(self):
         heard = self.draw.choice([self.setting.start, self._day()])
-        mistake = Swap(*self.draw.sample(self.draw.choice([FLATS, FLATS, ROOFS]), 2))
+        mistake = Swap(*self.draw.sample(self.draw.choice([FLATS, FLATS, HOUSE_ROOFS]), 2))
         return [Episode(None, heard, mistake, self._after(heard + days(45)))]
 
     def term(self):
@@ -223,7 +297,7 @@ class Inventor:
                         self._after(start + days(45)))]
 
     def tariff(self):
-        site, since = self.draw.choice(FLATS + ROOFS + ROOFS), self._month()
+        site, since = self.draw.choice(FLATS + HOUSE_ROOFS + HOUSE_ROOFS), self._month()
         price, wrong = self.draw.sample([6000, 8250, 11000, None if site in FLATS else 14000], 2)
         return [self._either(Tariff(site, since, price), since, Tariff(site, since, wrong),
                              Tariff(site, self._near(since), price))]
@@ -241,7 +315,7 @@ class Inventor:
                              dataclasses.replace(fact, member=fact.member % 5 + 1))]
 
     def misreading(self):
-        mistake = Misreading(self.draw.choice(FLATS + ROOFS), self._month(),
+        mistake = Misreading(self.draw.choice(FLATS + HOUSE_ROOFS), self._month(),
                              self.draw.choice([0, 0, 50, 200]))
         return [Episode(None, self.setting.start, mistake, self._after(mistake.month + days(45)))]
 
@@ -268,6 +342,73 @@ class Inventor:
         payers = PAY_BY_TRANSFER if kind.startswith("pays") else (1, 2, 3)
         return [Episode(Incident(kind, month, self.draw.choice(payers)), month)]
 
+    def _key(self, since):
+        kind = self.draw.choice(["default", *["shares", "ranks", "both"] * 2])
+        sites = sorted(self.draw.sample(FLATS, 0 if kind == "default" else self.draw.randint(3, 5)))
+        whole = self.draw.choice([10**6, 10**6, 800000])
+        cuts = [0, *sorted(self.draw.sample(range(1, whole), max(len(sites) - 1, 0))), whole]
+        return Key(since, tuple(
+            (site, None if kind == "ranks" else cuts[n + 1] - cuts[n],
+             None if kind == "shares" else self.draw.choice([1, 1, 2, 5, None]))
+            for n, site in enumerate(sites)), self.draw.randint(1, 5))
+
+    def key(self):
+        fact = self._key(self.draw.choice([self.setting.start, *(self._day() for _ in range(5))]))
+        return [self._either(fact, fact.since, self._key(fact.since),
+                             dataclasses.replace(fact, since=self._near(fact.since, True)))]
+
+    def seller(self):
+        fact = Seller(self._month(), self.draw.choice(SELLERS))
+        return [self._either(fact, fact.since, Seller(self._near(fact.since), fact.who),
+                             Seller(fact.since, SELLERS[fact.who == SELLERS[0]]))]
+
+    def _price(self):
+        """By time, if the community has a schedule."""
+        if not self.setting.schedules:
+            return self.draw.choice([7000, 9990, 13000])
+        return TimePrice(self.draw.choice(self.setting.schedules),
+                         self.draw.choice([0, 2000, -1525]), self.draw.choice([None, 1000, 9500]),
+                         self.draw.choice([None, 14000]))
+
+    def time_price(self):
+        fact = Tariff(self.draw.choice(FLATS + ROOFS + ROOFS), self._month(), self._price())
+        return [self._either(fact, fact.since, dataclasses.replace(fact, price=self._price()),
+                             dataclasses.replace(fact, since=self._near(fact.since)))]
+
+    def pair_price(self):
+        price, wrong = self.draw.sample([None, 0, 5500, 12345, self._price(), self._price()], 2)
+        fact = PairPrice(self.draw.choice(ROOFS), self.draw.randint(1, 4), self._month(), price)
+        return [self._either(fact, fact.since, dataclasses.replace(fact, price=wrong))]
+
+    def calendar(self):
+        fact, wrong = (Calendar(day, tuple(self.draw.sample(range(5000, 20000, 125), 3)))
+                       for day in [self._day()] * 2)
+        return [self._either(fact, fact.since, wrong)] * ("home" in self.setting.schedules)
+
+    def wrong_spot(self):
+        month = self._month()
+        episode = Episode(None, month, WrongSpot(month), self._after(month + days(100)))
+        return [episode] * ("spot" in self.setting.schedules)
+
+    def roof_tax(self):
+        values = {"excise": (None, 1500, 2998), "exemption": (None, "Small business", "Art. 293 B"),
+                  "rate": (0, 10, 13, 20)}
+        name = self.draw.choice(["excise", "excise", "exemption",
+                                 *["rate", "rate"] * bool(self.setting.roof_rates)])
+        value, wrong = self.draw.sample(values[name], 2)
+        fact = RoofTax(self.draw.choice(ROOFS), name, self._month(), value)
+        return [self._either(fact, fact.since, dataclasses.replace(fact, value=wrong),
+                             dataclasses.replace(fact, since=self._near(fact.since)))]
+
+    def allocation(self):
+        month = self.unallocated.pop(self.draw.randrange(len(self.unallocated)))
+        fact = Allocation(month, self.draw.choice([*ALLOCATIONS, "key file"]))
+        return [self._told(fact, month + days(40))]
+
+    def delivery(self):
+        fact = Delivery(self._month(), self.draw.choice(["in parts", "by the quarter-hour"]))
+        return [Episode(fact, self.setting.start)]
+
 
 # How often each occurs in three years.
 FREQUENCIES = {
@@ -276,6 +417,11 @@ FREQUENCIES = {
     Inventor.misreading: 3, Inventor.opening: 2, Inventor.donation: 1.5, Inventor.death: 0.7,
     Inventor.new_account: 1.5, Inventor.incident: 23,
 }
+SHARING_FREQUENCIES = {
+    Inventor.key: 4, Inventor.seller: 3, Inventor.time_price: 4, Inventor.pair_price: 4,
+    Inventor.calendar: 2, Inventor.wrong_spot: 1.5, Inventor.roof_tax: 6, Inventor.allocation: 4,
+    Inventor.delivery: 4,
+}
 
 
 def invent_setting(draw, args):
@@ -283,7 +429,7 @@ def invent_setting(draw, args):
     start = date(2027, 1 if args.upgrade else draw.choice([1, 4, 10]), 1)
     return Setting(
         start=start, months=args.months, shares=draw.choice(["ledger", "operator"]),
-        period_months=period_months, window_months=draw.choice([14, 4]),
+        period_months=period_months, window_months=draw.choice([14, 7 if args.sparse else 4]),
         carry_credit=draw.random() < 0.7,
         terms={name: draw.choice(values) for name, values in TERMS.items()},
         first_number=1 if args.upgrade else draw.choice([1, 214, 9990]),
@@ -291,6 +437,29 @@ def invent_setting(draw, args):
                     calm=months_after(start, args.months + 1)),
         weather=draw.randrange(10**6),
         upgrade=date(2027, 7, VISIT_DAY + 1) if args.upgrade else None)
+
+
+def with_sharing_terms(setting):
+    """Release 0.3.0 has neither other sellers nor rates by meter."""
+    draw = random.Random(setting.weather)
+    setting = dataclasses.replace(
+        setting, schedules=draw.choice([(), ("home",), ("spot",), ("home", "spot")]))
+    if setting.upgrade:
+        return setting
+    has_years = setting.start.month == 1 and setting.months % 12 == 0 and setting.window_months > 12
+    return dataclasses.replace(
+        setting, seller=draw.choice(SELLERS),
+        shares=draw.choice([setting.shares, "ledger"]),  # keys matter only there
+        roof_rates=draw.choice([None, (20, 0, 20), (0, 13, 0)]),
+        period_months=12 if has_years and draw.random() < 0.6 else setting.period_months)
+
+
+def is_possible(episode, setting, producers_sell):
+    """A roof's own rate replaces its owner's, and sales to members know no reverse charge."""
+    return not any(
+        isinstance(fact, OwnVat) and fact.side == "made"
+        and (setting.roof_rates or producers_sell and fact.rate == REVERSE_CHARGE)
+        for fact in (episode.fact, episode.mistake))
 
 
 def before_upgrade(episode, upgrade):
@@ -302,16 +471,24 @@ def before_upgrade(episode, upgrade):
     return dataclasses.replace(episode, heard=max(episode.heard, upgrade))
 
 
+def occurrences(inventor, frequencies):
+    for occurrence, frequency in frequencies.items():
+        expected = frequency * (inventor.setting.months + 12) / 48  # short stories are denser
+        for _ in range(int(expected + inventor.draw.random())):
+            yield from occurrence(inventor)
+
+
 def invent(draw, args):
-    setting = invent_setting(draw, args)
+    setting = with_sharing_terms(invent_setting(draw, args))
     inventor = Inventor(draw, setting)
-    episodes = []
-    for occurrence, frequency in FREQUENCIES.items():
-        expected = frequency * (args.months + 12) / 48  # short stories are denser
-        for _ in range(int(expected + draw.random())):
-            episodes += occurrence(inventor)
+    episodes = list(occurrences(inventor, FREQUENCIES))
+    at_the_bank = mishaps(draw, setting.start, months_after(setting.start, args.months - 1),
+                          (args.months + 6) / 14)
+    keeps_seller = draw.random() < 0.2
+    episodes += occurrences(inventor, SHARING_FREQUENCIES | {Inventor.seller: 0} if keeps_seller
+                            else SHARING_FREQUENCIES)
+    producers_sell = setting.seller == "producers" or not keeps_seller
+    episodes = [episode for episode in episodes if is_possible(episode, setting, producers_sell)]
     if setting.upgrade:
         episodes = [before_upgrade(episode, setting.upgrade) for episode in episodes]
-    episodes += mishaps(draw, setting.start, months_after(setting.start, args.months - 1),
-                        (args.months + 6) / 14)
-    return Story(setting, tuple(episodes))
+    return Story(setting, (*episodes, *at_the_bank))

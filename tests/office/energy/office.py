@@ -1,22 +1,21 @@
 """A community's manager and its grid operator. Once a month they tell the product what they have
 heard, by the commands of the guides, and deal with the bank."""
 import collections
-import datetime
 import json
 import re
-import zoneinfo
-from fractions import Fraction
 
 import harness
 from banking.clerk import Clerk, check_payee
-from energy import facts, model, payers
-from energy.facts import ROOFS, days, months_after
-from energy.member_list import MemberList, euros, meter_id, per_kwh, value_on
-from energy.records import CONTRACT, MANAGER, Records, ledger_name, party_of
+from energy import checks, coverage, facts, model, payers
+from energy.facts import days, months_after
+from energy.grid import Grid
+from energy.member_list import MemberList, euros, per_kwh, value_on
+from energy.names import CONTRACT, MANAGER, ledger_name, party_of
+from energy.price_files import PriceFiles
+from energy.readings import Readings
+from energy.records import Records
 
-ZONE = zoneinfo.ZoneInfo("Europe/Vienna")
-READING_OPTIONS = [f"--column={name}={name}" for name in ("time", "meter", "consumption",
-                                                          "production")]
+SPELLINGS = {"import": ["community", "import"], "bill": ["invoice", "write"]}  # since release 0.3
 
 
 def written(name, value):
@@ -28,17 +27,25 @@ def written(name, value):
     return f"{value} pct" if name.endswith("_rate") else f"{per_kwh(value)} EUR/kWh"
 
 
+def period_text(first, months):
+    quarter = f"{first.year}-Q{(first.month + 2) // 3}"
+    return {1: f"{first:%Y-%m}", 3: quarter, 12: str(first.year)}[months]
+
+
 class Office:
     def __init__(self, town, story):
         self.town, self.story, self.setting = town, story, story.setting
         self.truth = model.World(self.setting, story.facts())
         self.world = model.World(self.setting, [])  # as the office believes it to be
-        self.payers = payers.Payers(self.truth, story.facts(), ledger_name)
+        self.payers = payers.Payers(self.truth, story.facts())
         self.manager = town.enrol(MANAGER, "ville")
-        self.grid = town.enrol("au.grid", "energie")
+        self.grid = Grid(self.truth)
+        self.readings = Readings(self, town.enrol("au.grid", "energie"))
+        self.prices = PriceFiles(self)
         self.records = Records(self.manager)
         self.bank = self.payers.bank
-        self.bank.counts["write-offs"] = 0
+        self.counts = self.bank.counts
+        self.counts.update(dict.fromkeys(coverage.COUNTED, 0))
         self.clerk = Clerk(self.bank, self.manager, self.manager, [f"{CONTRACT}/at_bank"],
                            self.payers.senders, [f"--fees={MANAGER}"])
         self.members = MemberList(self.clerk.listed)
@@ -48,7 +55,11 @@ class Office:
         self.terms = {name: {self.setting.start: value}
                       for name, value in self.setting.terms.items()}
         self.own_vat = collections.defaultdict(lambda: {self.setting.start: None})
-        self.charges, self.donations, self.imported, self.settled = {}, {}, {}, {}
+        self.sellers = {self.setting.start: self.setting.seller}
+        self.records.has_sales = self.setting.seller == "producers"
+        self.charges, self.donations, self.settled = {}, {}, {}
+        self.shared = {}  # by month: the beliefs and the energy that the ledger must have
+        self.months = {}  # the last model.Month of each, and its flows
         self.written_off = collections.Counter()
         self.declared = self.setting.start  # the first quarter without a VAT return
         self.has_adjusted = False  # since the adjustments were last read
@@ -65,6 +76,12 @@ class Office:
     def submit(self, event, **args):
         self.manager.do("submit", CONTRACT, event, "--as", MANAGER,
                         *(f"--arg={name}={value}" for name, value in args.items()))
+
+    def spelled(self, command):
+        return SPELLINGS[command] if self.current else [command]
+
+    def tell(self, *words):
+        self.manager.do(*words, "--contract", CONTRACT)
 
     def is_correctable(self, month):
         return self.today < months_after(month, 1 + self.setting.window_months)
@@ -88,12 +105,13 @@ class Office:
             f"  {name}: {value}\n" for name, value in terms.items()))
         self.manager.run("community", "new", "au", "--dir=.", "--no-key", "--country=AT",
                          "--title=Au", "--grid=au.grid", f"--effective={s.start}",
-                         f"--shares={s.shares}")
+                         f"--shares={s.shares}",
+                         *["--template=community", f"--seller={s.seller}"] * self.current)
         self.town.council.run("propose", "contract", self.manager.home / "au.rules")
         if self.current:
             self.deploy_directory()
             self.submit("set_first_number", side="used", first=s.first_number)
-        self.tell_members()
+        self.tell_agreements()
 
     def deploy_directory(self):
         self.town.council.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
@@ -109,18 +127,34 @@ class Office:
         self.charges = dict.fromkeys(self.charges)  # submitted again, they follow the VAT rate
         self.tell_members()
         for period in self.settled:
-            self.print_bills(period)
+            self.print_bills(period_text(period, self.setting.period_months))
 
     # ---- news ----
 
+    def tell_agreements(self):
+        """Schedules come first, so that no day waits for its prices."""
+        if self.current:
+            self.prices.tell_schedules()
+        self.tell_terms()
+        self.tell_seller()
+        self.tell_members()
+        self.prices.tell_pairs()
+
+    def import_members(self, text, options=()):
+        (self.manager.home / "members.csv").write_text(text, "utf-8")
+        self.tell(*self.spelled("import"), "members", "members.csv", *options,
+                  *["--register", "--remove-missing"] * self.current)
+        self.list_text = text
+        self.has_adjusted = self.current  # opening balances
+
     def tell_members(self):
-        for text in self.members.versions(self.world, self.today, self.open_months(), self.current):
-            if text != self.list_text:
-                (self.manager.home / "members.csv").write_text(text, "utf-8")
-                self.manager.do("import", "members", "members.csv", "--contract", CONTRACT,
-                                *["--register", "--remove-missing"] * self.current)
-                self.list_text = text
-                self.has_adjusted = self.current  # opening balances
+        text = self.members.admissions(self.world, self.today, self.current)
+        if text != self.list_text:
+            self.import_members(text)
+        months = self.open_months() if self.current else []
+        for text, options in self.members.corrections(self.world, self.today, months):
+            self.import_members(text, options)
+            self.counts["lists that withdraw a key"] += bool(options)
 
     def tell_terms(self):
         for month in self.open_months():
@@ -131,6 +165,21 @@ class Office:
                             **{name: written(name, value) for name, value in changed.items()})
             for name, value in changed.items():
                 self.terms[name][month] = value
+            if "producer_rate" in changed and self.setting.roof_rates:
+                self.members.doubt_values(month)
+
+    def tell_seller(self):
+        told = dict(self.sellers)
+        for month in self.open_months():
+            seller = facts.SELLERS[self.world.producers_sell(month)]
+            if seller != value_on(self.sellers, month):
+                self.submit("set_seller", since=month, who_sells=seller, reason="General meeting")
+                self.sellers[month] = seller
+                self.members.doubt_values(month)
+                self.records.has_sales = True
+                self.counts["changes of the seller"] += 1
+        if self.sellers != told:
+            self.manager.do("community", "settle", CONTRACT)
 
     def tell_own_vat(self):
         """Returns the months that this may have changed. A change between 0 % and reverse charge
@@ -178,60 +227,30 @@ class Office:
 
     # ---- readings ----
 
-    def meter_file(self, month):
-        return model.meter_file(self.truth, self.world.all(facts.Misreading), month)
+    def flows(self, world, month):
+        return model.flows(world, self.grid.meter_file(world, month))
 
-    def import_readings(self, months, codes):
-        listed = {row.number for row in self.members.holdings(self.world)}
-        lines = ["time,meter,consumption,production,allocation"]
-        for (day, time), slot in (item for m in months for item in self.meter_file(m).items()):
-            start = datetime.datetime.fromisoformat(f"{day}T{time}").replace(tzinfo=ZONE)
-            for number in sorted(listed & set(slot)):
-                site, *mwh = slot[number]
-                metered, allocated = (f"{value / 1000:.3f}" for value in mwh)
-                cells = ["", metered, ""] if site in ROOFS else [metered, "", allocated]
-                lines.append(",".join([start.isoformat(), meter_id(number), *cells]))
-        (self.grid.home / "readings.csv").write_text("\n".join(lines))
-        (self.grid.home / "members.csv").write_text(self.list_text, "utf-8")
-        command = ["import", "readings", "readings.csv", "--contract", CONTRACT, "--as=au.grid",
-                   "--points=members.csv", "--unit=Wh", "--stamped=start", "--plausible",
-                   *READING_OPTIONS,
-                   *["--column=allocation=allocation"] * (self.setting.shares == "operator")]
-        lacking = any(model.holds(row, day) and row.number not in slot
-                      for row in self.world.holdings()
-                      for month in months for (day, _), slot in self.meter_file(month).items())
-        for report in self.grid.lines(*command, "--check", codes=(0, 1, 2)) if lacking else ():
-            command += [f"--without={name}" for name in report.get("missing", ())]
-        self.grid.do(*command, codes=codes)
+    def energy(self, world, month):
+        flows = self.flows(world, month)
+        if month not in self.months or self.months[month][1] != flows:
+            self.months[month] = model.Month(month, flows), flows
+        return self.months[month][0]
 
     def tell_readings(self):
-        """Imports the new months, and those whose file or holders have changed. Returns them."""
-        holdings = self.world.holdings()
-        changed = []
-        for month in self.setting.month_list():
-            slots = self.meter_file(month)
-            state = slots, {(row[:2], day) for row in holdings for day, _ in slots
-                            if model.holds(row, day)}
-            if months_after(month, 1) <= self.today and state != self.imported.get(month):
-                changed.append(month)
-                self.imported[month] = state
-        for in_time, codes in (False, (0, 1, 2)), (True, (0,)):
-            if months := [month for month in changed if self.is_correctable(month) == in_time]:
-                self.import_readings(months, codes)
-        return changed
+        """Returns the months that it imports. Of one that is too old, the ledger takes a part."""
+        imported = self.readings.tell()
+        for month in self.readings.imported:
+            if self.is_correctable(month):
+                self.shared[month] = self.world, self.flows(self.world, month)
+            elif month in imported:
+                self.shared.pop(month, None)
+        return imported
 
     # ---- bills ----
 
-    def period_text(self, period):
-        if self.setting.period_months == 3:
-            return f"{period.year}-Q{(period.month + 2) // 3}"
-        return f"{period:%Y-%m}"
-
     def settlement(self, world, period):
-        misreadings = world.all(facts.Misreading)
-        months = [months_after(period, n) for n in range(self.setting.period_months)]
-        return model.settle(world, {m: model.meter_file(self.truth, misreadings, m)
-                                    for m in months})
+        return model.settle(world, [self.energy(world, months_after(period, n))
+                                    for n in range(self.setting.period_months)])
 
     def close_periods(self, months):
         """Closes what is over and is new, has changed or contains one of `months`. Returns those
@@ -242,46 +261,76 @@ class Office:
                 break
             wanted = self.settlement(self.world, period)
             if wanted != self.settled.get(period) or period in map(self.setting.period_of, months):
-                self.manager.do("community", "close", CONTRACT, self.period_text(period))
+                self.manager.do("community", "close", CONTRACT,
+                                period_text(period, self.setting.period_months))
                 self.settled[period] = wanted
                 closed.append(period)
         return closed
 
-    def adjust_old_period(self, period):
+    def late_corrections(self, period):
+        """Yields the party, kind, gross cents, VAT rate and reason of each. A producer's VAT is
+        none of the community's."""
+        billed, sold = self.records.nets(period), self.records.sales(period)
+        wanted = self.settled[period]
+        for party, side in sorted(billed.keys() | wanted.keys() | sold.keys(), key=str):
+            nets = collections.Counter(wanted.get((party, side)))
+            if model.is_sale(side):
+                gross = nets.total() + model.vat_of(nets) - sold[party, side]
+                yield party, "sale", gross, 0, f"{period} from {side}"
+                yield side, "purchase", gross, 0, f"{period} to {party}"
+                continue
+            nets.subtract(billed.get((party, side)))
+            for rate, net in nets.items():
+                yield (party, "sale" if side == "used" else "purchase",
+                       net + model.vat_of({rate: net}), rate, f"{period} at {rate} %")
+
+    def adjust_old_periods(self, periods):
         """The treasurer works out by hand what can no longer be corrected."""
-        billed, wanted = self.records.nets(period), self.settled[period]
-        for party, side in sorted(billed.keys() | wanted.keys(), key=str):
-            difference = collections.Counter(wanted.get((party, side)))
-            difference.subtract(billed.get((party, side)))
-            for rate, net in difference.items():
-                if net:
-                    gross = net + model.rounded(Fraction(net * rate, 100))
-                    self.adjust(party, "sale" if side == "used" else "purchase", gross,
-                                f"{period} at {rate} %", vat_rate=f"{rate} pct")
+        rows = [f"{ledger_name(party)};{self.today};{kind};{euros(cents)} EUR;{rate} pct;{reason}"
+                for period in periods
+                for party, kind, cents, rate, reason in self.late_corrections(period) if cents]
+        if rows:
+            (self.manager.home / "late.csv").write_text(
+                "\n".join(["who;day;kind;amount;vat_rate;reason", *rows]))
+            self.tell("request", "import", "late.csv", "--event=adjust")
+            self.has_adjusted = True
 
     def print_bills(self, period):
         """Returns {number: (party, cents requested, payment reference)}."""
         folder = self.manager.home / "bills"
         people = [] if self.current else ["--people=members.csv"]
-        bills = self.manager.do("bill", CONTRACT, self.period_text(period), "--lang=de", *people,
+        bills = self.manager.do(*self.spelled("bill"), CONTRACT, period, "--lang=de", *people,
                                 "--out", folder, "--xml", folder)
         requests = {}
         for bill in bills:
-            for document in bill["bought"] + bill["sold"]:
-                xml = (folder / f"{document['file']}.xml").read_text("utf-8")
-                reference = re.search("PaymentReference>(.*?)<", xml)
-                requests[document["number"]] = (party_of(bill["party"]), document["payable_cents"],
-                                                reference[1] if reference else document["number"])
-                if self.current:
-                    self.records.file(document, folder, xml)
+            documents = bill["bought"] + bill["sold"]
+            xmls = {document["number"]: (folder / f"{document['file']}.xml").read_text("utf-8")
+                    for document in documents}
+            for document in documents:
+                number = document["number"]
+                reference = re.search("PaymentReference>(.*?)<", xmls[number])
+                requests[number] = (party_of(bill["party"]), document["payable_cents"],
+                                    reference[1] if reference else number)
+                if not self.current:
+                    continue
+                if number not in self.records.pdfs and self.is_correctable(
+                        self.records.documents[number].period):
+                    checks.exemptions_are_printed(self, document)
+                self.records.file(document, folder)
+                paid = [other["number"] for other in documents if other["settled_with"] == number]
+                self.records.check_request(document, {n: xmls[n] for n in [number, *paid]})
         return requests
 
-    def send_bills(self, periods, numbers):
-        for period in periods:
-            if any(self.records.documents[number].period == period for number in numbers):
-                for number, (party, cents, reference) in self.print_bills(period).items():
-                    if number in numbers and cents > 0:
-                        self.payers.receive_request(party, self.today, cents, reference)
+    def send_bills(self, numbers):
+        """Several months of a quarter are written at once."""
+        periods = sorted({self.records.documents[number].period for number in numbers})
+        quarters = [period_text(period, 3) for period in periods]
+        for text in dict.fromkeys(quarter if quarters.count(quarter) > 1 else
+                                  period_text(period, self.setting.period_months)
+                                  for period, quarter in zip(periods, quarters)):
+            for number, (party, cents, reference) in self.print_bills(text).items():
+                if number in numbers and cents > 0:
+                    self.payers.receive_request(party, self.today, cents, reference)
 
     # ---- money ----
 
@@ -300,7 +349,7 @@ class Office:
                     # Her invoices may have several rates, and then one has to be given.
                     self.adjust(party, "write_off", cents, "Deceased", vat_rate="20 pct")
                     self.written_off[party] += cents
-                    self.bank.counts["write-offs"] += 1
+                    self.counts["write-offs"] += 1
             elif account["overdue_cents"] > 0 and party in (model.SUPPLIER, *facts.PAY_BY_TRANSFER):
                 self.payers.transfer(party, self.today + days(5), account["overdue_cents"],
                                      account["party"])
@@ -321,6 +370,9 @@ class Office:
         batches = self.clerk.export(CONTRACT, self.today + days(14))
         for batch in batches:
             self.payers.react(batch, self.today)
+        debited = [payers.party_of(payment.iban) for batch in batches for payment in batch.payments
+                   if payment.cents > 0]
+        checks.expect(self, "a member has one debit", sorted(debited), sorted(set(debited)))
         payouts = [payment for batch in batches for payment in batch.payments if payment.cents < 0]
         if payouts and self.current:
             payees = [payers.party_of(payment.iban) for payment in payouts]
@@ -330,5 +382,5 @@ class Office:
     def forget_what_was_done(self):
         """Whatever can safely be repeated is then done again."""
         self.list_text = None
-        for month in sorted(self.imported)[-2:]:
-            self.imported[month] = None
+        for month in sorted(self.readings.imported)[-2:]:
+            self.readings.imported[month] = None

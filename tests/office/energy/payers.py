@@ -5,9 +5,8 @@ import play_bank
 from banking.bank import Bank, original
 from energy import facts
 from energy.facts import days
-from energy.model import SUPPLIER
+from energy.names import ORGANISER, SUPPLIER, TAX_OFFICE, ledger_name
 
-ORGANISER, TAX_OFFICE = "organiser", "tax office"
 ROLES = {ORGANISER: 90, SUPPLIER: 91, TAX_OFFICE: 92}
 HEIRS = date(2000, 1, 1)  # in place of the day on which an account was opened
 STRANGER = 77
@@ -35,8 +34,8 @@ def has_died(world, party, day):
 
 
 class Payers:
-    def __init__(self, truth, known, ledger_name):
-        self.truth, self.ledger_name = truth, ledger_name
+    def __init__(self, truth, known):
+        self.truth = truth
         self.bank = Bank(iban(ORGANISER), truth.setting.bank, truth.setting.start, known,
                          self.return_reason)
         self.senders = {}  # the party of each (day, cents) that the office may have to assign
@@ -51,7 +50,7 @@ class Payers:
         account = account_on(self.truth, party, day) if party != ORGANISER else iban(STRANGER)
         self.bank.book(day, "PMNT RCDT ESCT",
                        [play_bank.Payment(cents, account, text=text, id=order)])
-        self.senders[day, cents] = self.ledger_name(party)
+        self.senders[day, cents] = ledger_name(party)
 
     def receive_request(self, party, today, cents, reference):
         """An invoice asks for money. Those with a mandate wait for the direct debit."""
