@@ -68,6 +68,7 @@ class Readings:
         states = {month: self.state(month) for month in office.setting.month_list()
                   if months_after(month, 1) <= office.today}
         changed = [month for month in states if states[month] != self.imported.get(month)]
+        allocated = [month for month in states if self.grid.allocation(office.world, month)]
         imports = collections.defaultdict(dict)
         for month in changed:
             slots, in_time = states[month][0], office.is_correctable(month)
@@ -75,14 +76,16 @@ class Readings:
                 self.import_files({slot: slots[slot] for slot in slots
                                    if slot[1] <= grid.QUARTERS[0]}, self.options(month), (0,))
                 office.counts["months imported in parts of days"] += 1
-            imports[in_time, self.options(month)] |= slots
+            # Files with the ledger's shares may not span a month that has the operator's.
+            stretch = 0 if month in allocated else sum(other < month for other in allocated)
+            imports[in_time, stretch, self.options(month)] |= slots
             office.counts["months imported by the quarter-hour"] += (
                 "--event=metering" in self.options(month))
             office.counts["months imported again"] += month in self.imported
             office.counts["months imported with estimates"] += any(
                 reading.estimated for reading in next(iter(slots.values())).values())
             self.imported[month] = states[month]
-        for (in_time, options), slots in sorted(imports.items(), key=lambda item: item[0]):
+        for (in_time, _, options), slots in sorted(imports.items(), key=lambda item: item[0]):
             self.import_files(slots, options, (0,) if in_time else (0, 1, 2))
         return changed
 
