@@ -5,7 +5,7 @@
 #include "rules/tools/test_file.h"
 #include "rules/tools/test_run.h"
 
-enum { EXAMPLE_EVENTS_MAX = 8, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
+enum { EXAMPLE_EVENTS_MAX = 12, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
 
 void template_warnings(const struct contract_template *t, const struct template_build *built,
                        struct buf *out)
@@ -75,6 +75,11 @@ static void add_change(struct example *x, struct bytes account, int64_t quanta)
 static bool on_event(void *to, const struct rules_event *event, const struct rules_out *result)
 {
     struct example *x = to;
+    /* One example serves all settings, so it may have steps that these do not need. */
+    if (result->end == RULES_ACCEPTED && result->row_count == 0 && result->posting_count == 0 &&
+        result->emit_count == 0 && result->schedule_count == 0) {
+        return true;
+    }
     buf_printf(x->out, "  %.*s%s ", BYTES_ARG(event->name), event->timer ? " (timer)" : "");
     (void)rules_args_to_json(x->contract->program, event->name, event->args, x->out);
     if (result->end == RULES_FAULT) {

@@ -58,8 +58,9 @@ def selling_producers(bench):
     home = Path(bench.folder, "lyon")
     command = ["community", "new", "lyon", "--no-key", "--dir", str(home)]
     answer(bench, command, b"producers\nfr\nLyon\n2022-10-01\n\n0\n\n\n\n\nart. 293 B\n\n")
-    said = bench.run(*command, "--seller=producers").stdout
-    check("not accepted" not in said, "no example of a reselling community is shown to fail")
+    example = bench.run(*command, "--seller=producers").stdout
+    check("close_sale" in example, "the example has a producer's invoice")
+    check("not accepted" not in example, "and runs to its end")
     text = (home / "lyon.rules").read_text("utf-8")
     check(re.search(r'parameter seller:.*= "producers"', text), "the questions lead to community")
     check(re.search(r'parameter exemption:.*= "art. 293 B"', text), "and ask why there is no VAT")
