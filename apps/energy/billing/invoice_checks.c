@@ -1,5 +1,6 @@
 #include "apps/energy/billing/invoice_checks.h"
 
+#include "apps/energy/invoice/exemption.h"
 #include "apps/energy/invoice/profile.h"
 #include "apps/formats/bank/sepa.h"
 #include "apps/formats/text/name_list.h"
@@ -17,15 +18,20 @@ struct parties {
 
 struct checks {
     struct parties with[PROBLEMS];
+    struct parties mixed_notes; /* only a warning, because the note is judged by its words */
     struct arena names, scratch;
 };
 
-static void note(struct checks *c, uint32_t problem, const struct contact *who)
+static void add_party(struct checks *c, struct parties *p, const struct contact *who)
 {
-    struct parties *p = &c->with[problem];
     if (map_put(&p->seen, bytes_text(who->party), p) == NULL) {
         name_list_add(&p->names, who->party, &c->names);
     }
+}
+
+static void note(struct checks *c, uint32_t problem, const struct contact *who)
+{
+    add_party(c, &c->with[problem], who);
 }
 
 static void check_contacts(struct checks *c, const struct invoice *in)
@@ -116,6 +122,7 @@ static void checks_init(struct checks *c)
     *c = (struct checks){0};
     arena_init(&c->names, TEXT_BYTES_MAX);
     arena_init(&c->scratch, TEXT_BYTES_MAX);
+    map_init(&c->mixed_notes.seen, 0, 0);
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         map_init(&c->with[problem].seen, 0, 0);
     }
@@ -126,6 +133,7 @@ static void checks_done(struct checks *c)
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         map_done(&c->with[problem].seen);
     }
+    map_done(&c->mixed_notes.seen);
     arena_done(&c->names);
     arena_done(&c->scratch);
 }
@@ -202,7 +210,16 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
         found.draft |= all[i].draft;
         found.incomplete |= !named || all[i].no_payment;
         check_invoice(&c, &all[i], named);
+        if (exemption_hides_details(&c.scratch, &all[i])) {
+            add_party(&c, &c.mixed_notes, &all[i].seller);
+        }
         arena_reset(&c.scratch);
+    }
+    if (c.mixed_notes.names.count > 0) {
+        complain(EXIT_DONE,
+                 "a sentence in the column 'note' has a VAT exemption and other details, and is "
+                 "left out where the exemption does not apply; put a semicolon between them: %s",
+                 name_list_text(&c.mixed_notes.names, &c.names));
     }
     if (nameless) {
         complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");

@@ -35,6 +35,24 @@ static const char *const EXEMPT[] = {"exempt",
                                      "geen btw",
                                      "niet van toepassing",
                                      NULL};
+/* Legal forms, registers and payment terms, which belong on every invoice. */
+static const char *const OTHER_DETAILS[] = {"association", "loi 1901",
+                                            "SAS",         "SARL",
+                                            "SCIC",        "coopérative",
+                                            "capital",     "RCS",
+                                            "SIRE",        "pénalité",
+                                            "escompte",    "indemnité",
+                                            "paiement",    "payable",
+                                            "payment",     "interest",
+                                            "cooperative", "registered office",
+                                            "Verein",      "Genossenschaft",
+                                            "GmbH",        "ZVR",
+                                            "Firmenbuch",  "Sitz",
+                                            "zahlbar",     "Zahlung",
+                                            "Verzug",      "Skonto",
+                                            "vereniging",  "coöperatie",
+                                            "KvK",         "betaling",
+                                            "IBAN",        NULL};
 static const char *const ABBREVIATIONS[] = {"art", "abs", "gem", "lt", "nr", "no", "par", NULL};
 
 static bool has_word(const char *text, const char *const *words)
@@ -107,6 +125,16 @@ const char *exemption_other_note(struct arena *a, const struct invoice *in)
 {
     const char *note = contact_clean(a, &in->seller).note;
     return in->reasons_by_line ? select_sentences(a, note, false) : note;
+}
+
+bool exemption_hides_details(struct arena *a, const struct invoice *in)
+{
+    const char *note = contact_clean(a, &in->seller).note;
+    bool prints_claim = !in->reasons_by_line;
+    for (const struct invoice_line *l = in->lines; l < in->lines + in->line_count; l++) {
+        prints_claim |= exemption_applies(l) && l->exemption == NULL;
+    }
+    return !prints_claim && has_word(select_sentences(a, note, true), OTHER_DETAILS);
 }
 
 /* ---- lines ---- */

@@ -22,4 +22,8 @@ const char *exemption_of_line(const struct locale *locale, const struct invoice 
 /* What the seller's note says apart from that. */
 const char *exemption_other_note(struct arena *a, const struct invoice *in);
 
+/* Whether the invoice omits a sentence of the note that claims an exemption, although that sentence
+ * also gives a legal form, a register or payment terms. */
+bool exemption_hides_details(struct arena *a, const struct invoice *in);
+
 #endif

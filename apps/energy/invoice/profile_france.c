@@ -40,6 +40,16 @@ static const char *find_siren_or_siret(struct arena *a, const char *text)
     return NULL;
 }
 
+/* Such as a SIRET that lacks a digit, or that a spreadsheet has rounded to "2,1999E+13". */
+static bool has_unreadable_number(struct arena *a, const char *text)
+{
+    bool has_number = false;
+    for (const char *at = text; *at != '\0'; at++) {
+        has_number |= isdigit((uint8_t)*at) && (at == text || !isalnum((uint8_t)at[-1]));
+    }
+    return has_number && find_siren_or_siret(a, text) == NULL;
+}
+
 static struct party party_of(struct arena *a, const struct invoice *in, const struct contact *c)
 {
     struct party p = {.contact = contact_clean(a, c),
@@ -201,6 +211,9 @@ static void check_party(struct arena *a, const struct party *p, struct profile_g
     const char *address = address_of(a, p);
     const bool lacks_siren = p->domestic && p->business && p->siren == NULL;
     add_gap(gaps, lacks_siren, who, "a business needs its SIREN or SIRET in the column 'register'");
+    add_gap(gaps, p->siren != NULL && has_unreadable_number(a, p->contact.registration), who,
+            "the column 'register' has no readable SIREN (9 digits) or SIRET (14), so only the "
+            "SIREN of the VAT number is used; correct the cell, and format it as text");
     add_gap(gaps, !lacks_siren && address == NULL && !mail_address_valid(p->contact.email), who,
             "a party without a SIREN needs an address in the column 'email'");
     add_gap(gaps,

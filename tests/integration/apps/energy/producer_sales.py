@@ -146,6 +146,17 @@ def documents(c):
     return bought
 
 
+def mixed_note(c):
+    def warnings(people):
+        return c.run("invoice", "write", c.contract, "2022-10", "--people", people,
+                     "--directory", c.home / "no-archive").stderr.count("put a semicolon")
+    mixed = c.home / "mixed.csv"
+    mixed.write_text(c.list.read_text("utf-8").replace(f". {LEGAL_FORM}", f", {LEGAL_FORM}"),
+                     "utf-8")
+    equal([warnings(c.list), warnings(mixed)], [0, 1],
+          "a legal form in the sentence of an exemption is reported once")
+
+
 def own_profiles(c):
     def run_as(party, *words):
         home = f"{c.bench.folder}/{party}"
@@ -273,6 +284,7 @@ def main(bench, _):
     c.set_up()
     closing(c)
     bought = documents(c)
+    mixed_note(c)
     books(c)
     own_profiles(c)
     debit(c, bought)
