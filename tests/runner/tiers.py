@@ -90,6 +90,7 @@ FULL_ONLY = [
     "office_retention_run",                   # CI runs the command in `office_retention`
     "import_files_rare",                      # CI imports the usual days in `import_files`
     "community_prices",                       # CI reads the files in `energy_price_files`
+    "producer_years",                         # CI bills producers in `producer_sales`
     "catchup", "large_tables", "person_reads_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
     "demo",                                   # CI runs its steps in other tests

@@ -22,6 +22,7 @@ scripts += {
   'operator_figures': [files('operator_figures.py'), []],
   'own_community': [files('own_community.py'), []],
   'producer_sales': [files('producer_sales.py'), []],
+  'producer_years': [files('producer_years.py'), []],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
   'real_community_demo': [files('demo_energy.py'), ['--data', 'real']],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
