@@ -29,7 +29,7 @@ office_dep = declare_dependency(
       'lists/list_import.c', 'lists/list_import_options.c',
       'lists/list_replaced.c', 'lists/list_submit.c',
       'lists/list_recorded.c', 'lists/list_names.c', 'lists/list_command.c',
-      'lists/cmd_request_import.c',
+      'lists/cmd_request_import.c', 'lists/list_meters.c',
       'directory/cmd_directory_accounts.c', 'directory/cmd_directory_check.c',
       'directory/cmd_directory_forget.c', 'directory/cmd_directory_names.c',
       'directory/cmd_directory_store.c', 'directory/commitment.c', 'directory/directory_command.c',

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/common/lists/list_meters.h"
 #include "apps/formats/list/events.h"
 #include "base/require.h"
 #include "clients/core/state_cache.h"
@@ -214,6 +215,7 @@ static err convert(struct list_import *m, bool members, struct search *s)
     s->options.notation.never_grouped =
         m->by_state && m->options.decimal == NULL && !list_schema_names_meters(m->facts);
     m->events = list_events(&s->list, s->best, &s->options);
+    TRY(m->findings.fault_count > 0 ? err_ok() : list_meters_use_recorded_names(m));
     return m->findings.fault_count > 0 ? err_ok() : type_rows(m);
 }
 

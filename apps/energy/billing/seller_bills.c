@@ -11,6 +11,7 @@
 #include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller_output.h"
 #include "apps/energy/billing/seller_payment.h"
+#include "apps/formats/list/meter_names.h"
 #include "apps/formats/text/name_list.h"
 #include "base/require.h"
 #include "cli/common/show.h"
@@ -49,7 +50,7 @@ static const char *meter_number(const struct output *o, const struct seller_memb
     const char *number = name == NULL ? NULL : map_get(&o->numbers, bytes_text(name));
     for (size_t i = 0; name != NULL && number == NULL && i < o->points.count; i++) {
         const struct meter_known *k = &o->points.known[i];
-        if (member_points_is_name(name, owner->party, k->side == METER_PRODUCES, k->id)) {
+        if (meter_names_match(name, owner->party, k->side == METER_PRODUCES, k->id)) {
             number = arena_text(o->arena, bytes_text(k->id));
         }
     }

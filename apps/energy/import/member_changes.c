@@ -12,6 +12,7 @@
 #include "apps/energy/import/member_taxes.h"
 #include "apps/energy/import/membership.h"
 #include "apps/energy/import/opening_balances.h"
+#include "apps/formats/list/meter_names.h"
 #include "apps/formats/table/meter_number.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
@@ -368,7 +369,7 @@ static const struct held_meter *find_rival(const struct comparison *c,
         if (other->row_count == 0 || other->number == NULL || !share_a_day(meter, other)) {
             continue;
         }
-        if (member_points_is_name(meter->name, meter->owner, other->price != NULL, other->number)) {
+        if (meter_names_match(meter->name, meter->owner, other->price != NULL, other->number)) {
             return other;
         }
     }
@@ -381,7 +382,7 @@ static void check_direction(struct comparison *c, const struct held_meter *unlis
     for (const struct held_meter *other = c->first; other != NULL; other = other->next) {
         if (other->price != NULL && other->number != NULL && other->row_count > 0 &&
             !other->recorded &&
-            member_points_is_name(unlisted->name, other->owner, false, other->number)) {
+            meter_names_match(unlisted->name, other->owner, false, other->number)) {
             report_consumer_with_price(c, &other->at, other->number);
         }
     }

@@ -11,12 +11,7 @@
 bool member_points_read(const char *path, const char *contract, bool per_meter,
                         struct points_list *ret, struct findings *f);
 
-/* Whether such a row of a member list gives its meter that name, or once gave it (see below). */
-bool member_points_is_name(const char *name, const char *owner, bool produces, const char *number);
-
-/* The name that the ledger has for a listed meter. A name hashes the number, and earlier releases
- * included the zero of "...001.0", so such a name stays in use. Without any recorded name, it is
- * that of the plain number. Returns meter->point, or a text in the arena. */
+/* meter_names_recorded (apps/formats/list/meter_names.h) for a meter of the mapping. */
 const char *member_points_recorded_name(const struct meter_known *meter,
                                         bool (*is_recorded)(const void *ctx, const char *name),
                                         const void *ctx, struct arena *a);

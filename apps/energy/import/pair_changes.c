@@ -4,6 +4,7 @@
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/point_table.h"
 #include "apps/energy/import/price_changes.h"
+#include "apps/formats/list/meter_names.h"
 #include "apps/formats/table/meter_number.h"
 #include "rules/host/lookup.h"
 
@@ -103,7 +104,7 @@ static bool has_number(const struct planner *p, const struct point_row *point, c
         }
     }
     return strcmp(point->name, number) == 0 ||
-           member_points_is_name(point->name, point->owner, true, number);
+           meter_names_match(point->name, point->owner, true, number);
 }
 
 static bool has_owner(const struct point_row *point, const struct pair_row *row)

@@ -221,9 +221,12 @@ static void convert_row(struct conversion *c, const struct row *row)
     } else {
         add_event(c, row, args);
     }
+    json_t *event = json_array_get(c->events, json_array_size(c->events) - 1);
     if (c->options->member_dates) {
-        json_object_set_new(json_array_get(c->events, json_array_size(c->events) - 1), "extra",
-                            extra_values(c, row));
+        json_object_set_new(event, "extra", extra_values(c, row));
+    } else if (m->count > 1 && m->fields[1].pseudonym) {
+        const struct bytes number = list_text(row, m->members.meter);
+        json_object_set_new(event, "number", json_stringn((const char *)number.data, number.size));
     }
     json_decref(args);
     json_decref(item);

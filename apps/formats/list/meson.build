@@ -2,7 +2,7 @@ list_dep = declare_dependency(
   link_with: static_library(
     'list',
     files(
-      'columns.c', 'events.c', 'list.c', 'members.c', 'schema.c', 'shares.c', 'units.c',
+      'columns.c', 'events.c', 'list.c', 'members.c', 'meter_names.c', 'schema.c', 'shares.c', 'units.c',
       'values.c',
     ),
     dependencies: [table_dep, crypto_dep, jansson_dep],

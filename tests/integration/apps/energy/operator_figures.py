@@ -90,6 +90,13 @@ def meter_numbers(c):
     equal(c.admit()["admitted"], 0, "the list without decimals has the same meters")
     c.write_list(lambda number: number[1:] + ",00")
     equal(c.admit()["admitted"], 0, "so has the list with other decimals and no leading zeros")
+    for ending in "", ".0":
+        c.write_list(lambda number, ending=ending: number + ending)
+        done = c.run("request", "import", c.contract, c.list, "--event=admit", "--json",
+                     "--as", c.manager, "--out", c.home / f"requests{ending}.jsonl")
+        equal([event["args"]["meter"] for event in json.loads(done.stdout)["preview"]],
+              [meter["party"] for meter in report["meters"]],
+              f"`request import` names the same meters, with the ending '{ending}'")
 
 
 def separate_files(c):
