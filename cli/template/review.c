@@ -5,7 +5,7 @@
 #include "rules/tools/test_file.h"
 #include "rules/tools/test_run.h"
 
-enum { EXAMPLE_EVENTS_MAX = 12, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
+enum { EXAMPLE_EVENTS_MAX = 10, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
 
 void template_warnings(const struct contract_template *t, const struct template_build *built,
                        struct buf *out)
@@ -48,6 +48,7 @@ struct example {
     const struct contract_template *contract;
     struct buf *out;
     const char *fault;
+    struct bytes last_name, last_args; /* of the event that was shown last */
     size_t event_count, account_count;
     struct {
         struct bytes key;
@@ -72,14 +73,25 @@ static void add_change(struct example *x, struct bytes account, int64_t quanta)
         __builtin_add_overflow(x->accounts[i].change, quanta, &x->accounts[i].change);
 }
 
+/* One example serves all settings, so it may have steps that these do not need. And a step that is
+ * repeated until its work is done is shown once. */
+static bool is_left_out(const struct example *x, const struct rules_event *event,
+                        const struct rules_out *result)
+{
+    const bool is_idle = result->row_count + result->emit_count + result->schedule_count == 0;
+    const bool repeats =
+        bytes_equal(event->name, x->last_name) && bytes_equal(event->args, x->last_args);
+    return result->end == RULES_ACCEPTED && result->posting_count == 0 && (is_idle || repeats);
+}
+
 static bool on_event(void *to, const struct rules_event *event, const struct rules_out *result)
 {
     struct example *x = to;
-    /* One example serves all settings, so it may have steps that these do not need. */
-    if (result->end == RULES_ACCEPTED && result->row_count == 0 && result->posting_count == 0 &&
-        result->emit_count == 0 && result->schedule_count == 0) {
+    if (is_left_out(x, event, result)) {
         return true;
     }
+    x->last_name = arena_copy(x->contract->arena, event->name);
+    x->last_args = arena_copy(x->contract->arena, event->args);
     buf_printf(x->out, "  %.*s%s ", BYTES_ARG(event->name), event->timer ? " (timer)" : "");
     (void)rules_args_to_json(x->contract->program, event->name, event->args, x->out);
     if (result->end == RULES_FAULT) {

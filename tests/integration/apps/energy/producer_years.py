@@ -50,7 +50,8 @@ class Lyon(Community):
         rows = [("organiser", "Soleil", "ATU12345675", 99, "", ""),
                 (1, NAMES[1], "ATU10223006", 1, meter_id("p01"), "0,13;20;;29,98;SUN-"),
                 (2, NAMES[2], "", 2, meter_id("p02"), "0,11;0;Small plant;;"),
-                (3, NAMES[3], "", 3, meter_id("c01"), ""), (4, NAMES[4], "", 4, meter_id("c02"), "")]
+                (3, NAMES[3], "", 3, meter_id("c01"), ""),
+                (4, NAMES[4], "", 4, meter_id("c02"), "")]
         self.list.write_text(
             "Member number;Name;Street;Postcode;City;Country;VAT number;IBAN;Meter;Price;VAT rate;"
             "VAT exemption;Excise (EUR/MWh);Invoice prefix\n" + "".join(
@@ -63,7 +64,7 @@ class Lyon(Community):
                parties={"custodian_1": self.manager, "archivist_1": self.manager})
         self.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
         (self.home / "lyon.yaml").write_text(
-            f"name: {self.contract}\n"
+            f"name: {self.contract}\nuses: {{registry.holds: registry.holds}}\n"
             "terms: {window_months: 15, keep_readings_years: 1, keep_invoices_years: 1}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=AT", "--fee=0,005",
                  "--template=community", "--seller=producers", f"--effective={FIRST_DAY}",
