@@ -453,9 +453,7 @@ static void report(struct setup *s)
     if (s->is_solar) {
         warn_about_solar(s, warnings);
     }
-    /* In the template's example the community resells, so it would end with a rejection. */
-    const bool example_fits = s->is_solar || !producers_sell(s);
-    const char *example = example_fits ? template_example_text(&s->input, &s->built) : "";
+    const char *example = template_example_text(&s->input, &s->built);
     if (s->given->json) {
         show_json_line(json_pack(
             "{ss ss so so so so so? so? so sO so so}", "contract", s->built.output.source.name,
