@@ -1,7 +1,7 @@
 # tests/integration/meson.build registers these.
 office_scripts = {
   'office_bank': [files('bank_years.py'), []],
-  'office_energy': [files('energy_years.py'), ['--months', '6', '--seed', '4']],
+  'office_energy': [files('energy_years.py'), ['--months', '6', '--seed', '2', '--sparse']],
   'office_nodes_care': [files('care_years.py'), ['--nodes', '--months', '6', '--count', '2']],
   'office_nodes_tax': [
     files('tax.py'), ['--nodes', '--brief', '--years', '1', '--seed', '2', '--count', '2'],
