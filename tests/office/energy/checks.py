@@ -127,6 +127,9 @@ def numbers_have_no_gap(office):
                dict(prefixes).get(producer, prefix), prefix)
     for (side, year), serials in series.items():
         first = firsts.get(side, 1) if year == office.setting.start.year else 1
+        # The list states a producer's unused first number again in the next year.
+        if model.is_sale(side) and min(key[1] for key in series if key[0] == side) == year:
+            first = firsts[side] if min(serials) == firsts.get(side) else first
         expect(office, "numbers have no gap", sorted(serials),
                list(range(first, first + len(serials))), (side, year))
 
