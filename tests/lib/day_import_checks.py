@@ -166,6 +166,9 @@ def operator_after_key(bench):
     check(is_billed(by_key), "unsigned requests share a day by its key")
     c.load(readings, "--shares=operator", shares=steady(day, theirs))
     check(is_billed(theirs), "the operator's shares replace them, also the producers' own")
+    around = steady(day - datetime.timedelta(1), wh) | steady(day + datetime.timedelta(1), wh)
+    equal(c.load(around, "--dry-run")["readings"], 2 * 96 * len(wh),
+          "files of the days before and after are taken without them")
 
     other = JUNE[1]
     c.sign(c.unsigned(steady(other, wh))[:1])

@@ -517,13 +517,37 @@ static bool takes_allocations(const struct plan *p)
            p->inlets[1].in->rosters[0].place.size > 0;
 }
 
+/* Only days with readings count: files of April and June say nothing about May. */
+static err count_allocated_days(struct import *im, size_t *ret_days, size_t *ret_allocated)
+{
+    struct plan *p = im->plan;
+    struct meter_reading reading;
+    int64_t slot_s = INT64_MIN;
+    int32_t day = INT32_MIN;
+    meter_rewind(im->meter);
+    while (meter_next(im->meter, &reading)) {
+        const int32_t next = reading.start_s == slot_s ? day : plan_day(p, reading.start_s);
+        slot_s = reading.start_s;
+        if (next == day) {
+            continue;
+        }
+        day = next;
+        char date[CIVIL_DATE_TEXT_MAX];
+        struct bytes row = {0};
+        const struct bytes term = rules_term_text(im->law->programs[0], bytes_text("shares"), day);
+        civil_day_print(day, date);
+        TRY(read_row(im, arena_printf(&p->arena, "allocated[%s]", date), &p->arena, &row));
+        *ret_days += 1;
+        *ret_allocated += row.size > 0 || bytes_equal(term, bytes_text("operator"));
+    }
+    return err_ok();
+}
+
 err operator_shares_choose(struct import *im)
 {
     struct plan *p = im->plan;
     struct errtext *why = &im->session->why;
     const char *option = p->options.shares;
-    char date[CIVIL_DATE_TEXT_MAX];
-    struct bytes row = {0};
     im->by_operator = option != NULL && strcmp(option, "operator") == 0;
     if (option != NULL && !im->by_operator && strcmp(option, "ledger") != 0) {
         return err_fail(why, ERR_INVALID, "--shares is ledger or operator");
@@ -535,16 +559,9 @@ err operator_shares_choose(struct import *im)
                                            "community template bills the grid operator's",
                                            im->law->name);
     }
-    const struct roster *days = &p->inlets[0].roster;
-    size_t allocated = 0;
-    for (size_t i = 0; i < days->day_count; i++) {
-        const int32_t day = days->first_day + (int32_t)i;
-        const struct bytes term = rules_term_text(im->law->programs[0], bytes_text("shares"), day);
-        civil_day_print(day, date);
-        TRY(read_row(im, arena_printf(&p->arena, "allocated[%s]", date), &p->arena, &row));
-        allocated += row.size > 0 || bytes_equal(term, bytes_text("operator"));
-    }
-    im->by_operator |= option == NULL && allocated > 0 && allocated == days->day_count;
+    size_t days = 0, allocated = 0;
+    TRY(count_allocated_days(im, &days, &allocated));
+    im->by_operator |= option == NULL && allocated > 0 && allocated == days;
     if (allocated > 0 && !im->by_operator) {
         return err_fail(why, ERR_INVALID,
                         "%zu of these days have the grid operator's shares; give --shares "

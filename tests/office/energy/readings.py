@@ -76,9 +76,7 @@ class Readings:
                 self.import_files({slot: slots[slot] for slot in slots
                                    if slot[1] <= grid.QUARTERS[0]}, self.options(month), (0,))
                 office.counts["months imported in parts of days"] += 1
-            # Files with the ledger's shares may not span a month that has the operator's.
-            stretch = 0 if month in allocated else sum(other < month for other in allocated)
-            imports[in_time, stretch, self.options(month)] |= slots
+            imports[in_time, month in allocated, self.options(month)] |= slots
             office.counts["months imported by the quarter-hour"] += (
                 "--event=metering" in self.options(month))
             office.counts["months imported again"] += month in self.imported
