@@ -167,7 +167,7 @@ err stored_list_status(const struct stored_list *list)
 void stored_list_parse(const struct stored_list *list, const char *path, struct people *ret,
                        struct findings *f)
 {
-    people_read(path, list->law->name, ret, f);
+    people_read_stored(path, list->law->name, ret, f);
     people_bind_roles(ret, list->header);
 }
 

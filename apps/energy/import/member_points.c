@@ -156,7 +156,7 @@ bool member_points_read(const char *path, const char *contract, bool per_meter,
     *ret = (struct points_list){0};
     /* A pipe could not be read again as another kind of list. */
     const bool found = stat(path, &file) == 0 && S_ISREG(file.st_mode) &&
-                       list_read(path, &unused, &m.list) &&
+                       list_read_stored(path, &unused, &m.list) &&
                        list_find_header(&m.list, score_header, NULL);
     if (found) {
         m.list.findings = f;

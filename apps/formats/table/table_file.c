@@ -52,15 +52,16 @@ static void report_further_sheets(struct workbook *w, struct findings *f)
     findings_done(&quiet);
 }
 
-void file_rows(const char *path, struct table *t, struct findings *f, table_on_row *on_row,
-               void *ctx)
+struct code_page_check file_rows(const char *path, struct table *t, struct findings *f,
+                                 table_on_row *on_row, void *ctx)
 {
     struct source s;
     struct errtext why;
+    struct code_page_check check = {.verdict = CODE_PAGE_PLAUSIBLE};
     uint8_t begin[BEGIN_BYTES];
     if (failed(source_open(path, &s, &why))) {
         find_fault(f, NULL, bytes_of(NULL, 0), "%s", why.text);
-        return;
+        return check;
     }
     struct workbook *w = NULL;
     if (workbook_known(&s)) {
@@ -75,7 +76,9 @@ void file_rows(const char *path, struct table *t, struct findings *f, table_on_r
         size_t size = source_text(&s, begin, sizeof begin);
         *t = (struct table){.source = &s, .separator = most_often(bytes_of(begin, size))};
         table_each(t, f, on_row, ctx);
+        check = code_page_check(&s);
     }
     workbook_free(w);
     source_close(&s);
+    return check;
 }

@@ -155,6 +155,42 @@ static void directions_implied_by_prices_are_reported(void **state)
     findings_done(&f);
 }
 
+static void windows_1250_is_not_read_silently(void **state)
+{
+    static const struct {
+        const char *rows;
+        size_t faults, notices;
+        const char *example;
+    } CASES[] = {
+        {"Ji\xf8\xed Dvo\xf8\xe1k;\n", 1, 0, "Jiøí"},
+        {"Ma\xb3gorzata;\n", 1, 0, "Ma³gorzata"},
+        {"Zden\xeck;CZ\nEva;CZ\nUwe;DE\n", 1, 0, "Zdenìk"},
+        {"Zden\xeck;\n", 0, 1, "Zdenìk"},
+        {"S\xf8rv\xe1gur;FO\n", 0, 1, "Sørvágur"},
+        {"S\xf8ren;DK\n", 0, 0, ""},
+        {"Nov\xe1kov\xe1 \x8a\xe1rka;CZ\n", 0, 0, ""}, /* the same in both */
+        {"H\xe9l\xe8ne Lef\xe8vre, n\xba 3;\nAna\xefs C\x9cur, o\xf9;\n\xc8ve;CZ\n", 0, 0, ""},
+        {"M\xfcller, Stra\xdf, 5 m\xb3;\nDani\xebl;\nMu\xf1oz;\nJo\xe3o;\n", 0, 0, ""},
+        {"Jiří;CZ\n", 0, 0, ""},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        struct findings given = {0};
+        struct findings stored = {0};
+        struct list list;
+        char *path = try_file("list.csv", CASES[i].rows);
+        assert_int_equal(list_read(path, &given, &list), CASES[i].faults == 0);
+        list_done(&list);
+        assert_int_equal(given.notice_count, CASES[i].notices);
+        assert_true(list_read_stored(path, &stored, &list));
+        list_done(&list);
+        assert_string_equal(stored.notice_count > 0 ? stored.notices[0].detail : "",
+                            CASES[i].example);
+        try_remove(path);
+        findings_done(&given);
+        findings_done(&stored);
+    }
+}
+
 static void a_long_list_is_refused(void **state)
 {
     struct buf text;
@@ -177,6 +213,7 @@ int main(void)
         cmocka_unit_test(unclear_units_are_refused),
         cmocka_unit_test(control_characters_are_refused),
         cmocka_unit_test(directions_implied_by_prices_are_reported),
+        cmocka_unit_test(windows_1250_is_not_read_silently),
         cmocka_unit_test(a_long_list_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
