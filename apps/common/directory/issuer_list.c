@@ -103,7 +103,12 @@ static err choose_file(struct loading *l)
 static bool parse(struct loading *l, struct people *ret)
 {
     people_done(ret);
-    stored_list_parse(&l->list.stored, l->result->path, ret, &l->findings);
+    if (l->is_external) {
+        people_read(l->result->path, l->request->law->name, ret, &l->findings);
+        people_bind_roles(ret, l->list.stored.header);
+    } else {
+        stored_list_parse(&l->list.stored, l->result->path, ret, &l->findings);
+    }
     return l->findings.fault_count == 0;
 }
 

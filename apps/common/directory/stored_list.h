@@ -40,7 +40,7 @@ void stored_list_close(struct stored_list *list);
 
 err stored_list_status(const struct stored_list *list) ERR_MUST_USE;
 
-/* people_read and people_bind_roles, for this or another file. */
+/* people_read_stored and people_bind_roles, for this file or a copy of it. */
 void stored_list_parse(const struct stored_list *list, const char *path, struct people *ret,
                        struct findings *f);
 
