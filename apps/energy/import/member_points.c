@@ -98,7 +98,7 @@ static void add_meter(struct meters *m, struct row *row, const char *contract,
     const struct bytes id = list_text(row, m->columns.meter);
     struct member_name name;
     if (number_blank(id) || !member_name_read(l, row, m->columns.number, contract, &name) ||
-        !list_check_digits(l, row, id)) {
+        !list_check_meter_number(l, row, id)) {
         return;
     }
     if (name.is_role) {

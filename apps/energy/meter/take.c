@@ -13,8 +13,6 @@ enum {
     ID_MAX = 80,
     PRINTED_ID_MIN = 8, /* shorter ones are points of our own */
     CLOCK_SKEW_S = 60,  /* between the meter and this machine */
-    GS1_DIGITS = 18,
-    SPREADSHEET_DIGITS = 15,
 };
 
 /* Far beyond any meter, and low enough that the minutes of a quarter-hour add up in an int64_t. */
@@ -98,46 +96,6 @@ enum meter_side take_own_side(struct bytes id)
 {
     require(take_own_id(id));
     return (id.data[0] | 0x20) == 'c' ? METER_CONSUMES : METER_PRODUCES;
-}
-
-/* By the rule of GS1, which issues the 18-digit EANs. An id with letters has no such digit. */
-static bool has_valid_check_digit(struct bytes id)
-{
-    unsigned sum = 0;
-    for (size_t i = 0; i < id.size; i++) {
-        if (id.data[i] < '0' || id.data[i] > '9') {
-            return true;
-        }
-        sum += (unsigned)(id.data[i] - '0') * ((id.size - i) % 2 == 0 ? 3 : 1);
-    }
-    return sum % 10 == 0;
-}
-
-/* "9,9E+12" or "9.9e12", but not the id "99E12". */
-static bool is_scientific_notation(struct bytes id)
-{
-    struct decimal d;
-    char text[ID_MAX] = "";
-    require(id.size < sizeof text);
-    for (size_t i = 0; i < id.size; i++) {
-        text[i] = id.data[i] == ',' ? '.' : (char)id.data[i];
-    }
-    return strpbrk(text, "Ee") != NULL && strpbrk(text, "+.") != NULL &&
-           decimal_parse(bytes_of(text, id.size), &d);
-}
-
-static bool ends_in_zeros(struct bytes id)
-{
-    return id.size == GS1_DIGITS &&
-           memcmp(id.data + SPREADSHEET_DIGITS, "000", GS1_DIGITS - SPREADSHEET_DIGITS) == 0;
-}
-
-/* Spreadsheets keep 15 digits of a number. A longer id comes back in scientific notation or
- * padded with zeros, so two meters could share it. A real id may end in zeros too; its check
- * digit tells the two apart. */
-static bool id_lost_digits(struct bytes id)
-{
-    return is_scientific_notation(id) || (ends_in_zeros(id) && !has_valid_check_digit(id));
 }
 
 static const struct meter_known *find_known(const struct take *t, struct bytes id, char side)
@@ -225,7 +183,7 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
                    ID_MAX - 1);
         return TAKE_NO_POINT;
     }
-    if (id_lost_digits(id)) {
+    if (meter_number_lost_digits(id)) {
         find_fault(t->findings, at, id,
                    "a spreadsheet turned this meter's id into a number and lost digits: format the "
                    "column as text before the ids come in, and save again");

@@ -117,7 +117,7 @@ static bool check_row(const struct conversion *c, const struct row *row, struct 
         check_skipped_balance(c, row);
         return false;
     }
-    return true;
+    return list_check_meter_number(c->list, row, list_text(row, m->meter));
 }
 
 static void add_event(struct conversion *c, const struct row *row, json_t *args)

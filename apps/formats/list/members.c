@@ -127,6 +127,22 @@ void member_list_explain_eegfaktura(const struct list *l)
     }
 }
 
+/* A numeric cell may be saved as 17.0 or 17,00. With three zeros, it could be 17,000. */
+static struct bytes without_zero_decimals(struct bytes text)
+{
+    static const char *const ENDINGS[] = {".0", ",0", ".00", ",00"};
+    size_t digits = 0;
+    while (digits < text.size && isdigit(text.data[digits])) {
+        digits++;
+    }
+    for (size_t i = 0; i < sizeof ENDINGS / sizeof *ENDINGS; i++) {
+        if (bytes_equal(bytes_of(text.data + digits, text.size - digits), bytes_text(ENDINGS[i]))) {
+            return bytes_of(text.data, digits);
+        }
+    }
+    return text;
+}
+
 /* Leading zeros are dropped, because spreadsheets drop them too. */
 static bool normalize_number(struct bytes text, char ret[NUMBER_BYTES_MAX + 1])
 {
@@ -170,7 +186,7 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
             return true;
         }
     }
-    if (!normalize_number(text, number)) {
+    if (!normalize_number(without_zero_decimals(text), number)) {
         find_fault(l->findings, LIST_AT(l, row), text,
                    "expected a member number such as 17 or 17a, or 'organiser' or 'supplier'");
         return false;

@@ -4,6 +4,8 @@
 #include <stdio.h>
 
 #include "apps/formats/list/members.h"
+#include "apps/formats/list/meter_names.h"
+#include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/moment.h"
 #include "apps/formats/table/number.h"
 
@@ -116,13 +118,27 @@ bool list_date(const struct list *l, const struct cell *cell, enum meter_dates o
     return civil_day_valid(day) && civil_day_print((int32_t)day, ret) > 0;
 }
 
+static void report_rounded(const struct list *l, const struct row *row, struct bytes id)
+{
+    find_fault(l->findings, LIST_AT(l, row), id,
+               "a spreadsheet has rounded this identifier; format its column as text and "
+               "enter it again");
+}
+
 bool list_check_digits(const struct list *l, const struct row *row, struct bytes id)
 {
     if (id.size > 2 && isdigit(id.data[0]) && strchr(".,E", id.data[1]) != NULL &&
         memmem(id.data, id.size, "E+", 2) != NULL) {
-        find_fault(l->findings, LIST_AT(l, row), id,
-                   "a spreadsheet has rounded this identifier; format its column as text and "
-                   "enter it again");
+        report_rounded(l, row, id);
+        return false;
+    }
+    return true;
+}
+
+bool list_check_meter_number(struct list *l, const struct row *row, struct bytes cell)
+{
+    if (meter_number_lost_digits(bytes_text(meter_names_read_number(cell, &l->arena).id))) {
+        report_rounded(l, row, cell);
         return false;
     }
     return true;

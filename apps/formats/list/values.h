@@ -37,4 +37,7 @@ struct bytes list_heading_unit(struct bytes heading, const char *names);
 /* Reports an identifier that a spreadsheet has rounded to 1.23E+13. False after an error. */
 bool list_check_digits(const struct list *l, const struct row *row, struct bytes id);
 
+/* The same for a meter's number, by the rule for meter files: also an EAN padded with zeros. */
+bool list_check_meter_number(struct list *l, const struct row *row, struct bytes cell);
+
 #endif

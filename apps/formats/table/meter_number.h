@@ -14,4 +14,9 @@ struct bytes meter_number_key(struct bytes text);
 /* Whether two texts name the same meter. Letter case does not count. */
 bool meter_number_equal(const char *a, const char *b);
 
+/* Spreadsheets keep 15 digits of a number. A longer id comes back in scientific notation or
+ * padded with zeros, so two meters could share it. A real id may end in zeros too; its check
+ * digit tells the two apart. */
+bool meter_number_lost_digits(struct bytes id);
+
 #endif

@@ -45,6 +45,7 @@ static void values_are_converted(void **state)
          "a|5.5 pct|1000|true|Land|007|"},
         {"meter;price;amount\na;-;0,00\n", "a|0 EUR|"},
         {"Meter;Member no.;Price\nAT1;007A;0,05\n;organiser\n;8\n", "hill.m7a|0.05 EUR/kWh|"},
+        {"Meter;Member no.\n859182400000005000;17.0\n", "hill.m17|"},
         {"meter;party\n09900000000001;ann\n", "ann|"},
         {"meter;name\n09900000000001;Ann\n", "09900000000001|"},
     };
@@ -64,6 +65,10 @@ static void doubts_are_errors(void **state)
         {"No;meter;IBAN\n1;09900000000001;x\n", "would be recorded"},
         {"member number;PRM\nHuber1;1\n", "expected a member number"},
         {"member number;PRM\n1;9,9E+12\n", "rounded"},
+        {"member number;EAN\n1;859182400000000000\n", "rounded"},
+        {"member number;EAN\n1;859 182 400 000 000 000,0\n", "rounded"},
+        {"member number;PRM\n17.000;1\n", "expected a member number"},
+        {"member number;PRM\n17.1;1\n", "expected a member number"},
         {"member number;PRM\n1;5\n2;5\n", "twice"},
         {"member number;PRM;price\n1;5;0,1\n1;6;0,2\n", "different value"},
         {"member number;PRM;direction\n1;5;Erzeugung\n", "needs a price"},
