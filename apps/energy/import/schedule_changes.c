@@ -3,8 +3,13 @@
 
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/price_changes.h"
+#include "rules/host/lookup.h"
 
-enum { MONTH_DAYS_MAX = 31 };
+enum {
+    MONTH_DAYS_MAX = 31,
+    PRICE_SPIKES_PERCENT = 10, /* a market exceeds a community's limit for a few hours at most */
+    PRICE_TINY = PRICE_OF_ONE_EUR / 100, /* per kWh */
+};
 
 struct month {
     struct price_changes *changes;
@@ -319,6 +324,37 @@ static err plan_month(struct month *m, size_t *next)
     return m->has_error || m->added + m->changed == 0 || !number_bands(m) ? err_ok() : add_event(m);
 }
 
+/* A wrong unit would go unnoticed: the limits of a price by time hide what it does. */
+static void check_magnitude(struct price_changes *c, const struct schedule *s)
+{
+    struct list_import *import = c->trial->import;
+    const int64_t limit =
+        rules_term_number(import->law->programs[0], bytes_text("highest_price"), c->today);
+    size_t count = 0;
+    size_t above = 0;
+    int64_t most = 0;
+    for (size_t n = 0; n < s->day_count; n++) {
+        const struct price_day *d = s->days[n];
+        for (const struct price_slot *q = d->slots; q < d->slots + d->local.slot_count; q++) {
+            count += q->band != NULL;
+            above += q->band != NULL && q->price > limit;
+            most = q->band != NULL && q->price > most ? q->price : most;
+        }
+    }
+    const struct bytes highest = bytes_text(price_text(most, &import->arena));
+    if (above * 100 > count * PRICE_SPIKES_PERCENT) {
+        find_notice(&import->findings, &s->days[0]->at, highest,
+                    "%zu percent of the prices of '%s' exceed the contract's highest price of %s, "
+                    "which would be billed instead; check their unit",
+                    above * 100 / count, s->name, price_text(limit, &import->arena));
+    } else if (most > 0 && most < PRICE_TINY) {
+        find_notice(&import->findings, &s->days[0]->at, highest,
+                    "no price of '%s' is higher than this, which is less than a cent; check their "
+                    "unit",
+                    s->name);
+    }
+}
+
 static err plan_schedule(struct price_changes *c, const struct schedule *s, struct civil_zone zone,
                          struct month *m)
 {
@@ -352,6 +388,7 @@ err schedule_changes_plan(struct price_changes *c, const struct schedules *state
 {
     struct month *month = arena_new(&c->trial->import->arena, 1, sizeof *month);
     for (size_t i = 0; i < stated->count; i++) {
+        check_magnitude(c, &stated->items[i]);
         TRY(plan_schedule(c, &stated->items[i], stated->zone, month));
     }
     return err_ok();
