@@ -2,6 +2,8 @@
 
 #include "cli/common/session.h"
 
+enum { RANGES_BYTES_MAX = 256 };
+
 static const char *const CODES[READING_ISSUES] = {
     [READING_GAPS] = "gaps", [READING_SUBSTITUTES] = "substitutes", [READING_OUTSIDE] = "outside"};
 
@@ -16,16 +18,27 @@ static json_t *day_json(int32_t day)
     return json_stringn(text, civil_day_print(day, text));
 }
 
+static json_t *ranges_json(const struct seller_days *days)
+{
+    json_t *ranges = json_array();
+    for (int32_t i = 0; i < days->range_count && i < SELLER_RANGES_MAX; i++) {
+        json_array_append_new(ranges, json_pack("{so so}", "first", day_json(days->ranges[i].first),
+                                                "last", day_json(days->ranges[i].last)));
+    }
+    return ranges;
+}
+
 void reading_issues_append(const struct seller_member *member, json_t *all)
 {
     for (const struct seller_meter *meter = member->meters; meter != NULL; meter = meter->next) {
         for (size_t i = 0; i < READING_ISSUES; i++) {
             const struct seller_days *days = &meter->issues[i];
             if (days->count > 0) {
-                json_array_append_new(
-                    all, json_pack("{ss ss ss si so so}", "party", member->party, "meter",
-                                   meter->name, "issue", CODES[i], "days", days->count, "first",
-                                   day_json(days->first), "last", day_json(days->last)));
+                json_array_append_new(all,
+                                      json_pack("{ss ss ss si so so so}", "party", member->party,
+                                                "meter", meter->name, "issue", CODES[i], "days",
+                                                days->count, "first", day_json(days->first), "last",
+                                                day_json(days->last), "ranges", ranges_json(days)));
             }
         }
     }
@@ -34,6 +47,24 @@ void reading_issues_append(const struct seller_member *member, json_t *all)
 static const char *text_of(const json_t *object, const char *name)
 {
     return json_string_value(json_object_get(object, name));
+}
+
+/* "2026-05-15..2026-05-31, 2026-06-30" */
+static void print_ranges(const json_t *issue, struct buf *out)
+{
+    const json_t *ranges = json_object_get(issue, "ranges");
+    const char *last = "";
+    for (size_t i = 0; i < json_array_size(ranges); i++) {
+        const char *first = text_of(json_array_get(ranges, i), "first");
+        last = text_of(json_array_get(ranges, i), "last");
+        buf_printf(out, "%s%s", i > 0 ? ", " : "", first);
+        if (strcmp(first, last) != 0) {
+            buf_printf(out, "..%s", last);
+        }
+    }
+    if (strcmp(last, text_of(issue, "last")) != 0) {
+        buf_printf(out, " and more until %s", text_of(issue, "last"));
+    }
 }
 
 void reading_issues_print(const json_t *all)
@@ -45,8 +76,12 @@ void reading_issues_print(const json_t *all)
         while (strcmp(CODES[issue], text_of(one, "issue")) != 0) {
             issue++;
         }
-        complain(EXIT_DONE, "%s, meter %s: %s on %lld day%s, %s..%s", text_of(one, "party"),
+        struct buf ranges;
+        buf_init(&ranges, RANGES_BYTES_MAX);
+        print_ranges(one, &ranges);
+        complain(EXIT_DONE, "%s, meter %s: %s on %lld day%s, %.*s", text_of(one, "party"),
                  text_of(one, "meter"), TEXTS[issue], (long long)days, days == 1 ? "" : "s",
-                 text_of(one, "first"), text_of(one, "last"));
+                 (int)ranges.size, (const char *)ranges.data);
+        buf_done(&ranges);
     }
 }

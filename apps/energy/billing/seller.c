@@ -291,6 +291,14 @@ bool seller_meter_takes_part(const struct seller_meter *meter, int32_t day)
 /* Days come in ascending order. */
 static void add_day(struct seller_days *days, int32_t day)
 {
+    const bool continues = days->count > 0 && day == days->last + 1;
+    days->range_count += !continues;
+    if (days->range_count <= SELLER_RANGES_MAX) {
+        if (!continues) {
+            days->ranges[days->range_count - 1].first = day;
+        }
+        days->ranges[days->range_count - 1].last = day;
+    }
     days->first = days->count++ == 0 ? day : days->first;
     days->last = day;
 }

@@ -44,9 +44,15 @@ enum reading_issue {
     READING_ISSUES,
 };
 
+enum { SELLER_RANGES_MAX = 4 };
+
 /* `first` and `last` only with a count. */
 struct seller_days {
     int32_t count, first, last;
+    int32_t range_count; /* runs of consecutive days, of which `ranges` has the first few */
+    struct {
+        int32_t first, last;
+    } ranges[SELLER_RANGES_MAX];
 };
 
 struct seller_meter {

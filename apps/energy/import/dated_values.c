@@ -149,13 +149,14 @@ static err send_event(const struct comparison *c, struct member_event event, int
     }
     if (!event.quiet) {
         char text[CIVIL_DATE_TEXT_MAX];
-        find_fault(
-            &c->import->findings, &event.at, bytes_of(text, civil_day_print(day, text)),
-            "the contract takes this change only from the first day of its version %d; enter the "
-            "first of a later month in 'Price since' or 'Tax since', and correct earlier months "
-            "with "
-            "a charge",
-            strcmp(event.name, "set_meter_price") == 0 ? 2 : 3);
+        const char *begins = NULL;
+        TRY(member_list_event_begins(c->import, event.name, day, &begins));
+        find_fault(&c->import->findings, &event.at, bytes_of(text, civil_day_print(day, text)),
+                   "the contract takes this change only from %s; enter the first of a month from "
+                   "then on in 'Price since' or 'Tax since', "
+                   "or upgrade the earlier days with `concordat proposal new upgrades community "
+                   "--repair --effective DATE`",
+                   begins);
     }
     return err_ok();
 }

@@ -261,9 +261,14 @@ static err send_key(struct keying *k, struct place at, int32_t day, const struct
     bool possible = false;
     TRY(member_list_has_event(m, "set_key", day, &possible));
     if (!possible) {
-        find_fault(&m->findings, &at, bytes_text(day_text(k, day)),
-                   "the contract has keys only from the first day of its version 3; enter a later "
-                   "day in 'Key since'");
+        const char *begins = NULL;
+        TRY(member_list_event_begins(m, "set_key", day, &begins));
+        find_fault(
+            &m->findings, &at, bytes_text(day_text(k, day)),
+            "the contract has keys only from %s; enter that day or a later one in 'Key since', "
+            "or upgrade the earlier days with `concordat proposal new upgrades community --repair "
+            "--effective DATE`",
+            begins);
         return err_ok();
     }
     if (total_of(key) > WHOLE_MILLIONTHS) {

@@ -39,6 +39,11 @@ int64_t member_list_count(struct list_import *m, const struct import_row *row, c
 err member_list_has_event(struct list_import *m, const char *event, int32_t day,
                           bool *ret) ERR_MUST_USE;
 
+/* The first day of the first version after `day` that has the event, for a message: "-" if none is
+ * deployed. In the import's arena. DENIED, TIMEOUT. */
+err member_list_event_begins(struct list_import *m, const char *event, int32_t day,
+                             const char **ret) ERR_MUST_USE;
+
 /* The first day of the contract's first version. DENIED, TIMEOUT. */
 err member_list_first_day(struct list_import *m, int32_t *ret) ERR_MUST_USE;
 

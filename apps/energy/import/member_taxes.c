@@ -248,7 +248,7 @@ static err check_first_month(const struct dated_meter *meter, const struct dated
     if (!by_meter && text_of(member_rows_on(rows, first), "rate") != NULL) {
         find_fault(&m->findings, &meter->at, session_text(meter->number),
                    "this meter's VAT rate is not its owner's, and months before version 3 of the "
-                   "contract bill one rate for a member; enter a first day in a later month in "
+                   "template bill one rate for a member; enter a first day in a later month in "
                    "'Since', or number the rows separately, as 17a and 17b");
     }
     json_decref(rows);

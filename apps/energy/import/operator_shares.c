@@ -393,6 +393,7 @@ static void merge_slot(struct merger *m)
             struct slot_value share = *v;
             share.mwh = local;
             summary_change(&m->im->summary, s, &share, q->local);
+            m->im->summary.share_count++;
         }
         *q = (struct curve_slot){v->mwh, local};
         m->tolerance += local > 0 ? ROUNDING_MWH / 2 : 0;
@@ -454,9 +455,10 @@ static err merge_all(struct merger *m)
     }
     import_note_outside(im);
     if (m->unallocated > 0) {
-        plan_notice(im->plan,
-                    "%zu recorded readings are not in the files and keep the ledger's shares",
-                    m->unallocated);
+        plan_notice(
+            im->plan,
+            "%zu recorded readings of consumers are not in the files and keep the ledger's shares",
+            m->unallocated);
     }
     if (m->unusable == 0 && num_abs(m->local[0] - m->local[1]) > (uint128)m->tolerance) {
         plan_notice(im->plan,

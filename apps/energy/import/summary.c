@@ -131,7 +131,14 @@ static void print_changes(const struct summary *s)
     if (s->change_count == 0) {
         return;
     }
-    printf("\n%zu readings differ from what is settled:\n", s->change_count);
+    if (s->share_count == s->change_count) {
+        printf("\nThe shares of %zu readings differ from what is settled:\n", s->share_count);
+    } else if (s->share_count > 0) {
+        printf("\n%zu readings, and the shares of %zu others, differ from what is settled:\n",
+               s->change_count - s->share_count, s->share_count);
+    } else {
+        printf("\n%zu readings differ from what is settled:\n", s->change_count);
+    }
     for (size_t i = 0; i < s->change_count && i < SUMMARY_CHANGES_MAX; i++) {
         const struct summary_change *c = &s->changes[i];
         char time[CIVIL_TIME_TEXT_MAX];

@@ -35,6 +35,7 @@ struct summary {
     size_t month_count;
     struct summary_change changes[SUMMARY_CHANGES_MAX];
     size_t change_count; /* of all */
+    size_t share_count;  /* of those: the reading is the same, and the change is its share's */
 };
 
 void summary_init(struct summary *s, const struct plan *plan, const struct meter *m);

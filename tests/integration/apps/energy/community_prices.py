@@ -142,6 +142,9 @@ def calendar(c):
     equal(c.bench.size(), size, "and records nothing")
     done = c.prices(CALENDAR, "--from=2022-10", "--through=2022-11", code=1)
     check("2 of 5 days settled" in done.stdout, "the import settles the days that have prices")
+    check("2022-10-01..2022-10-28, 2022-10-30..2022-10-31\n" in c.run(
+        "community", "close", c.contract, "2022-10", "--dry-run").stderr,
+        "the days without readings are listed as ranges")
     equal(c.billed("2022-10", 1), [("off-peak", "0.99 EUR"), ("peak", "1.05 EUR")],
           "a quarter-hour has the band of its start")
     equal(c.billed("2022-11", 1), [("peak", "2.70 EUR")], "November has no off-peak hours")
@@ -158,6 +161,10 @@ def calendar(c):
 
 
 def years_ahead(c):
+    for price, doubted in ("120", True), ("0.12", True), ("12", False):
+        flat = f"Schedule;Band;Price (ct/kWh);From;To\nflat;all;{price};00:00;24:00\n"
+        said = c.prices(flat, "--from=2090-01", "--through=2090-01", "--dry-run").stderr
+        equal("check their unit" in said, doubted, f"a notice about {price} ct/kWh")
     named = CALENDAR.replace("night", '"été ""2"" bis"')
     months = json.loads(c.prices(named, "--from=2090-01", "--json").stdout)["schedules"]
     equal(months[-1]["month"], "2091-12", "a calendar is written through the following year")

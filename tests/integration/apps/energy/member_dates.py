@@ -234,6 +234,9 @@ def own_days(c: Office) -> None:
     gaps = [(one["days"], one["last"]) for one in c.close("2023-01")["readings"]
             if one["party"] == c.party(2)]
     equal(gaps, [(14, date(14))], "gaps end with the membership")
+    said = c.run("community", "close", c.contract, "2023-01", "--dry-run").stderr
+    check(re.search(rf"{c.party(2)},.*on 14 days, 2023-01-01\.\.{date(14)}\n", said),
+          "consecutive days are one range")
     people = c.home / "people.csv"
     address = "Feldweg 1;4020;Linz;AT;ATU12345675"
     people.write_text(
@@ -424,6 +427,9 @@ def released_contract(bench: Any) -> None:
     path.write_text(re.sub(r"version 1 effective \S+", f"version 2 effective {later:%Y-%m}-01 "
                            "replaces 1", newer.partition('\ntest "')[0], count=1), "utf-8")
     bench.run("contract", "deploy", str(path))
+    check(f"keys only from {later:%Y-%m}-01" in c.send(
+        "Member number;Meter;Rank;Key since\n1;AT0001;1;2023-01-01\n", code=2),
+        "a key before the upgrade is refused with its date")
     c.read(PLAIN, provisional=2)
     equal({line["row"]["corrections"] for line in c.lines("row", "list", c.contract, "interval")},
           {0}, "after an upgrade, the same file corrects nothing")

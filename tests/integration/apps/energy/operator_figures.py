@@ -3,6 +3,7 @@ spreadsheet writes its number."""
 import datetime
 import hashlib
 import json
+import re
 from zoneinfo import ZoneInfo
 
 import harness
@@ -131,6 +132,9 @@ def edc_report(c):
           "the default import reports that EDC shares otherwise")
     c.load(report, "--shares=operator")
     equal(c.shared_kwh(10), SHARED, "EDC's IN less OUT is billed")
+    unshared = c.write("unshared.csv", re.sub(r";(-\d+,0);-?\d+,0", r";\1;\1", report.read_text()))
+    check("The shares of" in c.load(unshared, "--shares=operator", "--dry-run").stdout,
+          "other shares of the same readings are not called other readings")
 
 
 def mapped_rows(c):
