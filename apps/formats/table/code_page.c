@@ -58,7 +58,7 @@ static enum evidence weigh_letter(const char *word, size_t i)
     const char next = word[i + 1];
     const bool is_inside = i > 0 && is_ascii_letter(word[i - 1]);
     if (is_one_of(c, CZECH_ONLY) && strpbrk(word, CZECH_IN_BOTH) != NULL) {
-        return strchr(word, '\xf0') == NULL ? CENTRAL : DOUBTFUL; /* Faroese has ø, í and ð */
+        return strstr(word, "\xf0") == NULL ? CENTRAL : DOUBTFUL; /* Faroese has ø, í and ð */
     }
     if (is_one_of(c, SMALL_OR_SIGN CAPITAL_OR_SIGN) && strlen(word) > 3) { /* not m³ or nº */
         const bool is_letter = is_inside || (i == 0 && is_one_of(c, CAPITAL_OR_SIGN));
