@@ -427,14 +427,14 @@ def released_contract(bench: Any) -> None:
     path.write_text(re.sub(r"version 1 effective \S+", f"version 2 effective {later:%Y-%m}-01 "
                            "replaces 1", newer.partition('\ntest "')[0], count=1), "utf-8")
     bench.run("contract", "deploy", str(path))
-    check(f"keys only from {later:%Y-%m}-01" in c.send(
-        "Member number;Meter;Rank;Key since\n1;AT0001;1;2023-01-01\n", code=2),
-        "a key before the upgrade is refused with its date")
     c.read(PLAIN, provisional=2)
     equal({line["row"]["corrections"] for line in c.lines("row", "list", c.contract, "interval")},
           {0}, "after an upgrade, the same file corrects nothing")
     c.read(PLAIN, provisional=2, more_wh=1)
     equal(c.close("2023-01", "--dry-run")["estimated"], [], "version 1 takes no marks")
+    check(f"keys only from {later:%Y-%m}-01" in c.send(
+        "Member number;Meter;Rank;Key since\n1;AT0001;1;2023-01-01\n", code=2),
+        "a key before the upgrade is refused with its date")
 
 
 def follow_guide(c: Office) -> None:
