@@ -8,7 +8,7 @@
 #include "base/hex.h"
 #include "crypto/sha256.h"
 
-/* Each ends with PEOPLE_COLUMNS. */
+/* Each ends with PEOPLE_COLUMNS. clients/python/concordat/mail_directory.py hashes rows too. */
 static const enum people_column ACCOUNT[] = {PEOPLE_IBAN,    PEOPLE_BIC,    PEOPLE_HOLDER,
                                              PEOPLE_MANDATE, PEOPLE_SIGNED, PEOPLE_CREDITOR,
                                              PEOPLE_COLUMNS};

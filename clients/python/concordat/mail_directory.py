@@ -23,6 +23,8 @@ from .wire import Message
 REGISTRY = "registry.directory"
 DETAILS = ("name address street postcode city country vat register language note visible email "
            "iban bic holder mandate signed creditor").split()
+# Version 2 of the commitment appends these, for a row that has any. An older index lacks them.
+ADDED = "invoice_address service_code order_number late_penalty recovery_fee discount".split()
 ERASURE_MARK = bytes(16)
 IDENTIFIER_MAX = 35
 Row = dict[str, Any]
@@ -38,8 +40,9 @@ def committed(row: Row, column: str) -> str:
 
 
 def commitment(contract: str, row: Row) -> bytes:
-    texts = ["concordat directory details 1", contract, row["party"], row["salt"].hex(),
-             *(committed(row, column) for column in DETAILS)]
+    version, columns = (2, DETAILS + ADDED) if any(map(row.get, ADDED)) else (1, DETAILS)
+    texts = [f"concordat directory details {version}", contract, row["party"], row["salt"].hex(),
+             *(committed(row, column) for column in columns)]
     return hashlib.sha256("".join(f"{text}\0" for text in texts).encode(errors="replace")).digest()
 
 
@@ -117,8 +120,8 @@ class PeopleList:
             return None
         if row := self.version(party, entry["details"]):
             return row
-        raise Undeliverable("the stored list lacks the signed row; run `concordat directory "
-                            f"verify {self._contract}`", permanent=False)
+        raise Undeliverable(f"the stored list lacks the signed row of {party}; run `concordat "
+                            f"directory verify {self._contract}`", permanent=False)
 
 
 def successions(ledger: Ledger, schema: Message) -> dict[str, list[str]]:

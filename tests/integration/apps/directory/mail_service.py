@@ -145,12 +145,16 @@ def attachment(message: Any) -> bytes:
 def members(story: Story) -> Path:
     address = "1 rue  Haute;12250;Roquefort;FR;FR40303265045;303265045"
     since = care.month(story, -1)
+    # The commitment has another version for a row with any of these.
+    added = "e-invoice address;service code;order number;late penalty;recovery fee;discount"
+    cells = {2: "303265045_A;B;C;D;E;F", 4: ";ECOLES;;;;"}
     return story.write("members.csv", "\n".join([
         "member number;name;street;postcode;city;country;vat;register;iban;email;language;meter;"
-        "since", f"organiser;Soleil;{address};{play_bank.iban('FR', 999)};;;;",
-        f"supplier;Courant;{address};;;;;",
+        f"since;{added}", f"organiser;Soleil;{address};{play_bank.iban('FR', 999)};;;;;;;;;;",
+        f"supplier;Courant;{address};;;;;;;;;;;",
         *(f"{n};Zoe\u0308 {n};{address};{play_bank.iban('FR', n)};m{n}@members.example;"
-          f"{LANGUAGES[n % 4]};{10**13 + n};{since}" for n in range(1, MEMBERS + 1))]) + "\n")
+          f"{LANGUAGES[n % 4]};{10**13 + n};{since};{cells.get(n, ';;;;;')}"
+          for n in range(1, MEMBERS + 1))]) + "\n")
 
 
 def mail_profile(story: Story) -> None:
