@@ -1,5 +1,6 @@
 #include "apps/common/people/contacts.h"
 
+#include "apps/formats/list/values.h"
 #include "apps/formats/table/words.h"
 
 bool contacts_language(const char *cell, enum rules_language *ret)
@@ -32,13 +33,40 @@ void contacts_check(const struct people *p, struct findings *f)
     }
 }
 
+/* Bank details have their own checks. */
+static bool is_rounded(const struct person *person, enum people_column c)
+{
+    const bool is_identifier = c == PEOPLE_VAT || c == PEOPLE_REGISTER || c == PEOPLE_ORDER ||
+                               c == PEOPLE_INVOICE_ADDRESS || c == PEOPLE_SERVICE_CODE;
+    return is_identifier && list_is_rounded(bytes_text(person->cells[c]));
+}
+
+void contacts_check_numbers(const struct people *p, struct findings *f)
+{
+    for (size_t i = 0; i < p->count; i++) {
+        const struct person *person = &p->list[i];
+        for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+            if (is_rounded(person, c)) {
+                find_notice(f, &person->at, bytes_text(person->cells[c]),
+                            "a spreadsheet has rounded this identifier; format its column as text "
+                            "and enter it again");
+            }
+        }
+    }
+}
+
 struct contact contacts_find(const struct people *p, const char *party, struct arena *a)
 {
     const struct person *person = p->count == 0 ? NULL : people_find(p, party);
     if (person == NULL) {
         return (struct contact){.party = arena_text(a, bytes_text(party))};
     }
-    const char *const *c = person->cells;
+    const char *c[PEOPLE_COLUMNS];
+    bool lost_number = false;
+    for (enum people_column column = 0; column < PEOPLE_COLUMNS; column++) {
+        lost_number |= is_rounded(person, column);
+        c[column] = is_rounded(person, column) ? "" : person->cells[column];
+    }
     struct contact contact = {.party = c[PEOPLE_PARTY],
                               .name = c[PEOPLE_NAME],
                               .street =
@@ -60,7 +88,8 @@ struct contact contacts_find(const struct people *p, const char *party, struct a
                               .order_number = c[PEOPLE_ORDER],
                               .late_penalty = c[PEOPLE_LATE_PENALTY],
                               .recovery_fee = c[PEOPLE_RECOVERY_FEE],
-                              .discount = c[PEOPLE_DISCOUNT]};
+                              .discount = c[PEOPLE_DISCOUNT],
+                              .lost_number = lost_number};
     contact.has_language = contacts_language(c[PEOPLE_LANGUAGE], &contact.language);
     return contact;
 }

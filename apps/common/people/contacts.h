@@ -11,6 +11,9 @@ bool contacts_language(const char *cell, enum rules_language *ret);
 /* Adds an error for each language that documents cannot be written in. */
 void contacts_check(const struct people *p, struct findings *f);
 
+/* Warns of the identifiers that a spreadsheet has rounded. contacts_find leaves them out. */
+void contacts_check_numbers(const struct people *p, struct findings *f);
+
 /* Refers to the list, which may be all zero, and the arena. An unlisted party has no details. */
 struct contact contacts_find(const struct people *p, const char *party, struct arena *a);
 

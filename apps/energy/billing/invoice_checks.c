@@ -19,6 +19,7 @@ struct parties {
 struct checks {
     struct parties with[PROBLEMS];
     struct parties mixed_notes; /* only a warning, because the note is judged by its words */
+    struct parties lost_numbers;
     struct arena names, scratch;
 };
 
@@ -123,6 +124,7 @@ static void checks_init(struct checks *c)
     arena_init(&c->names, TEXT_BYTES_MAX);
     arena_init(&c->scratch, TEXT_BYTES_MAX);
     map_init(&c->mixed_notes.seen, 0, 0);
+    map_init(&c->lost_numbers.seen, 0, 0);
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         map_init(&c->with[problem].seen, 0, 0);
     }
@@ -134,6 +136,7 @@ static void checks_done(struct checks *c)
         map_done(&c->with[problem].seen);
     }
     map_done(&c->mixed_notes.seen);
+    map_done(&c->lost_numbers.seen);
     arena_done(&c->names);
     arena_done(&c->scratch);
 }
@@ -161,8 +164,9 @@ static void note_gap(struct remedy **list, struct profile_gap gap, struct arena 
     }
 }
 
-void invoice_checks_report_gaps(const struct invoice *all, size_t count)
+bool invoice_checks_report_gaps(const struct invoice *all, size_t count)
 {
+    bool avoidable = false;
     struct remedy *remedies = NULL;
     struct checks c;
     checks_init(&c);
@@ -170,6 +174,7 @@ void invoice_checks_report_gaps(const struct invoice *all, size_t count)
         const struct invoice_profile *profile = profile_of_invoice(&c.scratch, in);
         if (profile->gaps != NULL) {
             const struct profile_gaps gaps = profile->gaps(&c.scratch, in);
+            avoidable |= gaps.in_list && !in->archived;
             for (size_t i = 0; i < gaps.count; i++) {
                 note_gap(&remedies, gaps.list[i], &c.names);
             }
@@ -182,6 +187,7 @@ void invoice_checks_report_gaps(const struct invoice *all, size_t count)
         map_done(&r->parties.seen);
     }
     checks_done(&c);
+    return avoidable;
 }
 
 bool invoice_checks_pass(const struct invoice *in)
@@ -197,6 +203,16 @@ bool invoice_checks_pass(const struct invoice *in)
     return passes;
 }
 
+static void note_lost_numbers(struct checks *c, const struct invoice *in)
+{
+    const struct contact *const parties[] = {&in->seller, &in->buyer, invoice_issuer(in)};
+    for (size_t i = 0; i < sizeof parties / sizeof *parties && !in->archived; i++) {
+        if (parties[i]->lost_number) {
+            add_party(c, &c->lost_numbers, parties[i]);
+        }
+    }
+}
+
 struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
                                               bool has_people)
 {
@@ -210,6 +226,7 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
         found.draft |= all[i].draft;
         found.incomplete |= !named || all[i].no_payment;
         check_invoice(&c, &all[i], named);
+        note_lost_numbers(&c, &all[i]);
         if (exemption_hides_details(&c.scratch, &all[i])) {
             add_party(&c, &c.mixed_notes, &all[i].seller);
         }
@@ -220,6 +237,13 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
                  "a sentence in the column 'note' has a VAT exemption and other details, and is "
                  "left out where the exemption does not apply; put a semicolon between them: %s",
                  name_list_text(&c.mixed_notes.names, &c.names));
+    }
+    found.lost_number = c.lost_numbers.names.count > 0;
+    if (found.lost_number) {
+        complain(EXIT_DONE,
+                 "a number that a spreadsheet has rounded, such as a SIRET, is left out; format "
+                 "its column as text and enter it again: %s",
+                 name_list_text(&c.lost_numbers.names, &c.names));
     }
     if (nameless) {
         complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");

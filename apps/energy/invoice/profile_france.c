@@ -40,7 +40,7 @@ static const char *find_siren_or_siret(struct arena *a, const char *text)
     return NULL;
 }
 
-/* Such as a SIRET that lacks a digit, or that a spreadsheet has rounded to "2,1999E+13". */
+/* Such as a SIRET that lacks a digit. */
 static bool has_unreadable_number(struct arena *a, const char *text)
 {
     bool has_number = false;
@@ -237,14 +237,15 @@ static struct profile_gaps gaps(struct arena *a, const struct invoice *in)
     struct profile_gaps all = {.count = 0};
     check_party(a, &seller, &all);
     check_party(a, &buyer, &all);
-    add_gap(&all, !seller.business, seller.contact.party,
-            "a seller needs her SIREN in the column 'register'; if she is a private person "
-            "without one, send her documents by e-mail or post");
     add_gap(&all,
             buyer.siret == NULL && (is_public(&buyer) || buyer.contact.service_code[0] != '\0'),
             buyer.contact.party,
             "a public buyer, or one with a service code, needs the 14 digits of its SIRET in the "
             "column 'register'");
+    all.in_list = all.count > 0;
+    add_gap(&all, !seller.business, seller.contact.party,
+            "a seller needs her SIREN in the column 'register'; if she is a private person "
+            "without one, send her documents by e-mail or post");
     add_gap(&all, !is_permitted(in->number), in->number,
             "a number may have 35 letters, digits and + - _ /; it cannot change, but later "
             "documents can get another prefix");

@@ -15,6 +15,7 @@ struct contact {
     const char *holder, *iban, *bic, *mandate, *creditor;
     const char *invoice_address, *service_code, *order_number; /* they route an e-invoice */
     const char *late_penalty, *recovery_fee, *discount;        /* a seller's terms of payment */
+    bool lost_number; /* a spreadsheet has rounded an identifier, which is therefore blank */
     bool has_language;
     enum rules_language language;
 };

@@ -125,10 +125,15 @@ static void report_rounded(const struct list *l, const struct row *row, struct b
                "enter it again");
 }
 
+bool list_is_rounded(struct bytes id)
+{
+    return id.size > 2 && isdigit(id.data[0]) && strchr(".,E", id.data[1]) != NULL &&
+           memmem(id.data, id.size, "E+", 2) != NULL;
+}
+
 bool list_check_digits(const struct list *l, const struct row *row, struct bytes id)
 {
-    if (id.size > 2 && isdigit(id.data[0]) && strchr(".,E", id.data[1]) != NULL &&
-        memmem(id.data, id.size, "E+", 2) != NULL) {
+    if (list_is_rounded(id)) {
         report_rounded(l, row, id);
         return false;
     }

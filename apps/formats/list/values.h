@@ -34,7 +34,10 @@ json_t *list_value(const struct list *l, const struct row *row, const struct cel
 /* "EUR/kWh" of "Price (EUR/kWh)" or "Price in EUR/kWh" if `names` has "price"; otherwise empty. */
 struct bytes list_heading_unit(struct bytes heading, const char *names);
 
-/* Reports an identifier that a spreadsheet has rounded to 1.23E+13. False after an error. */
+/* Whether a spreadsheet has rounded this identifier, as to 1.23E+13. */
+bool list_is_rounded(struct bytes id);
+
+/* Reports such an identifier. False after an error. */
 bool list_check_digits(const struct list *l, const struct row *row, struct bytes id);
 
 /* The same for a meter's number, by the rule for meter files: also an EAN padded with zeros. */

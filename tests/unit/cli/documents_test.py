@@ -317,7 +317,8 @@ class FrenchInvoices(Documents):
         french("abroad", country="DE", vat="DE123456789"),
         french("club", register="W691234567"), french("offline", email=""),
         french("town", register="219990025"),
-        french("rounded", vat="FR33999000508", register="9,99001E+13"),
+        french("rounded", register="9,99001E+13"),
+        french("short", vat="FR33999000508", register="9990005080001"),
         french("typo", register="999000011", **{"Adresse de facturation électronique": "9990 X"})]
     NOTE = dict(corrects="G-2026-2", corrects_issued=day("2026-08-01"))
     INVOICES = [
@@ -412,7 +413,7 @@ class FrenchInvoices(Documents):
     def test_gaps_name_the_cell(self):
         gaps = {"club": "SIREN or SIRET in the column 'register'", "offline": "column 'email'",
                 "town": "14 digits", "typo": "column 'e-invoice address'",
-                "rounded": "no readable SIREN"}
+                "short": "no readable SIREN"}
         done = bill([*(invoice(party, party, 40, charge(200)) for party in gaps),
                      invoice(1, "private", 0, energy(5, 0), self_billed=True),
                      invoice(2.1, "shop", 40, charge(200)), invoice(3, "shop", -40, charge(-200))],
@@ -423,6 +424,16 @@ class FrenchInvoices(Documents):
         for where, remedy in gaps.items():
             self.has(said[where], remedy)
         self.assertEqual(self.notes(1, "gaps")["BAR"], "OUTOFSCOPE")
+
+    def test_strict_refuses_what_a_cell_can_put_right(self):
+        for party, cause in ("rounded", "spreadsheet"), ("town", "14 digits"):
+            done = bill([invoice(1, party, 40, charge(200))], "--xml", "refused", "--strict",
+                        people=self.PEOPLE, code=1)
+            self.has(done.stderr, cause, "nothing is written")
+
+    def test_a_rounded_number_is_not_printed(self):
+        bill([invoice(1, "rounded", 40, charge(200))], "--out", "lost", people=self.PEOPLE)
+        self.assertNotIn("E+13", " ".join(pages(file_of(1, folder="lost"))))
 
 
 class Invitations(Documents):
