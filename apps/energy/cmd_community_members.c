@@ -2,15 +2,16 @@
 #include "apps/energy/commands.h"
 
 #include <stdio.h>
-#include <sys/stat.h>
 
 #include "apps/common/bank/bank_holders.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/lists/list_command.h"
+#include "apps/common/people/contacts.h"
 #include "apps/energy/import/billed_months.h"
 #include "apps/energy/import/member_changes.h"
+#include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/settle.h"
 #include "cli/common/findings_report.h"
@@ -30,19 +31,16 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* A list without meter numbers need not be a valid people list, but may serve as one. A pipe
- * cannot be read again. */
+/* A list without meter numbers need not be a valid people list, but may serve as one. */
 static void check_accounts(struct list_import *m)
 {
-    struct people people = {0};
-    struct findings unused = {0};
-    struct stat file;
-    if (stat(m->path, &file) == 0 && S_ISREG(file.st_mode)) {
-        people_read(m->path, m->law->name, &people, &unused);
+    struct people people;
+    member_list_read_people(m, &people);
+    if (people.count > 0) {
         holders_check(&people, &m->findings);
+        contacts_check_numbers(&people, &m->findings);
     }
     people_done(&people);
-    findings_done(&unused);
 }
 
 /* Checks a member list for its later uses too, and appends the name behind each pseudonym. */
@@ -57,6 +55,7 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
         people_read(m->path, m->law->name, &people, &m->findings);
         people_bind_roles(&people, law_today(m->law));
         holders_check(&people, &m->findings);
+        contacts_check_numbers(&people, &m->findings);
     } else {
         check_accounts(m);
     }
@@ -108,16 +107,11 @@ struct storing {
 /* Otherwise the file only admits parties, and must not replace the people list. */
 static bool has_personal_details(const struct list_import *m)
 {
-    struct people people = {0};
-    struct findings unused = {0};
-    struct stat file;
-    if (stat(m->path, &file) == 0 && S_ISREG(file.st_mode)) {
-        people_read(m->path, m->law->name, &people, &unused);
-    }
+    struct people people;
+    member_list_read_people(m, &people);
     const bool has = people.count > 0 && (people.has[PEOPLE_IBAN] || people.has[PEOPLE_NAME] ||
                                           people.list[0].cells[PEOPLE_NAME][0] != '\0');
     people_done(&people);
-    findings_done(&unused);
     return has;
 }
 
@@ -234,6 +228,26 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
     return settle(c, settled);
 }
 
+static void print_counts(const struct list_import *m, bool check)
+{
+    const size_t listed = m->row_count - m->derived;
+    const size_t sent = check ? listed - m->there - m->rejected : m->accepted;
+    size_t changed = 0;
+    for (const struct import_row *row = m->rows; row < m->rows + listed; row++) {
+        changed += row->amends && !row->there && !row->rejected && changed < sent;
+    }
+    if (check) {
+        printf("%zu would be admitted, %zu are there already", sent - changed, m->there);
+    } else {
+        printf("%zu admitted, %zu refused, %zu were there already", sent - changed, m->rejected,
+               m->there);
+    }
+    if (changed > 0) {
+        printf(", %zu %s", changed, check ? "would change" : "changed");
+    }
+    putchar('\n');
+}
+
 static void report_members(const struct list_import *m, json_t *names,
                            const struct storing *storing, const struct settle_result *settled,
                            bool check)
@@ -256,12 +270,8 @@ static void report_members(const struct list_import *m, json_t *names,
             "meters", json_object_get(names, "meters"), "skipped_rows",
             list_command_skipped_json(m), "changes", changes, "days", settle_json(settled),
             "directory", storing->done ? list_store_json(&storing->store) : NULL));
-    } else if (check) {
-        printf("%zu would be admitted, %zu are there already\n", listed - m->there - m->rejected,
-               m->there);
     } else {
-        printf("%zu admitted, %zu refused, %zu were there already\n", m->accepted, m->rejected,
-               m->there);
+        print_counts(m, check);
     }
 }
 

@@ -124,7 +124,7 @@ void list_changes_print(const json_t *items)
         print_quoted(item, "name", account ? ": new bank details\n" : "\n");
         for (size_t k = 0; k < json_array_size(fields); k++) {
             const json_t *field = json_array_get(fields, k);
-            printf("  %-9s", text_of(field, "field"));
+            printf("  %-8s ", text_of(field, "field"));
             print_quoted(field, "old", " -> ");
             print_quoted(field, "new", "\n");
         }

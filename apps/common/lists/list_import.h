@@ -26,6 +26,7 @@ struct import_row {
     bool repeats;         /* it equals an earlier row */
     bool replaces;        /* it does not count in addition to an earlier row */
     bool rejected;        /* by this import, or its dry run */
+    bool amends;          /* it changes what an earlier event has admitted */
     bool there;           /* already recorded */
     uint64_t recorded_ns; /* when; 0 if it was compared with the state, or pruned */
 };

@@ -510,6 +510,9 @@ static err plan_changes(struct comparison *c, json_t *changes)
     TRY(read_ledger(c));
     for (size_t i = 0; i < m->row_count; i++) {
         TRY(read_row(c, &m->rows[i]));
+        const struct held_meter *meter =
+            map_get(&c->meters, bytes_text(member_list_party(m, &m->rows[i], "meter")));
+        m->rows[i].amends = meter != NULL && meter->recorded;
     }
     TRY(member_taxes_prepare(m, c->rates));
     TRY(member_list_compare(m));

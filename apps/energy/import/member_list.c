@@ -3,12 +3,14 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "apps/energy/import/intake.h"
 #include "apps/energy/meter/take.h"
 #include "apps/formats/list/schema.h"
 #include "apps/formats/table/decimal.h"
 #include "clients/core/state_cache.h"
+#include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 #include "rules/tools/contract_zone.h"
 
@@ -151,6 +153,68 @@ static bool is_astray(struct list_import *m, const struct rules_out *out, const 
     return used;
 }
 
+/* A new object, in the ledger's notation and units; NULL if they cannot be printed. */
+static json_t *typed_arguments(const struct law_event *event)
+{
+    struct buf json;
+    buf_init(&json, 1 << 20);
+    json_t *args = rules_args_to_json(event->program, event->action, event->args, &json)
+                       ? json_loadb((const char *)json.data, json.size, 0, NULL)
+                       : NULL;
+    buf_done(&json);
+    return args;
+}
+
+static bool report_high_price(struct list_import *m, const struct import_row *event,
+                              const json_t *args)
+{
+    enum { UNITS_PER_EUR = 100000 };
+    const json_t *price = json_object_get(args, "price");
+    const char *text = json_string_value(price != NULL ? price : json_object_get(args, "excise"));
+    const int64_t limit =
+        rules_term_number(event->typed.program, bytes_text("highest_price"), event->typed.legal);
+    if (text == NULL || text[0] == '-' || limit <= 0) {
+        return false;
+    }
+    find_fault(&m->findings, &event->at, bytes_text(text),
+               "price outside the statutes, which allow %s EUR/kWh; if this is in cents or "
+               "EUR/MWh, convert it or name that unit in the column's heading",
+               arena_printf(&m->arena, "%lld.%05lld", (long long)(limit / UNITS_PER_EUR),
+                            (long long)(limit % UNITS_PER_EUR)));
+    return true;
+}
+
+static bool report_mid_month(struct list_import *m, const struct import_row *event,
+                             const json_t *args)
+{
+    const struct bytes since = session_text(json_string_value(json_object_get(args, "since")));
+    const bool is_tax = bytes_equal(event->typed.action, bytes_text("set_meter_tax"));
+    int32_t day = 0;
+    if (!rules_day_parse(since, &day) || day == civil_day_month(day)) {
+        return false;
+    }
+    find_fault(&m->findings, &event->at, since,
+               "not the first of a month; a month has one price and tax, so enter the first of "
+               "this month or the next in '%s'",
+               is_tax ? "Tax since" : "Price since");
+    return true;
+}
+
+void member_list_reject(struct list_import *m, const struct import_row *event,
+                        const struct rules_out *out)
+{
+    const char *why = arena_text(&m->arena, out->why);
+    json_t *args = typed_arguments(&event->typed);
+    const bool reported =
+        strcmp(why, "price outside the statutes") == 0
+            ? report_high_price(m, event, args)
+            : strstr(why, "not the first of a month") != NULL && report_mid_month(m, event, args);
+    if (!reported) {
+        list_import_reject(m, event, out->clause, out->why);
+    }
+    json_decref(args);
+}
+
 static err compare_row(struct list_import *m, struct mirror *mirror, struct import_row *row,
                        struct arena *a)
 {
@@ -163,13 +227,24 @@ static err compare_row(struct list_import *m, struct mirror *mirror, struct impo
                           : !list_schema_names_meters(m->facts) && is_there(m, store, row->args);
     m->there += row->there;
     if (!row->there && !accepted) {
-        list_import_reject(m, row, out.clause, out.why);
+        member_list_reject(m, row, &out);
     } else if (!row->there && is_astray(m, &out, row->args)) {
         find_fault(&m->findings, &row->at, bytes_of(NULL, 0),
                    "a point that produces would be admitted among those that consume; fill in "
                    "what the contract wants of producers");
     }
     return err_ok();
+}
+
+void member_list_read_people(const struct list_import *m, struct people *ret)
+{
+    struct findings unused = {0};
+    struct stat file;
+    *ret = (struct people){0};
+    if (stat(m->path, &file) == 0 && S_ISREG(file.st_mode)) {
+        people_read(m->path, m->law->name, ret, &unused);
+    }
+    findings_done(&unused);
 }
 
 int32_t member_list_day(struct list_import *m, const struct import_row *row, const json_t *value,

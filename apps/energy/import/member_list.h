@@ -3,11 +3,19 @@
 #define APPS_ENERGY_IMPORT_MEMBER_LIST_H
 
 #include "apps/common/lists/list_import.h"
+#include "apps/common/people/people.h"
 #include "clients/core/rows.h"
 
 /* Evaluates every row against the contract's state: marks those that would change nothing, and
  * reports those that would be rejected. DENIED, TIMEOUT. */
 err member_list_compare(struct list_import *m) ERR_MUST_USE;
+
+/* Reports an event that the contract has rejected, with the cell and the remedy if it knows them. */
+void member_list_reject(struct list_import *m, const struct import_row *event,
+                        const struct rules_out *out);
+
+/* The file as a people list, without findings; nobody if it is a pipe. The caller frees *ret. */
+void member_list_read_people(const struct list_import *m, struct people *ret);
 
 /* The day in one of a row's values. `blank` if there is none, or after an error. */
 int32_t member_list_day(struct list_import *m, const struct import_row *row, const json_t *value,

@@ -99,16 +99,16 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
 }
 
 /* The contract decides from when a value applies, so the event is evaluated. */
-static err evaluate(struct pricing *p, const struct import_row *row, const struct law_event *event,
+static err evaluate(struct pricing *p, const struct import_row *row, const struct import_row *event,
                     bool *ret_changes)
 {
     const struct rules_program *program = p->import->law->programs[0];
     struct rules_out out;
     arena_reset(&p->scratch);
-    TRY(mirror_try(p->mirror, p->import->law, event, &p->scratch, &out));
+    TRY(mirror_try(p->mirror, p->import->law, &event->typed, &p->scratch, &out));
     *ret_changes = false;
     if (out.end != RULES_ACCEPTED) {
-        list_import_reject(p->import, row, out.clause, out.why);
+        member_list_reject(p->import, event, &out);
         return err_ok();
     }
     for (size_t i = 0; i < out.row_count; i++) {
@@ -147,8 +147,8 @@ static err correct(struct pricing *p, const struct import_row *row, const char *
     TRY(derive_correction(m, row, since, old));
     const struct law_event unchanged = list_import_take_back(m);
     TRY(derive_correction(m, row, since, json_object_get(row->args, "price")));
-    const struct law_event event = m->rows[m->row_count - 1].typed;
-    if (!bytes_equal(unchanged.args, event.args)) {
+    const struct import_row event = m->rows[m->row_count - 1];
+    if (!bytes_equal(unchanged.args, event.typed.args)) {
         TRY(evaluate(p, row, &event, &changes));
     }
     if (!changes) {
@@ -208,7 +208,7 @@ static err plan_prices(struct pricing *p)
         }
         TRY(correct_history(p, &row));
         if (!row.there) {
-            TRY(evaluate(p, &row, &row.typed, &changes));
+            TRY(evaluate(p, &row, &row, &changes));
         }
     }
     return err_ok();

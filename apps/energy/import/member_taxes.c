@@ -266,6 +266,104 @@ static const struct dated_kind TAXES = {.table = "meter_tax",
                                         .make_event = make_event,
                                         .check = check_first_month};
 
+/* ---- doubtful cells ---- */
+
+/* Whether the plan changes a tax of the meter after that day, and nothing else of its price. */
+static bool changes_only_tax_after(const json_t *changes, const char *meter, const char *day)
+{
+    bool tax = false;
+    bool price = false;
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+        const char *field = text_of(change, "field");
+        const char *since = text_of(change, "since");
+        if (since == NULL ||
+            !bytes_equal(session_text(text_of(change, "meter")), bytes_text(meter))) {
+            continue;
+        }
+        const bool is_tax = strncmp(field, "vat_", 4) == 0 || strcmp(field, "excise") == 0;
+        tax |= is_tax && strcmp(since, day) > 0;
+        price |= !is_tax && strcmp(field, "days") != 0;
+    }
+    return tax && !price;
+}
+
+static void check_tax_day(struct list_import *m, const struct import_row *row,
+                          const json_t *changes, int32_t today)
+{
+    const char *listed = text_of(row->extra, "price_since");
+    int32_t day = 0;
+    if (text_of(row->extra, "tax_since") == NULL && rules_day_parse(session_text(listed), &day) &&
+        day < today &&
+        changes_only_tax_after(changes, member_list_party(m, row, "meter"), listed)) {
+        find_notice(&m->findings, &row->at, bytes_text(listed),
+                    "'Price since' does not date a tax, so earlier months keep theirs; to correct "
+                    "them, enter this day in 'Tax since'");
+    }
+}
+
+/* `seller` is NULL if the list has no names. */
+static err check_rate(struct member_trial *t, const struct import_row *row, const char *rate,
+                      const struct person *seller)
+{
+    enum { ONE_PERCENT = 10000 };
+    struct list_import *m = t->import;
+    const struct dated_meter meter = {.trial = t,
+                                      .meter = member_list_party(m, row, "meter"),
+                                      .owner = member_list_party(m, row, "owner")};
+    int64_t millionths = 0;
+    bool producers_sell = false;
+    json_t *latest = NULL;
+    (void)member_list_millionths(rate, &millionths);
+    TRY(dated_values_producers_sell(t, CIVIL_DAY_MAX, &producers_sell));
+    TRY(dated_value_on(&meter, &TAXES, MEMBER_PLANNED, CIVIL_DAY_MAX, &latest));
+    const bool has_reason = text_of(latest, "vat_exemption") != NULL;
+    json_decref(latest);
+    if (millionths > 0 && millionths < ONE_PERCENT) {
+        find_notice(&m->findings, &row->at, bytes_text(rate),
+                    "this VAT rate is below 1 percent; for 20 percent, write 20");
+    }
+    if (millionths > 0 && has_reason) {
+        find_notice(&m->findings, &row->at, bytes_text(rate),
+                    "this meter has a reason for an exemption, but VAT is charged; enter the rate "
+                    "0, or empty 'VAT exemption'");
+    }
+    if (millionths > 0 && seller != NULL && seller->cells[PEOPLE_VAT][0] == '\0') {
+        find_notice(&m->findings, &row->at, bytes_text(rate),
+                    "a producer who charges VAT needs a VAT number; enter it, or the rate 0");
+    }
+    if (millionths == 0 && producers_sell && !has_reason &&
+        (seller == NULL || seller->cells[PEOPLE_NOTE][0] == '\0')) {
+        find_notice(&m->findings, &row->at, bytes_text(rate),
+                    "an invoice without VAT must give the reason; enter it in 'VAT exemption'");
+    }
+    return err_ok();
+}
+
+static err check_doubtful(struct member_trial *t, const json_t *rates, const json_t *changes)
+{
+    struct list_import *m = t->import;
+    struct people people = {0};
+    int32_t today = 0;
+    err e = member_list_today(m, &today);
+    if (json_object_size(rates) > 0) {
+        member_list_read_people(m, &people);
+    }
+    for (size_t i = 0; i < m->row_count - m->derived && !failed(e); i++) {
+        const struct import_row *row = &m->rows[i];
+        const char *rate = text_of(rates, member_list_party(m, row, "meter"));
+        const char *owner = member_list_party(m, row, "owner");
+        const struct person *seller = people.count > 0 ? people_find(&people, owner) : NULL;
+        const bool is_named = seller != NULL && seller->cells[PEOPLE_NAME][0] != '\0';
+        check_tax_day(m, row, changes, today);
+        if (produces(row) && rate != NULL) {
+            e = check_rate(t, row, rate, is_named ? seller : NULL);
+        }
+    }
+    people_done(&people);
+    return e;
+}
+
 /* ---- versions with one rate for a member ---- */
 
 /* Whether she has a producing meter without a last day that the list lacks. */
@@ -332,5 +430,9 @@ err member_taxes_plan(struct member_trial *t, const json_t *rates, json_t *chang
     if (!has_rates_by_meter(m) && json_object_size(rates) > 0) {
         TRY(check_new_meters(t, rates));
     }
-    return m->options.member_terms ? dated_values_plan(t, &TAXES, rates, changes) : err_ok();
+    if (!m->options.member_terms) {
+        return err_ok();
+    }
+    TRY(dated_values_plan(t, &TAXES, rates, changes));
+    return m->findings.fault_count > 0 ? err_ok() : check_doubtful(t, rates, changes);
 }

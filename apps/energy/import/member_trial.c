@@ -1,5 +1,6 @@
 #include "apps/energy/import/member_trial.h"
 
+#include "apps/energy/import/member_list.h"
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -56,7 +57,6 @@ static err evaluate(struct member_trial *t, struct member_event event, bool keep
                     struct member_outcome *ret)
 {
     struct list_import *m = t->import;
-    const struct import_row origin = {.at = event.at};
     struct rules_out out;
     *ret = (struct member_outcome){0};
     const err e = list_import_derive(m, event.at, event.name, event.args);
@@ -65,21 +65,19 @@ static err evaluate(struct member_trial *t, struct member_event event, bool keep
         return err_ok();
     }
     TRY(e);
+    const struct import_row derived = m->rows[m->row_count - 1];
     arena_reset(&t->scratch);
-    TRY(mirror_try(t->mirror, m->law, &m->rows[m->row_count - 1].typed, &t->scratch, &out));
+    TRY(mirror_try(t->mirror, m->law, &derived.typed, &t->scratch, &out));
+    if (out.end != RULES_ACCEPTED && !event.quiet) {
+        member_list_reject(m, &derived, &out);
+    }
     ret->accepted = out.end == RULES_ACCEPTED;
     if (ret->accepted && keep) {
         mirror_apply(t->mirror, &out);
     } else {
         (void)list_import_take_back(m);
     }
-    if (ret->accepted) {
-        return find_value(t, &event, &out, &ret->value);
-    }
-    if (!event.quiet) {
-        list_import_reject(m, &origin, out.clause, out.why);
-    }
-    return err_ok();
+    return ret->accepted ? find_value(t, &event, &out, &ret->value) : err_ok();
 }
 
 err member_trial_add(struct member_trial *t, struct member_event event, struct member_outcome *ret)

@@ -374,7 +374,9 @@ static void merge_slot(struct merger *m)
         struct curve_slot *q = &c->meter.slots[slot];
         int64_t local = s->allocated_mwh[v->point];
         const bool missing = local == NONE && !v->inlet->made;
-        if (missing ? v->mwh > 0 && most_made != 0 : local > v->mwh + ROUNDING_MWH) {
+        const bool unusable =
+            missing ? v->mwh > 0 && most_made != 0 : local > v->mwh + ROUNDING_MWH;
+        if (unusable) {
             report_unusable(m, v, missing);
         }
         local = missing ? 0 : local;
@@ -389,7 +391,7 @@ static void merge_slot(struct merger *m)
         c->meter.substitutes[slot] = substitute && (is_new || c->meter.substitutes[slot]);
         if (q->energy != NONE && q->energy != v->mwh) {
             summary_change(&m->im->summary, s, v, q->energy);
-        } else if (other_share) {
+        } else if (other_share && !unusable) {
             struct slot_value share = *v;
             share.mwh = local;
             summary_change(&m->im->summary, s, &share, q->local);
@@ -463,7 +465,8 @@ static err merge_all(struct merger *m)
     if (m->unusable == 0 && num_abs(m->local[0] - m->local[1]) > (uint128)m->tolerance) {
         plan_notice(im->plan,
                     "the grid operator allocates %.3f kWh to consumers but %.3f kWh from "
-                    "producers; the community bears the difference",
+                    "producers; a community that sells bears the difference, and producers who "
+                    "sell are paid the consumers' total",
                     (double)m->local[0] / 1e6, (double)m->local[1] / 1e6);
     }
     im->counts.planned = list_import_request_count(&im->days);

@@ -319,6 +319,23 @@ def keys(c: Office) -> None:
     equal(got(18), [1000, 2000, 400], "empty cells return to the default key")
 
 
+def doubtful_cells(c: Office) -> None:
+    """Member 8 is exempt, and sells at 0.1."""
+    for cells, code, expected in [
+            ("12;0;art. 293 B;;;", 2, ["12.00000 EUR/kWh", "allow 0.50000 EUR/kWh"]),
+            ("0.1;10;;;2023-02-15;", 2, ["the next in 'Tax since'"]),
+            ("0.2;0;art. 293 B;2023-02-15;;", 2, ["the next in 'Price since'"]),
+            ("0.1;0.2;art. 293 B;2023-02-01;;", 0,
+             ["does not date a tax", "below 1 percent", "but VAT is charged", "needs a VAT number",
+              "0 would be admitted", "1 would change"]),
+            ("0.1;0;;;;2,19901E+13", 0, ["must give the reason", "spreadsheet has rounded"])]:
+        c.list.write_text("Member number;Name;Meter;Price;VAT rate;VAT exemption;Price since;"
+                          f"Tax since;Register\n8;Ida;AT0008;{cells}\n", "utf-8")
+        done = c.run("community", "import", "members", c.contract, c.list, "--dry-run", code=code)
+        for text in expected:
+            check(text in done.stderr + done.stdout, f"{cells} is answered with: {text}")
+
+
 def taxes(c: Office) -> None:
     header = "Member number;Meter;Price;VAT rate;VAT exemption;Accise (EUR/MWh);Taxes depuis\n"
 
@@ -340,6 +357,7 @@ def taxes(c: Office) -> None:
     equal([row for _, row in recorded(8)[1:]],
           [{"rate": "0.0000 pct", "exemption": "art. 293 B"}] * 2,
           "a correction replaces later values too")
+    doubtful_cells(c)
     c.send("Member number;Meter;Price;VAT rate;Price since\n8;AT0008;0.1;10;2023-02-01\n")
     equal([row["rate"] for _, row in recorded(8)[1:]], ["0.0000 pct"] * 2 + ["10.0000 pct"],
           "the day of a price does not date a rate")
