@@ -12,6 +12,7 @@
 #include "apps/energy/billing/seller_output.h"
 #include "apps/energy/billing/seller_payment.h"
 #include "apps/formats/list/meter_names.h"
+#include "apps/formats/table/meter_number.h"
 #include "apps/formats/text/name_list.h"
 #include "base/require.h"
 #include "cli/common/show.h"
@@ -28,6 +29,15 @@ const struct notice_text NOTICE_TEXTS[NOTICES] = {
 
 /* ---- invoices ---- */
 
+/* Outside France, 13 digits may be the whole number. */
+static char *printed_number(const struct output *o, const char *id)
+{
+    const struct contact community = contact_clean(o->arena, &o->community);
+    const bool lacks_zero =
+        meter_number_lacks_zero(id) && strcmp(contact_country(o->arena, &community), "FR") == 0;
+    return arena_text(o->arena, bytes_text(lacks_zero ? arena_printf(o->arena, "0%s", id) : id));
+}
+
 /* `community import members` has reported any errors in the list. */
 static void read_numbers(struct output *o)
 {
@@ -38,7 +48,7 @@ static void read_numbers(struct output *o)
     }
     for (size_t i = 0; i < o->points.count; i++) {
         (void)map_put(&o->numbers, bytes_text(o->points.known[i].point),
-                      arena_text(o->arena, bytes_text(o->points.known[i].id)));
+                      printed_number(o, o->points.known[i].id));
     }
     findings_done(&unused);
 }
@@ -51,7 +61,7 @@ static const char *meter_number(const struct output *o, const struct seller_memb
     for (size_t i = 0; name != NULL && number == NULL && i < o->points.count; i++) {
         const struct meter_known *k = &o->points.known[i];
         if (meter_names_match(name, owner->party, k->side == METER_PRODUCES, k->id)) {
-            number = arena_text(o->arena, bytes_text(k->id));
+            number = printed_number(o, k->id);
         }
     }
     return number == NULL ? name : number;

@@ -124,6 +124,7 @@ void seller_payment_set_joint(const struct seller_member *member,
         in->carried = share - credited(in);
         in->paid_since = unpaid_share - share;
         in->earlier = is_last ? standing_of(last) - all : 0;
+        in->kept = is_last && last->payout > 0 ? last->standing - last->payout : 0;
         if (count > 1) {
             in->joint = (struct invoice_joint){invoices, count, -all, paid};
         }

@@ -132,6 +132,9 @@ static void add_vat(struct books_report *r, struct books_vat part, struct arena 
         if (by_side_and_rate(&r->vat[i], &part) == 0) {
             r->vat[i].net += part.net;
             r->vat[i].tax += part.tax;
+            if (r->vat[i].net == 0 && r->vat[i].tax == 0) { /* a correction took it all back */
+                r->vat[i] = r->vat[--r->vat_count];
+            }
             return;
         }
     }

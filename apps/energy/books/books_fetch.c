@@ -122,7 +122,8 @@ static void on_document(void *ctx, struct table_row *row)
     struct seller_document *d = document_rows_add(&f->index, row);
     *(d->invoice.self_billed ? &d->invoice.seller : &d->invoice.buyer) = contact_of(f, d->who);
     if (d->producer != NULL) {
-        d->invoice.seller = contact_of(f, d->producer);
+        /* Her account may be hidden or not selected, but the invoice names her. */
+        d->invoice.seller = contacts_find(f->query->people, d->producer, f->arena);
     }
     *f->end = d;
     f->end = &d->next;

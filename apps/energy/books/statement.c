@@ -103,10 +103,11 @@ static const char *entry_text(const struct document *d, const struct journal_ent
     const char *text = journal_entry_text(locale, entry);
     if (entry->invoice != NULL) {
         text = arena_printf(locale->arena, "%s %s", text, entry->reference);
-        if (entry->invoice->passes_through) {
-            text =
-                SAID(locale, entry->kind == ENTRY_PRODUCER_SALE ? SAY_YOUR_SALE : SAY_FROM_PRODUCER,
-                     text);
+        if (entry->kind == ENTRY_PRODUCER_SALE) {
+            text = SAID(locale, SAY_YOUR_SALE, text);
+        } else if (entry->invoice->passes_through) {
+            text = SAID(locale, SAY_FROM_PRODUCER, text,
+                        contact_clean(locale->arena, &entry->invoice->seller).name);
         }
         text = arena_printf(locale->arena, "%s\n%s – %s", text,
                             locale_date(locale, entry->invoice->first),
@@ -170,7 +171,11 @@ static void put_payment(struct document *d, const struct statement *st)
     const struct books_request *request = &st->request;
     put_amount(d, SAY_COLLECTED, p->being_collected);
     put_amount(d, SAY_BEING_PAID, p->being_paid);
-    if (request->pay_by != NO_DAY) {
+    /* A mandate that `bank export` would not use is blank here. */
+    if (request->pay_by != NO_DAY && payment_has_mandate(d) && !d->no_payment) {
+        document_text(d, STYLE_NORMAL,
+                      SAID(locale, SAY_REMINDED_DEBIT, locale_day(locale, p->reminded)));
+    } else if (request->pay_by != NO_DAY) {
         document_text(d, STYLE_NORMAL,
                       SAID(locale, SAY_REMINDED, locale_day(locale, p->reminded),
                            locale_day(locale, request->pay_by)));

@@ -102,7 +102,6 @@ static void put_seller(struct document *d, const struct invoice *in)
     DOCUMENT_ROW(d, STYLE_NORMAL, word(d, SAY_SELLER), contact_join_lines(a, lines, ", "));
     put_identifier(d, word(d, LABEL_VAT_NUMBER), seller.vat);
     put_identifier(d, registry(d, &seller), seller.registration);
-    put_identifier(d, word(d, SAY_DELIVERED_TO), in->delivered_to == NULL ? "" : in->delivered_to);
     if (in->passes_through) {
         DOCUMENT_ROW(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_AND_COLLECTED, d->sender.name));
     }
@@ -368,6 +367,11 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     if (invoice_is_third_party(in)) {
         put_seller(ret, in);
     }
+    if (in->delivered_to != NULL) {
+        document_text(
+            ret, STYLE_NORMAL,
+            SAID(&ret->locale, LABEL_PAIR, word(ret, SAY_DELIVERED_TO), in->delivered_to));
+    }
     put_figures(ret, in);
     put_amounts(ret, in);
     if (!in->draft && !in->sellers_copy && !in->unfinished) {
@@ -375,6 +379,10 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     }
     if (in->earlier != 0 && in->replaced_on == 0) {
         put_earlier(ret, in);
+    }
+    if (in->kept > 0 && in->replaced_on == 0) {
+        document_text(ret, STYLE_NORMAL,
+                      SAID(&ret->locale, SAY_KEPT_TOO, locale_money(&ret->locale, in->kept)));
     }
     put_small_print(ret, in);
     if (in->usage_count > 1) {

@@ -17,6 +17,19 @@ static struct sales_total *total_at(struct sales_total **totals, int64_t rate, s
     return *totals;
 }
 
+/* A correction can take back all that was billed at a rate. */
+static void drop_empty(struct sales_total **totals)
+{
+    while (*totals != NULL) {
+        struct sales_total *t = *totals;
+        if (t->energy == 0 && t->net == 0 && t->excise == 0 && t->tax == 0) {
+            *totals = t->next;
+        } else {
+            totals = &t->next;
+        }
+    }
+}
+
 void sales_add(struct sales_total **totals, const struct invoice *in, struct arena *a)
 {
     require(in->passes_through);
@@ -33,6 +46,7 @@ void sales_add(struct sales_total **totals, const struct invoice *in, struct are
             total->net += l->net;
         }
     }
+    drop_empty(totals);
 }
 
 int64_t sales_gross(const struct sales_total *total)

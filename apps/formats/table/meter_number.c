@@ -43,6 +43,12 @@ struct bytes meter_number_key(struct bytes text)
     return is_prm && number.data[0] == '0' ? bytes_of(number.data + 1, number.size - 1) : number;
 }
 
+bool meter_number_lacks_zero(const char *number)
+{
+    const struct bytes text = bytes_text(number);
+    return text.size == PRM_DIGITS - 1 && leading_digits(text) == text.size;
+}
+
 bool meter_number_equal(const char *a, const char *b)
 {
     const struct bytes x = meter_number_key(bytes_text(a));

@@ -11,6 +11,9 @@ struct bytes meter_number_trim(struct bytes text);
 /* The part that tells meters apart: trimmed, and without the leading zero of a French PRM. */
 struct bytes meter_number_key(struct bytes text);
 
+/* Whether it has the 13 digits that are left of a French PRM without its leading zero. */
+bool meter_number_lacks_zero(const char *number);
+
 /* Whether two texts name the same meter. Letter case does not count. */
 bool meter_number_equal(const char *a, const char *b);
 

@@ -29,8 +29,7 @@ def accounts(report):
 
 def vat(report):
     return {(v["side"], "reverse" if v["reverse_charge"] else v["vat_pct"]):
-            (v["net_cents"], v["vat_cents"]) for v in report["vat"]
-            if v["net_cents"] or v["vat_cents"]}
+            (v["net_cents"], v["vat_cents"]) for v in report["vat"]}
 
 
 def letters(c, *more):

@@ -169,7 +169,9 @@ def own_profiles(c):
                     "--as", "ville.officer")
         run_as(party, "letter", "write", "statement", c.contract, "--html", f"{home}/account.html")
         with open(f"{home}/account.html", encoding="utf-8") as f:
-            check("57.59" in f.read(), f"the own statement of {party} lists the sale")
+            statement = f.read()
+        check("57.59" in statement, f"the own statement of {party} lists the sale")
+        check(party == P or "seller: Paule" in statement, "a buyer's names the seller")
     own, = run_as(SCHOOL, "invoice", "write", c.contract, "2022-10", "--draft")
     equal(amounts(own["bought"], "payable_cents"), [0, 0, 7099], "a buyer gets her own documents")
     equal(own["bought"][1]["lines"][0]["exemption"], "Small plant", "she reads the seller's reason")
@@ -267,6 +269,7 @@ def change_of_seller(c):
     bills = c.write("2022-10")
     equal([bills[party]["sales"]["gross_cents"] for party in (P, Q)], [0, 0],
           "a corrected seller takes the producers' invoices back")
+    equal(bills[P]["sales"]["rates"], [], "a rate that is taken back has no row")
     last = bills[SCHOOL]["bought"][-1]
     check(SMALL_BUSINESS in c.text(last), "without a reason in the ledger, the note gives it")
     c.submit("set_prices", since=OCTOBER, why_exempt="Article 261", fee="0 EUR/kWh", reason="Law")
