@@ -173,7 +173,11 @@ static bool report_high_price(struct list_import *m, const struct import_row *ev
     const char *text = json_string_value(price != NULL ? price : json_object_get(args, "excise"));
     const int64_t limit =
         rules_term_number(event->typed.program, bytes_text("highest_price"), event->typed.legal);
-    if (text == NULL || text[0] == '-' || limit <= 0) {
+    struct decimal d;
+    int64_t units = 0;
+    bool rounded = false;
+    if (text == NULL || limit <= 0 || !decimal_parse(bytes_of(text, strcspn(text, " ")), &d) ||
+        d.negative || !decimal_to_mwh(d, UNITS_PER_EUR, &units, &rounded) || units <= limit) {
         return false;
     }
     find_fault(&m->findings, &event->at, bytes_text(text),
@@ -189,8 +193,11 @@ static bool report_mid_month(struct list_import *m, const struct import_row *eve
 {
     const struct bytes since = session_text(json_string_value(json_object_get(args, "since")));
     const bool is_tax = bytes_equal(event->typed.action, bytes_text("set_meter_tax"));
+    const bool is_price = bytes_equal(event->typed.action, bytes_text("correct_price")) ||
+                          bytes_equal(event->typed.action, bytes_text("set_meter_price")) ||
+                          bytes_equal(event->typed.action, bytes_text("set_time_price"));
     int32_t day = 0;
-    if (!rules_day_parse(since, &day) || day == civil_day_month(day)) {
+    if (!(is_tax || is_price) || !rules_day_parse(since, &day) || day == civil_day_month(day)) {
         return false;
     }
     find_fault(&m->findings, &event->at, since,
@@ -203,13 +210,8 @@ static bool report_mid_month(struct list_import *m, const struct import_row *eve
 void member_list_reject(struct list_import *m, const struct import_row *event,
                         const struct rules_out *out)
 {
-    const char *why = arena_text(&m->arena, out->why);
     json_t *args = typed_arguments(&event->typed);
-    const bool reported =
-        strcmp(why, "price outside the statutes") == 0
-            ? report_high_price(m, event, args)
-            : strstr(why, "not the first of a month") != NULL && report_mid_month(m, event, args);
-    if (!reported) {
+    if (!report_high_price(m, event, args) && !report_mid_month(m, event, args)) {
         list_import_reject(m, event, out->clause, out->why);
     }
     json_decref(args);

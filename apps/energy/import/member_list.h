@@ -10,7 +10,7 @@
  * reports those that would be rejected. DENIED, TIMEOUT. */
 err member_list_compare(struct list_import *m) ERR_MUST_USE;
 
-/* Reports an event that the contract has rejected, with the cell and the remedy if it knows them. */
+/* Reports an event that the contract has rejected, if possible with its cell and the remedy. */
 void member_list_reject(struct list_import *m, const struct import_row *event,
                         const struct rules_out *out);
 
