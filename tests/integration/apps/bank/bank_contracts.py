@@ -212,6 +212,9 @@ def old_statements(desk: Desk) -> None:
                 ("bank_order", {"batch": "OLD", "way": "pay", "due": str(first),
                                 "whom": ["ann", "bob"]}),
                 ("bank_withdraw", {"batch": "OLD", "who": "ann"}), ("place_hold", {"who": "bob"}),
+                # While she is owed her old payments, they would stay.
+                ("adjust", {"who": "ann", "day": str(month(0)), "kind": "donation",
+                            "amount": "21 EUR", "reason": "Waived"}),
                 *(("raise_floor", {"kind": kind, "before": str(floor)})
                   for kind in ("readings", "invoices")))
     desk.bench.run("row", "forget", desk.contract, "--as", desk.own, code=(0, 1))
