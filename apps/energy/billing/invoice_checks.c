@@ -164,9 +164,8 @@ static void note_gap(struct remedy **list, struct profile_gap gap, struct arena 
     }
 }
 
-bool invoice_checks_report_gaps(const struct invoice *all, size_t count)
+void invoice_checks_report_gaps(const struct invoice *all, size_t count)
 {
-    bool avoidable = false;
     struct remedy *remedies = NULL;
     struct checks c;
     checks_init(&c);
@@ -174,7 +173,6 @@ bool invoice_checks_report_gaps(const struct invoice *all, size_t count)
         const struct invoice_profile *profile = profile_of_invoice(&c.scratch, in);
         if (profile->gaps != NULL) {
             const struct profile_gaps gaps = profile->gaps(&c.scratch, in);
-            avoidable |= gaps.in_list && !in->archived;
             for (size_t i = 0; i < gaps.count; i++) {
                 note_gap(&remedies, gaps.list[i], &c.names);
             }
@@ -187,7 +185,6 @@ bool invoice_checks_report_gaps(const struct invoice *all, size_t count)
         map_done(&r->parties.seen);
     }
     checks_done(&c);
-    return avoidable;
 }
 
 bool invoice_checks_pass(const struct invoice *in)

@@ -17,9 +17,8 @@ struct invoice_problems {
 struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
                                               bool has_people);
 
-/* Prints what the platforms of the sellers' countries would reject, and the remedies. Returns
- * whether the people list can still put that right, for an invoice that is not archived yet. */
-bool invoice_checks_report_gaps(const struct invoice *all, size_t count);
+/* Prints what the platforms of the sellers' countries would reject, and the remedies. */
+void invoice_checks_report_gaps(const struct invoice *all, size_t count);
 
 /* Whether it adds up and has all legal and bank details. Prints nothing. */
 bool invoice_checks_pass(const struct invoice *in);

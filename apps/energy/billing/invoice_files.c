@@ -250,15 +250,15 @@ int invoice_files_write(const struct bill_options *options, const struct invoice
         found.draft = found.draft || run->sales[i].has_draft;
     }
     const bool to_send = bill_options_for_sending(options);
-    const bool rejectable = options->xml != NULL && !found.draft &&
-                            invoice_checks_report_gaps(run->invoices, run->count);
     if ((to_send && (found.draft || found.wrong || found.incomplete)) ||
-        (options->strict && (found.lost_number || rejectable)) ||
-        (options->xml != NULL && found.no_country)) {
+        (options->strict && found.lost_number) || (options->xml != NULL && found.no_country)) {
         if (found.draft) {
             complain(EXIT_DONE, "drafts cannot be sent: close the period first");
         }
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
+    }
+    if (options->xml != NULL) {
+        invoice_checks_report_gaps(run->invoices, run->count);
     }
     struct arena arena;
     struct writing w = {.options = options,

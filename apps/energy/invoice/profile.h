@@ -34,7 +34,6 @@ struct profile_gaps {
         const char *where;  /* a party, or the document's number */
     } list[PROFILE_GAPS_MAX];
     size_t count;
-    bool in_list; /* a cell of the people list closes at least one */
 };
 
 struct invoice_profile {

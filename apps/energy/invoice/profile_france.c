@@ -242,7 +242,6 @@ static struct profile_gaps gaps(struct arena *a, const struct invoice *in)
             buyer.contact.party,
             "a public buyer, or one with a service code, needs the 14 digits of its SIRET in the "
             "column 'register'");
-    all.in_list = all.count > 0;
     add_gap(&all, !seller.business, seller.contact.party,
             "a seller needs her SIREN in the column 'register'; if she is a private person "
             "without one, send her documents by e-mail or post");

@@ -425,11 +425,15 @@ class FrenchInvoices(Documents):
             self.has(said[where], remedy)
         self.assertEqual(self.notes(1, "gaps")["BAR"], "OUTOFSCOPE")
 
-    def test_strict_refuses_what_a_cell_can_put_right(self):
-        for party, cause in ("rounded", "spreadsheet"), ("town", "14 digits"):
-            done = bill([invoice(1, party, 40, charge(200))], "--xml", "refused", "--strict",
-                        people=self.PEOPLE, code=1)
-            self.has(done.stderr, cause, "nothing is written")
+    def test_strict_refuses_a_rounded_number(self):
+        done = bill([invoice(1, "rounded", 40, charge(200))], "--xml", "refused", "--strict",
+                    people=self.PEOPLE, code=1)
+        self.has(done.stderr, "spreadsheet", "nothing is written")
+
+    def test_strict_writes_what_only_a_platform_would_reject(self):
+        done = bill([invoice(1, "offline", 40, charge(200))], "--xml", "posted", "--strict",
+                    people=self.PEOPLE)
+        self.has(done.stderr, "column 'email'")
 
     def test_a_rounded_number_is_not_printed(self):
         bill([invoice(1, "rounded", 40, charge(200))], "--out", "lost", people=self.PEOPLE)
