@@ -2,6 +2,7 @@
 """messages.py OUTPUT: checks messages/*.tsv and joins them into one JSON file.
 
 A row has a command's printf format and its translations, in which {1} is the first conversion.
+One more cell is the English for the pages, where the format names a command that has a button.
 The output has the format with %s for a text and %d for a number.
 """
 import json
@@ -21,7 +22,7 @@ def command_rows(path: Path) -> Iterator[list[str]]:
             continue
         english, *texts = line.split("\t")
         form, count = CONVERSION.subn(lambda m: "%d" if m[1] in "du" else "%s", english)
-        if len(texts) != head.count("\t") or "" in texts:
+        if len(texts) - head.count("\t") not in (0, 1) or "" in texts:
             sys.exit(f"{path}:{number}: expected one text for each language, separated by tabs")
         if any(not 1 <= int(n) <= count for n in re.findall(r"\{(\d+)\}", "".join(texts))):
             sys.exit(f"{path}:{number}: the format has only {count} conversions")

@@ -151,6 +151,36 @@ async function producers(stage) {
   stage.ok("a price that changes all day is drawn, and a day without prices says so");
 }
 
+// At 10 %, the barn's VAT is 0.34 instead of 0.67; a rebate of 1.00 takes off 1.20.
+async function correction(stage, page, send) {
+  const period = { period: MONTH, months: 1, who: "school" };
+  await send("bank_order", { batch: "DD1", way: "collect", due: "2099-01-05", whom: ["school"] });
+  await send("set_meter_tax", { meter: "barn.roof", since: MONTH, rate: "10 pct", excise: "0.02998 EUR/kWh", reason: "ruling" });
+  await send("charge", { who: "school", period: MONTH, text: "Rebate", amount: "-1.00 EUR" });
+  await send("set_key", { since: "2025-11-01", parts: [{ meter: "school.in", share: "40 pct" }], reason: "vote" });
+  await send("close_sale", { ...period, producer: "barn" });
+  await send("close_part", period);
+  await page.go("#/");
+  await page.sees("my.why.corrected", { month: "October 2025" });
+  await page.go("#/my/account");
+  await page.sees("my.debit.covered");
+  await page.sees("my.debit.excess", { amount: "€1.53" });
+  await page.press(page.getByRole("link", { name: /^Credit note \S+-\d{4} for October 2025$/ }));
+  await page.press("my.bill.see");
+  await expect(figure(page, "my.bill.owed")).toHaveText("€0.00");
+  await page.sees("my.debit.excess", { amount: "€1.53" });
+  const note = page.locator(".my-paper").filter({ hasText: "Credit note from barn" });
+  await expect(note).toContainText("This corrects the VAT rate.");
+  await expect(note).toContainText(/as billed before\s*21\.000\skWh/);
+  await expect(note).toContainText(/VAT at 10% on €3\.36 €0\.34VAT at 20% on -€3\.36 -€0\.67/);
+  await stage.audit(page, "my-correction");
+  const used = [{ meter: "school.in", energy: Array(96).fill(1000) }];
+  await send("metering_day", { day: "2025-11-02", no: 1, made: [], used });
+  await page.go("#/my/energy/2025-11-02");
+  await page.sees("my.key.earlier.share", { share: "50%" });
+  stage.ok("a correction during a debit shows its VAT by rate, and leaves nothing to pay");
+}
+
 /** `figures` reads the table of a page's first plot. */
 export async function community(stage, figures) {
   const send = await setUp(stage);
@@ -164,4 +194,5 @@ export async function community(stage, figures) {
   await send("close_part", ...["school", "flat", "barn", "mill"].map((who) => ({ ...period, who })));
   await invoices(stage, page);
   await producers(stage);
+  await correction(stage, page, send);
 }

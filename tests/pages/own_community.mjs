@@ -424,6 +424,7 @@ async function corrections(stage, page) {
   await upload("Auszug.csv", [`3;${pointOf("c03")};04.10.2022;31.01.2023`]);
   await expect(page.getByRole("row", { name: /unbefristet.*31.*2023/ })).toHaveCount(1);
   await german(stage, page);
+  await page.press("community.past.confirm");
   await page.press("community.change.sign");
   await page.sees("community.recorded", { count: 1, all: 1 });
   stage.ok("swapped meters need a decision, and a last day is shown beside the old value");

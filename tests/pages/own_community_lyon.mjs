@@ -105,7 +105,10 @@ async function readings(stage, page) {
   await page.upload("community.files", meterFile(stage, "octobre.csv", "2022-10-31", READINGS));
   await page.choose("community.ask.unit", "kWh");
   await page.press("community.check_again");
+  await page.control("community.record").waitFor();
+  await expect(page.getByText(/cellules sans relevé/), "a meter fills one of two columns").toHaveCount(0);
   await page.press("community.record");
+  await page.sees("receipt.proved");
   await page.press("community.to_month");
   await page.sees("community.period.unsettled");
   await page.sees("community.unsettled.schedule", { name: "heures" });
@@ -161,6 +164,11 @@ async function bill(stage, page) {
   const archive = unzipSync(readFileSync((await page.saved("community.bills.mail")).path));
   assert.ok(invoice.name in archive, "the archive has the producer's invoice");
   assert.ok(`2022-10-${CONTRACT}.m8-sales.eml` in archive, "the producer gets her overview");
+  const announced = await page.getByRole("row", { name: /École.*La communauté/ }).first().textContent();
+  await page.press("community.tab.bank");
+  const due = new Date(await page.field("community.due").inputValue());
+  const shown = due.toLocaleDateString("fr", { dateStyle: "medium", timeZone: "UTC" });
+  assert.ok(announced.includes(shown), `the debit's day ${shown} is the invoice's: ${announced}`);
   stage.ok("coefficients are saved, and the invoices of three sellers request one amount");
 }
 
@@ -176,6 +184,9 @@ async function correctKey(stage, page) {
   await step(stage, page, "lyon-key");
   await page.press("community.unsettled.settle");
   await page.sees("community.unsettled.none");
+  await expect(page.getByText(page.t("receipt.proved")), "also of a spare settle_day").toHaveCount(2);
+  await page.sees("community.valid.open");
+  await page.sees("community.list.follow");
   await page.press(page.getByRole("link", { name: "octobre 2022" }));
   await expect(fact(page, "community.period.invoiced.producers")).toHaveText(/^-1,33/);
   await page.press("community.period.close");
@@ -184,6 +195,36 @@ async function correctKey(stage, page) {
   await row(page, /Grange.*20\s%.*10,800\skWh 1,40\s€ 0,32\s€ 0,34\s€ 2,06\s€/);
   await step(stage, page, "lyon-books");
   stage.ok("a key is corrected, settled and billed again, and the books have the producers' taxes");
+}
+
+async function outdatedList(stage, page) {
+  await page.press("community.tab.members");
+  await page.press("community.list");
+  await page.upload("community.list.file", stage.scratch("ancienne.csv", LIST));
+  await row(page, /École.*25\s%.*50\s%.*dans le passé/);
+  await page.sees("community.past.billed", { periods: "octobre 2022" });
+  await expect(page.control("community.change.sign")).toHaveCount(0);
+  await step(stage, page, "lyon-outdated-list");
+  await page.press("community.past.confirm");
+  await page.control("community.change.sign").waitFor();
+  stage.ok("a list that would undo the correction names the billed month, and needs a confirmation");
+}
+
+async function earlierTax(stage, page) {
+  await page.press("community:event.set_meter_tax");
+  await page.press("community:event.set_meter_tax");
+  await page.choose("arg.meter", await page.locator("option", { hasText: prm(9) }).getAttribute("value"));
+  await expect(page.field("community:arg.excise")).toHaveValue(/^0,02/);
+  await page.enter("arg.since", "01/10/2022");
+  await expect(page.field("community:arg.excise"), "October had none").toHaveValue("");
+  await page.enter(page.getByLabel(/^Motif(?! de)/), "Rescrit");
+  await page.press("forms.check");
+  await page.sees(/jusqu’au 31 oct\. 2022\. Dès le 1 nov\. 2022.*accise\s: 0,02/);
+  await row(page, /Moulin.*293 B du CGI –$/);
+  await page.press("community.history");
+  await row(page, /Chaque producteur/);
+  await step(stage, page, "lyon-earlier-tax");
+  stage.ok("a tax form begins with the values of its day, and says which entry ends them");
 }
 
 async function correctPrices(stage, page) {
@@ -256,7 +297,8 @@ export async function lyon(stage) {
   await apply(stage);
   const page = await setUp(stage);
   const firstMonth = [members, readings, prices, bill];
-  for (const task of [...firstMonth, correctKey, correctPrices, operatorsShares, otherTerms]) {
+  const corrections = [correctKey, outdatedList, correctPrices, earlierTax];
+  for (const task of [...firstMonth, ...corrections, operatorsShares, otherTerms]) {
     await task(stage, page);
   }
 }

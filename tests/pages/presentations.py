@@ -60,5 +60,5 @@ for file in FILES.values():
     for key, texts in file["labels"].items():
         assert set(texts) == LANGUAGES, key
     for key, texts in file["phrases"].items():
-        assert set(texts) == LANGUAGES - {"en"}, key
+        assert set(texts) | {"en"} == LANGUAGES, key
 print(f"ok: {len(FILES)} presentation files")

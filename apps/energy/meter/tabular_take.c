@@ -346,6 +346,21 @@ static void take_lone_parts(struct tabular *s, struct series *series, const stru
 
 /* ---- cells ---- */
 
+/* Where a row names its meter and has a column for each direction, most meters fill only one. */
+static bool has_other_direction(const struct tabular *s, const struct row *row,
+                                const struct value_column *v)
+{
+    const struct layout *l = s->layout;
+    for (const struct value_column *other = l->values; other < l->values + l->value_count;
+         other++) {
+        if (v->meter == NULL && other->meter == NULL && other->side != v->side &&
+            !number_blank(row_text(row, other->column))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* False: the cell has no reading of its own; that has been reported or counted. */
 static bool has_reading(struct tabular *s, const struct row *row, const struct value_column *v,
                         uint32_t column)
@@ -357,7 +372,9 @@ static bool has_reading(struct tabular *s, const struct row *row, const struct v
         return false;
     }
     if (number_blank(row_text(row, column))) {
-        take_remark(s->take, TAKE_BLANK);
+        if (!has_other_direction(s, row, v)) {
+            take_remark(s->take, TAKE_BLANK);
+        }
         return false;
     }
     return true;

@@ -1,7 +1,7 @@
 /** The treasurer's view of a range of days: VAT, open amounts, the bank, and the files. */
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
-import { euros } from "../my/bills";
+import { euros } from "../my/euros";
 import { save } from "../shell/controls";
 import type { Work } from "../shell/desk";
 import * as format from "../shell/format";

@@ -2,7 +2,7 @@
 import { Amount } from "concordat";
 import { percentText } from "../my/allocation";
 import { type Event, insist } from "../outbox/requests";
-import { Table } from "../shell/layout";
+import { Badge, Table } from "../shell/layout";
 import { t } from "../shell/words";
 import { balanceText, NOTHING, shortDay, withName } from "./parts";
 import { perKwh } from "./price-text";
@@ -84,10 +84,17 @@ export function describesMeter({ field }: Change): boolean {
   return !isTermField(field) && !Object.values(AMOUNT_EVENTS).includes(field);
 }
 
+const isBilled = ({ field }: Change) =>
+  !["opening_balance", "invoice_prefix", "first_number"].includes(field);
+
+/** Whether it may alter the invoice of a day that is over. */
+export function liesInPast(change: Change, today: string): boolean {
+  return isBilled(change) && (change.since ?? "") < today;
+}
+
 /** The first day on which the changes may alter an invoice: "" for the start, undefined for none. */
 export function firstDayBilled(changes: Change[]): string | undefined {
-  const unbilled = ["opening_balance", "invoice_prefix", "first_number"];
-  const billed = changes.filter(({ field }) => !unbilled.includes(field));
+  const billed = changes.filter(isBilled);
   return billed.map(({ since }) => since ?? "").sort()[0];
 }
 
@@ -128,11 +135,17 @@ function oldText(change: Change): string {
   return change.old_since ? `${text} (${shortDay(change.old_since)})` : text;
 }
 
-export function Changes({ changes }: { changes: Change[] }) {
+export function Changes({ changes, today }: { changes: Change[]; today: string }) {
   // `TermEvents` shows these values too, so a first one is left out here.
   const rows = changes.filter(({ field, old }) => !isTermField(field) || old !== null);
   if (rows.length === 0) return null;
   const meterOf = ({ meter, number = "" }: Change) => `${withName(meter)} ${number}`;
+  const dayOf = (change: Change) => (
+    <>
+      {firstDay(change.since)}{" "}
+      {liesInPast(change, today) && <Badge tone="warn">{t("community.past")}</Badge>}
+    </>
+  );
   return (
     <>
       <Table
@@ -142,7 +155,7 @@ export function Changes({ changes }: { changes: Change[] }) {
           { head: t("community.member"), cell: meterOf },
           { head: t("community.change.old"), cell: oldText },
           { head: t("community.change.new"), cell: (one) => valueText(one, one.new) },
-          { head: t("community.first_day"), cell: (one) => firstDay(one.since) },
+          { head: t("community.first_day"), cell: dayOf },
         ]}
       />
       {changes.some(({ field }) => field === "days") && <p>{t("community.change.next")}</p>}

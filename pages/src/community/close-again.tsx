@@ -4,21 +4,28 @@ import { href } from "../shell/address";
 import { Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { type Community, rowsOf } from "./contract";
+import { type Community, NEVER, rowsOf } from "./contract";
 
-/** A month of each period, by the period's name. */
-async function billedFrom(of: Community, since: string): Promise<Map<string, string>> {
+/** A month of each period, by the period's name. `until` is the first day that is not concerned. */
+export async function billedFrom(of: Community, since: string, until = NEVER) {
   const rows = await rowsOf<{ period: string; months?: bigint }>(of, "closed");
-  const months = rows.filter(({ period }) => period.slice(0, 7) >= since.slice(0, 7));
+  const months = rows.filter(
+    ({ period }) => period.slice(0, 7) >= since.slice(0, 7) && period < until,
+  );
   return new Map(
     months.map(({ period, months }) => [periodOf(period, Number(months ?? 1)), period.slice(0, 7)]),
   );
 }
 
 /** `only` narrows them down, where the command knows which ones change. */
-export function CloseAgain(props: { of: Community; since?: string; only?: string[] }) {
-  const { of, since = "", only } = props;
-  const load = useLoad(() => billedFrom(of, since), [of.name, since]);
+export function CloseAgain(props: {
+  of: Community;
+  since?: string;
+  until?: string;
+  only?: string[];
+}) {
+  const { of, since = "", until, only } = props;
+  const load = useLoad(() => billedFrom(of, since, until), [of.name, since, until]);
   function show(billed: Map<string, string>) {
     const periods = [...billed].filter(([period]) => only?.includes(period) ?? true);
     if (periods.length === 0) return null;

@@ -156,6 +156,10 @@ export function applyingFrom<T extends { since: string }>(rows: T[], day: string
   );
 }
 
+export function firstDayOf({ presence }: Member): string {
+  return presence.find(({ inside }) => inside)?.since ?? ALWAYS;
+}
+
 export function metersOf(members: Member[]): string[] {
   return [...new Set(members.map(({ meter }) => meter))];
 }

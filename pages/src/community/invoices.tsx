@@ -1,7 +1,8 @@
 /** The documents of the template `community`, also the producers': to print, to e-mail and for the accountant. */
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
-import { type Bill, euros } from "../my/bills";
+import type { Bill } from "../my/bills";
+import { euros } from "../my/euros";
 import { linesOf } from "../outbox/requests";
 import { Action, Choice, save } from "../shell/controls";
 import type { Order, Work } from "../shell/desk";

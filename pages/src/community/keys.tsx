@@ -1,10 +1,11 @@
 /** The allocation key in force, those to come and the earlier ones; changing and withdrawing one. */
+import type { Values } from "../forms/draft";
 import type { AllocationKey } from "../my/allocation";
 import { Card } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
-import { applyingFrom, type Community, rowsOf } from "./contract";
+import { applyingFrom, type Community, NEVER, rowsOf } from "./contract";
 import { KeyTable, type Part } from "./key-table";
 import { Fold, shortDay } from "./parts";
 import { Term, type TermsProps } from "./terms";
@@ -39,14 +40,17 @@ function Timeline({ keys, today }: { keys: Key[]; today: string }) {
 export function Keys(props: TermsProps) {
   const { of } = props;
   const load = useLive(() => keysOf(of), [of.name]);
-  // An event replaces the whole key, so its form begins with the latest one.
   function show(keys: Key[]) {
-    const { parts = [], rounds } = keys.at(-1) ?? {};
+    // An event replaces the whole key, so its form begins with the one of its day.
+    function given({ since = NEVER }: Values): Values {
+      const { parts = [], rounds } = applyingFrom(keys, `${since}`)[0] ?? {};
+      return { parts, rounds: rounds || undefined };
+    }
     const days = keys.map(({ since }) => ({ value: since, label: shortDay(since) }));
     return (
       <>
         <Timeline keys={keys} today={todayIn(of)} />
-        <Term {...props} event="set_key" given={{ parts, rounds: rounds || undefined }} />
+        <Term {...props} event="set_key" given={given} />
         <Term {...props} event="withdraw_key" options={{ since: days }} />
       </>
     );

@@ -1,7 +1,7 @@
 /** Statements of account and reminder letters, for all members or for one. */
 import { useState } from "preact/hooks";
 import { Form as EventForm } from "../forms/form";
-import { euros } from "../my/bills";
+import { euros } from "../my/euros";
 import { periodText } from "../my/periods";
 import { Choice, Form, save } from "../shell/controls";
 import * as format from "../shell/format";

@@ -34,8 +34,10 @@ import {
 import { CloseAgain } from "./close-again";
 import {
   ALWAYS,
+  applyingFrom,
   balancesOf,
   type Community,
+  firstDayOf,
   type Member,
   membersOf,
   metersOf,
@@ -47,6 +49,7 @@ import { filesOf, runJob } from "./job";
 import { Keys } from "./keys";
 import { AdmitOne, SamePerson } from "./names";
 import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "./parts";
+import { ConfirmPast } from "./past-changes";
 import { type PriceRow, perKwh, timePriceText } from "./price-text";
 import { Prices, termsOf } from "./prices";
 import { Producers } from "./producers";
@@ -74,7 +77,8 @@ async function listOf(of: Community): Promise<Listed[]> {
   }));
 }
 
-function priceOf({ side, price, tariffs }: Listed, today: string): string {
+function priceOf(member: Listed, today: string): string {
+  const { side, price, tariffs } = member;
   const now = tariffs.filter(({ since }) => since <= today).at(-1) ?? { price };
   function text(one: Price): string {
     if (one.by_time) return timePriceText(one.by_time);
@@ -84,7 +88,14 @@ function priceOf({ side, price, tariffs }: Listed, today: string): string {
   const later = tariffs
     .filter(({ since }) => since > today)
     .map((one) => t("community.from", { what: text(one), day: shortDay(one.since) }));
-  return isOwn(now) || later.length > 0 ? [text(now), ...later].join("; ") : "";
+  const begun = applyingFrom(tariffs, firstDayOf(member)).filter(({ since }) => since <= today);
+  const earlier = begun.flatMap((one, at) => {
+    const next = begun[at + 1];
+    if (next === undefined) return [];
+    return t("community.until", { what: text(one), day: shortDay(addDays(next.since, -1)) });
+  });
+  const others = [...later, ...earlier];
+  return isOwn(now) || others.length > 0 ? [text(now), ...others].join("; ") : "";
 }
 
 function presenceOf(member: Member, today: string): string {
@@ -232,7 +243,7 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                   })}
                 </p>
               </Notice>
-              <Changes changes={changes} />
+              <Changes changes={changes} today={todayIn(of)} />
               {admitted.length > 0 && (
                 <Table
                   caption={t("community.list.table")}
@@ -254,12 +265,14 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
               )}
               <TermEvents events={events} />
               {events.length > 0 && (
-                <Recording
-                  as={job.as}
-                  requests={requests}
-                  label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
-                  onDone={finish}
-                />
+                <ConfirmPast of={of} changes={changes}>
+                  <Recording
+                    as={job.as}
+                    requests={requests}
+                    label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
+                    onDone={finish}
+                  />
+                </ConfirmPast>
               )}
               {isAdmitted && <Unsettled of={of} />}
               {isAdmitted && since !== undefined && <CloseAgain of={of} since={since} />}

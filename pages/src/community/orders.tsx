@@ -14,6 +14,7 @@ import { t, UserError } from "../shell/words";
 import { addDays } from "../values/days";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
+import { announcedDay } from "./debit-day";
 import { filesOf, type Job, runJob } from "./job";
 import { Fold, money, Person, Said, withName } from "./parts";
 import { type Obstacle, type Payee, PayeeAccount, Reason } from "./payees";
@@ -304,17 +305,17 @@ function Due(props: {
   );
 }
 
-export function Ordering({
-  of,
-  people,
-  paysOnly,
-}: {
-  of: Community;
-  people: File;
-  paysOnly?: boolean;
-}) {
+type OrderingProps = { of: Community; people: File; paysOnly?: boolean };
+
+export function Ordering(props: OrderingProps) {
+  const { of, paysOnly } = props;
+  const load = useLoad(async () => (paysOnly ? undefined : announcedDay(of)), [of.name, paysOnly]);
+  return <Loaded load={load}>{(day) => <OrderForm {...props} announced={day} />}</Loaded>;
+}
+
+function OrderForm({ of, people, paysOnly, announced }: OrderingProps & { announced?: string }) {
   const first = {
-    due: addDays(todayIn(of), paysOnly ? 7 : 16), // invoices give 14 days, and a weekend
+    due: announced ?? addDays(todayIn(of), paysOnly ? 7 : 16), // invoices give 14 days, and a weekend
     only: paysOnly ? "pay" : "collect",
     text: "",
     edition: "2019",

@@ -160,7 +160,12 @@ export function Storage(props: { contract: string; file: File; atOnce?: boolean 
   }
   if (props.atOnce || accepted === file) {
     return (
-      <Storing key={file} {...{ contract, file }} onStored={() => markStored(contract, file)} />
+      <Storing
+        key={file}
+        {...{ contract, file }}
+        isSecondStep={props.atOnce}
+        onStored={() => markStored(contract, file)}
+      />
     );
   }
   return (

@@ -1,5 +1,5 @@
 /** Closing a month, quarter or year of a community that sells: a dry run, then an event a party. */
-import { euros } from "../my/bills";
+import { euros } from "../my/euros";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";

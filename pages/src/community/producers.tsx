@@ -1,13 +1,23 @@
 /** Each producing meter's VAT, exemption and excise, and each producer's invoice numbers. */
 import type { Amount } from "concordat";
 import { useState } from "preact/hooks";
+import type { Values } from "../forms/draft";
 import { percentText } from "../my/allocation";
 import { Choice } from "../shell/controls";
 import { Card, Table } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
-import { ALWAYS, applyingFrom, type Community, type Member, ownersOf, rowsOf } from "./contract";
+import {
+  ALWAYS,
+  applyingFrom,
+  type Community,
+  firstDayOf,
+  type Member,
+  NEVER,
+  ownersOf,
+  rowsOf,
+} from "./contract";
 import { NOTHING, shortDay, withName } from "./parts";
 import { perKwh } from "./price-text";
 import { termsOf } from "./prices";
@@ -44,8 +54,9 @@ async function recordsOf(of: Community) {
 
 type Records = Awaited<ReturnType<typeof recordsOf>>;
 
-/** Today's taxes and later ones, as the contract's `meter_tax_of` finds them. */
-function taxesOf({ meter, owner }: Member, records: Records, today: string) {
+/** A meter's taxes since its first day, as the contract's `meter_tax_of` finds them. */
+function taxesOf(member: Member, records: Records) {
+  const { meter, owner } = member;
   const own = records.taxes.filter((row) => row.meter === meter);
   const owners = records.taxation.filter(({ who, side }) => who === owner && side === "made");
   const days = [...new Set([ALWAYS, ...[...own, ...owners].map(({ since }) => since)])].sort();
@@ -58,7 +69,7 @@ function taxesOf({ meter, owner }: Member, records: Records, today: string) {
     const vat = isReversed ? t("community.change.reverse") : rate ? percentText(rate) : general;
     return { ...tax, meter, since, vat };
   });
-  return applyingFrom(all, today);
+  return applyingFrom(all, firstDayOf(member));
 }
 
 function Taxes({ rows }: { rows: ReturnType<typeof taxesOf> }) {
@@ -108,12 +119,15 @@ function Numbers(props: { producers: string[]; records: Records; year: string })
   );
 }
 
-/** An event replaces all three values, so the form begins with the meter's latest ones. */
+/** An event replaces all three values, so the form begins with the meter's values of its day. */
 function TaxForm({ taxes, ...props }: TermsProps & { taxes: MeterTax[] }) {
   const optionOf = useOptionOf(props.of);
   const options = props.members.map(({ meter }) => [meter, optionOf(meter).label] as const);
   const [meter, setMeter] = useState(options[0]?.[0] ?? "");
-  const { rate, exemption, excise } = taxes.findLast((row) => row.meter === meter) ?? {};
+  function given({ since = NEVER }: Values): Values {
+    const tax = taxes.findLast((row) => row.meter === meter && row.since <= `${since}`);
+    return { rate: tax?.rate, why_exempt: tax?.exemption, excise: tax?.excise };
+  }
   return (
     <>
       <Choice label={t("arg.meter")} options={options} value={meter} onValue={setMeter} />
@@ -123,7 +137,7 @@ function TaxForm({ taxes, ...props }: TermsProps & { taxes: MeterTax[] }) {
         event="set_meter_tax"
         name={meter}
         fixed={{ meter }}
-        given={{ rate, why_exempt: exemption, excise }}
+        given={given}
         optionOf={optionOf}
       />
     </>
@@ -141,7 +155,7 @@ export function Producers({ of, members: all, onDone }: TermsProps) {
       <Loaded load={load}>
         {(records) => (
           <>
-            <Taxes rows={members.flatMap((one) => taxesOf(one, records, today))} />
+            <Taxes rows={members.flatMap((one) => taxesOf(one, records))} />
             {(records.sell || records.prefixes.length > 0) && (
               <Numbers producers={ownersOf(members)} records={records} year={today.slice(0, 4)} />
             )}

@@ -4,8 +4,7 @@ import * as format from "../shell/format";
 import { Card, Facts, Table } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { todayIn } from "./calendar";
-import { applyingFrom, type Community, membersOf, rowsOf } from "./contract";
+import { type Community, membersOf, rowsOf } from "./contract";
 import { shortDay, withName } from "./parts";
 import { PriceImport } from "./price-import";
 import { type PriceRow, pairPriceText } from "./price-text";
@@ -30,21 +29,12 @@ function Recorded({ of, months }: { of: Community; months: ScheduleMonth[] }) {
   );
 }
 
-function Pairs({ rows, today }: { rows: PriceRow[]; today: string }) {
-  const pairOf = ({ meter, who }: PriceRow) => `${meter} ${who}`;
-  const current = [...new Set(rows.map(pairOf))]
-    .flatMap((pair) =>
-      applyingFrom(
-        rows.filter((row) => pairOf(row) === pair),
-        today,
-      ),
-    )
-    .filter(({ since, price, by_time }) => since > today || price || by_time);
-  if (current.length === 0) return <p>{t("community.pairs.none")}</p>;
+function Pairs({ rows }: { rows: PriceRow[] }) {
+  if (rows.length === 0) return <p>{t("community.pairs.none")}</p>;
   return (
     <Table
       caption={t("community.pairs")}
-      rows={current}
+      rows={rows}
       columns={[
         { head: t("community.producer"), cell: ({ meter }) => withName(meter) },
         { head: t("community.pairs.buyer"), cell: ({ who = "" }) => withName(who) },
@@ -71,7 +61,7 @@ export function Schedules({ of }: { of: Community }) {
         )}
       </Card>
       <Card title={t("community.pairs")}>
-        <Loaded load={pairs}>{(rows) => <Pairs rows={rows} today={todayIn(of)} />}</Loaded>
+        <Loaded load={pairs}>{(rows) => <Pairs rows={rows} />}</Loaded>
         {form && <Term {...form} event="set_pair_price" />}
       </Card>
     </>

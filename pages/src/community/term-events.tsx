@@ -17,17 +17,21 @@ export type TermArgs = Partial<Record<Texts | Taxes, string>> & {
   parts?: { meter: string; share?: string; rank?: number }[];
 };
 
+export function taxText(tax: Partial<Record<"rate" | "excise", Amount | string>>, exemption = "") {
+  const rate = tax.rate ? percentText(new Amount(`${tax.rate}`)) : t("community.tax.owners");
+  const parts = [
+    t("community.change.vat", { rate }),
+    exemption && t("community.value.vat_exemption", { value: exemption }),
+    tax.excise && t("community.value.excise", { value: perKwh(tax.excise) }),
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
 const DESCRIPTIONS: Record<string, (args: TermArgs) => (string | false | undefined)[]> = {
   withdraw_key: () => [t("community.key.withdrawn")],
   set_time_price: ({ prices = "", ...terms }) => [timePriceText({ prices, ...terms })],
   set_pair_price: ({ price }) => [pairPriceText({ price })],
-  set_meter_tax: ({ rate, why_exempt, excise }) => [
-    t("community.change.vat", {
-      rate: rate ? percentText(new Amount(rate)) : t("community.tax.owners"),
-    }),
-    why_exempt && t("community.value.vat_exemption", { value: why_exempt }),
-    excise && t("community.value.excise", { value: perKwh(excise) }),
-  ],
+  set_meter_tax: (tax) => [taxText(tax, tax.why_exempt)],
   set_sale_numbers: ({ prefix, first, year }) => [
     prefix !== undefined && t("community.value.invoice_prefix", { value: prefix }),
     first !== undefined && t("community.value.first_number", { value: first }),

@@ -4,9 +4,12 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
 import { Form, type FormProps } from "../forms/form";
+import type { Told } from "../forms/told";
+import { Notice } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
+import { addDays } from "../values/days";
 import { titleOf } from "../values/labels";
 import { LIST_EVENTS } from "./changes";
 import { CloseAgain } from "./close-again";
@@ -14,6 +17,7 @@ import { type Community, type Member, metersOf, ownersOf } from "./contract";
 import { filesOf, runJob } from "./job";
 import { Fold, NeedsUpgrade, useList, withName } from "./parts";
 import { Unsettled } from "./unsettled";
+import { CloseWhileValid, Validity } from "./validity";
 
 const EVENTS = [
   "leave",
@@ -24,6 +28,18 @@ const EVENTS = [
   "charge",
   "set_vat",
   "refund",
+];
+
+/** Events whose values the member list states too, so that its next import would undo them. */
+const LISTED = [
+  "leave",
+  "set_key",
+  "withdraw_key",
+  "set_meter_tax",
+  "set_vat",
+  "correct_price",
+  "set_meter_price",
+  "set_time_price",
 ];
 
 /** Events that take meters of only one direction. */
@@ -65,8 +81,9 @@ type TermProps = TermsProps & Pick<FormProps, "event" | "given" | "fixed" | "nam
 /** After a dated change, it offers to settle its days and names the periods to close again. */
 export function TermForm(props: TermProps & { optionOf: ReturnType<typeof useOptionOf> }) {
   const { of, members, optionOf, onDone, ...form } = props;
-  const [since, setSince] = useState<string>();
-  const meters = members.filter(({ side }) => side === (SIDES[form.event] ?? side));
+  const [recorded, setRecorded] = useState<Values>();
+  const { event } = form;
+  const meters = members.filter(({ side }) => side === (SIDES[event] ?? side));
   const meter = metersOf(meters).map(optionOf);
   const options = {
     who: ownersOf(members).map(optionOf),
@@ -75,15 +92,22 @@ export function TermForm(props: TermProps & { optionOf: ReturnType<typeof useOpt
     "parts.meter": meter,
     ...form.options,
   };
-  function finish({ accepted }: Done, { since: day, period }: Values): void {
-    if (accepted && (day ?? period)) setSince(`${day ?? period}`);
+  function finish({ accepted }: Done, args: Values): void {
+    if (accepted) setRecorded(args);
     onDone();
   }
+  const tell = ({ end, args }: Told) =>
+    end === "accepted" && !!args.since && <Validity of={of} event={event} args={args} />;
+  const { since, period } = recorded ?? {};
   return (
     <>
-      <Form {...form} contract={of.name} options={options} onDone={finish} />
-      {since && <Unsettled of={of} />}
-      {since && <CloseAgain of={of} since={since} />}
+      <Form {...form} contract={of.name} options={options} tell={tell} onDone={finish} />
+      {recorded && LISTED.includes(event) && (
+        <Notice tone="info">{t("community.list.follow")}</Notice>
+      )}
+      {!!(since ?? period) && <Unsettled of={of} />}
+      {recorded && !!since && <CloseWhileValid of={of} event={event} args={recorded} />}
+      {!!period && <CloseAgain of={of} since={`${period}`} until={addDays(`${period}`, 1)} />}
     </>
   );
 }

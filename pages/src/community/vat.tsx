@@ -1,7 +1,7 @@
 /** The VAT totals of a range of days, and recording the return. */
 import { Amount } from "concordat";
 import { Form } from "../forms/form";
-import { euros } from "../my/bills";
+import { euros } from "../my/euros";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";

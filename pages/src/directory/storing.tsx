@@ -83,7 +83,13 @@ function Review({ preview, onStored }: { preview: Preview; onStored(): void }) {
 }
 
 /** Give it the file as its key. With nothing to review or sign, the file is stored at once. */
-export function Storing(props: { contract: string; file: File; onStored(): void }) {
+export function Storing(props: {
+  contract: string;
+  file: File;
+  /** It follows another signature, after which she may believe that she is done. */
+  isSecondStep?: boolean;
+  onStored(): void;
+}) {
   const [isStored, setStored] = useState(false);
   function onStored(): void {
     setStored(true);
@@ -111,7 +117,14 @@ export function Storing(props: { contract: string; file: File; onStored(): void 
             <SharedAccounts shared={preview.report.shared} />
           </>
         ) : (
-          <Review preview={preview} onStored={onStored} />
+          <>
+            {props.isSecondStep && (
+              <Notice tone="warn" focus>
+                {t("directory.step_left")}
+              </Notice>
+            )}
+            <Review preview={preview} onStored={onStored} />
+          </>
         )
       }
     </Loaded>

@@ -39,8 +39,8 @@ interface Plan {
 
 export interface FormProps extends Tailoring, Telling {
   plan?: Plan;
-  /** Filled in beforehand, and may be changed. */
-  given?: Values;
+  /** Filled in beforehand, and may be changed. A function's values follow the fields that are edited. */
+  given?: Values | ((edited: Values) => Values);
   /** These get no field. */
   fixed?: Values;
   /** Left out of the review. */
@@ -90,7 +90,13 @@ function useFields({ contract, event, name, given }: Known, { fields }: Whole) {
       }),
     );
   const saved = useDraft<Edits>(["form", contract, event, name], redact);
-  const draft = fields.map((one) => saved.edits[keyOf(one)] ?? draftOf(one, given?.[one.name]));
+  function edited(): Values {
+    const valueIn = (one: Shape) =>
+      read(one, saved.edits[keyOf(one)] ?? draftOf(one), "", new Map());
+    return Object.fromEntries(fields.map((one) => [one.name, valueIn(one)]));
+  }
+  const values = typeof given === "function" ? given(edited()) : given;
+  const draft = fields.map((one) => saved.edits[keyOf(one)] ?? draftOf(one, values?.[one.name]));
   function setDraft(next: Draft): void {
     for (const [at, field] of fields.entries()) {
       if (next[at] !== draft[at]) saved.edit({ [keyOf(field)]: next[at] });

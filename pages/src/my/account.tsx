@@ -11,6 +11,7 @@ import { Proved, Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
+import { Debit } from "./debit";
 import {
   type Account,
   accountName,
@@ -22,7 +23,7 @@ import {
 import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
 import { periodText } from "./periods";
 import { Screen } from "./screen";
-import { isSeller, nameOf } from "./shapes";
+import { isSeller, nameOf, rowsIn } from "./shapes";
 import { Statement } from "./statement";
 import { noteOf } from "./transfers";
 
@@ -35,11 +36,26 @@ export function accountLink(account: Account): string {
   return href("my", "account", idOf(account));
 }
 
+/** In cents: the direct debits of an energy account that no statement has shown yet. */
+async function collectedFrom({ schema, family, keys }: Account): Promise<number> {
+  if (family !== "wallet" || documentTables(schema).length === 0) return 0;
+  const [asked] = await rowsIn<{ amount: Amount }>(schema, "bank_asked", keys);
+  return Number(asked?.amount.count ?? 0);
+}
+
 export function Balance({ account, balance }: { account: Account; balance: Amount }) {
   const billed = documentTables(account.schema).length > 0 && !account.family.endsWith("_due");
   const credit = billed && balance.count > 0n ? t("my.credit") : undefined;
-  const [shown, note] = balance.count < 0n ? [balance.negate(), t("my.owed")] : [balance, credit];
-  return <Figure label={accountName(account)} value={format.amount(shown)} note={note} />;
+  const collected = useLive(() => collectedFrom(account), [idOf(account)]).value ?? 0;
+  const debt = -Number(balance.count);
+  const owed = t(collected >= debt ? "my.debit.covered" : "my.owed");
+  const [shown, note] = debt > 0 ? [balance.negate(), owed] : [balance, credit];
+  return (
+    <>
+      <Figure label={accountName(account)} value={format.amount(shown)} note={note} />
+      <Debit collected={collected} debt={debt} />
+    </>
+  );
 }
 
 function Sum({ line }: { line: Line }) {

@@ -3,7 +3,13 @@ import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
-import { allocationOn, coverageOf, isDefaultKey, keySentences } from "./allocation";
+import {
+  allocationOn,
+  coverageOf,
+  earlierSentences,
+  isDefaultKey,
+  keySentences,
+} from "./allocation";
 import type { Reading } from "./curves";
 import { type Meter, sidesOf } from "./holdings";
 import { metersReadIn } from "./metered";
@@ -17,7 +23,7 @@ async function explanationOf(meter: Meter, day: string) {
 }
 
 function Rules({ explanation }: { explanation: Awaited<ReturnType<typeof explanationOf>> }) {
-  const { key, parts, read, isByOperator } = explanation;
+  const { key, parts, earlier, read, isByOperator } = explanation;
   // Without a key of the community's, nothing is known of how the operator divides.
   if (isByOperator && isDefaultKey(key)) return <p>{t("my.key.operator")}</p>;
   const texts = read.used.map((meter) =>
@@ -36,6 +42,12 @@ function Rules({ explanation }: { explanation: Awaited<ReturnType<typeof explana
       ))}
       {read.made.length > 0 && <p>{t("my.key.producer")}</p>}
       {key && <p class="hint">{t("my.key.since", { day: format.day(key.since) })}</p>}
+      {earlier.map((part) => (
+        <p key={part.meter} class="hint">
+          {read.used.length > 1 && <b>{t("my.meter", { meter: part.meter })} </b>}
+          {earlierSentences(part).join(" ")}
+        </p>
+      ))}
     </>
   );
 }

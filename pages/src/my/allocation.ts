@@ -2,6 +2,7 @@
 import type { Amount } from "concordat";
 import * as format from "../shell/format";
 import { t } from "../shell/words";
+import { addDays } from "../values/days";
 import type { Reading } from "./curves";
 import type { Meter } from "./holdings";
 import { declaresTable, rowsIn } from "./shapes";
@@ -9,21 +10,45 @@ import { declaresTable, rowsIn } from "./shapes";
 /** `rounds` is 0 without shares, and `ranks` is the highest rank. */
 export type AllocationKey = { since: string; rounds: bigint; ranks: bigint };
 export type KeyPart = { share?: Amount; rank?: bigint };
+type DatedPart = KeyPart & { since: string; meter: string };
 
-/** The key of a day, and her meters' parts in it. */
+/** The key of a day, her meters' parts in it, and their parts in earlier keys. */
 export async function allocationOn({ schema, points }: Meter, day: string) {
   const where = { meter: points };
-  const [[key], [operator]] = await Promise.all([
-    rowsIn<AllocationKey>(schema, "allocation_key", [], { through: day, descending: true }, 1),
+  const [keys, [operator]] = await Promise.all([
+    rowsIn<AllocationKey>(schema, "allocation_key", [], { through: day, descending: true }),
     // Before version 3, members cannot read `allocated`, and all of its days are in `curve`.
     declaresTable(schema, "day_curve")
       ? rowsIn(schema, "allocated", [day])
       : rowsIn(schema, "curve", [day], { where }),
   ]);
-  const parts = key
-    ? await rowsIn<KeyPart & { meter: string }>(schema, "key_part", [key.since], { where })
-    : [];
-  return { key, parts, isByOperator: operator !== undefined };
+  const [key] = keys;
+  const all = key ? await rowsIn<DatedPart>(schema, "key_part", [], { through: day, where }) : [];
+  const parts = all.filter(({ since }) => since === key?.since);
+  const earlier = points.flatMap((meter) =>
+    earlierPart(
+      keys,
+      all.filter((part) => part.meter === meter),
+    ),
+  );
+  return { key, parts, earlier, isByOperator: operator !== undefined };
+}
+
+/** A meter's last share or rank that differs from the newest key's. Keys come newest first. */
+function earlierPart(keys: AllocationKey[], parts: DatedPart[]) {
+  const inKeys = keys.map(({ since }) => parts.find((part) => part.since === since));
+  const textOf = (part?: KeyPart) => `${part?.share} ${part?.rank}`;
+  const at = inKeys.findIndex((part) => part && textOf(part) !== textOf(inKeys[0]));
+  const [part, next] = [inKeys[at], keys[at - 1]];
+  return part && next ? [{ ...part, last: addDays(next.since, -1) }] : [];
+}
+
+export function earlierSentences({ share, rank, last }: KeyPart & { last: string }): string[] {
+  const day = format.day(last);
+  return [
+    ...(share ? [t("my.key.earlier.share", { day, share: percentText(share) })] : []),
+    ...(rank ? [t("my.key.earlier.rank", { day, rank })] : []),
+  ];
 }
 
 export const isDefaultKey = (key: AllocationKey | undefined) => !key?.rounds && !key?.ranks;

@@ -13,6 +13,9 @@ import { listsOf, useNames } from "../shell/names";
 import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
+import { type BillLine, correctedIn, vatByRate } from "./bill-lines";
+import { Debit } from "./debit";
+import { euros } from "./euros";
 import { documentTables, type Holdings, type Side } from "./holdings";
 import { monthsOfPeriod, periodOf, periodText } from "./periods";
 import { perKwh } from "./prices";
@@ -110,19 +113,6 @@ export function Bills({ held }: { held: Holdings }) {
 }
 
 /** docs/reference/bills.md. */
-interface BillLine {
-  kind: "local" | "fee" | "excise" | "surplus" | "fixed" | "charge";
-  producer?: string | null;
-  text?: string | null;
-  mwh: number;
-  eur_per_kwh: string;
-  net_cents: number;
-  why?: string;
-  band?: string | null;
-  average_price?: boolean;
-  exemption?: string | null;
-}
-
 interface Document {
   kind: "invoice" | "credit_note" | "debit_note" | "correction";
   seller?: string | null;
@@ -163,13 +153,12 @@ export interface Bill {
   bought_gross_cents: number;
   sold_net_cents: number;
   owed_cents: number;
+  credit_cents: number;
   being_collected_cents: number;
   bought: Document[];
   sold: Document[];
   sales?: Sales | null;
 }
-
-export const euros = (cents: number) => format.amount(new Amount(BigInt(cents), 2, "EUR"));
 
 /** Has a job take names and addresses from the issuer's stored list, if there is one. */
 export async function issuerOption(contract: string): Promise<Record<string, string>> {
@@ -213,6 +202,29 @@ function itemOf({ kind, band }: BillLine): string {
   return band ? `${t(`my.line.${kind}`)}, ${band}` : t(`my.line.${kind}`);
 }
 
+function vatLabel(rate: string, base: number): string {
+  const percent = format.number(+rate / 100, { style: "percent", maximumFractionDigits: 4 });
+  return t("my.sales.vat", { rate: percent, base: euros(base) });
+}
+
+function Vat({ document }: { document: Document }) {
+  const rates = vatByRate(document).map(({ rate, base, vat }) => ({
+    label: vatLabel(rate, base),
+    vat,
+  }));
+  const rows =
+    rates.length > 0 ? rates : [{ label: t("my.part.vat_due"), vat: document.vat_cents }];
+  return (
+    <>
+      {rows.map(({ label, vat }) => (
+        <li key={label}>
+          {label} <span class="figures">{euros(vat)}</span>
+        </li>
+      ))}
+    </>
+  );
+}
+
 function Paper(props: { contract: string; document: Document; sold: boolean }) {
   const { document, sold } = props;
   const { kind, number, issued, due, lines, undone } = document;
@@ -223,12 +235,13 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
     : t(`my.bill.${sold && kind === "invoice" ? "credit_note" : kind}`);
   const dates = issued &&
     due && { number: number ?? "", issued: format.day(issued), due: format.day(due) };
+  const corrected = correctedIn(document).map((what) => t(`my.corrected.${what}`));
   const row = (line: BillLine, sign: number) => (
     <li>
       <div>
         {sign > 0 ? itemOf(line) : t("my.line.undone", { what: itemOf(line) })}{" "}
         {line.producer && `(${shown(line.producer)})`}
-        {sign > 0 && <p class="hint">{detailOf(line)}</p>}
+        <p class="hint">{detailOf(line)}</p>
         {sign > 0 && line.exemption && <p class="hint">{line.exemption}</p>}
       </div>
       <span class="figures">{euros(sign * line.net_cents)}</span>
@@ -245,12 +258,11 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
       {document.settled_with && (
         <p class="hint">{t("my.bill.settled_with", { number: document.settled_with })}</p>
       )}
+      {corrected.length > 0 && <p>{t("my.corrected", { what: format.list(corrected) })}</p>}
       <ul class="my-lines">
         {lines.map((line) => row(line, 1))}
         {undone.map((line) => row(line, -1))}
-        <li>
-          {t("my.part.vat_due")} <span class="figures">{euros(document.vat_cents)}</span>
-        </li>
+        <Vat document={document} />
         {!!document.earlier_cents && (
           <li>
             {t("my.bill.earlier")} <span class="figures">{euros(-document.earlier_cents)}</span>
@@ -267,10 +279,7 @@ function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
   const sum = (field: "energy_cents" | "excise_cents") =>
     rates.reduce((cents, rate) => cents + rate[field], 0);
   const vat = rates.map((rate): [string, string] => [
-    t("my.sales.vat", {
-      rate: format.number(+rate.vat_pct / 100, { style: "percent", maximumFractionDigits: 4 }),
-      base: euros(rate.energy_cents + rate.excise_cents),
-    }),
+    vatLabel(rate.vat_pct, rate.energy_cents + rate.excise_cents),
     euros(rate.vat_cents),
   ]);
   return (
@@ -296,6 +305,7 @@ function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
 
 function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
   const { bought, sold, sales, notices, being_collected_cents: collected } = bill;
+  const toPay = Math.max(bill.owed_cents - collected, 0);
   // Only the documents of community.rules have `settled_with`.
   const isPaidAsOne = bought.some((one) => one.seller && one.settled_with !== undefined);
   // Between two members this notice always applies, since each lacks the other's rows.
@@ -320,13 +330,11 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
           )}
           {sales && <Figure label={t("my.sales.gross")} value={euros(sales.gross_cents)} />}
           {sales && <Figure label={t("my.sales.payout")} value={euros(sales.payout_cents)} />}
-          {bought.length > 0 && <Figure label={t("my.bill.owed")} value={euros(bill.owed_cents)} />}
+          {bought.length > 0 && <Figure label={t("my.bill.owed")} value={euros(toPay)} />}
         </div>
         {isPaidAsOne && <p>{t("my.bill.as_one")}</p>}
         {collected === 0 && bill.owed_cents > 0 && <p>{t("my.bill.how")}</p>}
-        {collected > 0 && (
-          <Notice tone="info">{t("my.bill.collected", { amount: euros(collected) })}</Notice>
-        )}
+        <Debit collected={collected} debt={bill.owed_cents - bill.credit_cents} />
         <div class="buttons">
           {files.map(({ name, content, label }) => (
             <button key={name} type="button" class="primary" onClick={() => save(name, content)}>

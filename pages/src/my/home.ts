@@ -30,7 +30,16 @@ export async function myServices(): Promise<Service[]> {
   return [{ href: href("my"), title: () => titleOf(held), contracts, shortcut }];
 }
 
-type Invoice = { period: string; months: bigint; issued: string; gross: Amount; side: Side };
+type Invoice = {
+  period: string;
+  months: bigint;
+  issued: string;
+  gross: Amount;
+  side: Side;
+  cites?: string;
+};
+/** A sum of documents: invoices, only notes that correct earlier ones, or both. */
+type Issued = Invoice & { is: "billed" | "correction" | "corrected" };
 type Reminder = { pay_by: string };
 
 /** Only after a reminder: until then a direct debit may settle it. */
@@ -44,17 +53,20 @@ async function toPay(schema: SchemaReply, reminders: Reminder[]): Promise<Task[]
 }
 
 /** A period's documents of one day are one amount, whoever has issued them. */
-async function newInvoices(schema: SchemaReply): Promise<Invoice[]> {
+async function newInvoices(schema: SchemaReply): Promise<Issued[]> {
   const [own, bought, sold] = await Promise.all([
     taskRows<Invoice>(schema, "invoice"),
     taskRows<Invoice>(schema, "purchase"),
     taskRows<Invoice>(schema, "sale"),
   ]);
   const onSide = (rows: Invoice[], side: Side) => rows.map((row) => ({ ...row, side }));
-  const sums = new Map<string, Invoice>();
+  const sums = new Map<string, Issued>();
   for (const one of [...own, ...onSide(bought, "used"), ...onSide(sold, "made")]) {
     const key = `${one.period} ${one.side} ${one.issued}`;
-    sums.set(key, { ...one, gross: sums.get(key)?.gross.add(one.gross) ?? one.gross });
+    const own = one.cites ? "correction" : "billed";
+    const before = sums.get(key);
+    const is = before && before.is !== own ? "corrected" : own;
+    sums.set(key, { ...one, is, gross: before?.gross.add(one.gross) ?? one.gross });
   }
   return [...sums.values()];
 }
@@ -65,11 +77,11 @@ export async function myTasks(): Promise<Promise<Task[]>[]> {
       newInvoices(schema),
       taskRows<Reminder>(schema, "reminder"),
     ]);
-    const issued = invoices.map(({ period, months, issued, gross, side }): Task => {
+    const issued = invoices.map(({ period, months, issued, gross, side, is }): Task => {
       const billed = periodOf(period, Number(months));
       return {
         href: href("my", "bills", billed, nameOf(schema)),
-        title: t("my.why.billed", { month: periodText(billed) }),
+        title: t(`my.why.${is}`, { month: periodText(billed) }),
         subject: t(side === "used" ? "my.bill.bought" : "my.bill.sold"),
         amount: format.amount(gross),
         decided: issued,

@@ -60,27 +60,51 @@ async function versionOf(today: SchemaReply, version: bigint): Promise<SchemaRep
   return cached(["schema", contract, `${version}`], read);
 }
 
-/** The record's last change of a table: ["put" or "del", contract, table, keys, fields]. */
-async function effectOn(table: string, { account, position }: Line): Promise<Json[]> {
+/** The record's changes of a table, each ["put" or "del", contract, table, keys, fields]. */
+async function effectsOn(table: string, { account, position }: Line): Promise<Json[][]> {
   const accounts = [[nameOf(account.schema), account.family, ...account.keys] as const];
   const range = { accounts, fromPosition: position, follow: false };
   const [entry] = await gather(visit().ledger.watch(range), 1);
   const effects = (entry?.position === position ? entry.effects : []) as Json[][];
-  return effects.findLast(([, , name]) => name === table) ?? [];
+  return effects.filter(([, , name]) => name === table);
+}
+
+type Issued = { number: string; gross: string; months: number; cites?: string };
+
+function documentName({ number, gross, cites }: Issued): string {
+  const kind = new Amount(gross).count < 0n ? "credit_note" : cites ? "debit_note" : "invoice";
+  return `${t(`my.bill.${kind}`)} ${number}`;
+}
+
+/** The community's own documents: one for what she has bought, and one for what she has sold. */
+async function partTitle(line: Line): Promise<Line["title"]> {
+  const documents = (await effectsOn("document", line)).map(([, , , keys, fields]) => {
+    const [period, , side] = keys as [string, string, string];
+    return { ...(fields as Issued), period, side };
+  });
+  const [first] = documents;
+  if (first === undefined) return undefined;
+  const nameOfOne = (one: typeof first) =>
+    one.side === "made"
+      ? `${t(one.cites ? "my.bill.correction" : "my.bill.credit_note")} ${one.number}`
+      : documentName(one);
+  return () =>
+    t("my.why.documents", {
+      documents: documents.map(nameOfOne).join(", "),
+      month: periodText(periodOf(first.period, Number(first.months))),
+    });
 }
 
 /** A period has a document of each producer, so the line names it. */
 async function saleTitle(line: Line): Promise<Line["title"]> {
   const contract = nameOf(line.account.schema);
-  const [, , , keys, fields] = await effectOn("sale_document", line);
+  const [, , , keys, fields] = (await effectsOn("sale_document", line)).at(-1) ?? [];
   if (!Array.isArray(keys)) return undefined;
   const [, buyer, producer] = keys as [string, string, string];
-  const { number, gross, cites } = fields as { number: string; gross: string; cites?: string };
-  const kind = new Amount(gross).count < 0n ? "credit_note" : cites ? "debit_note" : "invoice";
   const isBuyer = buyer === visit().party;
   return () =>
     t(isBuyer ? "my.bill.from" : "my.bill.to", {
-      kind: `${t(`my.bill.${kind}`)} ${number}`,
+      kind: documentName(fields as Issued),
       who: knownName(isBuyer ? producer : buyer, contract),
     });
 }
@@ -88,7 +112,7 @@ async function saleTitle(line: Line): Promise<Line["title"]> {
 /** The kind and the reason are keys of the row that an adjustment writes or removes. */
 async function adjustmentTitle(line: Line): Promise<Line["title"]> {
   const contract = nameOf(line.account.schema);
-  const [action, , , keys] = await effectOn("adjustment", line);
+  const [action, , , keys] = (await effectsOn("adjustment", line)).at(-1) ?? [];
   if (!Array.isArray(keys)) return undefined;
   const [, , kind, reason] = keys as [string, string, string, string];
   const word = action === "del" ? "my.adjustment.cancelled" : "my.adjustment";
@@ -99,6 +123,7 @@ function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["titl
   const { schema } = line.account;
   if (isSeller(schema) && event?.name === "adjust") return adjustmentTitle(line);
   if (isSeller(schema) && event?.name === "close_sale") return saleTitle(line);
+  if (isSeller(schema) && event?.name === "close_part") return partTitle(line);
   return careTitle(nameOf(schema), line.position);
 }
 

@@ -57,16 +57,21 @@ async function moneyOf(held: Holdings) {
 }
 
 function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
-  const sum = bill?.bought ?? bill?.sold;
   return (
     <div class="grid my-money">
-      {bill && sum && (
+      {bill && (bill.bought ?? bill.sold) && (
         <Card>
-          <Figure
-            label={t("my.last_bill")}
-            value={format.amount(sum)}
-            note={t(bill.bought ? "my.bill.bought" : "my.bill.sold")}
-          />
+          {(["bought", "sold"] as const).map(
+            (side) =>
+              bill[side] && (
+                <Figure
+                  key={side}
+                  label={t("my.last_bill")}
+                  value={format.amount(bill[side])}
+                  note={t(`my.bill.${side}`)}
+                />
+              ),
+          )}
           <a href={billLink(bill)}>{t("my.bill.see", { month: periodText(bill.month) })}</a>
         </Card>
       )}

@@ -4,6 +4,7 @@ import { type Done, Expired, OutcomeUnknown, Rejected, type Request, ReusedId } 
 import { noteChange } from "../shell/cache";
 import type { Work } from "../shell/desk";
 import { rejectionText } from "../shell/problem";
+import { sent } from "../shell/receipt";
 import { type Visit, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { isStale, nextExpiry } from "./clock";
@@ -55,7 +56,7 @@ export async function prepare(
 }
 
 /** A used id is of the same events, signed earlier or in another window. */
-export async function answerOf({ ledger }: Actor, request: Request): Promise<Done> {
+async function outcomeOf({ ledger }: Actor, request: Request): Promise<Done> {
   try {
     return await request.send({ timeout: 60 }).finally(noteChange);
   } catch (error) {
@@ -67,6 +68,13 @@ export async function answerOf({ ledger }: Actor, request: Request): Promise<Don
     if (!before) throw error;
     return before;
   }
+}
+
+/** A record may have no effect, as a spare `settle_day`; then only its request finds its receipt. */
+export async function answerOf(as: Actor, request: Request): Promise<Done> {
+  const done = await outcomeOf(as, request);
+  sent.set(done.position, { party: request.party, requestId: request.id });
+  return done;
 }
 
 /** Signs as the visitor, in order. Throws UserError at the first rejection. */

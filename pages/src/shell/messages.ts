@@ -11,7 +11,7 @@ interface Format {
   literals: string[];
   /** Captures what precedes the message, each conversion, and what follows. */
   pattern: RegExp;
-  /** By language. */
+  /** By language, and last the pages' own English, if the command's names a command. */
   texts: string[];
 }
 
@@ -43,8 +43,13 @@ export async function loadMessages(): Promise<void> {
   for (const entry of formats) catalog.set(entry.literals.join("%s"), entry);
 }
 
+function textOf({ texts }: Format): string | undefined {
+  return texts[language() === "en" ? LANGUAGES.length : LANGUAGES.indexOf(language())];
+}
+
 /** Quoted values come from the user's file and stay as they are. Others may be messages. */
-function fill({ literals, texts }: Format, values: string[]): string {
+function fill(entry: Format, values: string[]): string {
+  const { literals } = entry;
   const value = (index: number) => {
     const given = values[index] ?? "";
     // In three of the languages, 12.000 kWh would be twelve thousand.
@@ -52,7 +57,7 @@ function fill({ literals, texts }: Format, values: string[]): string {
       return given.replace(".", format.number(0.5).charAt(1));
     return literals[index]?.endsWith("'") ? given : translateText(given);
   };
-  const text = texts[LANGUAGES.indexOf(language())] ?? "";
+  const text = textOf(entry) ?? "";
   return text.replace(/\{(\d+)\}/g, (_, number) => value(number - 1));
 }
 
@@ -71,8 +76,7 @@ function repetitions({ count, line = 0, last_line: last = 0 }: Finding): string 
 }
 
 export function translate(finding: Finding): string {
-  if (language() === "en") return finding.text;
-  if (finding.format === undefined) return translateText(finding.text);
+  if (language() === "en" || finding.format === undefined) return translateText(finding.text);
   const { place, detail } = finding;
   const message = translateFormat(finding.format, finding.arguments ?? []);
   return (
@@ -85,10 +89,10 @@ export function translate(finding: Finding): string {
  * formats that match it. A line may join several messages.
  */
 export function translateText(line: string): string {
-  if (language() === "en" || line === "" || line.length > LINE_LENGTH_MAX) return line;
+  if (line === "" || line.length > LINE_LENGTH_MAX) return line;
   const phrase = phraseOf(undefined, line);
   if (phrase !== line) return phrase;
-  for (const entry of formats) {
+  for (const entry of formats.filter(textOf)) {
     const found = entry.literals.every((part) => line.includes(part)) && entry.pattern.exec(line);
     if (!found) continue;
     const [, before = "", ...values] = found;
