@@ -26,7 +26,7 @@ export function ConfirmPast(props: {
     [of.name, since],
   );
   function show(periods: string[]) {
-    if (periods.length === 0 && past.every(({ old }) => old === null)) return children;
+    if (periods.length === 0 && past.every(({ old }) => !old?.length)) return children;
     return (
       <>
         <Notice tone="warn" live="status">
