@@ -4,6 +4,7 @@ care_app_dep = declare_dependency(
     'care_app',
     files(
       'remittance.c',
+      'scheme.c',
     ),
     dependencies: care_app_deps,
   ),

@@ -1,5 +1,6 @@
 /* All commands, each noun's in the order of its help, and the nouns of the overview. */
 #include "apps/ballot/commands.h"
+#include "apps/care/commands.h"
 #include "apps/common/commands.h"
 #include "apps/energy/commands.h"
 #include "cli/commands/commands.h"
@@ -179,6 +180,7 @@ static const struct noun NOUNS[] = {
     {"letter", "Write statements, notices and other letters", NULL},
     {"bank", "Write payment files, and book bank statements", NULL},
     {"community", "Set up an energy community, import its data, close months", NULL},
+    {"care", "Set up a care scheme, import its cases, recalculate claims", NULL},
     {"document", "Certify a file", NULL},
     {"ballot", "Run a secret ballot", NULL},
     {"party", "Register, invite and list parties; export your data", "people"},

@@ -1,0 +1,28 @@
+/* The contracts of a deployed care scheme. Users name only the care contract; its `uses` lead to
+ * the others. */
+#ifndef APPS_CARE_SCHEME_H
+#define APPS_CARE_SCHEME_H
+
+#include "clients/core/contract_fetch.h"
+
+enum scheme_part { SCHEME_CARE, SCHEME_REGISTERS, SCHEME_DOCUMENTS, SCHEME_MANDATES, SCHEME_PARTS };
+
+struct scheme {
+    struct law parts[SCHEME_PARTS];
+    char *names[SCHEME_PARTS]; /* owned */
+};
+
+/* Loads the care contract. INVALID if it is none. Call scheme_done also after a failure. */
+err scheme_load(struct session *s, const char *care, struct scheme *ret) ERR_MUST_USE;
+
+/* One of its contracts, which is fetched and compiled on first use. */
+err scheme_part(struct scheme *scheme, enum scheme_part part, struct law **ret) ERR_MUST_USE;
+
+/* INVALID, with the command that upgrades it, if today's version of that part lacks the event. */
+err scheme_require_event(struct scheme *scheme, enum scheme_part part,
+                         const char *event) ERR_MUST_USE;
+
+/* Accepts an all-zero struct. */
+void scheme_done(struct scheme *scheme);
+
+#endif
