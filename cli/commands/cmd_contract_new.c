@@ -55,8 +55,10 @@ static struct template_settings settings_to_print(const struct given *g, struct 
             if (strcmp(parts->list[k].contract, s.name) == 0 && (available >> k & 1) == 0 &&
                 optional_part_has_label(&parts->list[k])) {
                 s.is_omitted = true;
-                s.comment = "optional; enable it once your ledger has this contract and the "
-                            "feature level for it";
+                s.comment = parts->list[k].is_policy_only
+                                ? "optional; it adds readers, as the read policy describes"
+                                : "optional; enable it once your ledger has this contract and the "
+                                  "feature level for it";
             }
         }
         if (!s.is_omitted || !g->json) {

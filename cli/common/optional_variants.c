@@ -109,7 +109,8 @@ static int visit_one(const struct law_file *plain, struct variant *v, void *ctx,
     return law_file_close(&v->file, code);
 }
 
-int variants_visit(const struct law_file *plain, void *ctx, variant_visit *visit)
+int variants_visit_with_policy(const struct law_file *plain, struct bytes policy, void *ctx,
+                               variant_visit *visit)
 {
     struct arena names;
     struct arena texts;
@@ -117,9 +118,10 @@ int variants_visit(const struct law_file *plain, void *ctx, variant_visit *visit
     struct optional_parts parts = {.count = 0};
     arena_init(&names, TEMPLATE_ARENA_MAX);
     arena_init(&texts, TEMPLATE_ARENA_MAX);
-    int code = failed(optional_parts_find(law_file_loaded(plain).text, &names, &parts, &why))
-                   ? complain(EXIT_REFUSED, "%s: %s", plain->path, why.text)
-                   : EXIT_DONE;
+    int code =
+        failed(optional_parts_find(law_file_loaded(plain).text, policy, &names, &parts, &why))
+            ? complain(EXIT_REFUSED, "%s: %s", plain->path, why.text)
+            : EXIT_DONE;
     const size_t count = parts.count + (parts.count > 1);
     for (size_t i = 0; i < count && code == EXIT_DONE; i++) {
         struct variant v = {.parts = &parts,
@@ -133,6 +135,11 @@ int variants_visit(const struct law_file *plain, void *ctx, variant_visit *visit
     arena_done(&texts);
     arena_done(&names);
     return code;
+}
+
+int variants_visit(const struct law_file *plain, void *ctx, variant_visit *visit)
+{
+    return variants_visit_with_policy(plain, bytes_of(NULL, 0), ctx, visit);
 }
 
 /* The number of the first line with a label that is no part's, or 0. */
@@ -178,7 +185,8 @@ void variants_warn_of_labels(const struct law_file *plain, const struct test_fil
     struct arena a;
     struct optional_parts parts;
     arena_init(&a, TEMPLATE_ARENA_MAX);
-    if (!failed(optional_parts_find(law_file_loaded(plain).text, &a, &parts, NULL))) {
+    if (!failed(optional_parts_find(law_file_loaded(plain).text, bytes_of(NULL, 0), &a, &parts,
+                                    NULL))) {
         warn_of_label(law_file_loaded(plain), SOURCE_CONTRACT, &parts);
         for (size_t i = 0; files != NULL && i < files->count; i++) {
             warn_of_label((struct source_file){files->paths[i], files->texts[i]}, SOURCE_TESTS,

@@ -24,6 +24,10 @@ typedef int variant_visit(void *ctx, const struct variant *v);
  * code. `visit` may be NULL. */
 int variants_visit(const struct law_file *plain, void *ctx, variant_visit *visit);
 
+/* The same, including the parts that only its read policy has. */
+int variants_visit_with_policy(const struct law_file *plain, struct bytes policy, void *ctx,
+                               variant_visit *visit);
+
 /* A policy or test file for the variant. The lines without a label may change what the other rules
  * accept, so with them, only the tests remain that have such a line. */
 struct bytes variant_text(const struct variant *v, struct bytes text);

@@ -208,8 +208,9 @@ static int run_on(const struct law_file *env, const char *path, enum policy_file
     }
     rules_policy_free(policy);
     struct policy_job job = {file, action};
-    return law_file_close(&contract,
-                          good ? variants_visit(&contract, &job, run_on_variant) : EXIT_REFUSED);
+    return law_file_close(
+        &contract, good ? variants_visit_with_policy(&contract, file.text, &job, run_on_variant)
+                        : EXIT_REFUSED);
 }
 
 int policy_file_run(const struct given *g, enum policy_file_action action)

@@ -5,11 +5,13 @@
 
 enum { DEADLINE_S = 3 }; /* the commands that ask also work without a ledger */
 
+/* A part that only the policy has adds readers, which must remain the user's own choice. */
 static uint32_t labelled_parts(const struct optional_parts *parts)
 {
     uint32_t set = 0;
     for (size_t i = 0; i < parts->count; i++) {
-        set |= (uint32_t)optional_part_has_label(&parts->list[i]) << i;
+        const struct optional_part *part = &parts->list[i];
+        set |= (uint32_t)(optional_part_has_label(part) && !part->is_policy_only) << i;
     }
     return set;
 }

@@ -122,7 +122,7 @@ static err list_used(struct bytes text, struct arena *a, const char **ret, struc
 static err find_contract(struct bytes text, struct bytes mark, struct arena *a, const char **ret,
                          struct errtext *reterr)
 {
-    const struct optional_parts only = {.list = {{mark, NULL}}, .count = 1};
+    const struct optional_parts only = {.list = {{.mark = mark}}, .count = 1};
     struct source_tokens k = {0};
     const char *known = NULL;
     size_t i = 0;
@@ -157,10 +157,9 @@ static err add_part(struct optional_parts *parts, struct optional_part part, str
     return err_ok();
 }
 
-/* The marks that stand before a `uses`. */
-static err find_marks(struct bytes text, struct optional_parts *ret, struct errtext *reterr)
+/* Appends the new marks that stand before a `uses`. */
+static err add_marks(struct bytes text, struct optional_parts *ret, struct errtext *reterr)
 {
-    ret->count = 0;
     while (text.size > 0) {
         const struct bytes line = take_line(&text);
         const struct bytes mark = optional_mark_of_line(line);
@@ -178,25 +177,45 @@ static err find_marks(struct bytes text, struct optional_parts *ret, struct errt
     return err_ok();
 }
 
-err optional_parts_find(struct bytes text, struct arena *a, struct optional_parts *ret,
-                        struct errtext *reterr)
+/* Adds a part for each of the marks from index `first` on whose lines read a new contract. */
+static err add_parts(struct bytes text, const struct optional_parts *marks, size_t first,
+                     struct arena *a, struct optional_parts *parts, struct errtext *reterr)
 {
-    struct optional_parts marks;
     struct arena scratch;
-    TRY(find_marks(text, &marks, reterr));
-    ret->count = 0;
     arena_init(&scratch, TEMPLATE_ARENA_MAX);
     err e = err_ok();
-    for (size_t i = 0; i < marks.count && !failed(e); i++) {
+    for (size_t i = first; i < marks->count && !failed(e); i++) {
         const char *contract = NULL;
-        e = find_contract(text, marks.list[i].mark, &scratch, &contract, reterr);
+        e = find_contract(text, marks->list[i].mark, &scratch, &contract, reterr);
         if (!failed(e) && contract != NULL) {
-            const struct optional_part part = {arena_copy(a, marks.list[i].mark),
-                                               arena_text(a, bytes_text(contract))};
-            e = add_part(ret, part, reterr);
+            const struct optional_part part = {.mark = arena_copy(a, marks->list[i].mark),
+                                               .contract = arena_text(a, bytes_text(contract))};
+            e = add_part(parts, part, reterr);
         }
         arena_reset(&scratch);
     }
     arena_done(&scratch);
     return e;
+}
+
+err optional_parts_find(struct bytes text, struct bytes policy, struct arena *a,
+                        struct optional_parts *ret, struct errtext *reterr)
+{
+    struct optional_parts marks = {.count = 0};
+    ret->count = 0;
+    TRY(add_marks(text, &marks, reterr));
+    TRY(add_parts(text, &marks, 0, a, ret, reterr));
+    const size_t contract_marks = marks.count;
+    const size_t contract_parts = ret->count;
+    TRY(add_marks(policy, &marks, reterr));
+    if (marks.count == contract_marks) {
+        return err_ok();
+    }
+    /* What the contract reads anyway is not new to its policy either. */
+    const char *both = arena_printf(a, "%.*s\n%.*s", BYTES_ARG(text), BYTES_ARG(policy));
+    TRY(add_parts(bytes_text(both), &marks, contract_marks, a, ret, reterr));
+    for (size_t i = contract_parts; i < ret->count; i++) {
+        ret->list[i].is_policy_only = true;
+    }
+    return err_ok();
 }

@@ -12,6 +12,7 @@ enum { OPTIONAL_PARTS_MAX = 32 }; /* a set of parts is a uint32_t, with bit i fo
 struct optional_part {
     struct bytes mark; /* with its blank */
     const char *contract;
+    bool is_policy_only; /* the contract's own text does not read it */
 };
 
 struct optional_parts {
@@ -19,10 +20,10 @@ struct optional_parts {
     size_t count;
 };
 
-/* Finds the parts of a contract. Lines whose mark reads no new contract are only comments. INVALID
- * or LIMIT. */
-err optional_parts_find(struct bytes text, struct arena *a, struct optional_parts *ret,
-                        struct errtext *reterr) ERR_MUST_USE;
+/* Finds the parts of a contract, and then those that only its read policy has, which may be empty.
+ * Lines whose mark reads no new contract are only comments. INVALID or LIMIT. */
+err optional_parts_find(struct bytes text, struct bytes policy, struct arena *a,
+                        struct optional_parts *ret, struct errtext *reterr) ERR_MUST_USE;
 
 bool optional_part_has_label(const struct optional_part *part);
 

@@ -240,6 +240,7 @@ static err render_contract(struct renderer *r, struct bytes *ret, struct errtext
     }
     struct template_source source = t->source;
     source.text = with_chosen_parts(r, source.text);
+    source.policy = with_chosen_parts(r, source.policy);
     struct contract_template *variant = arena_new(r->arena, 1, sizeof *variant);
     err e = template_open(&source, &t->program->env, r->arena, variant, reterr);
     r->from = variant;

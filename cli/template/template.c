@@ -240,7 +240,7 @@ static err add_uses(struct contract_template *t, const struct source_tokens *k,
 
 static err add_optional_contracts(struct contract_template *t, struct errtext *reterr)
 {
-    TRY(optional_parts_find(t->source.text, t->arena, &t->optional, reterr));
+    TRY(optional_parts_find(t->source.text, t->source.policy, t->arena, &t->optional, reterr));
     for (size_t i = 0; i < t->optional.count; i++) {
         const char *name = t->optional.list[i].contract;
         struct template_setting s = setting_of(SETTING_USES, name, name, t->arena);

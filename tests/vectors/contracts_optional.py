@@ -42,6 +42,15 @@ TESTS = """test "plain" {
 POLICY = """access 1 for version 1
 //+bans allow "Everybody reads the members" on table member to everybody
 """
+POLICY_WITH_STAFF = """access 1 for version 1
+//+staff uses clerk [who: party] { no: int } from city.staff
+//+staff allow "Clerks read the members" on table member to anyone as who if who in clerk
+//+staff test "staff" {
+//+staff   given member["ann"] = { age: 1 }
+//+staff   given clerk["bob"] = { no: 1 }
+//+staff   then "bob" reads member["ann"]
+//+staff }
+"""
 
 
 def run(*arguments, code=0):
@@ -108,6 +117,22 @@ def testing():
     assert len(fates) == len(mutants) - 1, "each place is changed once"
 
 
+def policy_only():
+    write(policy=POLICY_WITH_STAFF)
+    tested = [(t["test"], t.get("with")) for t in lines("contract", "test", "club.access")]
+    assert ("staff", "city.staff") in tested, tested
+    assert run("contract", "test", "club.rules").stderr.count("warning") == 0
+    printed = run("contract", "new", "club.rules", "--print-settings", "--offline").stdout
+    assert "\n  # city.staff: city.staff\n" in printed, printed
+    render({"name": "a"})
+    assert "staff" not in Path("out.access").read_text("utf-8")
+    text = render({"name": "a"}, "--uses", "city.staff=s")
+    assert "from s\n" not in text, text
+    assert "} from s\n" in Path("out.access").read_text("utf-8")
+    render({"effective": "2026-04-01", "title": "x"}, "--replaces", "out.rules")
+    assert "} from s\n" in Path("out.access").read_text("utf-8")
+
+
 def mistakes():
     write(club=CLUB.replace("ban[who].days", "ban[who].dys"))
     for command in "check", "test":
@@ -133,6 +158,8 @@ def main():
     rendering()
     upgrades()
     testing()
+    policy_only()
+    write()
     mistakes()
     print("contracts_optional: passed")
 
