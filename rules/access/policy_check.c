@@ -355,6 +355,18 @@ static void charge(struct policy_checker *pc, struct policy_target *target,
     }
 }
 
+static struct policy_expr guard_of(struct policy_checker *pc, const struct node *condition)
+{
+    for (const struct node *n = condition; n != NULL; n = n->kind == NODE_AND ? n->a : NULL) {
+        struct survey s = {.pc = pc, .expr.node = n};
+        survey_node(&s, n);
+        if (!s.expr.reads_item) {
+            return s.expr;
+        }
+    }
+    return (struct policy_expr){0};
+}
+
 void policy_check_rule(struct policy_checker *pc, const struct rules_subject *subject,
                        const struct policy_reader_syntax *reader)
 {
@@ -382,6 +394,7 @@ void policy_check_rule(struct policy_checker *pc, const struct rules_subject *su
                          BYTES_ARG(reader->variable));
         }
         r->condition = s.expr;
+        r->guard = guard_of(pc, s.expr.node);
         presence_assume(k, r->condition.node, true);
     }
     if (reader->party != NULL) {

@@ -271,14 +271,14 @@ static enum match match_party(struct decision *d, const struct policy_rule *r,
     return MATCH_NONE;
 }
 
-static bool meets_condition(struct decision *d, const struct policy_rule *r)
+static bool meets(struct decision *d, const struct policy_rule *r, const struct policy_expr *e)
 {
     for (size_t i = 0; r->anyone && i < d->reader->party_count; i++) {
-        if (holds(d, &r->condition, d->reader->parties[i])) {
+        if (holds(d, e, d->reader->parties[i])) {
             return true;
         }
     }
-    return !r->anyone && holds(d, &r->condition, (struct bytes){0});
+    return !r->anyone && holds(d, e, (struct bytes){0});
 }
 
 static bool covers(const struct decision *d, const struct policy_rule *r, struct bytes argument)
@@ -305,7 +305,7 @@ bool rules_policy_allows(const struct rules_policy *policy, const struct rules_i
         struct bytes holder = {0};
         const enum match match =
             covers(&d, r, item->subject.argument) ? match_party(&d, r, &holder) : MATCH_NONE;
-        if (match > best && meets_condition(&d, r)) {
+        if (match > best && meets(&d, r, &r->condition)) {
             best = match;
             represented = holder;
         }
@@ -323,7 +323,7 @@ static enum rules_reach reach_of(struct decision *d, const struct policy_rule *r
     struct bytes holder;
     const bool named = r->party.reads_item ? d->reader->party_count > 0 || d->reader->owns != NULL
                                            : match_party(d, r, &holder) != MATCH_NONE;
-    if (!named || (!r->condition.reads_item && !meets_condition(d, r))) {
+    if (!named || !meets(d, r, &r->guard)) {
         return RULES_REACH_NONE;
     }
     if (is_indexed(r)) {

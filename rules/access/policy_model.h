@@ -34,6 +34,9 @@ struct policy_rule {
     const struct policy_target *target;
     bool anyone; /* the condition is tried with each of the reader's parties */
     struct policy_expr party, condition;
+    /* The condition's leading `&&` operands that do not read the item. A reader who fails them
+     * reads nothing by this rule, so that she needs no scan. */
+    struct policy_expr guard;
 };
 
 enum policy_statement_kind {

@@ -179,6 +179,10 @@ static void routes_and_reach_follow_the_reader_expression(void **unused)
         {"file[other[this.id].next].owner", RULES_ROUTE_SCAN, 0, RULES_REACH_SCAN},
         {"file[this.id + 1].owner", RULES_ROUTE_SCAN, 0, RULES_REACH_SCAN},
         {"office if this.id > 1", RULES_ROUTE_SCAN, 0, RULES_REACH_NONE},
+        {"anyone as w if w in staff && this.id > 1", RULES_ROUTE_SCAN, 0, RULES_REACH_SCAN},
+        {"anyone as w if w in staff && w == office && this.id > 1 && this.id < 9", RULES_ROUTE_SCAN,
+         0, RULES_REACH_NONE},
+        {"anyone as w if w == office || this.id > 1", RULES_ROUTE_SCAN, 0, RULES_REACH_SCAN},
     };
     const struct bytes sam = bytes_text("sam");
     const struct rules_policy_reader reader = reader_of(&sam);
