@@ -1,8 +1,10 @@
-/** Agreements with caregivers: the holder's list, registering one, and the office's approval. */
+/** Agreements with caregivers: the holder's list, registering one, and a funder's approval. */
 
+import type { ComponentProps } from "preact";
 import type { Values } from "../forms/draft";
 import * as format from "../shell/format";
 import { Card } from "../shell/layout";
+import { partyName } from "../shell/names";
 import { labelKeys } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
@@ -11,14 +13,15 @@ import { titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import type { Dossier } from "./dossier";
 import { hoursCodec, spelled } from "./durations";
+import { approversFor, isApprovingOffice } from "./funders";
 import { About, peopleExcept, useNameOf } from "./names";
-import { careName, Doing, Go, hourlyRate, type Screen } from "./parts";
+import { Asked, careName, Doing, Go, hourlyRate, type Screen } from "./parts";
 import { type Agreement, one, type Paper, rows } from "./rows";
 import { newId, sealing } from "./sealing";
 
 /** An id is a random part, a space and the holder's label, in 40 bytes. */
 const LABEL_BYTES_MAX = 27;
-const labelIn = (id: unknown) => `${id}`.replace(/^[0-9a-f]{12} /, "");
+export const labelIn = (id: unknown) => `${id}`.replace(/^[0-9a-f]{12} /, "");
 
 function labelCodec(): Codec {
   const prefix = newId();
@@ -83,14 +86,23 @@ export function Register({ standing, path: [holder = visit().party, id] }: Scree
   async function ask() {
     const earlier = id ? await rows<Paper>(scheme().documents, "document", [id]) : [];
     const ward = holder === visit().party ? undefined : holder;
+    // A later version goes to those who manage the agreement.
+    const funders = id ? [] : await approversFor(holder, standing);
+    const choices = funders.map(async (value) => ({
+      value,
+      label: await partyName(scheme().care, value),
+    }));
+    const isAsked = funders.length > 1;
+    const funder = isAsked ? undefined : funders[0];
     return {
       ...sealing("seal", true),
       above: <About holder={holder} />,
       codecs: { id: labelCodec() },
-      given: { id: t("care.label.default"), since: standing.today },
-      fixed: { id, no: BigInt(earlier.length + 1), type: "agreement", ward },
-      without: ["seal", "ward", "until"],
-      hidden: ["type", "seal", "ward"],
+      given: { id: t("care.label.default"), since: standing.today, funder: funders[0] },
+      options: { funder: isAsked ? await Promise.all(choices) : undefined },
+      fixed: { id, no: BigInt(earlier.length + 1), type: "agreement", ward, funder },
+      without: ["seal", "ward", "until", ...(isAsked ? [] : ["funder"])],
+      hidden: ["type", "seal", "ward", ...(isAsked ? [] : ["funder"])],
     };
   }
   return (
@@ -104,14 +116,38 @@ export function Register({ standing, path: [holder = visit().party, id] }: Scree
   );
 }
 
+async function termsFields(holder: string, last: Agreement | undefined) {
+  const kinds = new Set([...labelKeys(scheme().care, "choice.care."), ...(last?.functions ?? [])]);
+  return {
+    options: {
+      caregiver: await peopleExcept(holder),
+      functions: [...kinds].map((value) => ({ value, label: careName(value) })),
+    },
+    codecs: { minutes: hoursCodec(t("care.field.monthly")) },
+  };
+}
+
+/** `events`: that of the office, and that of the other funders. */
+function AsFunder(props: { events: [string, string]; ask: ComponentProps<typeof Doing>["ask"] }) {
+  const [ofOffice, ofOthers] = props.events;
+  return (
+    <Asked ask={isApprovingOffice}>
+      {(isOffice) => (
+        <Doing
+          contract={scheme().documents}
+          event={isOffice ? ofOffice : ofOthers}
+          back={["fund"]}
+          ask={props.ask}
+        />
+      )}
+    </Asked>
+  );
+}
+
 export function Agree({ path: [id = "", no = ""] }: Screen) {
   async function ask() {
     const paper = await one<Paper>(scheme().documents, "document", [id, Number(no)]);
     const [last] = await rows<Agreement & Values>(scheme().documents, "agreement", [id]);
-    const kinds = new Set([
-      ...labelKeys(scheme().care, "choice.care."),
-      ...(last?.functions ?? []),
-    ]);
     return {
       above: (
         <>
@@ -120,14 +156,29 @@ export function Agree({ path: [id = "", no = ""] }: Screen) {
         </>
       ),
       fixed: { id, no: paper.no, holder: paper.issuer },
-      hidden: ["id", "no", "holder"],
+      without: ["seal"],
+      hidden: ["id", "no", "holder", "seal"],
       given: { top_up: false, ...last, since: paper.from, until: undefined },
-      options: {
-        caregiver: await peopleExcept(paper.issuer),
-        functions: [...kinds].map((value) => ({ value, label: careName(value) })),
-      },
-      codecs: { minutes: hoursCodec(t("care.field.monthly")) },
+      ...(await termsFields(paper.issuer, last)),
     };
   }
-  return <Doing contract={scheme().documents} event="agree" back={["fund"]} ask={ask} />;
+  return <AsFunder events={["agree", "enter_agreement"]} ask={ask} />;
+}
+
+/** The form starts from the newest wording. */
+export function Reword({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const [last, corrections] = await Promise.all([
+      one<Agreement & Values>(scheme().documents, "agreement", [id]),
+      rows(scheme().documents, "correction", [id]),
+    ]);
+    return {
+      above: <About {...last} />,
+      fixed: { id, no: BigInt(corrections.length + 1), document_no: last.no },
+      hidden: ["id", "no", "document_no"],
+      given: { ...last, since: last.from },
+      ...(await termsFields(last.holder, last)),
+    };
+  }
+  return <AsFunder events={["correct_agreement", "amend_agreement"]} ask={ask} />;
 }

@@ -26,6 +26,8 @@ import { Approved, Signing } from "./signing";
 type Props = Omit<ComponentProps<typeof Signing>, "event" | "parts"> & {
   of: Engagement;
   sheet: Pick<Timesheet, "from" | "before" | "handed_over" | "lines" | "revision">;
+  /** The day on which the office received the paper that an officer enters. */
+  received?: string | undefined;
 };
 
 interface Abilities {
@@ -35,7 +37,7 @@ interface Abilities {
   checksRevision: boolean;
 }
 
-function ByBudget({ of, sheet, splits, checksRevision, ...signing }: Props & Abilities) {
+function ByBudget({ of, sheet, received, splits, checksRevision, ...signing }: Props & Abilities) {
   const { from, before, handed_over, revision } = sheet;
   const seen = checksRevision && revision ? { seen_revision: revision } : {};
   const current = of.budgets.filter((budget) => overlap(budget, sheet));
@@ -51,7 +53,8 @@ function ByBudget({ of, sheet, splits, checksRevision, ...signing }: Props & Abi
   const parts = filings.map(({ id, name, lines }, index) => {
     const ids = { agreement_id: of.terms.id, budget_id: id, ...numbers[index] };
     const days = daysAsArguments(lines, splits);
-    return { name, args: { ...ids, since: from, before, handed_over, ...days, ...seen } };
+    const dates = { since: from, before, handed_over, ...(received && { received }) };
+    return { name, args: { ...ids, ...dates, ...days, ...seen } };
   });
   return (
     <>

@@ -42,8 +42,15 @@ function Purse(props: { spent: Amount; held: Amount; left: Amount }) {
   );
 }
 
-function totalsOf(claims: Claim[]) {
-  return { spent: sum(claims.map(({ paid }) => paid)), held: sum(claims.map(waiting)) };
+function totalsOf(claims: Claim[], opening?: Budget["opening"]) {
+  const paid = [...claims.map(({ paid }) => paid), ...(opening ? [opening.amount] : [])];
+  return { spent: sum(paid), held: sum(claims.map(waiting)) };
+}
+
+export function PaidBefore({ budget: { opening } }: { budget: Budget }) {
+  if (opening === undefined) return null;
+  const values = { amount: format.amount(opening.amount), day: format.day(opening.paid_through) };
+  return <p class="hint">{t("care.budget.before", values)}</p>;
 }
 
 export function Totals({
@@ -81,7 +88,8 @@ export function BudgetCard({ budget, dossier }: { budget: Award & Budget; dossie
             value={format.amount(funds.left)}
             note={t("care.budget.of", { amount: format.amount(funds.granted) })}
           />
-          <Purse {...totalsOf(claims)} left={funds.left} />
+          <Purse {...totalsOf(claims, budget.opening)} left={funds.left} />
+          <PaidBefore budget={budget} />
         </>
       ) : (
         <>

@@ -65,7 +65,8 @@ export function Claims(props: {
             <a href={href("care", "claim", claim.id)}>{title(claim)}</a>
           </h3>
           <p>
-            <StatusBadge status={claim.status} /> <HistoryBadges id={claim.id} history={history} />
+            <StatusBadge status={claim.status} /> <HistoryBadges id={claim.id} history={history} />{" "}
+            {claim.paper && <Badge tone="info">{t("care.status.entered")}</Badge>}
           </p>
           {budgets.length > 1 && (
             <p class="hint">{budgets.filter(({ id }) => id === claim.budget).map(budgetName)}</p>

@@ -6,7 +6,7 @@ import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { labelKeys } from "../shell/presentation";
 import { t, UserError } from "../shell/words";
-import { titleOf } from "../values/labels";
+import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import { Difference, Grounds } from "./corrected";
 import type { Draft, DraftLine, Report } from "./corrections";
@@ -15,7 +15,7 @@ import { hours, hoursCodec } from "./durations";
 import { type Case, caseOf, Decided } from "./letter";
 import { useNameOf } from "./names";
 import { Asked, Code, careName, Doing, Go, hourlyRate, type Screen, tell } from "./parts";
-import { asReviewer, type Budget, type Entry, rows, rowsIfDeclared } from "./rows";
+import { asReviewer, type Budget, type Entry, type Line, rows, rowsIfDeclared } from "./rows";
 
 const BACK = ["decide"];
 
@@ -84,7 +84,16 @@ function withinLines(args: Values): Values {
   return { ...args, allow };
 }
 
-export function Correct({ path: [id = ""] }: Screen) {
+/** More hours on these days change nothing unless they are an exception. */
+function ReviewedDays({ lines }: { lines: Line[] }) {
+  const days = lines.flatMap(({ day, filed, reviewed }) =>
+    reviewed !== undefined && reviewed < filed ? `${format.day(day)} (${hours(reviewed)})` : [],
+  );
+  if (days.length === 0) return null;
+  return <Notice tone="info">{t("care.correct.reviewed", { days: format.list(days) })}</Notice>;
+}
+
+export function Correct({ standing, path: [id = ""] }: Screen) {
   async function ask() {
     const { found, draft } = await fileOf(id);
     const [kinds, [budget]] = await asReviewer((ledger) =>
@@ -99,6 +108,7 @@ export function Correct({ path: [id = ""] }: Screen) {
         <>
           <CaseCard found={found} />
           {draft && <Notice tone="warn">{t("care.correct.replaces")}</Notice>}
+          <ReviewedDays lines={found.lines} />
         </>
       ),
       fixed: { id, no: BigInt(found.history.corrections.length + 1) },
@@ -116,7 +126,7 @@ export function Correct({ path: [id = ""] }: Screen) {
     <Doing
       contract={scheme().care}
       event="correct_claim"
-      lead="care.correct.lead"
+      lead={standing.worksAlone ? "care.correct.lead.alone" : "care.correct.lead"}
       back={BACK}
       ask={ask}
     />
@@ -147,11 +157,15 @@ function ChangedDays({ found, days }: { found: Case; days: DraftLine[] }) {
   );
 }
 
+export const causesText = (causes: string[]) =>
+  format.list(causes.map((cause) => choiceOf(scheme().care, "cause", cause)));
+
 function Proposal({ found, draft, days }: { found: Case; draft: Draft; days: DraftLine[] }) {
   const officer = useNameOf()(draft.first);
   return (
     <Card title={t("care.correct.by", { officer })}>
       <Grounds label={t("care.grounds.officer")} text={draft.reason} />
+      {draft.causes && <p>{t("care.correct.causes", { causes: causesText(draft.causes) })}</p>}
       <ChangedDays found={found} days={days} />
       <Cuts days={days} />
       {draft.budget !== found.claim.budget && (

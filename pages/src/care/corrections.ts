@@ -37,6 +37,8 @@ export interface Draft extends Change {
   first: string;
   budget: string;
   reason: string;
+  /** Of a recalculation. */
+  causes?: string[];
 }
 
 export type DraftLine = Pick<Line, "day" | "filed" | "minutes" | "rate" | "code">;
@@ -83,14 +85,16 @@ interface Known {
 /**
  * The arguments of a correction that changes nothing. A correction does not repeat a review, so
  * hours that officers have removed are left out, and their exceptions are listed in `allow`.
+ * A day that has their limit marked on it keeps its hours: the contract applies that limit again.
  */
 export function unchangedDays({ claim, lines, ground, cutsHours, kinds }: Known) {
   const isReviewed = claim.by.length > 0;
   const wasContested = claim.status === "revised" || ground !== undefined;
-  const isCutAgain = ({ code = "" }: Line) =>
-    REPEATED_CODES.includes(code) && (code !== "R11" || cutsHours);
-  const isException = (line: Line) =>
-    isReviewed && isCutAgain(line) && line.minutes > 0n && (line.code !== "R11" || wasContested);
+  const cuts = (code = "") => REPEATED_CODES.includes(code) && (code !== "R11" || cutsHours);
+  const isCutAgain = ({ code, minutes, reviewed }: Line) => cuts(code) || reviewed === minutes;
+  const isException = ({ code, minutes, despite = [] }: Line) =>
+    minutes > 0n &&
+    (despite.some(cuts) || (isReviewed && cuts(code) && (code !== "R11" || wasContested)));
   const [usualKind] = kinds.values();
   const days: Partial<Entry>[] = lines.map((line) => ({
     day: line.day,

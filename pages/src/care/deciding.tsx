@@ -1,5 +1,6 @@
 /** For officers: what waits, proposing, and confirming another's proposal. */
 
+import type { Amount } from "concordat";
 import { type Shape, shapeOf, type Values } from "../forms/draft";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
@@ -37,7 +38,8 @@ function openClaims(): Promise<Claim[]> {
 function Next({ standing, claim }: { standing: Standing; claim: Claim }) {
   const { id, first, first_of } = claim;
   if (claim.by.includes(visit().party)) return <>{t("care.decide.others")}</>;
-  const second = first !== undefined && first_of !== standing.officerOf;
+  const isOthers = first !== undefined && ![first, claim.actor].includes(visit().party);
+  const second = isOthers && (standing.worksAlone || first_of !== standing.officerOf);
   const text = second ? "care.confirm" : first ? "care.propose.other" : "care.propose";
   return <a href={href("care", second ? "confirm" : "propose", id)}>{t(text)}</a>;
 }
@@ -93,6 +95,15 @@ async function reviewed(id: string): Promise<Case> {
   return found;
 }
 
+function proposalText({ paid }: Claim, officer: string, pay: Amount): string {
+  if (pay.count < 0n)
+    return t("care.proposed.less", { officer, amount: format.amount(pay.negate()) });
+  return t(paid.count > 0n ? "care.proposed" : "care.proposed.first", {
+    officer,
+    amount: format.amount(pay),
+  });
+}
+
 function File({ found, mayDiffer }: { found: Case; mayDiffer?: boolean }) {
   const { id, first, pay } = found.claim;
   const nameOf = useNameOf();
@@ -101,7 +112,7 @@ function File({ found, mayDiffer }: { found: Case; mayDiffer?: boolean }) {
       <Decided {...found} />
       {first && pay && isOpen(found.claim) && (
         <Notice tone="info">
-          <p>{t("care.proposed", { officer: nameOf(first), amount: format.amount(pay) })}</p>
+          <p>{proposalText(found.claim, nameOf(first), pay)}</p>
           {found.note && <Grounds label={t("care.grounds.officer")} text={found.note} />}
           {mayDiffer && <Go to={["propose", id]} text={t("care.propose.other")} />}
         </Notice>
@@ -126,7 +137,7 @@ function hoursFields(held: Line[]): Shape[] {
   }));
 }
 
-export function Propose({ path: [id = ""] }: Screen) {
+export function Propose({ standing, path: [id = ""] }: Screen) {
   async function ask() {
     const found = await reviewed(id);
     const { claim, lines } = found;
@@ -164,7 +175,7 @@ export function Propose({ path: [id = ""] }: Screen) {
     <Doing
       contract={scheme().care}
       event="propose"
-      lead="care.propose.lead"
+      lead={standing.worksAlone ? "care.propose.lead.alone" : "care.propose.lead"}
       back={["decide"]}
       ask={ask}
     />

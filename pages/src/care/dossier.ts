@@ -4,8 +4,8 @@ import { scheme } from "./contracts";
 import { historyOf } from "./corrections";
 import { isPending, timesheetsOf, versionsOf } from "./engagement";
 import { recoveriesOf } from "./recoveries";
-import type { Attestation, Award, Budget, Claim, Paper } from "./rows";
-import { fundsOf, rows } from "./rows";
+import type { Attestation, Award, Budget, Claim, Paper, PaperEntry } from "./rows";
+import { fundsOf, rows, rowsIfDeclared, withOpening } from "./rows";
 
 /** Her mandates that are in force or still to begin. */
 async function mandatesAhead(today: string): Promise<Attestation[]> {
@@ -25,14 +25,15 @@ export function mayActFor(holder: string | undefined, held: Attestation[]): bool
   );
 }
 
-async function budgetsOf(holder: string): Promise<(Award & Budget)[]> {
+async function awardsOf(holder: string): Promise<(Award & Budget)[]> {
   const all = (await rows<Award>(scheme().care, "awarded", [holder])).map(async (award) =>
     (await rows<Budget>(scheme().care, "budget", [award.id])).map((budget) => ({
       ...award,
       ...budget,
     })),
   );
-  return (await Promise.all(all)).flat().sort((a, b) => b.before.localeCompare(a.before));
+  const budgets = await Promise.all((await Promise.all(all)).flat().map(withOpening));
+  return budgets.sort((a, b) => b.before.localeCompare(a.before));
 }
 
 export async function loadDossier(today: string) {
@@ -43,19 +44,22 @@ export async function loadDossier(today: string) {
   ]);
   const held = ahead.filter((it) => it.from <= today);
   const people = [...new Set([visit().party, ...held.map(({ holder }) => holder)])];
-  const [budgets, papers, sheets, recoveries, links, history] = await Promise.all([
-    Promise.all(people.map(budgetsOf)).then((each) => each.flat()),
+  const [budgets, papers, sheets, recoveries, links, history, entries] = await Promise.all([
+    Promise.all(people.map(awardsOf)).then((each) => each.flat()),
     rows<Paper>(scheme().documents, "document"),
     timesheetsOf(),
     recoveriesOf(people),
     rows<{ holder: string; agent: string }>(scheme().mandates, "latest"),
     historyOf(),
+    rowsIfDeclared<PaperEntry>(scheme().care, "paper"),
   ]);
   const newest = new Map(versions.map((terms) => [terms.id, terms]));
   const claims = filed.map((claim): Claim => {
     const its = versions.filter(({ id }) => id === claim.agreement);
     const terms = its.findLast(({ from }) => from <= claim.from) ?? its[0];
-    return { ...claim, holder: claim.holder ?? terms?.holder, caregiver: terms?.caregiver };
+    const holder = claim.holder ?? terms?.holder;
+    const paper = entries.find(({ id }) => id === claim.id);
+    return { ...claim, holder, caregiver: terms?.caregiver, paper };
   });
   const firstDayFor = (holder: string) =>
     ahead.flatMap((it) => (it.holder === holder ? it.from : [])).sort()[0];

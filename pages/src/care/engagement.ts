@@ -3,9 +3,18 @@
 import { t, UserError } from "../shell/words";
 import { addDays } from "../values/days";
 import { scheme } from "./contracts";
-import { overlap, type Period, periodsOf, type Span } from "./months";
+import { isPaidBefore, overlap, type Period, periodsOf, type Span } from "./months";
 import type { Agreement, Budget, Claim, Entry, Line, Timesheet } from "./rows";
-import { isAlive, lastDay, numbersOf, rows, rowsIfDeclared, type Standing } from "./rows";
+import {
+  budgetsOf,
+  claimsOf,
+  isAlive,
+  lastDay,
+  numbersOf,
+  rows,
+  rowsIfDeclared,
+  type Standing,
+} from "./rows";
 
 export interface Engagement {
   terms: Agreement;
@@ -89,22 +98,23 @@ export const byPeriod = (a: Claim, b: Claim) =>
 
 export async function engagementOf(id: string, standing: Standing): Promise<Engagement> {
   const { today, takesWholeDays } = standing;
-  const [versions, sheets, all, budgets] = await Promise.all([
+  const [versions, sheets, all] = await Promise.all([
     versionsOf(id),
     timesheetsOf(id),
-    rows<Claim>(scheme().care, "claim"),
-    rows<Budget>(scheme().care, "budget"),
+    claimsOf(id),
   ]);
   const terms = versions.at(-1);
   if (terms === undefined) throw new UserError(t("care.unknown"));
-  const claims = all.filter(({ agreement }) => agreement === id).sort(byPeriod);
+  const budgets = await budgetsOf(terms.holder);
+  const claims = all.sort(byPeriod);
+  const isOpen = (span: Span) => !isClaimed(id, span, claims) && !isPaidBefore(budgets, span);
   return {
     terms,
     sheets,
     claims,
     takesWholeDays,
-    open: periodsOf(versions, today).filter((span) => !isClaimed(id, span, claims)),
-    budgets: budgets.filter(({ holder }) => holder === terms.holder),
+    open: periodsOf(versions, today).filter(isOpen),
+    budgets,
   };
 }
 

@@ -47,7 +47,7 @@ export function AnyPeriod({ path: [holder = "", id], given }: Screen & { given?:
       given: { no: 1n, attempt: 1n, lines: [{ rate: agreement?.rate }], ...given },
       fixed: { agreement_id: id },
       carry: ["rate", "care"],
-      without: agreement ? ["no", "attempt", "adds_to"] : ["adds_to"],
+      without: ["adds_to", "received", ...(agreement ? ["no", "attempt"] : [])],
       hidden: agreement ? ["agreement_id", "no", "attempt", "adds_to"] : [],
       tone: "info" as const,
       complete,
@@ -81,7 +81,13 @@ export function Again({ standing, path: [id = ""] }: Screen) {
   return <Asked ask={ask}>{(screen) => screen}</Asked>;
 }
 
-function OnClaim({ event, id }: { event: "object" | "withdraw" | "report_mistake"; id: string }) {
+function OnClaim(props: {
+  event: "object" | "withdraw" | "report_mistake";
+  id: string;
+  /** The objection is to what an officer has entered, and not to what was refused. */
+  disowns?: boolean;
+}) {
+  const { event, id, disowns } = props;
   async function ask() {
     const claim = await one<Claim>(scheme().care, "claim", [id]);
     const above = (
@@ -90,7 +96,8 @@ function OnClaim({ event, id }: { event: "object" | "withdraw" | "report_mistake
         <Amounts decision={claim} />
       </Card>
     );
-    const form = { above, fixed: { id }, hidden: ["id"] };
+    const without = ["disowns", ...(disowns ? ["ground"] : [])];
+    const form = { above, fixed: { id, disowns }, hidden: ["id"], without };
     if (event !== "report_mistake") return { ...form, legalDate: claim.from };
     const next = (told: Told) =>
       told.end === "accepted" ? <p>{t("care.report.next")}</p> : tell(told);
@@ -100,7 +107,7 @@ function OnClaim({ event, id }: { event: "object" | "withdraw" | "report_mistake
     <Doing
       contract={scheme().care}
       event={event}
-      lead={`care.${event}.lead`}
+      lead={disowns ? "care.disown.lead" : `care.${event}.lead`}
       back={["claim", id]}
       ask={ask}
     />
@@ -108,6 +115,9 @@ function OnClaim({ event, id }: { event: "object" | "withdraw" | "report_mistake
 }
 
 export const Objection = ({ path: [id = ""] }: Screen) => <OnClaim event="object" id={id} />;
+export const Disowning = ({ path: [id = ""] }: Screen) => (
+  <OnClaim event="object" id={id} disowns />
+);
 export const Withdrawal = ({ path: [id = ""] }: Screen) => <OnClaim event="withdraw" id={id} />;
 export const Mistake = ({ path: [id = ""] }: Screen) => <OnClaim event="report_mistake" id={id} />;
 

@@ -4,6 +4,7 @@ import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import { partyName } from "../shell/names";
+import { actingFor } from "../shell/roles";
 import type { Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -12,7 +13,15 @@ import { taskRows } from "../view/tasks";
 import { period } from "./durations";
 import { asTimesheet, isClaimed, isPending, periodDue, type SheetRow } from "./engagement";
 import type { Span } from "./months";
-import { type Agreement, type Claim, lastDay, rowsIfDeclared, worthOf } from "./rows";
+import {
+  type Agreement,
+  type Claim,
+  lastDay,
+  rows,
+  rowsIfDeclared,
+  rowsWhere,
+  worthOf,
+} from "./rows";
 import { type Ranked, rankedSchemes } from "./standing";
 
 const isResident = ({ rank }: Ranked) => rank > 1;
@@ -69,11 +78,11 @@ async function toSend(of: Ranked): Promise<Task[]> {
     visit().ledger.rows<Agreement>(scheme.documents, "agreement", [], { where }),
   );
   const ids = agreements.map(({ id }) => id);
-  const [claims, rows] = await Promise.all([
+  const [claims, sheetRows] = await Promise.all([
     rowsOfAgreements<Claim>(of, "claim", ids),
     rowsOfAgreements<SheetRow>(of, "timesheet", ids),
   ]);
-  const sheets = rows.map(asTimesheet);
+  const sheets = sheetRows.map(asTimesheet);
   async function taskOf(terms: Agreement, span: Span, title: "returned" | "hours"): Promise<Task> {
     return {
       href: linkIn(of, "hours", terms.id, span.from),
@@ -146,6 +155,28 @@ async function decisions(of: Ranked): Promise<Task[]> {
   return Promise.all([...news, ...claims]);
 }
 
+/** Claims that an officer has entered for her. */
+async function entries(of: Ranked): Promise<Task[]> {
+  const { scheme, standing } = of;
+  if (!standing.takesPaper) return [];
+  // Most holders have none, and then need no look at their filings.
+  const hers = await rowsWhere(scheme.care, "paper", { holder: await actingFor(standing.today) });
+  type Filing = { id: string; day: string; caregiver: string };
+  const filings = hers.length > 0 ? await taskRows<Filing>(standing.schema, "entered") : [];
+  const all = filings.map(async ({ id, day, caregiver }) => {
+    const [claim] = await rows<Claim>(scheme.care, "claim", [id]);
+    if (claim === undefined || claim.status === "withdrawn") return [];
+    return {
+      href: linkIn(of, "claim", id),
+      title: t("care.news.entered", { period: period(claim.from, claim.before) }),
+      subject: await about(of, claim.holder, caregiver),
+      amount: format.amount(claim.claimed),
+      decided: day,
+    };
+  });
+  return (await Promise.all(all)).flat();
+}
+
 async function recoveries(of: Ranked): Promise<Task[]> {
   const schema = (await visit().schemas()).find(
     ({ contract }) => contract?.name === of.scheme.recovery,
@@ -164,5 +195,7 @@ async function recoveries(of: Ranked): Promise<Task[]> {
 
 export async function careTasks(): Promise<Promise<Task[]>[]> {
   const own = (await rankedSchemes()).filter(isResident);
-  return own.flatMap((of) => [toApprove, toSend, decisions, recoveries].map((tasks) => tasks(of)));
+  return own.flatMap((of) =>
+    [toApprove, toSend, decisions, entries, recoveries].map((tasks) => tasks(of)),
+  );
 }

@@ -16,7 +16,13 @@ import type { Entry } from "./rows";
 type Work = { hours: string; care: string; others?: Record<string, string> };
 
 /** `days` has the ticked ones, each with what differs from the usual. */
-export type Typed = Work & { days: Record<string, Partial<Work>>; received?: string };
+export type Typed = Work & {
+  days: Record<string, Partial<Work>>;
+  /** From the caregiver. */
+  received?: string;
+  /** By the office, of a paper claim. */
+  arrived?: string;
+};
 
 function commonest(texts: string[]): string {
   const count = (text: string) => texts.filter((other) => other === text).length;

@@ -1,4 +1,4 @@
-/** Entering a month: a caregiver hands it over, and a holder or representative files it. */
+/** Entering a month: a caregiver hands it over; a holder, representative or officer files it. */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
@@ -7,7 +7,7 @@ import { useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Facts, Notice, Page } from "../shell/layout";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { choiceOf, labelOf } from "../values/labels";
 import { ClaimSigning } from "./approval";
 import { Month } from "./calendar";
@@ -26,6 +26,8 @@ interface Props {
   today: string;
   /** She hands the hours over instead of filing them. */
   isCaregiver: boolean;
+  /** She is an officer, and enters a claim that came on paper. */
+  isPaper: boolean;
 }
 
 interface StepsProps extends Props {
@@ -36,11 +38,14 @@ interface StepsProps extends Props {
   setLines(lines?: Entry[]): void;
 }
 
-function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: StepsProps) {
+function Steps(props: StepsProps) {
+  const { of, today, isCaregiver, isPaper, span, earlier, lines, setLines } = props;
   const draft = useDraft<Typed>(["hours", scheme().care, of.terms.id, span.from]);
   const typed = { ...typedOf(earlier), ...draft.edits };
   const sheet = of.sheets.find(({ from }) => from === span.from);
-  const received = sheet?.handed_over ?? typed.received ?? today;
+  const arrived = isPaper ? (typed.arrived ?? today) : undefined;
+  const received = sheet?.handed_over ?? typed.received ?? arrived ?? today;
+  const label = (name: string) => labelOf({ contract: scheme().care, event: "submit" }, name);
   if (lines === undefined) {
     return (
       <>
@@ -50,12 +55,22 @@ function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: Steps
           </Notice>
         )}
         <HoursForm {...{ of, span, typed, draft }} onEntries={setLines}>
-          {!isCaregiver && !sheet && (
+          {arrived !== undefined && (
             <Field
               type="date"
               required
               max={today}
-              label={labelOf({ contract: scheme().care, event: "submit" }, "handed_over")}
+              label={label("received")}
+              value={arrived}
+              onValue={(day) => draft.edit({ arrived: day })}
+            />
+          )}
+          {!isCaregiver && !sheet && (
+            <Field
+              type="date"
+              required
+              max={arrived ?? today}
+              label={label("handed_over")}
               value={received}
               onValue={(day) => draft.edit({ received: day })}
             />
@@ -81,6 +96,7 @@ function Steps({ of, today, isCaregiver, span, earlier, lines, setLines }: Steps
         <ClaimSigning
           {...common}
           of={of}
+          received={arrived}
           sheet={{ ...span, handed_over: received, lines, revision: sheet?.revision }}
         />
       )}
@@ -109,7 +125,7 @@ function Months(props: Props & { from: string | undefined }) {
   }
   function choose(day: string): void {
     // The address keeps the month for a reload, without moving the focus as a navigation would.
-    history.replaceState(null, "", href("care", "hours", terms.id, day));
+    history.replaceState(null, "", href("care", props.isPaper ? "paper" : "hours", terms.id, day));
     setFrom(day);
   }
   const options = open.map((it) => [it.from, period(it.from, it.before)] as const);
@@ -140,6 +156,7 @@ export function Hours({ standing, path: [id = "", from] }: Screen) {
               from={from}
               today={standing.today}
               isCaregiver={standing.takesHours && of.terms.caregiver === visit().party}
+              isPaper={false}
             />
             {of.budgets.length > 0 && (
               <p>
@@ -152,6 +169,28 @@ export function Hours({ standing, path: [id = "", from] }: Screen) {
       <div class="buttons">
         <BackLink href={href("care")} />
       </div>
+    </Page>
+  );
+}
+
+export function PaperClaim({ standing, path: [id = "", from] }: Screen) {
+  async function ask() {
+    if (!standing.takesPaper) throw new UserError(t("care.upgrade"));
+    if (!standing.officerOf) throw new UserError(t("care.officers_only"));
+    return engagementOf(id, standing);
+  }
+  return (
+    <Page title={t("care.entry")} lead={t("care.entry.lead")}>
+      <Asked ask={ask}>
+        {(of) => (
+          <>
+            <Months of={of} from={from} today={standing.today} isCaregiver={false} isPaper />
+            <div class="buttons">
+              <BackLink href={href("care", "client", of.terms.holder)} />
+            </div>
+          </>
+        )}
+      </Asked>
     </Page>
   );
 }

@@ -7,13 +7,14 @@ import { Choice } from "../shell/controls";
 import { Nowhere, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { Agree, Register } from "./agreements";
+import { Agree, Register, Reword } from "./agreements";
 import { Approval, SendBack } from "./approval";
+import { Client } from "./client";
 import { rememberScheme, scheme } from "./contracts";
 import { ConfirmCorrection, Correct, Decline, Drop } from "./correcting";
 import { Confirm, Excuse, Propose, Waiting } from "./deciding";
-import { Again, AnyPeriod, Mistake, Objection, Refund, Withdrawal } from "./filing";
-import { Hours } from "./hours";
+import { Again, AnyPeriod, Disowning, Mistake, Objection, Refund, Withdrawal } from "./filing";
+import { Hours, PaperClaim } from "./hours";
 import { Letter } from "./letter";
 import { End, Give, Mandates } from "./mandates";
 import { Overview } from "./overview";
@@ -48,6 +49,10 @@ const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
   ["recover", Recover],
   ["refund", Refund],
   ["agree", Agree],
+  ["reword", Reword],
+  ["client", Client],
+  ["paper", PaperClaim],
+  ["disown", Disowning],
 ]);
 
 /** Staff work in the case view. */

@@ -27,8 +27,17 @@ import {
   StatusBadge,
 } from "./parts";
 import { Progress, paymentsOf } from "./payments";
-import type { Budget, Claim, Line, Reason, Standing } from "./rows";
-import { follows, fundsOf, isDecided, isOpen, lastDay, rows, rowsIfDeclared } from "./rows";
+import type { Budget, Claim, Line, PaperEntry, Reason, Standing } from "./rows";
+import {
+  claimsOf,
+  follows,
+  fundsOf,
+  isDecided,
+  isOpen,
+  lastDay,
+  rows,
+  rowsIfDeclared,
+} from "./rows";
 
 export interface Case {
   claim: Claim;
@@ -42,18 +51,20 @@ export interface Case {
 }
 
 export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined> {
-  const [[claim], reasons, lines, [filing], [objection], [note], history] = await Promise.all([
-    rows<Claim>(scheme().care, "claim", [id], by),
-    rows<Reason>(scheme().care, "reason", [id], by),
-    rows<Line>(scheme().care, "line", [id], by),
-    rowsIfDeclared<{ caregiver: string; day: string }>(scheme().care, "filing", [id], by),
-    rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id], by),
-    rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id], by),
-    historyOf(id, by),
-  ]);
+  const [[claim], reasons, lines, [filing], [objection], [note], [paper], history] =
+    await Promise.all([
+      rows<Claim>(scheme().care, "claim", [id], by),
+      rows<Reason>(scheme().care, "reason", [id], by),
+      rows<Line>(scheme().care, "line", [id], by),
+      rowsIfDeclared<{ caregiver: string; day: string }>(scheme().care, "filing", [id], by),
+      rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id], by),
+      rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id], by),
+      rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id], by),
+      historyOf(id, by),
+    ]);
   if (claim === undefined) return undefined;
   return {
-    claim: { ...claim, caregiver: filing?.caregiver, filed: filing?.day },
+    claim: { ...claim, caregiver: filing?.caregiver, filed: filing?.day, paper },
     ...{ reasons, lines, history },
     ground: objection?.ground,
     note: note?.reason,
@@ -97,6 +108,29 @@ function Days({ claim, lines }: Case) {
   );
 }
 
+/** Who has filed the claim. */
+function Origin({ claim }: Case) {
+  const { paper, filed = claim.decided } = claim;
+  const values = { period: period(claim.from, claim.before), actor: useNameOf()(claim.actor) };
+  if (paper === undefined) return <p>{t("care.letter.about", values)}</p>;
+  const days = { day: format.day(filed), received: format.day(paper.received) };
+  return (
+    <p>
+      {t("care.letter.entered", { ...values, ...days })} {paper.estate && t("care.entry.estate")}
+    </p>
+  );
+}
+
+/** An objection to the office's entry has other outcomes than one to a refusal. */
+function sentenceOf({ status, decided, paper }: Claim, isCorrected: boolean): string {
+  const day = format.day(decided);
+  if (paper?.disowned && (status === "objected" || status === "revised")) {
+    return t(`care.said.${status}.entry`, { day, amount: format.amount(paper.disowned) });
+  }
+  if (paper && status === "held") return t("care.said.held.entry");
+  return t(`care.said.${isCorrected ? "corrected" : status}`, { day });
+}
+
 /** What was decided and why; `cure`: for the one who can do something about it. */
 export function Decided(props: Case & { cure?: boolean }) {
   const { claim, reasons, lines, ground, history } = props;
@@ -104,7 +138,6 @@ export function Decided(props: Case & { cure?: boolean }) {
   const byLine =
     reasons.length === 0 && claim.status !== "approved" && claim.caregiver === visit().party;
   const isFirst = !["objected", "upheld", "revised"].includes(claim.status);
-  const day = format.day(claim.decided);
   const isCorrected =
     isFirst && isDecided(claim) && history.corrections.at(-1)?.day === claim.decided;
   const isProposed = isOpen(claim) && claim.first !== undefined;
@@ -117,14 +150,9 @@ export function Decided(props: Case & { cure?: boolean }) {
       <p>
         <StatusBadge status={claim.status} />
       </p>
-      <p>
-        {t("care.letter.about", {
-          period: period(claim.from, claim.before),
-          actor: nameOf(claim.actor),
-        })}
-      </p>
+      <Origin {...props} />
       <h2>{t("care.letter.what")}</h2>
-      <p>{t(`care.said.${isCorrected ? "corrected" : claim.status}`, { day })}</p>
+      <p>{sentenceOf(claim, isCorrected)}</p>
       <Amounts decision={claim} />
       {claim.by.length > 0 && (
         <p>{t("care.letter.by", { officers: format.list(claim.by.map(nameOf)) })}</p>
@@ -140,7 +168,12 @@ export function Decided(props: Case & { cure?: boolean }) {
       {(reasons.length > 0 || byLine) && (
         <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>
       )}
-      <Reasons decision={claim} reasons={reasons} cure={props.cure && isFirst}>
+      <Reasons
+        decision={claim}
+        reasons={reasons}
+        cure={props.cure && isFirst}
+        isPaper={!!claim.paper}
+      >
         {isFirst && note}
       </Reasons>
       {byLine && <LineReasons {...props} />}
@@ -175,21 +208,36 @@ function Again({ id, until, standing }: { id: string; until: string; standing: S
   );
 }
 
+const isWithdrawable = ({ status, paid, own }: Claim) =>
+  status === "held" && paid.add(own).count === 0n;
+
+function WithdrawLink({ id }: { id: string }) {
+  return (
+    <Go to={["withdraw", id]} text={titleOf({ contract: scheme().care, event: "withdraw" })} />
+  );
+}
+
 function Remedies(props: Case & { standing: Standing; handedOver?: string; later?: Claim }) {
   const { standing, claim, later, history } = props;
   const { id, status } = claim;
   if (later) return <Go to={["claim", later.id]} text={t("care.can.later")} />;
   const mayObject = status === "approved_cut" || status === "rejected";
+  const mayDisown = !!claim.paper && (status === "approved" || status === "approved_cut");
+  const mayStop = !!claim.paper && isWithdrawable(claim);
   const mayAgain = status === "rejected" || status === "withdrawn";
   const mayReport = standing.corrects && isDecided(claim) && history.reports[0]?.state !== "open";
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
   const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
   return (
     <>
-      {(status === "approved" || isOpen(claim)) && <p>{t("care.can.nothing")}</p>}
+      {(status === "approved" || isOpen(claim)) && !mayDisown && !mayStop && (
+        <p>{t("care.can.nothing")}</p>
+      )}
+      {mayStop && <p>{t("care.can.stop")}</p>}
+      {mayDisown && <p>{t("care.can.disown")}</p>}
       {(status === "upheld" || status === "revised") && <p>{t("care.can.court")}</p>}
       {mayAgain && <Again id={id} until={again} standing={standing} />}
-      {mayObject && (
+      {(mayObject || mayDisown) && (
         <Deadline to="object" until={until} contract={scheme().care} standing={standing} />
       )}
       {mayReport && <p>{t("care.can.report")}</p>}
@@ -198,12 +246,8 @@ function Remedies(props: Case & { standing: Standing; handedOver?: string; later
         {mayObject && (
           <Go to={["object", id]} text={titleOf({ contract: scheme().care, event: "object" })} />
         )}
-        {status === "held" && claim.paid.add(claim.own).count === 0n && (
-          <Go
-            to={["withdraw", id]}
-            text={titleOf({ contract: scheme().care, event: "withdraw" })}
-          />
-        )}
+        {mayDisown && <Go to={["disown", id]} text={t("care.disown")} />}
+        {isWithdrawable(claim) && <WithdrawLink id={id} />}
       </div>
     </>
   );
@@ -223,16 +267,19 @@ async function budgetFacts(id: string): Promise<() => [string, string][]> {
 }
 
 async function letterOf(standing: Standing, id: string) {
-  const [found, claims, held, payments] = await Promise.all([
+  const [found, held, payments] = await Promise.all([
     caseOf(id),
-    rows<Claim>(scheme().care, "claim"),
     mandatesHeld(standing.today),
     paymentsOf([{ id }]),
   ]);
   if (found === undefined) throw new UserError(t("care.unknown"));
   const { claim } = found;
-  const sheet = (await timesheetsOf(claim.agreement)).find((it) => it.claim === id);
-  const budget = await budgetFacts(claim.budget);
+  const [claims, sheets, budget] = await Promise.all([
+    claimsOf(claim.agreement),
+    timesheetsOf(claim.agreement),
+    budgetFacts(claim.budget),
+  ]);
+  const sheet = sheets.find((it) => it.claim === id);
   const later = claims.findLast((other) => follows(other.id, id));
   const mayAct = mayActFor(claim.holder ?? claim.actor, held);
   return () => (
@@ -252,6 +299,11 @@ async function letterOf(standing: Standing, id: string) {
             to={["correct", id]}
             text={titleOf({ contract: scheme().care, event: "correct_claim" })}
           />
+        </div>
+      )}
+      {standing.officerOf && !mayAct && claim.paper && isWithdrawable(claim) && (
+        <div class="buttons">
+          <WithdrawLink id={id} />
         </div>
       )}
       <p>{t("care.letter.ask")}</p>

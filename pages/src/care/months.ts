@@ -55,6 +55,14 @@ export function sharesOf<B extends Span>(budgets: B[], entries: Entry[]) {
   }));
 }
 
+/** Whether all its days were paid before their budgets came to this ledger. */
+export function isPaidBefore(budgets: Budget[], span: Span): boolean {
+  const paidUntil = ({ from, opening }: Budget) =>
+    opening ? addDays(opening.paid_through, 1) : from;
+  const its = budgets.filter((budget) => overlap(budget, span));
+  return its.length > 0 && its.every((it) => paidUntil(it) >= earliest(it.before, span.before));
+}
+
 /** Each day takes the hours of a multiple of four weeks earlier, so weekdays stay the same. */
 export function copyEntries(entries: Entry[], source: Span, target: Span): Entry[] {
   return daysOf(target).flatMap((day) => {
@@ -65,18 +73,27 @@ export function copyEntries(entries: Entry[], source: Span, target: Span): Entry
   });
 }
 
-/** Assumes that each agreement keeps its average daily cost. Undefined before the first claim. */
+/**
+ * Assumes that each agreement keeps its average daily cost; before the first claim, that the budget
+ * keeps that of its opening amount. Undefined without either.
+ */
 export function forecast(budget: Budget, left: bigint, claims: Claim[], agreements: Agreement[]) {
+  const { opening } = budget;
+  const start = opening ? addDays(opening.paid_through, 1) : budget.from;
   const paces = agreements.flatMap(({ id, until }) => {
     const its = claims.filter((claim) => claim.agreement === id && isAlive(claim));
     if (its.length === 0) return [];
     const before = latest(...its.map((claim) => claim.before));
     const claimed = earliest(...its.map((claim) => claim.from));
     // The first month may have begun under the previous budget.
-    const from = budget.from < before ? latest(budget.from, claimed) : claimed;
+    const from = start < before ? latest(start, claimed) : claimed;
     const cost = its.reduce((all, claim) => all + claim.paid.add(waiting(claim)).count, 0n);
     return [{ from: before, until, daily: Number(cost) / lengthOf({ from, before }) }];
   });
+  if (paces.length === 0 && opening && budget.from < start) {
+    const daily = Number(opening.amount.count) / lengthOf({ from: budget.from, before: start });
+    paces.push({ from: start, until: undefined, daily });
+  }
   if (paces.length === 0) return undefined;
   const from = earliest(...paces.map((pace) => pace.from));
   const before = earliest(budget.before, addDays(from, FORECAST_DAYS_MAX));

@@ -131,8 +131,20 @@ export function Amounts({ decision }: { decision: Decision }) {
   );
 }
 
+export const PAID_BEFORE = "R05 days of this period were paid before the budget came here";
+
+/** The general explanation of their code would mislead. */
+const SELF_EXPLAINING = [
+  PAID_BEFORE,
+  "R01 received before it was handed over, or on a day to come",
+  "R15 not an officer of this budget's funder",
+  "EXCLUDED_PERSON an officer of another funder",
+  "EXCLUDED_PERSON has entered this claim",
+];
+
 /** R01 to R22, and the few refusals that the contract names by a word. */
 export function codeOf(text: string): string | undefined {
+  if (SELF_EXPLAINING.includes(text)) return undefined;
   const [code] = text.split(" ");
   return contractLabel(scheme().care, `code.${code}`) ? code : undefined;
 }
@@ -159,9 +171,14 @@ export function Reasons(props: {
   decision: Decision;
   reasons: Reason[];
   cure?: boolean;
+  /** An officer has entered the claim, which is what R21 then means. */
+  isPaper?: boolean;
   children?: ComponentChildren;
 }) {
-  const { decision, reasons, cure } = props;
+  const { decision, cure } = props;
+  const reasons = props.reasons.map((one) =>
+    props.isPaper && one.code === "R21" ? { ...one, code: "PAPER" } : one,
+  );
   // The contract books what officers refuse under the code that held it, which is not their reason.
   const refused = sum(reasons.filter(({ hold }) => hold).map(({ amount }) => amount));
   const isReviewed = !isOpen(decision) || refused.count > 0n;
@@ -214,7 +231,12 @@ export function tell(told: Told): ComponentChildren {
   if (row === undefined) return undefined;
   const euros = (text: unknown) => new Amount(`${text}`);
   if (told.action === "propose") {
-    return <p>{t("care.proposed.pay", { amount: format.amount(euros(row.pay)) })}</p>;
+    const pay = euros(row.pay);
+    const [word, amount] =
+      pay.count < 0n
+        ? (["care.proposed.excess", pay.negate()] as const)
+        : (["care.proposed.pay", pay] as const);
+    return <p>{t(word, { amount: format.amount(amount) })}</p>;
   }
   const decision: Decision = {
     status: row.status as Status,
@@ -228,17 +250,27 @@ export function tell(told: Told): ComponentChildren {
     amount: euros(amount),
     hold: hold === true,
   }));
+  const [entry] = told.action === "submit" ? written(told, "paper") : [];
   return (
     <>
       <p>
         <StatusBadge status={decision.status} />
       </p>
+      {entry?.row.estate === true && <p>{t("care.entry.estate")}</p>}
       <Amounts decision={decision} />
       <Reasons
         decision={decision}
         reasons={reasons}
         cure={told.action === "submit" && decision.status === "rejected"}
+        isPaper={entry !== undefined}
       />
+      {entry && decision.status === "held" && (
+        <p>
+          {row.pay === undefined
+            ? t("care.entry.review")
+            : t("care.entry.next", { amount: format.amount(euros(row.pay)) })}
+        </p>
+      )}
       {!told.dry && told.action !== "confirm" && (
         <p>
           <a href={href("care", "claim", `${keys[0]}`)}>{t("care.read")}</a>

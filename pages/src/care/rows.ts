@@ -1,5 +1,5 @@
 /** The contracts of care, their rows, and who the visitor is to them. */
-import { Amount, type Key, Ledger, OthersData, Refused } from "concordat";
+import { Amount, type Key, Ledger, OthersData, Refused, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { Query } from "concordat/proto/query";
 import { gather } from "../shell/load";
@@ -45,6 +45,8 @@ export interface Claim extends Decision {
   caregiver?: string;
   /** Not in the row: the day of its filing. */
   filed?: string;
+  /** Not in the row. */
+  paper?: PaperEntry | undefined;
   decided: string;
   by: string[];
   first?: string;
@@ -68,6 +70,21 @@ export interface Line {
   rate: Amount;
   state: "free" | "held" | "refused";
   code?: string;
+  /** The codes despite which its paid minutes count. */
+  despite?: string[];
+  /** The most minutes that officers have allowed of a day that had too many. */
+  reviewed?: bigint;
+}
+
+/** Of a claim that an officer has entered for the holder. */
+export interface PaperEntry {
+  id: string;
+  by: string;
+  received: string;
+  /** The holder had died. */
+  estate: boolean;
+  /** She objects to the entry: what is in doubt, and after the review what was paid too much. */
+  disowned?: Amount;
 }
 
 /** A day of care, as it is handed over and filed. */
@@ -100,6 +117,8 @@ export interface Budget {
   from: string;
   before: string;
   hours: "cut" | "hold";
+  /** Not in the row: what it paid before this ledger kept it. */
+  opening?: { amount: Amount; paid_through: string } | undefined;
 }
 
 export interface Award {
@@ -107,6 +126,7 @@ export interface Award {
   holder: string;
   funder: string;
   amount: Amount;
+  role?: "office" | "city";
 }
 
 export interface Agreement {
@@ -151,6 +171,11 @@ export function rows<T>(contract: string, table: string, keys: Key[] = [], by = 
   return gather(by.rows<T>(contract, table, keys));
 }
 
+/** The node filters them, so that an officer's read does not enter every client's access log. */
+export function rowsWhere<T>(contract: string, table: string, where: RowsOptions["where"]) {
+  return gather(visit().ledger.rows<T>(contract, table, [], { where }));
+}
+
 /** Whether today's version of the contract has this table. */
 export async function declares(contract: string, table: string): Promise<boolean> {
   const schema = (await visit().schemas()).find((it) => it.contract?.name === contract);
@@ -182,6 +207,32 @@ export async function isFiltered(
   const asked = { contract, place, keys: [key] };
   return (await visit().ledger.call(Query.method.rows, asked)).sifted;
 }
+
+/**
+ * Whether no read policy opens the claims to an officer. Once a funder works alone, the policy
+ * opens only a part of them to each.
+ */
+export async function readsByGrant(care: string): Promise<boolean> {
+  if (!(await isFiltered("claim", "-", care))) return false;
+  const schema = (await visit().schemas()).find((it) => it.contract?.name === care);
+  const register = schema?.tables.find(({ name }) => name === "funder_count")?.owner;
+  const [count] = register ? await rows<{ funders: bigint }>(register, "funder_count") : [];
+  return !count?.funders;
+}
+
+export async function withOpening<B extends Budget>(budget: B): Promise<B> {
+  type Opening = NonNullable<Budget["opening"]>;
+  const [opening] = await rowsIfDeclared<Opening>(scheme().care, "opening", [budget.id]);
+  return { ...budget, opening };
+}
+
+export async function budgetsOf(holder: string): Promise<Budget[]> {
+  const budgets = await rowsWhere<Budget>(scheme().care, "budget", { holder });
+  return Promise.all(budgets.map(withOpening));
+}
+
+export const claimsOf = (agreement: string) =>
+  rowsWhere<Claim>(scheme().care, "claim", { agreement });
 
 export async function one<T>(contract: string, table: string, keys: Key[], by?: Ledger) {
   const [row] = await rows<T>(contract, table, keys, by);
@@ -257,7 +308,9 @@ export interface Standing {
   officerOf?: string;
   /** She is an officer, but no read policy opens the claims to her. */
   needsGrant: boolean;
-  /** She is the payer, the office or the city. */
+  /** Her colleagues confirm what she proposes, and not the officers of the other institution. */
+  worksAlone: boolean;
+  /** She is the payer or a funder. */
   isInstitution: boolean;
   payer: string;
   /** The contract's version has timesheets. */
@@ -266,6 +319,8 @@ export interface Standing {
   corrects: boolean;
   /** It accepts days of up to 24 hours, with several kinds of care. */
   takesWholeDays: boolean;
+  /** It has paper claims and recalculation. */
+  takesPaper: boolean;
 }
 
 /**
@@ -282,7 +337,7 @@ export function lastDay({ schema }: Standing, term: string, from: string, law: s
 /** An officer reads claims by the read policy, or else by a grant, in a session of its own. */
 export async function asReviewer<T>(read: (ledger: Ledger) => Promise<T>): Promise<T> {
   const { party, signer, ledger: own } = visit();
-  if (!(await isFiltered("claim", "-"))) return read(own);
+  if (!(await readsByGrant(scheme().care))) return read(own);
   const ledger = await Ledger.open({ ...site().profile, auditor: party }, { signer });
   try {
     return await read(ledger);

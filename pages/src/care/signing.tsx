@@ -20,8 +20,8 @@ import { t } from "../shell/words";
 import { scheme } from "./contracts";
 import { ReportLink } from "./corrected";
 import { overlap } from "./months";
-import { Asked, Go, TONES, tell } from "./parts";
-import { type Claim, declares, isAlive, isDecided, rows, type Status } from "./rows";
+import { Asked, Go, PAID_BEFORE, TONES, tell } from "./parts";
+import { type Claim, claimsOf, declares, isAlive, isDecided, type Status } from "./rows";
 
 /** One event of the request. A month that two budgets pay has two, named after them. */
 interface Part {
@@ -39,6 +39,9 @@ interface Props {
   /** Further buttons. */
   children?: ComponentChildren;
 }
+
+/** Which texts apply: an officer who enters a paper claim approves nothing. */
+const kindOf = ({ event, parts }: Props) => (parts[0]?.args.received ? "paper" : event);
 
 /** The ledger accepts a claim of which it pays nothing, as a decision that is open to objection. */
 function toneOf(told: Told): Tone {
@@ -68,15 +71,13 @@ function MayReport({ id }: { id: string }) {
 }
 
 const isRepeat = ({ action, end, text }: Told) =>
-  action === "submit" && end === "rejected" && /^(REPLAY|R05) /.test(text);
+  action === "submit" && end === "rejected" && /^(REPLAY|R05) /.test(text) && text !== PAID_BEFORE;
 
 /** Since this page was loaded, another tab or person has filed these hours, or taken their number. */
 function Repeat({ told: { args, dry } }: { told: Told }) {
   const span = { from: `${args.since}`, before: `${args.before}` };
   const ask = async () =>
-    (await rows<Claim>(scheme().care, "claim")).filter(
-      (it) => it.agreement === args.agreement_id && isAlive(it) && overlap(it, span),
-    );
+    (await claimsOf(`${args.agreement_id}`)).filter((it) => isAlive(it) && overlap(it, span));
   return (
     <Asked ask={ask}>
       {(claims) => (
@@ -102,7 +103,9 @@ function Filed({ told }: { told: Told }) {
   return (
     <>
       {tell(told) ?? (told.text && <p>{phraseOf(scheme().care, told.text)}</p>)}
-      {status && isDecided({ status }) && <MayReport id={`${claim?.keys[0]}`} />}
+      {status && isDecided({ status }) && !told.args.received && (
+        <MayReport id={`${claim?.keys[0]}`} />
+      )}
     </>
   );
 }
@@ -145,13 +148,14 @@ function Result({ all, parts, heading }: { all: Told[]; parts: Part[]; heading: 
   );
 }
 
-function Outcome({ done, event, parts }: Props & { done: Done }) {
+function Outcome(props: Props & { done: Done }) {
+  const { done, parts } = props;
   const { ledger } = visit();
   const more = useLoad(
     () => Promise.all(done.outcomes.map((it) => ledger.explain(it.position))),
     [],
   );
-  const heading = t(done.accepted ? `care.done.${event}` : "forms.rejected");
+  const heading = t(done.accepted ? `care.done.${kindOf(props)}` : "forms.rejected");
   const all = done.outcomes.map((outcome, index) =>
     toldOf(outcome, parts[index]?.args ?? {}, false, more.value?.[index]),
   );
@@ -186,7 +190,8 @@ export function Signing(props: Props) {
       {props.children}
     </>
   );
-  const label = t(`care.sign.${event}`);
+  const label = t(`care.sign.${kindOf(props)}`);
+  const forecast = t(kindOf(props) === "paper" ? "care.forecast.paper" : "care.forecast");
   return (
     <>
       <Loaded load={tried} waiting={t("forms.trying")}>
@@ -204,9 +209,7 @@ export function Signing(props: Props) {
             </>
           ) : (
             <>
-              {event === "submit" && (
-                <Result all={each} parts={parts} heading={t("care.forecast")} />
-              )}
+              {event === "submit" && <Result all={each} parts={parts} heading={forecast} />}
               <Confirm of={confirmation} label={label}>
                 {others(false)}
               </Confirm>

@@ -6,7 +6,8 @@ import { gather } from "../shell/load";
 import { loadPauses } from "../shell/pauses";
 import { type Visit, visit } from "../shell/visit";
 import { SCHEMES, type Scheme, schemesOf } from "./contracts";
-import { isFiltered, rows, type Standing } from "./rows";
+import { funderRow, worksAlone } from "./funders";
+import { readsByGrant, rows, type Standing } from "./rows";
 
 async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
   const { party, ledger } = visitor;
@@ -15,10 +16,11 @@ async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
   const signs = (contract: string, event: string) =>
     !!of(contract)?.events.some((it) => it.name === event && it.signers?.parties.includes(party));
   const schema = of(scheme.care) as SchemaReply;
-  const [today, pauses, [officer]] = await Promise.all([
+  const [today, pauses, [officer], funder] = await Promise.all([
     ledgerToday(),
     loadPauses(),
     rows<{ of: string; until: string }>(scheme.office, "officer", [party], ledger),
+    funderRow(scheme, party),
   ]);
   const officerOf = officer && officer.until >= today ? officer.of : undefined;
   return {
@@ -26,12 +28,14 @@ async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
     extended: [scheme.care, scheme.recovery].filter((name) => pauses.has(name)),
     schema,
     officerOf,
-    needsGrant: officerOf !== undefined && (await isFiltered("claim", "-", scheme.care)),
-    isInstitution: signs(scheme.care, "pay_in") || signs(scheme.office, "set_cap"),
+    needsGrant: officerOf !== undefined && (await readsByGrant(scheme.care)),
+    worksAlone: officerOf !== undefined && (await worksAlone(scheme, schema, officerOf)),
+    isInstitution: signs(scheme.care, "pay_in") || signs(scheme.office, "set_cap") || !!funder,
     payer: schema.events.find(({ name }) => name === "pay_in")?.signers?.parties[0] ?? "",
     takesHours: schema.events.some(({ name }) => name === "hand_over"),
     corrects: schema.events.some(({ name }) => name === "correct_claim"),
     takesWholeDays: schema.terms.some(({ name }) => name === "daily_minutes"),
+    takesPaper: schema.tables.some(({ name }) => name === "paper"),
   };
 }
 

@@ -17,6 +17,13 @@ test("hours that officers have removed do not come back", () => {
   assert.deepEqual(start(REVIEWED, [line("a", 180n, 60n, "R11")], false), [["a 60"], []]);
 });
 
+test("a day with a marked limit keeps its hours, and a marked exception is kept", () => {
+  const limited = { ...line("a", 180n, 60n, "R12"), reviewed: 60n };
+  const allowed = { ...line("b", 180n, 180n), despite: ["R07"] };
+  const afterDeath = { ...line("c", 180n, 180n), despite: ["R19"] };
+  assert.deepEqual(start(REVIEWED, [limited, allowed, afterDeath]), [["a 180", "b 180", "c 180"], ["b 180"]]);
+});
+
 test("what the rules have cut is judged again, and an objection's exception is kept", () => {
   const lines = [line("a", 180n, 0n, "R09"), line("b", 270n, 180n, "R11")];
   const days = ["a 180", "b 270"];

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Amount } from "concordat";
 import { SCHEMES } from "pages/care/contracts";
 import { cache } from "pages/shell/cache";
-import { copyEntries, forecast, nextMonth, overlap, periodsOf, sharesOf } from "pages/care/months";
+import { copyEntries, forecast, isPaidBefore, nextMonth, overlap, periodsOf, sharesOf } from "pages/care/months";
 import { addMonths, daysOf, ranges } from "pages/community/calendar";
 
 const JANUARY = { from: "2024-01-01", before: "2024-02-01" };
@@ -51,6 +51,14 @@ test("a budget runs out on the first day that it cannot pay", () => {
   assert.deepEqual(forecast(budget, 10_000n, claims, [{ id: "a" }]), { runsOut: "2024-02-11" });
   assert.deepEqual(forecast(budget, 10_000n, claims, [{ id: "a", until: "2024-02-10" }]), {});
   assert.equal(forecast(budget, 10_000n, claims, [{ id: "b" }]), undefined);
+});
+
+test("what a budget spent before it came here sets the first pace, and closes those months", () => {
+  const opening = { amount: new Amount("310.00 EUR"), paid_through: "2024-01-31" };
+  const budget = { from: "2024-01-01", before: "2025-01-01", opening };
+  assert.deepEqual(forecast(budget, 10_000n, [], [{ id: "a" }]), { runsOut: "2024-02-11" });
+  assert.deepEqual([JANUARY, FEBRUARY].map((span) => isPaidBefore([budget], span)), [true, false]);
+  assert.equal(isPaidBefore([budget, { ...budget, opening: undefined }], JANUARY), false);
 });
 
 test("consecutive days are joined", () => {
