@@ -1,0 +1,258 @@
+// The desk of a funder that works alone, under strict reads, each role with its own sign-in: paper
+// claims, an objection to one, and a recalculation.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { expect } from "./expect.mjs";
+import { step } from "./journey.mjs";
+import { play } from "./stage.mjs";
+
+const [CARE, MANDATES, DOCUMENTS, REGISTERS] = ["pgb", "mandates", "agreements", "registers"].map((name) => `regio.${name}`);
+const [OFFICE, CITY, COURT, PAYER, AUDITOR, NORTH] = ["office", "city", "court", "payer", "auditor", "north"].map((name) => `regio.${name}`);
+const OFFICERS = { "north.o1": "Femke Smit", "north.o2": "Joost Mulder", "north.o3": "Iris Kok", "north.o4": "Wim Bos" };
+const CITY_OFFICER = "city.o1";
+const [ANNA, PIET, SON, ELS] = ["north.c1", "north.c2", "north.r1", "north.z1"];
+const PEOPLE = { [ANNA]: "Anna de Wit", [PIET]: "Piet Visser", [SON]: "Tom de Wit", [ELS]: "Els Bakker" };
+const INSTITUTIONS = { [OFFICE]: "Zorgkantoor", [CITY]: "Gemeente Dam", [PAYER]: "Betaalkantoor", [NORTH]: "Gemeente Noord" };
+const ZONE = "Europe/Amsterdam";
+const VIEWPORT = { width: 1440, height: 900 };
+
+const today = () => new Intl.DateTimeFormat("sv", { timeZone: ZONE }).format(new Date());
+const TODAY = today();
+const [YEAR, MONTH] = TODAY.split("-").map(Number);
+const dayOf = (offset, no = 1) => new Date(Date.UTC(YEAR, MONTH - 1 + offset, no)).toISOString().slice(0, 10);
+const LOCALES = { en: "en-GB" };
+const written = (page, iso, style) => new Date(iso).toLocaleDateString(LOCALES[page.lang] ?? page.lang, { timeZone: "UTC", ...style });
+const euros = (page, value) => new Intl.NumberFormat(page.lang, { style: "currency", currency: "EUR" }).format(value);
+
+let stage;
+let ledger;
+
+const open = (party, lang, at = `#/cases/${CARE}`) => stage.signIn(party, { lang, at, zone: ZONE, viewport: VIEWPORT });
+const submit = (signers, contract, event, args) => {
+  const [as, ...others] = [signers].flat();
+  return ledger.submit(contract, event, args, { as, signers: others });
+};
+const owed = async () => `${await ledger.balance(CARE, "payable", ELS)}`;
+const rowWith = (page, ...texts) => texts.reduce((rows, hasText) => rows.filter({ hasText }), page.locator("tbody tr"));
+const linkIn = (page, row, key) => row.getByRole("link", { name: page.t(key) }).first();
+
+/** Also waits until names have replaced the parties. */
+async function look(page, name) {
+  await page.waitForFunction(() => !document.querySelector(".waiting") && !/north\.[corz]\d/.test(document.querySelector("main").innerText));
+  await step(stage, page, `desk-${name}`);
+}
+
+async function sign(page) {
+  await page.sees("forms.would_pass");
+  await page.press("confirm");
+  await page.sees("forms.accepted");
+}
+
+async function workList(page) {
+  await page.go("#/");
+  await page.go(`#/cases/${CARE}`);
+}
+
+async function deploy() {
+  const roles = { office: OFFICE, city: CITY };
+  const uses = { "registry.mandates": MANDATES, "care.office": REGISTERS };
+  const contracts = {
+    mandates: { name: MANDATES, parties: { council: CITY, court: COURT } },
+    "care-office": { name: REGISTERS, exact_reads: true, parties: { ...roles, auditor: AUDITOR }, uses: { "registry.mandates": MANDATES } },
+    documents: { name: DOCUMENTS, exact_reads: true, parties: { council: CITY, court: COURT, office: OFFICE }, uses },
+    care: { name: CARE, exact_reads: true, parties: { ...roles, payer: PAYER }, terms: { carer_weeks: 14 }, uses: { ...uses, "documents.care": DOCUMENTS } },
+  };
+  for (const [template, settings] of Object.entries(contracts)) {
+    const file = stage.scratch(`${template}.yaml`, JSON.stringify({ effective: dayOf(-12), ...settings }));
+    const out = stage.scratch(`${template}.rules`);
+    await stage.run("contract", "new", join(stage.root, `contracts/${template}.rules`), "--settings", file, "--out", out);
+    await stage.run("contract", "deploy", out);
+  }
+}
+
+async function setUp() {
+  const names = { ...INSTITUTIONS, ...OFFICERS, ...PEOPLE, [CITY_OFFICER]: "Sara Dam" };
+  for (const party of [COURT, AUDITOR, ...Object.keys(names)]) await stage.party(party);
+  await deploy();
+  ledger = await stage.ledger(PAYER);
+  const until = dayOf(12);
+  await submit([OFFICE, CITY], REGISTERS, "admit_funder", { who: NORTH });
+  await submit([OFFICE, CITY], REGISTERS, "set_cap", { law: "Wmo", kind: "informal", since: dayOf(-12), rate: "24.00 EUR/h" });
+  for (const who of Object.keys(OFFICERS)) await submit(NORTH, REGISTERS, "appoint", { who, until });
+  await submit(CITY, REGISTERS, "appoint", { who: CITY_OFFICER, until });
+  for (const [contract, type] of [[DOCUMENTS, "approval of agreements"], [MANDATES, "guardian"]]) {
+    const entitle = () => submit([CITY, COURT], contract, "entitle", { type, who: NORTH, since: today(), until });
+    await entitle().catch(entitle); // midnight may have come between
+  }
+  const hash = () => randomBytes(32).toString("hex");
+  await submit(NORTH, MANDATES, "attest", { id: "M1", type: "guardian", holder: ANNA, agent: SON, scope: "approve", since: dayOf(-6), until, may_pass_on: false, evidence: hash() });
+  for (const [no, holder] of [ANNA, PIET].entries()) {
+    const policies = { any_period: false, short: "partial", late: "hold", hours: "cut" };
+    await submit(NORTH, CARE, "grant", { id: `B${no}`, holder, law: "Wmo", amount: "6000 EUR", since: dayOf(-6), before: dayOf(6), ...policies });
+    await submit(NORTH, CARE, "set_opening", { id: `B${no}`, amount: "1200 EUR", paid_through: dayOf(-2, 0) });
+    const terms = { kind: "informal", rate: "20.00 EUR/h", functions: ["guidance"], top_up: false };
+    await submit(NORTH, DOCUMENTS, "enter_agreement", { id: `A${no}`, no: 1, holder, caregiver: ELS, since: dayOf(-6), seal: hash(), ...terms });
+  }
+  await submit(COURT, MANDATES, "note_death", { holder: PIET, died: dayOf(-1, 20) });
+  const list = ["party,name,visible to", ...Object.entries(names).map(([party, name]) => `${party},${name},${party in PEOPLE ? "" : "everybody"}`)];
+  const file = stage.scratch("people.csv", `${list.join("\n")}\n`);
+  for (const [contract, owner] of [[CARE, PAYER], [DOCUMENTS, OFFICE]]) {
+    await stage.run("directory", "store", file, "--contract", contract, "--owner", owner);
+  }
+}
+
+/** Two days of three hours, at 20.00 an hour. */
+async function enter(officer, client, offset, shot) {
+  await workList(officer);
+  await officer.press(linkIn(officer, rowWith(officer, PEOPLE[client]), "care:event.client"));
+  await officer.sees("care.budget.before", { amount: euros(officer, 1200) });
+  if (shot) await look(officer, `${shot}-file`);
+  await officer.press("care.entry");
+  await officer.control("forms.check").waitFor();
+  const months = officer.field("care.period");
+  if (await months.count()) {
+    await expect(months.locator("option")).toHaveCount(2); // the earlier ones were paid before
+    await officer.choose(months, dayOf(offset));
+  }
+  await officer.enter("care.hours.usual", "3");
+  for (const no of [10, 17]) {
+    const name = written(officer, dayOf(offset, no), { weekday: "long", day: "numeric", month: "long" });
+    const box = officer.getByRole("checkbox", { name, exact: true });
+    if (!(await box.isChecked())) await officer.press(box); // a withdrawn claim fills the form
+  }
+  await officer.enter("care:arg.received", dayOf(offset + 1));
+  if (shot) await look(officer, `${shot}-hours`);
+  await officer.press("forms.check");
+  await officer.sees("care.entry.next", { amount: euros(officer, 120) });
+  await officer.sees("care:code.PAPER");
+  if (client === PIET) await officer.sees("care.entry.estate");
+  if (shot) await look(officer, `${shot}-review`);
+  await officer.press("care.sign.paper");
+  await officer.sees("care.done.paper");
+}
+
+async function paperClaims(first, second, son) {
+  await enter(first, ANNA, -2, "01");
+  await workList(first);
+  const own = rowWith(first, first.t("care:text.own_entry"));
+  await own.waitFor();
+  await expect(linkIn(first, own, "care:event.confirm")).toHaveCount(0);
+  await look(first, "02-own-entry");
+  await first.press(linkIn(first, own, "care:event.withdraw"));
+  await sign(first);
+  stage.ok("an officer enters a paper claim, cannot confirm it, and withdraws it");
+
+  await enter(first, ANNA, -2);
+  await son.go("#/");
+  await son.sees("care.news.entered");
+  await look(son, "03-home");
+  await son.press("care.title");
+  await son.sees("care.budget.before", { amount: euros(son, 1200) });
+  await son.sees("care.status.entered");
+  await look(son, "04-overview");
+  await son.go("#/");
+  await son.press(son.getByRole("link", { name: son.t("care.news.entered").split("{")[0] }));
+  const received = written(son, dayOf(-1), { dateStyle: "long" });
+  await son.sees("care.letter.entered", { actor: OFFICERS["north.o1"], received });
+  await son.sees("care:code.PAPER");
+  await son.control("care:event.withdraw").waitFor();
+  await look(son, "05-letter");
+
+  await workList(second);
+  await second.press(linkIn(second, rowWith(second, PEOPLE[ANNA]), "care:event.confirm"));
+  await second.sees("care.proposed.first", { amount: euros(second, 120) });
+  await look(second, "06-confirm");
+  await sign(second);
+  assert.equal(await owed(), "120.00 EUR");
+  stage.ok("her guardian sees who entered it; an officer of the same funder confirms 120.00");
+}
+
+async function objection(son, third, fourth) {
+  await son.sees("care.can.disown");
+  await look(son, "07-approved");
+  await son.press("care.disown");
+  await son.sees("forms.would_pass");
+  await look(son, "08-object");
+  await sign(son);
+  await son.press("shell.back");
+  await son.sees("care.said.objected.entry");
+
+  await workList(third);
+  await third.press(linkIn(third, rowWith(third, third.t("care:text.disowned")), "care:event.propose"));
+  await third.enter("care.field.hours", "0");
+  await third.enter("care:arg.grounds", "Die dag was er geen zorg");
+  await third.press("forms.check");
+  await third.sees("care.proposed.excess", { amount: euros(third, 60) });
+  await sign(third);
+  await workList(fourth);
+  await fourth.press(linkIn(fourth, rowWith(fourth, PEOPLE[ANNA]), "care:event.confirm"));
+  await fourth.sees("care.proposed.less", { amount: euros(fourth, 60) });
+  await sign(fourth);
+  await son.sees("care.said.revised.entry", { amount: euros(son, 60) });
+  await workList(fourth);
+  await fourth.sees("care:view.disowned");
+  await look(fourth, "09-too-much");
+  stage.ok("he objects to the entry, and two other officers find 60.00 paid too much");
+}
+
+async function agreements(north, son) {
+  await son.go("#/care");
+  await son.press("documents:event.register");
+  await son.upload("care.paper", stage.scratch("paper.txt", "Zorgovereenkomst\n"));
+  await son.press("forms.check");
+  await sign(son);
+  await north.go(`#/cases/${DOCUMENTS}`);
+  await north.sees("documents:view.approved");
+  await look(north, "10-agreements");
+  await north.press("documents:event.agree");
+  await north.choose("arg.caregiver", PEOPLE[ELS]);
+  await north.choose("arg.kind", "informal");
+  await north.enter("documents:arg.rate", "21");
+  await north.choose("forms.row", "guidance");
+  await north.press("forms.check");
+  await sign(north);
+  await north.go(`#/cases/${DOCUMENTS}`);
+  await north.press(linkIn(north, rowWith(north, PEOPLE[PIET]), "documents:event.amend_agreement"));
+  await north.enter("documents:arg.rate", "18");
+  await north.enter("arg.reason", "Tarief verkeerd overgenomen");
+  await look(north, "11-correct-agreement");
+  await north.press("forms.check");
+  await sign(north);
+  await north.sees("documents:event.amend_agreement.next");
+  stage.ok("a registered agreement goes to the client's funder, which approves one and corrects another");
+}
+
+async function strangers() {
+  const other = await open(CITY_OFFICER, "en");
+  await other.sees("care:view.reviews.empty");
+  await expect(other.locator("main")).not.toContainText(PEOPLE[ANNA]);
+  for (const contract of [CARE, DOCUMENTS]) {
+    await other.go(`#/cases/${contract}/check`);
+    await other.sees("cases.valid");
+  }
+  await other.go(`#/care/client/${ANNA}`);
+  await other.sees("care.unknown");
+  await other.context().close();
+  stage.ok("another funder's officer finds none of these clients");
+}
+
+async function way(given) {
+  stage = given;
+  await setUp();
+  const languages = ["en", "nl", "de", "fr"];
+  const officers = [];
+  for (const [at, party] of Object.keys(OFFICERS).entries()) officers.push(await open(party, languages[at]));
+  const [first, second, third, fourth] = officers;
+  const son = await open(SON, "nl", "#/");
+  await paperClaims(first, second, son);
+  await objection(son, third, fourth);
+  await enter(first, PIET, -1, "12-estate");
+  const north = await open(NORTH, "nl");
+  await north.sees(euros(north, 1200));
+  await look(north, "13-budgets");
+  await agreements(north, son);
+  await strangers();
+}
+
+await play(way, { lab: ["--zone", ZONE, "--directory", ...[PAYER, NORTH].map((party) => `--manager=${party}`)] });
