@@ -4,6 +4,7 @@ foreach name : [
   'ballot',
   'books',
   'care',
+  'care_desk',
   'cases',
   'care_story',
   'check',

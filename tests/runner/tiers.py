@@ -100,7 +100,7 @@ FULL_ONLY = [
     # A minute or two of CPU time each. CI keeps a browser test of most applications.
     "library_reads", "pages_accounts", "pages_ballot", "pages_card", "pages_care", "pages_cases",
     "pages_community", "pages_my", "pages_outbox", "pages_own_community", "pages_signin",
-    "pages_released_keys_*", "pages_upgrade_guide",
+    "pages_released_keys_*", "pages_upgrade_guide", "pages_care_desk",
 ]
 
 # The application, demo and guide tests, among those of the suite `integration`. `--date` runs them,
@@ -119,6 +119,7 @@ APPLICATIONS = [
     "issued_documents", "issued_advices", "care_upgrade",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
+    "pages_care_desk",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",
     "pages_tax", "demo_energy*", "pages_energy", "pages_accounts", "pages_books", "pages_home",
     # guides
