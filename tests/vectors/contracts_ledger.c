@@ -27,6 +27,7 @@
 struct stage {
     struct world w;
     const char *parties[WORLD_KEYS]; /* by their key */
+    struct arena page;               /* of the records that are being printed */
     uint32_t serial;
     uint64_t told; /* position of the first record that is not printed */
 };
@@ -179,7 +180,8 @@ static void print_records(struct stage *s)
     while (s->told < s->w.head.position) {
         struct ledger_records page;
         struct ledger_records_query query = {.from = s->told};
-        must(ledger_query_records(s->w.ledger, &query, &s->w.arena, &page, &why), &why);
+        arena_reset(&s->page);
+        must(ledger_query_records(s->w.ledger, &query, &s->page, &page, &why), &why);
         for (size_t i = 0; i < page.count; i++) {
             const struct ledger_record *r = &page.records[i];
             if (!bytes_equal(r->outcome.contract, bytes_text("ledger"))) {
@@ -257,6 +259,7 @@ int main(int argc, char **argv)
         return 2;
     }
     found(&s.w, argv[1]);
+    arena_init(&s.page, (size_t)1 << 30);
     char *text = NULL;
     size_t room = 0;
     while (getline(&text, &room, stdin) > 0) {
@@ -268,6 +271,7 @@ int main(int argc, char **argv)
         require(fflush(stdout) == 0);
     }
     free(text);
+    arena_done(&s.page);
     world_close(&s.w);
     return 0;
 }
