@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 """Years of care with its mandates and recoveries, told late, twice and wrongly."""
+import contextlib
 import os
-import re
-import shutil
 import subprocess
 import tempfile
 from pathlib import Path
@@ -10,28 +9,17 @@ from pathlib import Path
 import story
 import town
 from banking import clerk
-from care_scheme import checks, facts, ledger, money
+from care_scheme import checks, facts, ledger, planted
+from care_scheme.caseload import desk
+from care_scheme.caseload import facts as caseload_facts
+from care_scheme.caseload import office as caseload_office
 from care_scheme.facts import START, months_after
 from care_scheme.nodes import Nodes
 from care_scheme.office import Office
 from care_scheme.offline import Offline
 
-SENT_BACK = "repayment-sent-back"
-BUGS = clerk.BUGS | {SENT_BACK: [money.NOT_SENT_BACK]}
-
-
-def plant_in_contracts(templates, copy):
-    """Money for a recovery that is not final yet counts as paid too much, and is not withheld."""
-    shutil.copytree(templates, copy, ignore=shutil.ignore_patterns("care-recovery.tests"))
-    path = copy / "care-recovery.rules"
-    text = path.read_text("utf-8")
-    for name, body in ("surplus", "max(balance(receivable[who]), 0 EUR)"), (
-            "bank_contested", "0 EUR"):
-        text, count = re.subn(rf"(?m)^(define {name}\(who: party\): EUR =).*(\n +.*)*",
-                              rf"\1 {body}", text)
-        assert count == 1, f"{path} no longer defines {name}"
-    path.write_text(text, "utf-8")
-    return copy
+BUGS = clerk.BUGS | {name: [bug.check] for name, bug in planted.BUGS.items()}
+FAMILIES_LEVEL, CASELOAD_LEVEL = 3, 4  # without nodes
 
 
 def live(place, told, args):
@@ -53,6 +41,15 @@ def live(place, told, args):
             ), office.money.bank.counts
 
 
+@contextlib.contextmanager
+def offline(rendered, level, args):
+    program = [os.path.join(town.BUILD, "tests/vectors/contracts_ledger"), f"{START}T00:00:00Z"]
+    with (tempfile.TemporaryDirectory() as folder,
+          subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                           text=True) as process):
+        yield Offline(process, rendered, Path(folder), level, args.verbose)
+
+
 def play(told, args):
     if args.nodes:
         with town.founded(START, args) as place:
@@ -60,32 +57,63 @@ def play(told, args):
             nodes = Nodes(place, args.contracts.resolve(), args.rendered)
             summary, counts = live(nodes, told, args)
             return f"{summary}, {place.cost()}", counts
-    program = [os.path.join(town.BUILD, "tests/vectors/contracts_ledger"), f"{START}T00:00:00Z"]
-    with (tempfile.TemporaryDirectory() as folder,
-          subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                           text=True) as process):
-        return live(Offline(process, args.rendered, Path(folder), args.verbose), told, args)
+    with offline(args.rendered, FAMILIES_LEVEL, args) as place:
+        return live(place, told, args)
+
+
+def live_caseload(at_desk, told):
+    office = caseload_office.Office(at_desk, told)
+    office.live()
+    counts = office.counts
+    return (f"funders: {told.setting.arrangement}, {counts['paper claims']} paper claims, "
+            f"{counts['late facts']} late facts, {at_desk.ledger.events} events"), counts
+
+
+def play_caseload(told, args):
+    rendered = args.rendered / ("single" if told.setting.arrangement == "one" else "several")
+    with offline(rendered, CASELOAD_LEVEL, args) as place:
+        return live_caseload(desk.Desk(place, told.setting), told)
+
+
+def render(args):
+    command = os.path.join(town.BUILD, "cli/concordat")
+    if not args.caseload:
+        ledger.render(command, args.contracts, args.rendered, ledger.SETTINGS)
+        return
+    for name in "single", "several":
+        ledger.render(command, args.contracts, args.rendered / name,
+                      desk.contract_settings(is_single=name == "single"))
 
 
 def main():
     options = story.parser(__doc__, BUGS)
     options.add_argument("--years", type=int, default=10, choices=range(2, 11), metavar="N",
                          help="of the ledger; its last months have no new care")
-    options.add_argument("--months", type=int, choices=range(6, 109), metavar="N",
-                         help="of care, in place of --years")
+    options.add_argument("--months", type=int, choices=range(3, 109), metavar="N",
+                         help="of care, in place of --years; two families need at least 6")
     options.add_argument("--sparse", action="store_true",
                          help="leave out most uneventful months, and work once a quarter")
     options.add_argument("--nodes", action="store_true", help="use real nodes and bank files")
+    options.add_argument("--caseload", action="store_true",
+                         help="play the caseloads of funders, in place of two families")
+    options.add_argument("--funders", choices=caseload_facts.ARRANGEMENTS,
+                         help="of a caseload, in place of the seed's choice")
     options.add_argument("--contracts", type=Path, default=Path(town.harness.ROOT, "contracts"),
                          metavar="DIR", help="another folder of templates, to try a change")
     args = options.parse_args()
+    if not args.caseload and args.months and args.months < 6:
+        options.error("two families need at least 6 months")
     with tempfile.TemporaryDirectory() as folder:
         args.rendered = Path(folder)
-        if args.bug == SENT_BACK:
-            args.contracts = plant_in_contracts(args.contracts, args.rendered / "planted")
+        if args.bug in planted.BUGS:
+            args.contracts = planted.plant(planted.BUGS[args.bug], args.contracts,
+                                           args.rendered / "planted")
         if not args.show:
-            ledger.render(os.path.join(town.BUILD, "cli/concordat"), args.contracts, args.rendered)
-        story.main(facts.invent, play, args, BUGS)
+            render(args)
+        if args.caseload:
+            story.main(caseload_facts.invent, play_caseload, args, BUGS)
+        else:
+            story.main(facts.invent, play, args, BUGS)
 
 
 if __name__ == "__main__":

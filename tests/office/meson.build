@@ -40,6 +40,9 @@ foreach bug, call : {
   'calendar-read-by-end': [files('energy_years.py'), '--months', '6', '--sparse'],
   'early-entry-forgotten': [files('tax.py'), '--nodes', '--brief', '--years', '1'],
   'repayment-sent-back': [files('care_years.py'), '--nodes', '--months', '6'],
+  'raised-rate-unlisted': [files('care_years.py'), '--caseload', '--months', '6'],
+  'former-funder-charged': [files('care_years.py'), '--caseload', '--months', '6'],
+  'stranger-confirms': [files('care_years.py'), '--caseload', '--months', '6', '--funders', 'two'],
 }
   test(
     'office_bug_' + bug,
@@ -47,17 +50,22 @@ foreach bug, call : {
     args: [call, '--bug', bug, '--count', '10'],
     suite: 'integration',
     env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
-    depends: [concordat, concordat_bugs, concordatd, wrong_clock],
+    depends: [concordat, concordat_bugs, concordatd, contracts_ledger, wrong_clock],
     timeout: 1200,
   )
 endforeach
 
-test(
-  'office_care',
-  test_python,
-  args: [files('care_years.py'), '--seed', '2', '--shorten', '30'],
-  suite: 'integration',
-  env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
-  depends: [concordat, contracts_ledger],
-  timeout: 600,
-)
+foreach name, options : {
+  'office_care': ['--seed', '2'],
+  'office_caseload': ['--caseload', '--count', '20'],
+}
+  test(
+    name,
+    test_python,
+    args: [files('care_years.py'), options, '--shorten', '30'],
+    suite: 'integration',
+    env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+    depends: [concordat, contracts_ledger],
+    timeout: 600,
+  )
+endforeach

@@ -83,6 +83,7 @@ FULL_ONLY = [
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "rules_matrix",                           # builds with other compilers
     "office_nodes_*",                         # CI runs the bank files with `office_energy`
+    "office_caseload*",                       # CI runs care's story of two families
     "office_energy_upgrade",                  # CI runs a story on this release
     "community_upgrade",                      # CI upgrades the contract in `templates`
     "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`

@@ -34,6 +34,7 @@ SETTINGS: dict[str, dict[str, Any]] = {
 WITH_OFFICE = [template for template in SETTINGS if "office" in SETTINGS[template]["parties"]]
 
 Row = dict[str, Any]
+Key = tuple[Any, ...]
 
 
 def euros(cents: int, unit: str = "EUR") -> str:
@@ -44,9 +45,11 @@ def cents_of(amount: str) -> int:
     return int(Decimal(amount.split()[0]) * 100)
 
 
-def render(command: str, templates: Path, folder: Path) -> None:
+def render(command: str, templates: Path, folder: Path,
+           all_settings: dict[str, dict[str, Any]]) -> None:
     """Writes TEMPLATE.rules and its read policy for each contract."""
-    for template, settings in SETTINGS.items():
+    folder.mkdir(exist_ok=True)
+    for template, settings in all_settings.items():
         path = folder / f"{template}.yaml"
         common = {"effective": str(START), "zone": "Europe/Amsterdam"}
         path.write_text(json.dumps(settings | common))
@@ -62,6 +65,7 @@ class Ledger(abc.ABC):
         self.today = START
         self.repeating = False  # whether everything is sent twice
         self.events = 0
+        self.emitted: dict[str, Row] = {}  # by the last event; only without nodes
 
     def tell(self, signers: str | list[str], contract: str, event: str, /, **args: Any) -> None:
         if refusal := self.attempt(signers, contract, event, **args):
@@ -81,6 +85,10 @@ class Ledger(abc.ABC):
         if found != wanted:
             raise Failure(check, f"{subject}: {found} instead of {wanted}", self.today)
 
+    def rows(self, reader: str, contract: str, table: str, key: str = "") -> dict[str, Row]:
+        """By the last field of their keys."""
+        return {keys[-1]: row for keys, row in self.table(reader, contract, table, key).items()}
+
     @abc.abstractmethod
     def go(self, day: date) -> None:
         """Moves the calendar forward."""
@@ -90,8 +98,8 @@ class Ledger(abc.ABC):
         """Why it is refused; nothing if it is accepted."""
 
     @abc.abstractmethod
-    def rows(self, reader: str, contract: str, table: str, key: str = "") -> dict[str, Row]:
-        """By the last field of their keys. `key` is the first field."""
+    def table(self, reader: str, contract: str, table: str, key: str = "") -> dict[Key, Row]:
+        """`key` is the first field of the rows that are wanted."""
 
     @abc.abstractmethod
     def balances(self, reader: str, contract: str, accounts: list[str]) -> list[int]:

@@ -7,7 +7,7 @@ import play_bank
 from banking.bank import Bank
 from banking.clerk import Clerk
 from care_scheme import ledger
-from care_scheme.ledger import CARE, PAYER, RECOVERY, Row, cents_of
+from care_scheme.ledger import CARE, PAYER, RECOVERY, Key, Row, cents_of
 from town import Role, Town
 
 
@@ -46,10 +46,10 @@ class Nodes(ledger.Ledger):
             return ""
         return str(json.loads(done.stdout)["outcomes"][0]["why"] if done.stdout else done.stderr)
 
-    def rows(self, reader: str, contract: str, table: str, key: str = "") -> dict[str, Row]:
+    def table(self, reader: str, contract: str, table: str, key: str = "") -> dict[Key, Row]:
         lines = self.role(reader).lines("row", "list", contract, table,
                                         *[f"--prefix={key}"] * bool(key))
-        return {line["key"][-1]: line["row"] for line in lines}
+        return {tuple(line["key"]): line["row"] for line in lines}
 
     def balances(self, reader: str, contract: str, accounts: list[str]) -> list[int]:
         [answer] = self.role(reader).lines("account", "compare",

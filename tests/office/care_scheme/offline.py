@@ -11,24 +11,22 @@ import play_bank
 from banking.bank import Bank
 from care_scheme import ledger
 from care_scheme.facts import START
-from care_scheme.ledger import CARE, PAYER, RECOVERY, Row, cents_of, euros
-
-LEVEL = 3
+from care_scheme.ledger import CARE, PAYER, RECOVERY, Key, Row, cents_of, euros
 
 
 class Offline(ledger.Ledger):
     """Talks to tests/vectors/contracts_ledger, and follows rows and balances from the effects."""
 
     def __init__(self, process: subprocess.Popen[str], rendered: Path, folder: Path,
-                 verbose: bool) -> None:
+                 level: int, verbose: bool) -> None:
         super().__init__()
         self.process, self.rendered, self.folder, self.verbose = process, rendered, folder, verbose
         self.tables: dict[tuple[str, str], dict[tuple[Any, ...], Row]]
         self.tables = collections.defaultdict(dict)
         self.amounts: collections.Counter[tuple[str, str]] = collections.Counter()
         self.booked: set[str] = set()  # the bank's references
-        for level in range(2, LEVEL + 1):
-            self.ask({"raise": level})
+        for step in range(2, level + 1):
+            self.ask({"raise": step})
         for template in ledger.SETTINGS:
             self.ask({"deploy": str(rendered / f"{template}.rules")})
 
@@ -37,6 +35,7 @@ class Offline(ledger.Ledger):
         assert self.process.stdin and self.process.stdout
         print(json.dumps(line), file=self.process.stdin, flush=True)
         outcome: Row = {}
+        self.emitted = {}
         while (answer := self.process.stdout.readline()) != "\n":
             if not answer:
                 raise RuntimeError(f"the ledger stopped at {line}")
@@ -58,6 +57,8 @@ class Offline(ledger.Ledger):
                     self.amounts[contract, account] += sign * cents_of(amount)
             case ["put", _, table, key, row]:
                 self.tables[contract, table][tuple(key)] = row
+            case ["emit", _, _, name, fields]:
+                self.emitted[name] = fields
             case ["del", _, table, key]:
                 del self.tables[contract, table][tuple(key)]
 
@@ -73,8 +74,8 @@ class Offline(ledger.Ledger):
             outcome = self.ask(line | {"legal": told[1]})
         return "" if outcome["end"] == "accepted" else str(outcome.get("why", outcome))
 
-    def rows(self, reader: str, contract: str, table: str, key: str = "") -> dict[str, Row]:
-        return {keys[-1]: row for keys, row in self.tables[contract, table].items()
+    def table(self, reader: str, contract: str, table: str, key: str = "") -> dict[Key, Row]:
+        return {keys: row for keys, row in self.tables[contract, table].items()
                 if key in ("", keys[0])}
 
     def balances(self, reader: str, contract: str, accounts: list[str]) -> list[int]:

@@ -1,0 +1,58 @@
+"""The payer pays the caregivers, and the funders ask back what was paid too much."""
+from datetime import date
+
+import play_bank
+from banking.bank import Bank
+from care_scheme.caseload.desk import Desk
+from care_scheme.caseload.model import World
+from care_scheme.facts import START, days
+from care_scheme.ledger import CARE, PAYER, RECOVERY, cents_of, euros
+
+
+class Money:
+    def __init__(self, desk: Desk) -> None:
+        self.desk, self.ledger = desk, desk.ledger
+        self.caregivers = sorted({client.caregiver for client in desk.setting.clients})
+        self.accounts = {party: play_bank.iban("NL", n)
+                         for n, party in enumerate([PAYER, *self.caregivers], 1)}
+        self.bank = Bank(self.accounts[PAYER], desk.setting.bank, START, [])
+        self.senders: dict[tuple[date, int], str] = {}
+        self.ledger.use_bank(self.bank, self.senders)
+
+    def import_files(self, last: bool = False) -> None:
+        self.ledger.import_files(self.accounts, last)
+
+    def pay(self) -> None:
+        if any(self.ledger.balances(PAYER, CARE, [f"payable[{who}]" for who in self.caregivers])):
+            self.ledger.export_orders(CARE, self.ledger.today + days(3), self.accounts)
+
+    def recover(self) -> int:
+        """Each debtor repays at once. Returns the number of recoveries."""
+        for team in self.desk.teams:
+            claims = self.desk.claims(team)
+            for (claim,), row in self.desk.table(team, "overpaid").items():
+                cents, debtor = cents_of(row["amount"]), row["caregiver"]
+                if claim not in claims or cents == 0:
+                    continue
+                ref = f"TV-{len(self.senders) + 1:04d}"
+                self.ledger.tell(team.officers[0], RECOVERY, "propose", ref=ref, debtor=debtor,
+                                 amount=euros(cents), why="error", matter=claim)
+                self.ledger.tell(team.officers[1], RECOVERY, "decide", ref=ref, yes=True)
+                day = self.ledger.today + days(1)
+                while (day, cents) in self.senders:
+                    day += days(1)
+                self.bank.receive(day, cents, self.accounts[debtor], ref)
+                self.senders[day, cents] = f"{RECOVERY}/{debtor}"
+        return len(self.senders)
+
+    def check(self, world: World) -> None:
+        for caregiver in self.caregivers:
+            received = -sum(payment.cents for entry in self.bank.entries
+                            for payment in entry.payments
+                            if payment.iban == self.accounts[caregiver])
+            self.ledger.expect("payments equal the model's", received, world.earned(caregiver),
+                               caregiver)
+        for contract, family in (CARE, "payable"), (RECOVERY, "receivable"):
+            accounts = ["under_way", *(f"{family}[{who}]" for who in self.caregivers)]
+            self.ledger.expect("no money is stuck", self.ledger.balances(PAYER, contract, accounts),
+                               [0] * len(accounts), accounts)
