@@ -37,6 +37,7 @@ office_dep = declare_dependency(
       'directory/list_index.c', 'directory/list_store.c', 'directory/list_verify.c',
       'directory/personal_files.c', 'directory/registry.c', 'directory/registry_writer.c',
       'directory/stored_list.c', 'directory/open_amounts.c', 'people/row_copy.c',
+      'people/people_merge.c',
       'directory/cmd_directory_prune.c',
       'retention/cmd_row_forget.c', 'retention/forget.c', 'retention/retention.c',
       'retention/floors.c', 'retention/offline.c', 'retention/sweep.c',

@@ -32,6 +32,7 @@ static const struct job JOBS[] = {
         {"register", JOB_FLAG, 0},
         {"checker", JOB_WORD, 0},
         {"check", JOB_FLAG, 0},
+        {"merge", JOB_FLAG, 0},
         {"remove-missing", JOB_FLAG, 0},
         {"lost", JOB_FLAG, 0},
     }},

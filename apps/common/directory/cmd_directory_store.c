@@ -13,6 +13,7 @@ static const struct option OPTIONS[] = {
     REGISTER_OPTION,
     CHECKER_OPTION,
     {"dry-run", NULL, "show the changes without storing them", false},
+    {"merge", NULL, "add or update the file's people, and keep all others", false},
     {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
     {"readmit", NULL, "accept people who were erased from this registered list", false},
@@ -70,6 +71,7 @@ static err store_list(struct directory_command *c)
         .names_max = g->json ? LIST_NAMES_SHOWN_MAX : 0,
         .registers = given_has(g, "register"),
         .check = given_has(g, "dry-run"),
+        .merge = given_has(g, "merge"),
         .remove_missing = given_has(g, "remove-missing"),
         .lost = given_has(g, "lost"),
         /* The web UI shows the notice before anything is stored. */
@@ -98,8 +100,11 @@ const struct command DIRECTORY_STORE = {
     "FILE replaces the owner's whole list; earlier rows are kept as versions. Once a list\n"
     "is registered, each change is signed, and a new or changed account is paid only after\n"
     "its confirmation or seven undisputed days. The first load does not wait.\n\n"
+    "With --merge, people whom FILE lacks stay, and an empty cell keeps the stored value.\n"
+    "So a payer can take the lists of several funders, one at a time.\n\n"
     "A damaged or partial file changes nothing. After an interruption, run it again.",
     OPTIONS,
     "  concordat directory store city.care people.csv --register --checker city.audit\n"
-    "  concordat directory store city.care people.xlsx --dry-run\n",
+    "  concordat directory store city.care people.xlsx --dry-run\n"
+    "  concordat directory store city.care caseload-people.csv --merge\n",
     run};

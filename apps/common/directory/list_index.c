@@ -494,15 +494,11 @@ static void disclose(struct list_index *index, const char *party, const char *re
 /* The column "visible to" has a word for everybody, alone, or party names. */
 static void add_disclosures(struct list_index *index, const struct person *p)
 {
-    static const char *const EVERYBODY[] = {"everybody", "everyone",      "all",      "public",
-                                            "tous",      "tout le monde", "iedereen", "alle"};
     static const char SEPARATORS[] = " ,;\t\r\n";
     const char *cell = p->cells[PEOPLE_VISIBLE];
-    for (size_t i = 0; i < sizeof EVERYBODY / sizeof *EVERYBODY; i++) {
-        if (strcasecmp(cell, EVERYBODY[i]) == 0) {
-            disclose(index, p->cells[PEOPLE_PARTY], "", 0);
-            return;
-        }
+    if (people_is_everybody(cell)) {
+        disclose(index, p->cells[PEOPLE_PARTY], "", 0);
+        return;
     }
     for (cell += strspn(cell, SEPARATORS); *cell != '\0'; cell += strspn(cell, SEPARATORS)) {
         const size_t size = strcspn(cell, SEPARATORS);

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "apps/common/people/contacts.h"
+#include "apps/common/people/people_merge.h"
 #include "apps/formats/bank/sepa.h"
 #include "base/name.h"
 #include "base/require.h"
@@ -193,17 +194,52 @@ static size_t add_missing(const struct list_store *s, const json_t *missing, str
     return count;
 }
 
+/* From here on, the list in force with the file's changes stands for the file. */
+static err merge(struct list_store *s, struct people *before, size_t unknown)
+{
+    if (unknown > 0) {
+        return err_fail(why(s), ERR_CONFLICT,
+                        "'%s' lacks the signed rows of %zu people, so --merge cannot keep them; "
+                        "restore that folder, or store the whole list",
+                        s->request.folder->path, unknown);
+    }
+    bool has_roles = s->people.has_roles;
+    for (size_t i = 0; i < before->count; i++) {
+        has_roles |= before->list[i].is_role;
+        before->list[i].at.file = s->list.stored.path;
+    }
+    if (has_roles) {
+        return err_fail(why(s), ERR_INVALID,
+                        "--merge cannot keep the roles of a member list; store the whole list");
+    }
+    check_not_cut_off(s, before);
+    struct people merged;
+    people_merge(before, &s->people, &merged);
+    people_done(&s->people);
+    s->people = merged;
+    if (merged.count > PEOPLE_MAX) {
+        return err_fail(why(s), ERR_LIMIT, "the merged list has more than %d people", PEOPLE_MAX);
+    }
+    return err_ok();
+}
+
 static err compare(struct list_store *s, struct people *before, json_t *missing)
 {
     in_force_people(&s->list, before, missing);
     const size_t unknown = add_missing(s, missing, before);
     TRY(stored_list_status(&s->list.stored));
     s->first = before->count == 0;
+    TRY(s->request.merge ? merge(s, before, unknown) : err_ok());
     s->changes = list_changes_find(before, &s->people);
     s->shared = shared_accounts_find(&s->people);
-    check_not_cut_off(s, before);
     check_erased(s);
     list_check_people(&s->people, s->signs, &s->findings);
+    if (s->request.merge) { /* after the checks, which name the lines of the given file */
+        buf_clear(&s->content);
+        people_write(&s->people, &s->content);
+    } else {
+        check_not_cut_off(s, before);
+    }
     if (s->findings.fault_count > 0) {
         return err_ok();
     }
@@ -256,7 +292,7 @@ static err open_current(struct list_store *s)
         return in_force_read_entries(&s->list, NULL);
     }
     const err e = stored_list_refresh(&s->list.stored);
-    return err_is(e, ERR_INVALID) ? err_ok() : e; /* a file with errors can be replaced */
+    return err_is(e, ERR_INVALID) && !r->merge ? err_ok() : e; /* a bad file can be replaced */
 }
 
 err list_store_prepare(const struct list_store_request *request, struct list_store *ret)

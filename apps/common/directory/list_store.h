@@ -25,6 +25,7 @@ struct list_store_request {
     struct unsigned_requests *unsent; /* NULL: sign and submit */
     size_t names_max;                 /* in the JSON report */
     bool registers, check;
+    bool merge;          /* keep the people whom the file lacks; see people_merge */
     bool remove_missing; /* accept a list without most people or accounts */
     bool lost;           /* accept a folder without most salts */
     bool readmit;        /* an erased person only gets a notice */

@@ -346,6 +346,28 @@ const char *people_column_name(enum people_column column)
     return NAMES[column];
 }
 
+struct bytes people_heading(enum people_column column)
+{
+    return bytes_of(HEADINGS[column][0], strcspn(HEADINGS[column][0], "|"));
+}
+
+bool people_is_heading(struct bytes text, enum people_column column)
+{
+    return list_text_is(text, HEADINGS[column][0]) || list_text_is(text, HEADINGS[column][1]);
+}
+
+bool people_is_everybody(const char *cell)
+{
+    static const char *const WORDS[] = {"everybody", "everyone",      "all",      "public",
+                                        "tous",      "tout le monde", "iedereen", "alle"};
+    for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
+        if (strcasecmp(cell, WORDS[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool people_uses_added_columns(const struct person *person)
 {
     enum people_column c = PEOPLE_FIRST_ADDED;

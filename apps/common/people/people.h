@@ -83,6 +83,15 @@ void people_add(struct people *p, const struct person *person);
 /* "iban", "postcode": for JSON and messages. */
 const char *people_column_name(enum people_column column);
 
+/* The English heading of a column. */
+struct bytes people_heading(enum people_column column);
+
+/* Whether a text is one of the column's headings, in any language. */
+bool people_is_heading(struct bytes text, enum people_column column);
+
+/* Whether a cell `visible to` is a word for everybody. */
+bool people_is_everybody(const char *cell);
+
 /* Whether she has a value from PEOPLE_FIRST_ADDED on. */
 bool people_uses_added_columns(const struct person *person);
 

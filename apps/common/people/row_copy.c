@@ -6,7 +6,7 @@
 enum { PERCENT_SHIFT = 2, NUMBER_TEXT_SIZE = 64 };
 
 /* Spreadsheets and our reader both take ="..." for text. */
-static void put_text(struct bytes text, struct buf *out)
+void row_copy_text(struct bytes text, struct buf *out)
 {
     buf_put_text(out, strchr("=+-@", text.data[0]) != NULL ? "=\"" : "\"");
     for (size_t i = 0; i < text.size; i++) {
@@ -42,7 +42,7 @@ void row_copy(const struct list *l, const struct row *row, uint32_t date_column,
         } else if (cell->format != NULL && cell->format->shift == PERCENT_SHIFT) {
             put_percentage(cell->text, out);
         } else {
-            put_text(cell->text, out);
+            row_copy_text(cell->text, out);
         }
     }
     buf_put_text(out, "\r\n");
