@@ -3,6 +3,14 @@ care_app_dep = declare_dependency(
   link_with: static_library(
     'care_app',
     files(
+      'corrections/casebook.c',
+      'corrections/cmd_care_confirm.c',
+      'corrections/cmd_care_recalculate.c',
+      'corrections/confirmation.c',
+      'corrections/entry.c',
+      'corrections/listing.c',
+      'corrections/recalculation.c',
+      'corrections/tasks.c',
       'remittance.c',
       'scheme.c',
     ),

@@ -117,7 +117,7 @@ APPLICATIONS = [
     "producer_sales",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
-    "issued_documents", "issued_advices", "care_upgrade",
+    "issued_documents", "issued_advices", "care_upgrade", "care_recalculation",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_desk",

@@ -1,5 +1,6 @@
 scripts += {
   'care': [files('care.py'), []],
+  'care_recalculation': [files('care_recalculation.py'), []],
   'care_upgrade': [files('care_upgrade.py'), []],
   'guide_care_ledger': [files('care_ledger.py'), []],
   'issued_advices': [files('issued_advices.py'), []],

@@ -1,0 +1,125 @@
+/* One line of the lists of `care recalculate` and `care confirm`: a claim, what would change, and
+ * what prevents it. Amounts are in cents. */
+#ifndef APPS_CARE_CORRECTIONS_ENTRY_H
+#define APPS_CARE_CORRECTIONS_ENTRY_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#include "base/arena.h"
+
+/* The rows of `claim`, `filing` and `paper`, with the proposals that wait. */
+struct care_claim {
+    const char *id, *agreement, *budget;
+    const char *client, *caregiver; /* "" if the officer reads no row that names her */
+    int32_t from, through;
+    int64_t paid, own;
+    bool is_open; /* held, or objected to */
+    bool is_held, is_paper;
+    struct entry *review, *draft, *split; /* or NULL */
+};
+
+/* A recalculation proposes KIND_RECALCULATION or KIND_MOVE. What is entered by hand is a
+ * KIND_CORRECTION, also if it moves days. */
+enum entry_kind { KIND_PAPER, KIND_REVIEW, KIND_RECALCULATION, KIND_CORRECTION, KIND_MOVE, KINDS };
+
+/* Bits, as the contract's event `recalculated` names them. */
+enum entry_cause {
+    CAUSE_RATE = 1,
+    CAUSE_AGREEMENT = 2,
+    CAUSE_HOURS = 4,
+    CAUSE_BUDGET = 8,
+    CAUSE_DEATH = 16,
+    CAUSE_REVIEW = 32,
+};
+
+enum obstacle {
+    OBSTACLE_NONE,
+    OBSTACLE_IN_REVIEW,
+    OBSTACLE_TOO_CLOSE,
+    OBSTACLE_CORRECTION_WAITS,
+    OBSTACLE_BUDGET_SHORT,
+    OBSTACLE_COMPETES,
+    OBSTACLE_SHARES_HOURS,
+    OBSTACLE_BELOW_FLOOR,
+    OBSTACLE_UNKNOWN_CAREGIVER,
+    OBSTACLE_OWN_ENTRY,
+    OBSTACLE_DECIDED_BEFORE,
+    OBSTACLE_SAME_INSTITUTION,
+    OBSTACLE_OTHER_FUNDER,
+    OBSTACLE_STALE,
+    OBSTACLE_STALE_CORRECTION,
+    OBSTACLE_NO_PROPOSAL,
+    OBSTACLE_NOT_DROPPABLE,
+    OBSTACLE_REJECTED, /* for another reason, which `detail` has */
+    OBSTACLES
+};
+
+struct entry {
+    const struct care_claim *claim;
+    enum entry_kind kind;
+    int64_t before, after; /* what the caregiver is due for the claim */
+    int64_t moved;         /* what its budget gets back, because another one bears the days */
+    const char *to_budget; /* NULL: no move */
+    bool is_split;         /* only some of its days move */
+    int64_t no;            /* of the correction */
+    unsigned causes;
+    const char *proposed_by, *reason; /* NULL unless it waits for a second officer */
+    int64_t more_minutes;             /* that may now be due */
+    int64_t overpaid;
+    enum obstacle obstacle;
+    const char *detail; /* the contract's reason, or the claim that comes first; or NULL */
+};
+
+/* Starts all zero. The entries are not owned. */
+struct entries {
+    struct entry **items;
+    size_t count, capacity;
+};
+
+void entries_add(struct entries *list, struct entry *entry);
+void entries_done(struct entries *list);
+
+/* Moves those that have an obstacle to the end of another list. */
+void entries_move_blocked(struct entries *list, struct entries *blocked);
+
+const char *entry_kind_name(enum entry_kind kind);
+
+/* From and to the contract's list of words. */
+unsigned entry_causes_parse(const json_t *words);
+json_t *entry_causes_json(unsigned causes);
+
+/* Records why the contract has rejected an event for it. The text must outlive the entry. */
+void entry_reject(struct entry *entry, const char *rejection);
+
+/* For programs, for people, and what to do about it. */
+const char *obstacle_code(enum obstacle obstacle);
+const char *obstacle_why(const struct entry *entry, struct arena *a);
+const char *obstacle_remedy(enum obstacle obstacle);
+
+/* The budget that bears it afterwards, or its days that move. */
+const char *entry_paying_budget(const struct entry *entry);
+
+/* Whether both would book the same. */
+bool entry_equals(const struct entry *one, const struct entry *other);
+
+/* Paid days are cut because no budget covers them. A later grant would have made that a move. */
+bool entry_lacks_budget(const struct entry *entry);
+
+/* "1234.50 EUR". */
+const char *entry_money(struct arena *a, int64_t cents);
+
+/* False if the text, which may be NULL, is no such amount. */
+bool entry_money_parse(const char *text, int64_t *ret_cents);
+
+enum { LIST_CHECKSUM_SIZE = 13 };
+
+struct list_totals {
+    int64_t before, after, moved;
+    int64_t control;                   /* every difference without its sign, and every move */
+    char checksum[LIST_CHECKSUM_SIZE]; /* of each claim with its amounts, in any order */
+};
+
+struct list_totals entries_totals(const struct entries *list);
+
+#endif
