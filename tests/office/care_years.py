@@ -9,14 +9,14 @@ from pathlib import Path
 import story
 import town
 from banking import clerk
-from care_scheme import checks, facts, ledger, planted
-from care_scheme.caseload import desk
-from care_scheme.caseload import facts as caseload_facts
-from care_scheme.caseload import office as caseload_office
-from care_scheme.facts import START, months_after
-from care_scheme.nodes import Nodes
-from care_scheme.office import Office
-from care_scheme.offline import Offline
+from care_office import checks, facts, ledger, planted
+from care_office.caseload import desk
+from care_office.caseload import facts as caseload_facts
+from care_office.caseload import office as caseload_office
+from care_office.facts import START, months_after
+from care_office.nodes import Nodes
+from care_office.office import Office
+from care_office.offline import Offline
 
 BUGS = clerk.BUGS | {name: [bug.check] for name, bug in planted.BUGS.items()}
 FAMILIES_LEVEL, CASELOAD_LEVEL = 3, 4  # without nodes

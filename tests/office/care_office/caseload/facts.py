@@ -8,7 +8,7 @@ from typing import Any
 
 import play_bank
 from banking.facts import Habits
-from care_scheme.facts import START, VISIT_DAY, days, months_after
+from care_office.facts import START, VISIT_DAY, days, months_after
 from story import Episode, Story
 
 FUNDERS = ("noord", "oost", "zuid", "west", "midden")

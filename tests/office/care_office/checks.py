@@ -1,8 +1,8 @@
 """Compares the ledger with the office's record after each visit, and with the model at the end."""
-from care_scheme.claims import Claims
-from care_scheme.ledger import CARE, PAYER, RECOVERY, Ledger, cents_of
-from care_scheme.money import PARTIES, Money
-from care_scheme.registers import Registers
+from care_office.claims import Claims
+from care_office.ledger import CARE, PAYER, RECOVERY, Ledger, cents_of
+from care_office.money import PARTIES, Money
+from care_office.registers import Registers
 
 
 def claims_are_as_recorded(ledger: Ledger, registers: Registers, families: list[Claims]) -> None:

@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from care_scheme import facts
-from care_scheme.facts import CITY_LAW, START, Family, days
-from care_scheme.ledger import (AUDITOR, CARE, CITY, COURT, DOCUMENTS, MANDATES, NEW_OFFICE, OFFICE,
+from care_office import facts
+from care_office.facts import CITY_LAW, START, Family, days
+from care_office.ledger import (AUDITOR, CARE, CITY, COURT, DOCUMENTS, MANDATES, NEW_OFFICE, OFFICE,
                                 REGISTERS, Ledger, euros)
-from care_scheme.model import World, value_on
+from care_office.model import World, value_on
 
 BACK = days(8 * 7)  # how long ago a new wording may begin
 CARE_KIND = "guidance"

@@ -7,11 +7,11 @@ import collections
 from dataclasses import dataclass, replace
 from datetime import date
 
-from care_scheme import facts
-from care_scheme.facts import Family, days, months_after
-from care_scheme.ledger import CARE, CARER_WEEKS, Ledger, Row, cents_of, euros
-from care_scheme.model import Line, Part
-from care_scheme.registers import CARE_KIND, Attestation, Registers, agreement_id
+from care_office import facts
+from care_office.facts import Family, days, months_after
+from care_office.ledger import CARE, CARER_WEEKS, Ledger, Row, cents_of, euros
+from care_office.model import Line, Part
+from care_office.registers import CARE_KIND, Attestation, Registers, agreement_id
 
 OBJECTION_TERM = days(6 * 7)
 

@@ -1,13 +1,13 @@
 """A day at the office: the bank statement, the news, the claims, the recoveries and the payouts."""
 from datetime import date
 
-from care_scheme import checks, facts
-from care_scheme.claims import Claims
-from care_scheme.facts import START
-from care_scheme.ledger import CARE, RECOVERY, Ledger
-from care_scheme.model import World
-from care_scheme.money import Money
-from care_scheme.registers import Registers
+from care_office import checks, facts
+from care_office.claims import Claims
+from care_office.facts import START
+from care_office.ledger import CARE, RECOVERY, Ledger
+from care_office.model import World
+from care_office.money import Money
+from care_office.registers import Registers
 from story import Story
 
 RESERVE = 30000  # own money that a family deposits beyond what its claims lack

@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple
 
-from care_scheme.caseload import facts
-from care_scheme.caseload.facts import Client
-from care_scheme.facts import START
-from care_scheme.model import value_on
+from care_office.caseload import facts
+from care_office.caseload.facts import Client
+from care_office.facts import START
+from care_office.model import value_on
 
 
 @dataclass(frozen=True)

@@ -6,8 +6,8 @@ from pathlib import Path
 import play_bank
 from banking.bank import Bank
 from banking.clerk import Clerk
-from care_scheme import ledger
-from care_scheme.ledger import CARE, PAYER, RECOVERY, Key, Row, cents_of
+from care_office import ledger
+from care_office.ledger import CARE, PAYER, RECOVERY, Key, Row, cents_of
 from town import Role, Town
 
 

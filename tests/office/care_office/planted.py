@@ -4,8 +4,8 @@ import shutil
 from pathlib import Path
 from typing import NamedTuple
 
-from care_scheme import money
-from care_scheme.caseload import checks, office
+from care_office import money
+from care_office.caseload import checks, office
 
 BODY = r".*(\n +.*)*"  # the rest of a definition
 

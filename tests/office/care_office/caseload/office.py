@@ -4,15 +4,15 @@ from dataclasses import replace
 from datetime import date
 from typing import Any
 
-from care_scheme.caseload import checks, facts
-from care_scheme.caseload.checks import Claim
-from care_scheme.caseload.desk import Desk, Entry, Listed, Team, agreement_id, wording, written
-from care_scheme.caseload.facts import IMPORT_DAY, Client, Hours
-from care_scheme.caseload.model import World
-from care_scheme.caseload.money import Money
-from care_scheme.facts import START, days, months_after
-from care_scheme.ledger import CARE, COURT, DOCUMENTS, MANDATES, Row, cents_of, euros
-from care_scheme.model import value_on
+from care_office.caseload import checks, facts
+from care_office.caseload.checks import Claim
+from care_office.caseload.desk import Desk, Entry, Listed, Team, agreement_id, wording, written
+from care_office.caseload.facts import IMPORT_DAY, Client, Hours
+from care_office.caseload.model import World
+from care_office.caseload.money import Money
+from care_office.facts import START, days, months_after
+from care_office.ledger import CARE, COURT, DOCUMENTS, MANDATES, Row, cents_of, euros
+from care_office.model import value_on
 from story import Story
 
 STRANGER_REFUSED = "an officer of another funder is refused"

@@ -3,10 +3,10 @@ import collections
 from dataclasses import dataclass
 from datetime import date
 
-from care_scheme.caseload.desk import Desk, Listed, Team
-from care_scheme.caseload.facts import Client
-from care_scheme.caseload.model import World, cents_for
-from care_scheme.ledger import CARE, Ledger, Row, cents_of
+from care_office.caseload.desk import Desk, Listed, Team
+from care_office.caseload.facts import Client
+from care_office.caseload.model import World, cents_for
+from care_office.ledger import CARE, Ledger, Row, cents_of
 
 ALL_LISTED = "every claim that a fact changes is listed"
 FUNDERS_OWE = "each funder owes what its budgets paid"

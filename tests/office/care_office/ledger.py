@@ -9,7 +9,7 @@ from typing import Any
 
 import play_bank
 from banking.bank import Bank
-from care_scheme.facts import START
+from care_office.facts import START
 from story import Failure
 
 OFFICE, NEW_OFFICE, CITY, COURT = "zorgkantoor", "zorgkantoor.nieuw", "gemeente", "rechtbank"

@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any
 
-from care_scheme import facts
-from care_scheme.facts import START, Budget, Family, days, months_after
+from care_office import facts
+from care_office.facts import START, Budget, Family, days, months_after
 
 
 @dataclass(frozen=True)

@@ -3,10 +3,10 @@ from datetime import date
 
 import play_bank
 from banking.bank import Bank
-from care_scheme.caseload.desk import Desk
-from care_scheme.caseload.model import World
-from care_scheme.facts import START, days
-from care_scheme.ledger import CARE, PAYER, RECOVERY, cents_of, euros
+from care_office.caseload.desk import Desk
+from care_office.caseload.model import World
+from care_office.facts import START, days
+from care_office.ledger import CARE, PAYER, RECOVERY, cents_of, euros
 
 
 class Money:

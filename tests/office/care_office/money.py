@@ -6,12 +6,12 @@ from typing import Any
 import play_bank
 from banking.bank import Bank, original
 from banking.clerk import check_payee
-from care_scheme import facts
-from care_scheme.claims import Claim
-from care_scheme.facts import days, months_after
-from care_scheme.ledger import CARE, PAYER, RECOVERY, Ledger, Row, cents_of, euros
-from care_scheme.model import World
-from care_scheme.registers import Registers
+from care_office import facts
+from care_office.claims import Claim
+from care_office.facts import days, months_after
+from care_office.ledger import CARE, PAYER, RECOVERY, Ledger, Row, cents_of, euros
+from care_office.model import World
+from care_office.registers import Registers
 
 PARTIES = (PAYER, facts.CHILD, facts.OLD_MAN, *facts.CAREGIVERS)
 NOT_SENT_BACK = "a repayment is not sent back"

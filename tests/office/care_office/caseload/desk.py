@@ -4,14 +4,14 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from care_scheme import ledger
-from care_scheme.caseload import facts
-from care_scheme.caseload.facts import Client, Setting
-from care_scheme.caseload.model import Budget, World
-from care_scheme.facts import START
-from care_scheme.ledger import (AUDITOR, CARE, COURT, DOCUMENTS, MANDATES, REGISTERS, Key, Ledger,
+from care_office import ledger
+from care_office.caseload import facts
+from care_office.caseload.facts import Client, Setting
+from care_office.caseload.model import Budget, World
+from care_office.facts import START
+from care_office.ledger import (AUDITOR, CARE, COURT, DOCUMENTS, MANDATES, REGISTERS, Key, Ledger,
                                 Row, cents_of, euros)
-from care_scheme.registers import CARE_KIND, digest
+from care_office.registers import CARE_KIND, digest
 
 APPROVALS = "approval of agreements"
 REPRESENTATIVE = "administrator"

@@ -9,9 +9,9 @@ from typing import Any
 
 import play_bank
 from banking.bank import Bank
-from care_scheme import ledger
-from care_scheme.facts import START
-from care_scheme.ledger import CARE, PAYER, RECOVERY, Key, Row, cents_of, euros
+from care_office import ledger
+from care_office.facts import START
+from care_office.ledger import CARE, PAYER, RECOVERY, Key, Row, cents_of, euros
 
 
 class Offline(ledger.Ledger):
