@@ -278,8 +278,8 @@ class Years:
             assert not case_of(rows, who) - left.keys(), (who, case_of(rows, who) - left.keys())
         kept = self.keeping.cases()
         for place in left.keys() & kept.keys():
-            # These count rows, which the third ledger keeps.
-            if place[0] not in ("credit_count", "bank_batch"):
+            # These count or add up rows, which the third ledger keeps.
+            if place[0] not in ("credit_count", "bank_batch", "charged"):
                 assert left[place] == kept[place], (place, left[place], kept[place])
 
     def leave(self):

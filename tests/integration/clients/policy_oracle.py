@@ -220,7 +220,7 @@ def write(d, c, draw, today):
         body = d.body(signer, c.name, "")
         for event in part:
             args = rules_pb2.Args()
-            lab_client.stock.fill_fields(args.args, values.fields(event.arguments))
+            lab_client.stock.fill_fields(args.args, values.fields(event.arguments, event.name))
             body.events.add(contract=c.name, action=event.name, args=args.SerializeToString(),
                             legal_date=(LEGAL_DATE - datetime.date(1970, 1, 1)).days)
         d.send(body)

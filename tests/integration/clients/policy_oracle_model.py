@@ -3,7 +3,7 @@ with the node. After changing contracts/NAME.access, change the function of that
 import collections
 from types import SimpleNamespace
 
-from policy_oracle_states import FORMER_TRUSTEE
+from policy_oracle_states import APPROVALS, FORMER_TRUSTEE
 
 # One `to` of an `allow`. It has either party(this) or condition(this, who), or neither: everybody.
 Rule = collections.namedtuple("Rule", "name subjects party condition represents")
@@ -60,10 +60,63 @@ EVERYBODY = None, None, None
 RETENTION = "retention_floor floor_consent hold_count retention_count retention_sweep"
 
 
-def care_office(w, _t, _h):
-    yield "table cap past_cap holiday seat, emit cap_corrected", EVERYBODY
-    yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(w.serves)
-    yield "table excuse", anyone(w.serves)
+class Funders:
+    """contracts/modules/care_funders.rules, for a contract with this header."""
+
+    def __init__(self, world, header):
+        self.world, self.header = world, header
+        self.tables, self.roles = world.tables["care-office"], (header.office, header.city)
+
+    def count(self):
+        return getattr(self.tables["funder_count"].get(()), "funders", 0)
+
+    def works_alone(self, who):
+        return (who, ) in self.tables["funder"]
+
+    def successor(self, who):
+        if who in self.roles:
+            return who
+        if seat := self.tables["seat"].get((who, )):
+            return getattr(self.header, seat.role)
+        following = getattr(self.tables["funder"].get((who, )), "followed_by", who)
+        return self.successor(following) if (following, ) in self.tables["seat"] else following
+
+    def succeeds(self, who, former):
+        is_funder = who in self.roles or (
+            (who, ) not in self.tables["seat"]
+            and not hasattr(self.tables["funder"][who, ], "followed_by"))
+        return is_funder and who == self.successor(former)
+
+    def employer(self, officer):
+        return self.tables["officer"][officer, ].of
+
+    def serves(self, who, funder):
+        own = self.successor(self.employer(who))
+        return self.world.serves(None, who) and (
+            own == funder or not (self.works_alone(own) or self.works_alone(funder)))
+
+    def serves_all(self, this, who):
+        return self.world.serves(this, who) and self.count() == 0
+
+    def serves_a_role(self, _this, who):
+        return any(self.serves(who, role) for role in self.roles)
+
+    def takes_over_hold(self, hold, who):
+        return self.works_alone(hold.by) and self.succeeds(who, hold.by)
+
+
+def care_office(w, _t, h):
+    f = Funders(w, h)
+    yield "table cap past_cap holiday seat funder funder_count, emit cap_corrected", EVERYBODY
+    yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(f.serves_all)
+    yield ("table doubt", anyone(lambda x, who: f.succeeds(who, x.by)),
+           anyone(lambda x, who: f.serves(who, f.successor(x.by)) if hasattr(x, "by")
+                  else f.serves_a_role(x, who)))
+    yield "table status", anyone(f.serves_a_role)
+    yield "table officer related", anyone(lambda x, who: f.succeeds(who, f.employer(x.who)))
+    yield ("table excuse", anyone(f.serves_all),
+           anyone(lambda x, who: f.serves(who, f.successor(f.employer(x.by)))))
+    yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION}", EVERYBODY
 
 
@@ -88,43 +141,69 @@ def ballot(_w, _t, _h):
 
 
 def care(w, t, h):
-    def present_funder(award):
-        if hasattr(award, "role"):
-            return getattr(h, award.role)
-        seat = w.tables["care-office"]["seat"].get((award.funder, ))
-        is_former = seat is not None and award.funder not in (h.office, h.city)
-        return getattr(h, seat.role) if is_former else award.funder
+    f = Funders(w, h)
+
+    def award_of(budget_id):
+        budget = t["budget"].get((budget_id, ))
+        return budget and t["awarded"].get((budget.holder, budget_id))
+
+    def funder(budget_id):
+        if not (award := award_of(budget_id)):
+            return h.office
+        return getattr(h, award.role) if hasattr(award, "role") else f.successor(award.funder)
+
+    def funds(who, budget_id):
+        if award_of(budget_id):
+            return who == funder(budget_id)
+        return (budget_id, ) in t["budget"] and who in f.roles
+
+    def officers(budget_id):
+        return anyone(lambda x, who: f.serves(who, funder(budget_id(x))))
+
+    def further_funder(budget_id):
+        return anyone(lambda x, who: f.works_alone(who) and funds(who, budget_id(x)))
+
+    def holder(budget_id):
+        return to(lambda x: t["budget"][budget_id(x), ].holder, w.mandated)
 
     def involved(budget_id):
-        def holder(x):
-            return t["budget"][budget_id(x), ].holder
+        return (holder(budget_id), to(lambda x: funds(h.office, budget_id(x)) and h.office),
+                to(lambda x: funds(h.city, budget_id(x)) and h.city), further_funder(budget_id),
+                anyone(f.serves_all), officers(budget_id))
 
-        def funder(x, who):
-            award = t["awarded"].get((holder(x), budget_id(x)))
-            return who if award is None or present_funder(award) == who else None
-        return (to(holder, w.mandated), to(lambda x: funder(x, h.office)),
-                to(lambda x: funder(x, h.city)), anyone(w.serves))
+    def of_claim(x):
+        return t["claim"][x.id, ].budget
 
     yield ("table budget awarded timesheet credit, account deposit arrears, argument grant",
            to(lambda x: x.holder, w.mandated))
     yield "account granted avail held spent", *involved(lambda x: x.budget)
+    yield "table budget opening charged, argument set_opening", *involved(lambda x: x.id)
+    yield ("table awarded, argument grant", further_funder(lambda x: x.id),
+           anyone(lambda x, who: f.count() > 0 and f.serves(who, funder(x.id))))
     yield ("table claim filing flagged filed line reason objection review_note report correction "
-           "overpaid, emit decided overdue objected flagged overpaid reported declined corrected "
-           "claim_split, argument propose confirm withdraw object report_mistake decline_report "
-           "confirm_correction confirm_split",
-           *involved(lambda x: t["claim"][x.id, ].budget))
-    yield ("argument submit", to(lambda x: t["budget"][x.budget_id, ].holder, w.mandated),
-           anyone(w.serves))
+           "overpaid paper, emit decided overdue objected flagged overpaid reported declined "
+           "corrected entered_on_paper claim_split, argument propose confirm withdraw object "
+           "report_mistake decline_report confirm_correction confirm_split", *involved(of_claim))
+    yield ("argument submit", holder(lambda x: x.budget_id), anyone(f.serves_all),
+           officers(lambda x: x.budget_id))
     yield ("table monthly timesheet",
            to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder, w.mandated))
-    yield ("table budget monthly week daily former_claims draft draft_line split, "
-           "argument correct_claim split_claim", anyone(w.serves))
+    yield "table monthly week daily former_claims", anyone(f.serves_all)
+    yield ("table draft draft_line split, emit recalculated, "
+           "argument correct_claim split_claim recalculate", anyone(f.serves_all),
+           officers(of_claim))
+    yield "table claim filing line draft draft_line split", anyone(lambda x, who: any(
+        (x.id, ) in t[table] and f.serves(who, funder(t[table][x.id, ].budget))
+        for table in ("draft", "split")))
+    yield ("table cost charge advance", anyone(lambda x, who: f.succeeds(who, x.funder)),
+           anyone(lambda x, who: f.serves(who, f.successor(x.funder))), to(h.payer))
+    yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield ("table bank_write_off bank_lost, emit set_off_made credit_sent order_waits",
            to(lambda x: x.who, w.mandated))
-    yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield "account expense", to(h.office), to(h.city)
     yield "table credit", to(h.payer)
     yield "table payout", EVERYBODY
+    yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION} forgotten", EVERYBODY
 
 
@@ -173,17 +252,43 @@ def directory(_w, t, h):
     yield "table entry objection issued handover", to(lambda x: successors[x.list_of, x.owner])
 
 
-def documents(w, t, _h):
+def documents(w, t, h):
+    def in_charge(funder):
+        row = t["successor"].get((APPROVALS, funder))
+        return row.who if row and row.since <= w.today else funder
+
+    def is_entitled(who):
+        return (APPROVALS, who) in t["issuer"]
+
+    def is_funder(who):
+        return who == h.office or is_entitled(who)
+
+    def manages(who, agreement_id):
+        managers = [h.office if hasattr(row, "is_office") else in_charge(row.funder)
+                    for row in t["approval"].values() if row.id == agreement_id]
+        return who in (managers or [h.office])
+
+    def approves(x, who):
+        document = t["document"][x.id, x.no]
+        asked = in_charge(document.funder) if hasattr(document, "funder") else h.office
+        return is_entitled(who) and document.type == "agreement" and (
+            manages(who, x.id) if (x.id, ) in t["agreement"] else who == asked)
+
     def issuer_of_agreement(x):
         document = t["document"][x.id, x.no]
         return document.issuer if document.type == "agreement" else None
 
     yield "table issuer successor", EVERYBODY
     yield "table agreement earlier correction", to(lambda x: x.holder, w.mandated)
+    yield "table approval", to(lambda x: t["agreement"][x.id, ].holder, w.mandated)
+    yield ("table agreement earlier correction approval",
+           anyone(lambda x, who: is_funder(who) and manages(who, x.id)))
+    yield "table document act", anyone(approves)
     yield "table document act", to(issuer_of_agreement, w.mandated)
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
     yield "table document act", to(lambda x: w.successor("documents", t["document"][x.id, x.no]))
     yield "emit changed expired", to(lambda x: x.issuer)
+    yield "table legal_hold", anyone(lambda x, who: is_funder(who) and who == in_charge(x.by))
     yield f"table {RETENTION}", EVERYBODY
 
 

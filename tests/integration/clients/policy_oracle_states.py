@@ -15,6 +15,16 @@ PEOPLE = [f"p{i}" for i in range(5)]
 # Includes a party's name, which as a string must open nothing, and what needs escapes.
 STRINGS = ["agreement", "p1", 'b"\\é', "3 kg"]
 FORMER_TRUSTEE = "p0"  # of the directory's version 1, so that this party has a successor
+APPROVALS = "approval of agreements"
+# Values by event and argument, where the usual ones would leave no funder that works alone.
+FUNDERS = ["p0", "p1", "p2"]
+CHOICES = {
+    ("table_seat", "a_who"): ["p4"],
+    ("table_funder", "a_who"): [*FUNDERS, "p4"],
+    ("table_officer", "a_of"): [*FUNDERS, "p4", "gemeente.dam"],
+    ("table_awarded", "a_funder"): [*FUNDERS, "p4"],
+    ("table_approval", "a_funder"): FUNDERS,
+}
 EMITTED_PARTIES = ("who debtor funder consumer owner issuer meter sensor contractor "
                    "archivist").split()
 
@@ -115,6 +125,9 @@ class Source:
         if self.stem == "holds":  # whose only public table has no keys
             parts.append(event("table_hold_count", ["a_holds: int"],
                                "set hold_count.holds = a_holds"))
+        if self.stem == "care-office":  # whose count decides which rules apply to officers
+            parts.append(event("table_funder_count", ["a_admitted: bool"],
+                               "set funder_count.funders = a_admitted ? 1 : 0"))
         parts += [event("account_" + family, *self.post(family)) for family in self.accounts]
         for name, body in dict(self.find(r"emit (\w+) \{(.*?)\}")).items():
             fields = [(field, "", "party" if field in EMITTED_PARTIES else "string(32)")
@@ -140,9 +153,10 @@ class Values:
         self.records = {record.name: record.fields for record in schema.records}
         self.parties = PEOPLE * 4 + list(header.values())
 
-    def fields(self, fields):
-        return {field.name: self.value(field.name, field.type) for field in fields
-                if not field.optional or self.draw.random() < 0.35}
+    def fields(self, fields, event_name=""):
+        return {field.name: {"text": self.draw.choice(CHOICES[event_name, field.name])}
+                if (event_name, field.name) in CHOICES else self.value(field.name, field.type)
+                for field in fields if not field.optional or self.draw.random() < 0.35}
 
     def value(self, name, kind):
         choice = self.draw.choice
@@ -150,6 +164,8 @@ class Values:
         words = [*kind.words, *["active"] * 4 * ("active" in kind.words)]
         if name == "a_list_of":
             words = ["registry.directory", "unknown"]
+        if name == "a_type" and not words:
+            words = [APPROVALS, APPROVALS, "agreement", "agreement", "p1"]
         # Few issuers, so that they often have a successor.
         parties = PEOPLE[:2] if name in ("a_issuer", "a_former") else self.parties
         return {
