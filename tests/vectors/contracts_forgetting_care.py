@@ -291,7 +291,7 @@ class Years:
         self.go(month(12 * (YEARS + 4)))
         self.yearly_run(month(12 * (YEARS + 3)))
         assert {table for table, _ in self.sweeping.cases()} <= {
-            "last_payout", "forgotten", "bank_batch"}, self.sweeping.cases()
+            "last_payout", "forgotten", "bank_batch", "cost", "charge"}, self.sweeping.cases()
         assert not [place for place, amount in self.sweeping.books.balances.items()
                     if amount and set(place[1]) & set(PEOPLE)]
         paid = sum((number(row["amount"]) for row in self.keeping.rows("bank_entry").values()),

@@ -101,6 +101,11 @@ class Funders:
     def serves_a_role(self, _this, who):
         return any(self.serves(who, role) for role in self.roles)
 
+    def readers_of_dues(self):
+        return (anyone(lambda x, who: self.succeeds(who, x.funder)),
+                anyone(lambda x, who: self.serves(who, self.successor(x.funder))),
+                to(self.header.payer))
+
     def takes_over_hold(self, hold, who):
         return self.works_alone(hold.by) and self.succeeds(who, hold.by)
 
@@ -121,17 +126,48 @@ def care_office(w, _t, h):
 
 
 def care_recovery(w, t, h):
+    f = Funders(w, h)
+
+    def funder_of_overdraft(row):
+        return getattr(h, row.role) if hasattr(row, "role") else f.successor(row.funder)
+
+    def funder_of_recovery(recovery):
+        if creditor := t["creditor"].get((recovery.ref, )):
+            return f.successor(creditor.funder)
+        if overdraft := t["overdrawn"].get((recovery.debtor, recovery.ref)):
+            return funder_of_overdraft(overdraft)
+        proposer = attempt(f.employer, recovery.by) or recovery.by
+        return h.city if f.successor(proposer) == h.city else h.office
+
+    def checks_allowance(x, who):
+        if overdraft := t["overdrawn"].get((x.holder, x.ref)):
+            return f.serves(who, funder_of_overdraft(overdraft))
+        funder = getattr(t["free"][x.ref, ], "funder", None)
+        return f.serves(who, f.successor(funder)) if funder else f.serves_a_role(x, who)
+
+    def takes_over(former):
+        return anyone(lambda x, who: f.works_alone(former(x)) and f.succeeds(who, former(x)))
+
+    officers = (anyone(f.serves_all),
+                anyone(lambda x, who: f.serves(who, funder_of_recovery(t["recovery"][x.ref, ]))))
     yield "table penalty delay free overdrawn, account payable", to(lambda x: x.holder, w.mandated)
     yield "emit no_penalty", to(lambda x: t["penalty"][x.ref, ].holder, w.mandated)
-    yield ("table recovery asked contested undecided set_off_taken, account receivable, "
-           "emit reminder reminder_withdrawn",
-           to(lambda x: x.debtor, w.mandated), anyone(w.serves))
+    yield ("table recovery asked, emit reminder reminder_withdrawn",
+           to(lambda x: x.debtor, w.mandated), *officers)
+    yield ("table contested undecided set_off_taken, account receivable",
+           to(lambda x: x.debtor, w.mandated), anyone(f.serves_all))
     yield ("table bank_write_off bank_lost, emit set_off_made order_waits",
-           to(lambda x: x.who, w.mandated), anyone(w.serves))
+           to(lambda x: x.who, w.mandated), anyone(f.serves_all))
     yield "table set_off_taken", to(h.payer)
     yield ("table struck, emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated),
-           anyone(w.serves))
-    yield "table free overdrawn revision", anyone(w.serves)
+           *officers)
+    yield "table creditor revision", *officers
+    yield "table free overdrawn", anyone(f.serves_all), anyone(checks_allowance)
+    yield ("table penalty penalty_charged delay, emit no_penalty",
+           takes_over(lambda x: t["penalty"][x.ref, ].funder))
+    yield "table free overdrawn", anyone(lambda x, who: f.succeeds(who, t["free"][x.ref, ].funder))
+    yield "table recovery", takes_over(lambda x: x.why == "free_amount" and x.by)
+    yield "table charge advance", *f.readers_of_dues()
     yield f"table {RETENTION} forgotten", EVERYBODY
 
 
@@ -195,8 +231,7 @@ def care(w, t, h):
     yield "table claim filing line draft draft_line split", anyone(lambda x, who: any(
         (x.id, ) in t[table] and f.serves(who, funder(t[table][x.id, ].budget))
         for table in ("draft", "split")))
-    yield ("table cost charge advance", anyone(lambda x, who: f.succeeds(who, x.funder)),
-           anyone(lambda x, who: f.serves(who, f.successor(x.funder))), to(h.payer))
+    yield "table cost charge advance", *f.readers_of_dues()
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield ("table bank_write_off bank_lost, emit set_off_made credit_sent order_waits",
            to(lambda x: x.who, w.mandated))
