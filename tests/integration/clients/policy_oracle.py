@@ -26,6 +26,8 @@ COUNCIL, NO = "ledger.ville ledger.energie ledger.social", "OTHERS_DATA"
 INDEXED, SCANNING = NODES = ("ville", "energie")
 IMPORTED = ["mandates", "documents", "care-office", "solar-keys", "solar-shares"]
 GRANTS = {("care", "filing"), ("tax", "owed")}
+# Inferred rights cover these rules, unless `exact_reads` removes them.
+REDUNDANT = {"care-recovery 13.3"}
 THREADS = 6
 EXTRA_ROUNDS_MAX = 60  # for contracts with a rule that has not decided a read yet
 
@@ -57,7 +59,7 @@ class Contract(Source):
                 self.inferred[name].add(right["party"])
         self.deciders = collections.defaultdict(set)
         self.records, self.postings, self.listed = [], {}, {}
-        self.needed = {r.name + " by mandate" * bool(r.represents) for r in self.rules}
+        self.needed = {r.name + " by mandate" * bool(r.represents) for r in self.rules} - REDUNDANT
         self.decided = set()
 
     def item(self, kind, name, values):
@@ -344,7 +346,7 @@ def main(bench, args):
         tally.update({"mandates begun": len(now - mandates), "mandates ended": len(mandates - now)})
         mandates = now
         compare(chosen, roles, draw, args.reads // args.rounds, decided, tally)
-        harness.note(f"day {turn + 1} agrees")
+        harness.note(f"day {turn + 1} agrees for {len(chosen)} contracts")
     check(min(tally.values()) > 0, f"all reads agree: {dict(sorted(tally.items()))}")
     indexed, scanned = (examined(d, reader) for reader in roles["chief"].readers)
     check(indexed < scanned, f"only one node uses an index: it examines {indexed} of {scanned}")

@@ -168,6 +168,7 @@ def care_recovery(w, t, h):
     yield "table free overdrawn", anyone(lambda x, who: f.succeeds(who, t["free"][x.ref, ].funder))
     yield "table recovery", takes_over(lambda x: x.why == "free_amount" and x.by)
     yield "table charge advance", *f.readers_of_dues()
+    yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION} forgotten", EVERYBODY
 
 
@@ -207,6 +208,10 @@ def care(w, t, h):
                 to(lambda x: funds(h.city, budget_id(x)) and h.city), further_funder(budget_id),
                 anyone(f.serves_all), officers(budget_id))
 
+    def is_asked_to_take(x, who):
+        return any((x.id, ) in t[table] and f.serves(who, funder(t[table][x.id, ].budget))
+                   for table in ("draft", "split"))
+
     def of_claim(x):
         return t["claim"][x.id, ].budget
 
@@ -228,9 +233,8 @@ def care(w, t, h):
     yield ("table draft draft_line split, emit recalculated, "
            "argument correct_claim split_claim recalculate", anyone(f.serves_all),
            officers(of_claim))
-    yield "table claim filing line draft draft_line split", anyone(lambda x, who: any(
-        (x.id, ) in t[table] and f.serves(who, funder(t[table][x.id, ].budget))
-        for table in ("draft", "split")))
+    yield ("table claim filing line draft draft_line split, emit recalculated",
+           anyone(is_asked_to_take))
     yield "table cost charge advance", *f.readers_of_dues()
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield ("table bank_write_off bank_lost, emit set_off_made credit_sent order_waits",

@@ -24,6 +24,9 @@ CHOICES = {
     ("table_officer", "a_of"): [*FUNDERS, "p4", "gemeente.dam"],
     ("table_awarded", "a_funder"): [*FUNDERS, "p4"],
     ("table_approval", "a_funder"): FUNDERS,
+    ("table_recovery", "a_why"): ["free_amount", "error"],
+    **{(f"table_{name}", "a_by"): ["p1", "p1", "p2", "p3"]
+       for name in ("recovery", "legal_hold", "doubt")},
 }
 EMITTED_PARTIES = ("who debtor funder consumer owner issuer meter sensor contractor "
                    "archivist").split()
@@ -154,6 +157,9 @@ class Values:
         self.parties = PEOPLE * 4 + list(header.values())
 
     def fields(self, fields, event_name=""):
+        if event_name == "table_funder" and self.draw.random() < 0.6:  # p0 has taken over p1
+            return self.draw.choice(({"a_who": {"text": "p0"}},
+                                     {"a_who": {"text": "p1"}, "a_followed_by": {"text": "p0"}}))
         return {field.name: {"text": self.draw.choice(CHOICES[event_name, field.name])}
                 if (event_name, field.name) in CHOICES else self.value(field.name, field.type)
                 for field in fields if not field.optional or self.draw.random() < 0.35}
