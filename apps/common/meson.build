@@ -25,7 +25,7 @@ office_dep = declare_dependency(
       'bank/bank_holds.c', 'letters/details.c', 'letters/issuing.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',
-      'letters/letters.c', 'lists/list_history.c',
+      'letters/invitation_key.c', 'letters/letters.c', 'lists/list_history.c',
       'lists/list_import.c', 'lists/list_import_options.c',
       'lists/list_replaced.c', 'lists/list_submit.c',
       'lists/list_recorded.c', 'lists/list_names.c', 'lists/list_command.c',

@@ -20,10 +20,6 @@
  * there is nothing to propose. INVALID with an empty reason: the cause was printed already. */
 typedef err (*proposal_builder)(struct session *s, const char **ret_action, struct buf *args);
 
-/* Appends the arguments of the event `propose`: the action, its arguments, the dates and note. */
-err propose_put_args(struct session *s, const char *action, struct bytes inner,
-                     struct buf *args) ERR_MUST_USE;
-
 /* Opens a session, and signs and sends the proposal. Returns the exit code. */
 int propose_run(const struct given *g, proposal_builder build);
 

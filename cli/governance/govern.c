@@ -100,6 +100,15 @@ static bool is_governance(const char *party)
     return strncmp(party, "ledger.", 7) == 0 && strchr(party + 7, '.') == NULL;
 }
 
+bool govern_has_key(const struct given *g, const struct profile *p)
+{
+    bool found = given_has(g, "key");
+    for (size_t i = 0; i < p->key_count; i++) {
+        found |= is_governance(p->keys[i].name);
+    }
+    return found;
+}
+
 err govern_signers(const struct given *g, const struct profile *p, struct arena *a,
                    struct signers *signers, struct errtext *reterr)
 {

@@ -40,6 +40,9 @@ err govern_decide(struct session *s, const char *action, const struct buf *args,
 err govern_signers(const struct given *g, const struct profile *p, struct arena *a,
                    struct signers *signers, struct errtext *reterr) ERR_MUST_USE;
 
+/* Whether it would find one; reads no key. */
+bool govern_has_key(const struct given *g, const struct profile *p);
+
 /* Writes the signed request to a file. */
 err govern_save(const char *path, const struct body *body, const struct signers *signers,
                 struct errtext *reterr) ERR_MUST_USE;

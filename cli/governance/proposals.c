@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/pauses.h"
@@ -291,7 +292,56 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
     print_dates(p, r);
 }
 
+struct bytes proposal_contract(struct bytes text)
+{
+    const struct bytes heading = proposal_heading(text);
+    size_t first = strlen("contract");
+    while (first < heading.size && heading.data[first] == ' ') {
+        first++;
+    }
+    size_t end = first;
+    while (end < heading.size && heading.data[end] != ' ') {
+        end++;
+    }
+    return end > first ? bytes_of(heading.data + first, end - first) : bytes_text("");
+}
+
 /* ---- requests ---- */
+
+/* The hour makes it a full two weeks for the ledger too, as pruning requires. */
+enum { CLOSES_SECONDS_DEFAULT = 14 * 86400 + 3600 };
+
+static err put_dates(struct session *s, struct buf *args)
+{
+    const int64_t now = (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S);
+    int64_t closes = now + CLOSES_SECONDS_DEFAULT;
+    int64_t from;
+    if (given_has(s->given, "closes")) {
+        TRY(govern_date(s, "closes", true, &closes));
+    }
+    rules_args_put_int(args, "closes", closes);
+    if (given_has(s->given, "from")) {
+        TRY(govern_date(s, "from", false, &from));
+        rules_args_put_int(args, "from", from);
+    }
+    return err_ok();
+}
+
+err propose_put_args(struct session *s, const char *action, struct bytes inner, struct buf *args)
+{
+    static const char *const TEXTS[] = {"note", "trial"};
+    static const char *const FROM_OPTIONS[] = {"note", "backtest"};
+    rules_args_put_text(args, "action", bytes_text(action));
+    rules_args_put_octets(args, "args", inner);
+    TRY(put_dates(s, args));
+    for (size_t i = 0; i < 2; i++) {
+        const char *text = given_value(s->given, FROM_OPTIONS[i]);
+        if (text != NULL) {
+            rules_args_put_text(args, TEXTS[i], bytes_text(text));
+        }
+    }
+    return err_ok();
+}
 
 static err show_after(struct session *s, const struct submit_reply *sent, uint64_t number)
 {

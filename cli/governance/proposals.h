@@ -22,6 +22,9 @@ struct proposal_shown proposal_asked_by(struct bytes action, struct bytes args);
 /* The line `contract NAME version N ...` of a contract's text; empty: it has none. */
 struct bytes proposal_heading(struct bytes text);
 
+/* The NAME of that line; empty: it has none. */
+struct bytes proposal_contract(struct bytes text);
+
 /* "open", "executed", ... */
 const char *proposal_state_name(enum proposal_state state);
 
@@ -33,6 +36,10 @@ json_t *proposal_json(const struct proposal_shown *p);
 /* One line of a list, and the same as some lines in the reader's language. */
 void proposal_print_line(const struct proposal_shown *p);
 void proposal_print(const struct proposal_shown *p, const struct reader *r);
+
+/* Appends the arguments of the event `propose`: the action, its arguments, the dates and note. */
+err propose_put_args(struct session *s, const char *action, struct bytes inner,
+                     struct buf *args) ERR_MUST_USE;
 
 /* Sends `propose`, `vote` or `withdraw`, signed with the governance keys of --key or the profile,
  * and shows the proposal as it stands then. number 0: the one that this request opens. */

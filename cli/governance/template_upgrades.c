@@ -50,16 +50,14 @@ static err list_contracts(struct planner *p)
 
 static void mark_pending(struct planner *p, const struct proposal_shown *proposal)
 {
-    const struct bytes heading = proposal_heading(proposal_argument(proposal, "text"));
+    const struct bytes contract = proposal_contract(proposal_argument(proposal, "text"));
     for (struct template_upgrade *u = p->list; u != NULL; u = u->next) {
-        const char *start = arena_printf(p->from.arena, "contract %s ", u->contract);
-        if (bytes_has_prefix(heading, bytes_text(start))) {
+        if (bytes_equal(contract, bytes_text(u->contract))) {
             u->state = UPGRADE_PENDING;
             u->detail = arena_printf(&p->in->arena, "see proposal %llu",
                                      (unsigned long long)proposal->number);
         }
     }
-    arena_reset(p->from.arena);
 }
 
 static err list_proposals(struct planner *p, const char *institution)
@@ -79,20 +77,20 @@ static err list_proposals(struct planner *p, const char *institution)
     return err_ok();
 }
 
-/* A policy that was voted separately must not be replaced unnoticed. */
-static bool has_own_policy(const struct planner *p, const struct get_contract_reply *deployed)
+bool template_has_own_policy(const struct contract_template *t,
+                             const struct get_contract_reply *deployed)
 {
     struct template_header header;
     struct provenance old;
     if (deployed->policy.size == 0) {
         return false;
     }
-    template_provenance(deployed->text, p->from.arena, &old);
+    template_provenance(deployed->text, t->arena, &old);
     if (bytes_equal(old.rendered.source.policy, deployed->policy)) {
         return false;
     }
-    return !template_header_read(deployed->text, p->from.arena, &header) ||
-           failed(template_render(&p->from, &header.settings, (int64_t)deployed->contract.version,
+    return !template_header_read(deployed->text, t->arena, &header) ||
+           failed(template_render(t, &header.settings, (int64_t)deployed->contract.version,
                                   &old.rendered, NULL)) ||
            !bytes_equal(old.rendered.source.policy, deployed->policy);
 }
@@ -140,7 +138,7 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
     struct get_contract_reply *base = NULL;
     struct template_build built;
     TRY(version_fetch(s, bytes_text(source->name), (uint64_t)step->based_on, &base));
-    if (!given_has(s->given, "replace-policy") && has_own_policy(p, base)) {
+    if (!given_has(s->given, "replace-policy") && template_has_own_policy(&p->from, base)) {
         return err_fail(&s->why, ERR_INVALID,
                         "its read policy is not the template's; give --replace-policy, or use "
                         "`contract new --replaces` and `proposal new contract --policy`");

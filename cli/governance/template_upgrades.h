@@ -25,4 +25,10 @@ struct template_upgrade {
 err template_upgrades_plan(struct session *s, struct template_input *in, const char *institution,
                            struct template_upgrade **ret) ERR_MUST_USE;
 
+/* Whether a version's read policy was voted separately, so that an upgrade must not replace it
+ * unnoticed. */
+struct get_contract_reply;
+bool template_has_own_policy(const struct contract_template *t,
+                             const struct get_contract_reply *deployed);
+
 #endif

@@ -4,7 +4,8 @@ template_dep = declare_dependency(
     files(
       'build.c', 'carry_over.c', 'conditions.c', 'exact.c',
       'header.c', 'optional.c', 'provenance.c', 'render.c', 'restore.c',
-      'review.c', 'settings.c', 'template.c', 'tokens.c', 'upgrade.c', 'values.c',
+      'review.c', 'settings.c', 'settings_reader.c',
+      'template.c', 'tokens.c', 'upgrade.c', 'values.c',
     ),
     custom_target(
       output: 'delivered.c',

@@ -2,10 +2,8 @@
 
 #include <ctype.h>
 #include <stdio.h>
-#include <yaml.h>
 
-#include "base/require.h"
-#include "base/utf8.h"
+#include "cli/template/settings_reader.h"
 #include "rules/rules.h"
 
 static const char *const KEYS[SETTING_KINDS] = {
@@ -123,11 +121,6 @@ const char *setting_quote(const char *text, struct arena *a)
     return quoted;
 }
 
-static bool is_null(const char *plain)
-{
-    return plain[0] == '\0' || strcmp(plain, "~") == 0 || strcmp(plain, "null") == 0;
-}
-
 static void print_values(const struct template_setting *s, struct buf *out)
 {
     struct arena a;
@@ -135,7 +128,7 @@ static void print_values(const struct template_setting *s, struct buf *out)
     buf_put_text(out, s->count > 1 ? "[" : "");
     for (size_t i = 0; i < s->count; i++) {
         const char *text = setting_dated(s->values[i].text, s->values[i].from, &a);
-        const bool plain = isalnum((unsigned char)text[0]) && !is_null(text) &&
+        const bool plain = isalnum((unsigned char)text[0]) && !settings_is_null(text) &&
                            strpbrk(text, ":#,?[]{}") == NULL && text[strlen(text) - 1] != ' ';
         buf_printf(out, "%s%s", i == 0 ? "" : ", ", plain ? text : setting_quote(text, &a));
     }
@@ -170,58 +163,6 @@ void template_settings_print(const struct template_settings *s, const char *pref
 
 /* ---- parsing ---- */
 
-/* Reads events rather than a document, so that nesting and aliases cost nothing. */
-struct settings_reader {
-    yaml_parser_t parser;
-    struct arena *arena;
-    struct template_settings *settings;
-    struct errtext *why;
-    yaml_event_type_t type; /* of the current event */
-    size_t line;
-    const char *text; /* of a scalar; NULL for null and other events */
-};
-
-static err take_scalar(struct settings_reader *r, const yaml_event_t *event)
-{
-    const struct bytes text = bytes_of(event->data.scalar.value, event->data.scalar.length);
-    if (text.size > SETTING_TEXT_MAX) {
-        return err_fail(r->why, ERR_LIMIT, "line %zu: a key or value has at most %d bytes", r->line,
-                        SETTING_TEXT_MAX);
-    }
-    for (size_t i = 0; i < text.size; i++) {
-        const struct bytes rest = bytes_of(text.data + i, text.size - i);
-        if (text.data[i] < ' ' || text.data[i] == 0x7F || utf8_misleading(rest) > 0 ||
-            bytes_has_prefix(rest, bytes_text("\xEF\xBF"))) { /* U+FFFD and its neighbours */
-            return err_fail(r->why, ERR_INVALID,
-                            "line %zu: remove the line break, tab or invisible character", r->line);
-        }
-    }
-    const char *copy = arena_text(r->arena, text);
-    r->text = event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && is_null(copy) ? NULL : copy;
-    return err_ok();
-}
-
-static err advance(struct settings_reader *r)
-{
-    yaml_event_t event;
-    if (!yaml_parser_parse(&r->parser, &event)) {
-        require(r->parser.error != YAML_MEMORY_ERROR);
-        return r->parser.error == YAML_READER_ERROR
-                   ? err_fail(r->why, ERR_INVALID, "byte %zu: %s; save the file as UTF-8 text",
-                              r->parser.problem_offset, r->parser.problem)
-                   : err_fail(r->why, ERR_INVALID,
-                              "line %zu: %s; write `key: value`, indent with spaces, and quote "
-                              "text that contains a colon",
-                              r->parser.problem_mark.line + 1, r->parser.problem);
-    }
-    r->type = event.type;
-    r->line = event.start_mark.line + 1;
-    r->text = NULL;
-    const err e = event.type == YAML_SCALAR_EVENT ? take_scalar(r, &event) : err_ok();
-    yaml_event_delete(&event);
-    return e;
-}
-
 static err read_value(const struct settings_reader *r, const struct template_setting *s,
                       struct setting_value *ret)
 {
@@ -248,7 +189,7 @@ static err read_value(const struct settings_reader *r, const struct template_set
 static err read_list(struct settings_reader *r, struct template_setting *s,
                      struct setting_value *values)
 {
-    TRY(advance(r));
+    TRY(settings_reader_next(r));
     for (s->count = 0; s->count == 0 || r->type != YAML_SEQUENCE_END_EVENT; s->count++) {
         if (s->count == SETTING_VALUES_MAX) {
             return setting_refuse(s, r->why, "more than %d values", SETTING_VALUES_MAX);
@@ -259,7 +200,7 @@ static err read_list(struct settings_reader *r, struct template_setting *s,
                                   "each further value needs a later date, and decimals follow a "
                                   "point: [5.5 pct, 6 pct from 2027-01-01]");
         }
-        TRY(advance(r));
+        TRY(settings_reader_next(r));
     }
     return err_ok();
 }
@@ -273,42 +214,30 @@ static err read_setting(struct settings_reader *r, enum setting_kind kind, const
     if (first != NULL) {
         return setting_refuse(&s, r->why, "already set on line %zu", first->line);
     }
-    TRY(advance(r));
+    TRY(settings_reader_next(r));
     TRY(kind == SETTING_TERM && r->type == YAML_SEQUENCE_START_EVENT ? read_list(r, &s, values)
                                                                      : read_value(r, &s, values));
     return template_settings_put(r->settings, s, r->why);
 }
 
-static err expect(const struct settings_reader *r, yaml_event_type_t type)
+err settings_read_section(struct settings_reader *r, enum setting_kind kind)
 {
-    return r->type == type
-               ? err_ok()
-               : err_fail(r->why, ERR_INVALID,
-                          "line %zu: expected `key: value`, with a space after the colon", r->line);
-}
-
-static err read_section(struct settings_reader *r, enum setting_kind kind)
-{
-    TRY(advance(r));
+    TRY(settings_reader_next(r));
     if (r->type == YAML_SCALAR_EVENT && r->text == NULL) {
         return err_ok(); /* all of its lines were deleted */
     }
-    TRY(expect(r, YAML_MAPPING_START_EVENT));
-    TRY(advance(r));
+    TRY(settings_reader_expect(r, YAML_MAPPING_START_EVENT));
+    TRY(settings_reader_next(r));
     while (r->text != NULL) {
         TRY(read_setting(r, kind, r->text));
-        TRY(advance(r));
+        TRY(settings_reader_next(r));
     }
-    return expect(r, YAML_MAPPING_END_EVENT);
+    return settings_reader_expect(r, YAML_MAPPING_END_EVENT);
 }
 
 static err read_document(struct settings_reader *r)
 {
-    do {
-        TRY(advance(r));
-    } while (r->type == YAML_STREAM_START_EVENT || r->type == YAML_DOCUMENT_START_EVENT);
-    TRY(expect(r, YAML_MAPPING_START_EVENT));
-    TRY(advance(r));
+    TRY(settings_reader_next(r));
     while (r->text != NULL) {
         enum setting_kind kind = 0;
         while (kind < SETTING_KINDS && strcmp(KEYS[kind], r->text) != 0) {
@@ -321,16 +250,10 @@ static err read_document(struct settings_reader *r)
                 "indent it with spaces under parties, terms, uses or measures",
                 r->line, r->text);
         }
-        TRY(kind < SETTING_PARTY ? read_setting(r, kind, "") : read_section(r, kind));
-        TRY(advance(r));
+        TRY(kind < SETTING_PARTY ? read_setting(r, kind, "") : settings_read_section(r, kind));
+        TRY(settings_reader_next(r));
     }
-    TRY(expect(r, YAML_MAPPING_END_EVENT));
-    TRY(advance(r)); /* the end of the document */
-    TRY(advance(r));
-    return r->type == YAML_STREAM_END_EVENT
-               ? err_ok()
-               : err_fail(r->why, ERR_INVALID, "line %zu: a second document; remove `---`",
-                          r->line);
+    return err_ok();
 }
 
 err template_settings_parse(struct bytes yaml, struct arena *a, struct template_settings *ret,
@@ -341,13 +264,5 @@ err template_settings_parse(struct bytes yaml, struct arena *a, struct template_
     if (yaml.size == 0) {
         return err_fail(reterr, ERR_INVALID, "is empty; --print-settings prints an example");
     }
-    if (yaml.size > SETTINGS_BYTES_MAX) {
-        return err_fail(reterr, ERR_LIMIT, "settings have at most %d bytes", SETTINGS_BYTES_MAX);
-    }
-    const int initialized = yaml_parser_initialize(&r.parser);
-    require(initialized);
-    yaml_parser_set_input_string(&r.parser, yaml.data, yaml.size);
-    const err e = read_document(&r);
-    yaml_parser_delete(&r.parser);
-    return e;
+    return settings_reader_run(&r, yaml, read_document);
 }

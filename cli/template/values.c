@@ -45,8 +45,7 @@ static const char *skip_spaces(const char *text)
     return text;
 }
 
-/* "19.50%" becomes "19.5 pct". NULL if the text is not a number and a unit. */
-static const char *canonical_amount(const char *text, struct arena *a)
+const char *template_canonical_amount(const char *text, struct arena *a)
 {
     const char *digits = text + (text[0] == '-');
     const char *point = digits + strspn(digits, DIGITS);
@@ -76,7 +75,7 @@ static err check_term(const struct contract_template *t, const struct template_s
     const char *text = *value;
     bool valid = true; /* other types are quoted, and checked by the compiler */
     if (type->kind == TYPE_AMOUNT) {
-        *value = canonical_amount(text, t->arena);
+        *value = template_canonical_amount(text, t->arena);
         valid = *value != NULL;
         if (valid && may_be_thousands(type, text)) {
             return setting_refuse(s, reterr, "'%s' is ambiguous; write %s, or omit the point", text,
@@ -137,7 +136,8 @@ bool template_term_setting(const struct rules_program *p, const struct term *ter
         buf_init_in(&json, a, (size_t)4 * SETTING_TEXT_MAX);
         canon_put_value(&json, p->env.registry, term->type, term->values[i].value);
         const char *text = json.overflow ? NULL : unquote(buf_bytes(&json), a);
-        text = text != NULL && term->type->kind == TYPE_AMOUNT ? canonical_amount(text, a) : text;
+        text = text != NULL && term->type->kind == TYPE_AMOUNT ? template_canonical_amount(text, a)
+                                                               : text;
         if (text == NULL) {
             return false;
         }

@@ -20,6 +20,9 @@ bool template_term_setting(const struct rules_program *p, const struct term *ter
 /* The source code of a checked value. */
 const char *template_literal(const struct type *type, const char *value, struct arena *a);
 
+/* "19.50%" becomes "19.5 pct". NULL if the text is not a number and a unit. */
+const char *template_canonical_amount(const char *text, struct arena *a);
+
 bool template_is_currency(const char *name);
 
 #endif

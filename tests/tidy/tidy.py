@@ -30,7 +30,7 @@ FOREIGN = {
     r"decaf/.*": ["lib/crypto/sign_table.c", "lib/crypto/public_key.c", "apps/ballot/format/group.h"],
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
-    r"yaml\.h": ["lib/config/", "cli/template/settings.c"],
+    r"yaml\.h": ["lib/config/", "cli/template/settings_reader.h"],
     r"llhttp\.h": ["gateway/http/http1_parser.c"],
     r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],

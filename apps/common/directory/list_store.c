@@ -68,9 +68,8 @@ json_t *list_people_json(const struct people *people, size_t most)
     return all;
 }
 
-static err read_file(struct list_store *s)
+static err read_file(struct list_store *s, const char *path)
 {
-    const char *path = s->request.path;
     struct stat file;
     if (stat(path, &file) != 0) {
         return err_fail(why(s), ERR_NOT_FOUND, "%s: %s", path, strerror(errno));
@@ -194,6 +193,34 @@ static size_t add_missing(const struct list_store *s, const json_t *missing, str
     return count;
 }
 
+static void merge_into(struct list_store *s, const struct people *before,
+                       const struct people *update)
+{
+    struct people merged;
+    people_merge(before, update, &merged);
+    people_done(&s->people);
+    s->people = merged;
+}
+
+static err read_more_files(struct list_store *s, const struct people *before)
+{
+    for (const char *const *path = s->request.more_paths; path != NULL && *path != NULL; path++) {
+        struct people earlier = s->people;
+        s->people = (struct people){0};
+        buf_clear(&s->content);
+        const err e = read_file(s, *path);
+        const bool has_roles = earlier.has_roles || s->people.has_roles;
+        if (!failed(e)) {
+            check_not_cut_off(s, before);
+            merge_into(s, &earlier, &s->people);
+            s->people.has_roles = has_roles;
+        }
+        people_done(&earlier);
+        TRY(e);
+    }
+    return err_ok();
+}
+
 /* From here on, the list in force with the file's changes stands for the file. */
 static err merge(struct list_store *s, struct people *before, size_t unknown)
 {
@@ -203,6 +230,8 @@ static err merge(struct list_store *s, struct people *before, size_t unknown)
                         "restore that folder, or store the whole list",
                         s->request.folder->path, unknown);
     }
+    check_not_cut_off(s, before);
+    TRY(read_more_files(s, before));
     bool has_roles = s->people.has_roles;
     for (size_t i = 0; i < before->count; i++) {
         has_roles |= before->list[i].is_role;
@@ -212,12 +241,11 @@ static err merge(struct list_store *s, struct people *before, size_t unknown)
         return err_fail(why(s), ERR_INVALID,
                         "--merge cannot keep the roles of a member list; store the whole list");
     }
-    check_not_cut_off(s, before);
-    struct people merged;
-    people_merge(before, &s->people, &merged);
-    people_done(&s->people);
-    s->people = merged;
-    if (merged.count > PEOPLE_MAX) {
+    if (s->request.keeps_stored) {
+        merge_into(s, &s->people, before);
+    }
+    merge_into(s, before, &s->people);
+    if (s->people.count > PEOPLE_MAX) {
         return err_fail(why(s), ERR_LIMIT, "the merged list has more than %d people", PEOPLE_MAX);
     }
     return err_ok();
@@ -300,7 +328,7 @@ err list_store_prepare(const struct list_store_request *request, struct list_sto
     *ret = (struct list_store){.request = *request};
     buf_init(&ret->content, (size_t)2 * STORED_LIST_BYTES_MAX);
     TRY(list_check_owner(request->law, request->owner));
-    TRY(read_file(ret));
+    TRY(read_file(ret, request->path));
     if (ret->findings.fault_count > 0) {
         list_check_people(&ret->people, false, &ret->findings);
         return err_ok();

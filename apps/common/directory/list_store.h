@@ -21,11 +21,13 @@ struct list_store_request {
     struct law *law;
     struct folder *folder;
     const char *path, *owner;
+    const char *const *more_paths;    /* with `merge`: NULL, or later files and then NULL */
     const char *checker;              /* or NULL */
     struct unsigned_requests *unsent; /* NULL: sign and submit */
     size_t names_max;                 /* in the JSON report */
     bool registers, check;
     bool merge;          /* keep the people whom the file lacks; see people_merge */
+    bool keeps_stored;   /* with `merge`: a stored value outranks the file's */
     bool remove_missing; /* accept a list without most people or accounts */
     bool lost;           /* accept a folder without most salts */
     bool readmit;        /* an erased person only gets a notice */

@@ -1,5 +1,4 @@
-/* concordat party invite: a code with which a person signs up in the pages.
- * docs/internals/web-ui.md has its form, and pages/src/entry/code.ts reads it. */
+/* concordat party invite: a code with which a person signs up in the pages. */
 #include "apps/common/commands.h"
 
 #include <errno.h>
@@ -9,9 +8,9 @@
 #include <unistd.h>
 
 #include "apps/common/letters/invitation.h"
+#include "apps/common/letters/invitation_key.h"
 #include "apps/common/people/contacts.h"
 #include "apps/formats/text/csv.h"
-#include "base/hex.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/progress.h"
@@ -21,20 +20,8 @@
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/key_options.h"
-#include "crypto/random.h"
-#include "crypto/sha256.h"
-#include "ledger/state/level.h"
-#include "proto/persons.h"
 
-enum {
-    SECRET_SYMBOLS = 26, /* of five bits each */
-    CHECK_SYMBOLS = 4,
-    GROUP_SYMBOLS = 5,
-    CODE_SIZE = (SECRET_SYMBOLS + CHECK_SYMBOLS) / GROUP_SYMBOLS * (GROUP_SYMBOLS + 1),
-    KEYS_NEEDED = 2, /* the code's, and then the browser's beside it */
-};
-
-static const char SYMBOLS[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"; /* Crockford's base 32 */
+enum { KEYS_NEEDED = 2 }; /* the code's, and then the browser's beside it */
 
 static const struct option OPTIONS[] = {
     {"as", "OFFICER",
@@ -51,131 +38,9 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-struct invitation {
-    const char *party, *officer;
-    char code[CODE_SIZE];
-    uint8_t key[SIGN_PUBLIC_SIZE];
-    struct key_expiry expiry; /* none: an ordinary key, as below level 4 */
-    bool known, lost;
-    struct keys_reply had;
-};
-
-static void hash_lines(const char *const *lines, size_t count, uint8_t ret[SHA256_SIZE])
-{
-    struct sha256 hash;
-    sha256_init(&hash);
-    for (size_t i = 0; i < count; i++) {
-        sha256_add_bytes(&hash, bytes_text(lines[i]));
-        sha256_add(&hash, "\n", 1);
-    }
-    sha256_end(&hash, ret);
-}
-
-static void make_code(const struct profile *p, struct invitation *v)
-{
-    char symbols[SECRET_SYMBOLS + CHECK_SYMBOLS] = {0};
-    char id[2 * sizeof p->ledger_id + 1];
-    uint8_t bytes[SHA256_SIZE];
-    random_bytes(bytes, SECRET_SYMBOLS);
-    for (size_t i = 0; i < SECRET_SYMBOLS; i++) {
-        symbols[i] = SYMBOLS[bytes[i] % 32];
-    }
-    hex_encode(bytes_of(p->ledger_id, sizeof p->ledger_id), id);
-    hash_lines((const char *[]){"concordat/code/v1", id, v->party, symbols}, 4, bytes);
-    struct sign_key *key = sign_key_from_seed(bytes);
-    sign_key_public(key, v->key);
-    sign_key_free(key);
-    hash_lines((const char *[]){"concordat/code-check/v1", "once", symbols}, 3, bytes);
-    for (size_t i = 0; i < CHECK_SYMBOLS; i++) {
-        symbols[SECRET_SYMBOLS + i] = SYMBOLS[bytes[i] % 32];
-    }
-    memset(v->code, '-', sizeof v->code);
-    for (size_t i = 0; i < sizeof symbols; i++) {
-        v->code[i + i / GROUP_SYMBOLS] = symbols[i];
-    }
-    v->code[CODE_SIZE - 1] = '\0';
-    mem_wipe(symbols, sizeof symbols);
-}
-
-/* With closed books a name that nobody has is refused like one of others. Both are taken for new,
- * and the ledger says which it is. */
-static err ask_keys(struct session *s, struct invitation *v)
-{
-    struct keys_reply *r = NULL;
-    struct bytes answer;
-    keys_request_encode(&(struct keys_request){bytes_text(v->party)}, &s->request);
-    const err e = session_ask(s, METHOD_KEYS, &answer);
-    if (err_is(e, ERR_NOT_FOUND) || err_is(e, ERR_DENIED)) {
-        return err_ok();
-    }
-    TRY(e);
-    TRY(keys_reply_decode(answer, &s->arena, &r, &s->why));
-    v->known = true;
-    v->had = *r;
-    return err_ok();
-}
-
-static struct event key_event(struct session *s, const char *action, const char *party,
-                              const uint8_t key[SIGN_PUBLIC_SIZE], int64_t expires_s)
-{
-    const struct key_attributes attributes = {KEY_PURPOSE_INVITATION, 0, expires_s};
-    struct buf args;
-    buf_init_in(&args, &s->arena, ARGS_BYTES_MAX);
-    rules_args_put_text(&args, "party", bytes_text(party));
-    rules_args_put_octets(&args, "key", bytes_of(key, SIGN_PUBLIC_SIZE));
-    if (expires_s != 0) {
-        key_options_put(&attributes, &args);
-    }
-    return (struct event){
-        .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
-}
-
-/* Ends the lost keys, then registers the code's; the answer is the last, or the first no. */
-static err enter(struct session *s, const struct invitation *v, struct submit_reply **ret)
-{
-    const size_t ended = v->lost ? v->had.key_count : 0;
-    struct signers signers = {.count = 0};
-    err e = signers_add_party(&signers, &s->profile, v->officer, &s->why);
-    for (size_t i = 0; i <= ended && !failed(e); i++) {
-        const struct event event =
-            i < ended ? key_event(s, "key_revoke", v->party, v->had.keys[i].public_key, 0)
-                      : key_event(s, v->known ? "key_add" : "party_add", v->party, v->key,
-                                  v->expiry.seconds);
-        struct body body;
-        govern_body(&s->profile, &event, v->officer, &body);
-        e = govern_send(s, &body, &signers, ret);
-        if (!failed(e) && request_code(*ret) != EXIT_DONE) {
-            break;
-        }
-    }
-    signers_done(&signers);
-    return e;
-}
-
-/* NULL: the profile names no gateway. */
-static const char *address_of(struct session *s, const struct invitation *v)
-{
-    const char *institution = v->officer + strlen("ledger.");
-    const struct bytes own = bytes_of(institution, strcspn(institution, "."));
-    const char *url = NULL;
-    for (size_t i = 0; i < s->profile.written_count; i++) {
-        const struct profile_node *n = &s->profile.written[i];
-        if (n->gateway != NULL && (url == NULL || bytes_equal(session_text(n->institution), own))) {
-            url = n->gateway;
-        }
-    }
-    url = given_has(s->given, "url") ? given_value(s->given, "url") : url;
-    if (url == NULL) {
-        return NULL;
-    }
-    const size_t size = strlen(url);
-    return arena_printf(&s->arena, "%s%s#/join/%s/%s", url,
-                        size > 0 && url[size - 1] == '/' ? "" : "/", v->party, v->code);
-}
-
 static void show(struct session *s, const struct invitation *v)
 {
-    const char *address = address_of(s, v);
+    const char *address = invitation_address(s, v);
     const size_t ended = v->lost ? v->had.key_count : 0;
     const size_t others = v->had.key_count - ended;
     char key[SIGN_PUBLIC_TEXT_SIZE];
@@ -210,7 +75,7 @@ static void show(struct session *s, const struct invitation *v)
 static int invite(struct session *s, struct invitation *v)
 {
     struct submit_reply *r = NULL;
-    err e = ask_keys(s, v);
+    err e = invitation_ask_keys(s, v);
     if (failed(e)) {
         return complain_err(e, &s->why);
     }
@@ -223,8 +88,8 @@ static int invite(struct session *s, struct invitation *v)
                         "%s has %zu of %d keys, and signing up needs %d more; --lost ends them all",
                         v->party, v->had.key_count, PARTY_KEYS_MAX, KEYS_NEEDED);
     }
-    make_code(&s->profile, v);
-    e = enter(s, v, &r);
+    invitation_make_code(&s->profile, v);
+    e = invitation_enter(s, v, &r);
     if (failed(e)) {
         return complain_err(e, &s->why);
     }
@@ -259,7 +124,7 @@ static err open_letters(struct session *s, const char *list, const char *codes,
 static err write_letter(struct session *s, struct invitation_letters *l, const struct invitation *v)
 {
     const char *institution = v->officer + strlen("ledger.");
-    const struct invitation_code code = {v->party, v->code, address_of(s, v), NULL,
+    const struct invitation_code code = {v->party, v->code, invitation_address(s, v), NULL,
                                          v->expiry.last_day};
     l->sender = arena_text(&s->arena, bytes_of(institution, strcspn(institution, ".")));
     return wants_letters(s->given) ? invitation_write(l, &code) : err_ok();
@@ -299,16 +164,6 @@ static int invite_with_letter(struct session *s, struct invitation *v)
     return failed(e) ? complain_err(e, &s->why) : code;
 }
 
-static err read_expiry(struct session *s, uint32_t level, struct key_expiry *ret)
-{
-    TRY(key_options_expiry(s, level < LEVEL_4 ? 0 : s->profile.invitation_days, ret));
-    if (ret->seconds == 0 && level >= LEVEL_4) {
-        complain(EXIT_DONE, "warning: without --expires, a code never expires, and only a gateway "
-                            "with a registrar ends it after its use");
-    }
-    return err_ok();
-}
-
 /* On failure the session is not open. */
 static int open_as_officer(const struct given *g, struct session *s, struct key_expiry *expiry)
 {
@@ -330,7 +185,7 @@ static int open_as_officer(const struct given *g, struct session *s, struct key_
                                          "a person signs in from level 2 of the ledger on; see "
                                          "`concordat upgrade --help`"));
     }
-    e = failed(e) ? e : read_expiry(s, level, expiry);
+    e = failed(e) ? e : invitation_read_expiry(s, level, expiry);
     return failed(e) ? session_fail(s, e) : EXIT_DONE;
 }
 
@@ -429,7 +284,7 @@ static err open_codes(struct mailing *m, const char *path)
 static err save_code(struct mailing *m, const struct invitation *v, const char *name)
 {
     struct arena *a = &m->session.arena;
-    const char *address = address_of(&m->session, v);
+    const char *address = invitation_address(&m->session, v);
     struct buf line;
     buf_init_in(&line, a, ARGS_BYTES_MAX);
     buf_printf(&line, "%s,", v->party);
@@ -455,7 +310,7 @@ static err invite_person(struct mailing *m, const struct person *p)
         return err_ok();
     }
     arena_reset(&s->arena);
-    TRY(ask_keys(s, &v));
+    TRY(invitation_ask_keys(s, &v));
     if (v.known) {
         complain(EXIT_DONE, "%s:%llu: skipped, already registered: %s", p->at.file,
                  (unsigned long long)p->at.line, v.party);
@@ -464,8 +319,8 @@ static err invite_person(struct mailing *m, const struct person *p)
         ++*(v.known ? &m->skipped : &m->invited);
         return err_ok();
     }
-    make_code(&s->profile, &v);
-    err e = enter(s, &v, &r);
+    invitation_make_code(&s->profile, &v);
+    err e = invitation_enter(s, &v, &r);
     if (!failed(e) && request_code(r) == EXIT_DONE) {
         m->invited++;
         e = save_code(m, &v, p->cells[PEOPLE_NAME]);
