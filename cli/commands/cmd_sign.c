@@ -12,10 +12,11 @@
 #include "cli/governance/margin_change.h"
 #include "cli/governance/pauses.h"
 #include "cli/governance/proposal_diff.h"
+#include "cli/governance/provenance_show.h"
+#include "cli/governance/request_file.h"
 #include "cli/governance/signature_count.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/request.h"
-#include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 
 enum { ARGUMENT_TEXT_FACTOR = 6 }; /* a control character takes six bytes in JSON */
@@ -45,7 +46,10 @@ static void describe_args(json_t *j, struct bytes args, bool inner)
         } else if (arg.kind == RULES_ARG_TEXT) {
             /* A contract: its hash is what the ledger shows for the deployed text. */
             sha256(arg.bytes.data, arg.bytes.size, digest);
-            json_object_set_new(j, "text_sha256", show_hex(bytes_of(digest, sizeof digest)));
+            const bool follows_source =
+                strcmp(name, "policy") == 0 && json_object_get(j, "text_sha256") != NULL;
+            json_object_set_new(j, follows_source ? "policy_sha256" : "text_sha256",
+                                show_hex(bytes_of(digest, sizeof digest)));
         } else if (arg.kind == RULES_ARG_OCTETS && !inner && strcmp(name, "args") == 0) {
             json_t *proposed = json_object();
             describe_args(proposed, arg.bytes, true);
@@ -87,6 +91,8 @@ static void describe_meaning(json_t *j, const struct event *e)
     const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
     if (source_of(e).size > 0) {
         json_object_set_new(j, "deploys", show_text(proposal_heading(source_of(e))));
+        json_object_set_new(j, "provenance",
+                            provenance_json(source_of(e), proposal_argument(&asked, "policy")));
     } else if (bytes_equal(asked.action, bytes_text("contract_resume"))) {
         char grace[PAUSE_GRACE_TEXT_SIZE] = "as long as the pause";
         int64_t seconds = 0;
@@ -150,21 +156,6 @@ static err add_keys(const struct given *g, struct signers *signers, struct errte
     return err_ok();
 }
 
-/* An envelope, or a body that nobody has signed yet. */
-static err read_request(const char *path, struct bytes wire, struct arena *a, struct envelope *ret,
-                        struct errtext *reterr)
-{
-    struct envelope *e;
-    err r = envelope_decode(wire, a, &e, reterr);
-    if (!failed(r)) {
-        *ret = *e;
-        return r;
-    }
-    *ret = (struct envelope){.body_bytes = wire};
-    r = body_decode(wire, a, &ret->body, reterr);
-    return failed(r) ? err_wrapf(reterr, r, "%s: no request", path) : r;
-}
-
 /* Others wrote the file, so its control characters must not reach the terminal. */
 static const char *printable(struct bytes text, struct arena *a)
 {
@@ -176,9 +167,38 @@ static const char *printable(struct bytes text, struct arena *a)
     return copy;
 }
 
-/* Works offline, and says more with a profile of the request's ledger and a node that answers. */
-static void show_request(const struct given *g, const struct envelope *e, struct arena *a)
+/* The provenances leave the JSON for standard error, where they come last and as sentences. */
+static void show_with_sources(json_t *shown, const struct body *body, struct arena *a)
 {
+    json_t *provenances = json_array();
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        json_t *event = json_array_get(json_object_get(shown, "events"), i);
+        json_t *provenance = json_object_get(event, "provenance");
+        json_array_append(provenances, provenance == NULL ? json_null() : provenance);
+        json_object_del(event, "provenance");
+    }
+    show_json(shown);
+    fflush(stdout);
+    bool deploys = false;
+    for (uint32_t i = 0; i < body->event_count; i++) {
+        const struct bytes source = source_of(&body->events[i]);
+        if (source.size > 0) {
+            deploys = true;
+            complain(EXIT_DONE, "it deploys %s", printable(proposal_heading(source), a));
+            provenance_complain(json_array_get(provenances, i));
+        }
+    }
+    if (deploys) {
+        complain(EXIT_DONE, "read the source with --text, or its changes with --diff");
+    }
+    json_decref(provenances);
+}
+
+/* Works offline, and says more with a profile of the request's ledger and a node that answers. */
+static void show_request(const struct given *g, const struct request_file *file, struct arena *a)
+{
+    const struct envelope *e = &file->requests[0]; /* the requests are signed together */
+    const struct body all = request_file_body(file, a);
     const struct event *first = &e->body.events[0];
     struct profile p = {.path = NULL};
     struct session probe;
@@ -188,21 +208,21 @@ static void show_request(const struct given *g, const struct envelope *e, struct
     const bool may_ask = has_profile && probe_open(&p, given_value(g, "node"), &probe);
     struct signature_count count = signature_count_offline(e, has_profile ? &p : NULL);
     const bool is_online = may_ask && !failed(signature_count_ask(&probe, e, &count));
-    json_t *shown = describe(&e->body, e->signature_count);
-    signature_count_to_json(&count, shown);
-    show_json(shown);
-    fflush(stdout);
-    for (uint32_t i = 0; i < e->body.event_count && !g->json; i++) {
-        const struct bytes source = source_of(&e->body.events[i]);
-        if (source.size > 0) {
-            complain(EXIT_DONE, "it deploys %s; read it with --text, or its changes with --diff",
-                     printable(proposal_heading(source), a));
-        }
+    json_t *shown = describe(&all, e->signature_count);
+    if (file->count > 1) {
+        json_object_set_new(shown, "requests", json_integer((json_int_t)file->count));
     }
+    signature_count_to_json(&count, shown);
+    if (g->json) {
+        show_json(shown);
+    } else {
+        show_with_sources(shown, &all, a);
+    }
+    fflush(stdout);
     if (is_online && bytes_equal(first->contract, bytes_text("ledger"))) {
         margin_change_warn(&probe, first->action, first->args);
         probe.given = g;
-        version_review_warn_request(&probe, &e->body);
+        version_review_warn_request(&probe, &all);
     }
     if (!g->json) {
         complain(EXIT_DONE, "signatures: %s%s", signature_count_text(&count, a),
@@ -314,9 +334,6 @@ static int run(const struct given *g)
 {
     struct errtext why;
     struct arena a;
-    struct buf wire;
-    struct buf out;
-    struct envelope e;
     struct signers signers = {.count = 0};
     const char *path = g->arguments[0];
     const char *to = given_value(g, "out") == NULL ? path : given_value(g, "out");
@@ -325,37 +342,25 @@ static int run(const struct given *g)
     if (only_reads && (given_has(g, "key") || given_has(g, "as"))) {
         return complain(EXIT_USAGE, "--text and --diff do not sign; read first, then give the key");
     }
-    if (!only_reads && request_list_is(path)) {
+    if (!only_reads && request_list_is(path) && !request_file_is_governance_list(path)) {
         return run_list(g, path, to);
     }
-    arena_init(&a, (size_t)2 * ENVELOPE_ARENA_MAX);
-    buf_init(&wire, ENVELOPE_BYTES_MAX);
-    buf_init(&out, ENVELOPE_BYTES_MAX);
-    err r = keyfile_read_public(path, &wire, &why);
-    if (!failed(r)) {
-        r = read_request(path, buf_bytes(&wire), &a, &e, &why);
-    }
+    arena_init(&a, REQUEST_FILE_ARENA_MAX);
+    struct request_file *file = arena_new(&a, 1, sizeof *file);
+    err r = request_file_read(path, &a, file, &why);
     if (!failed(r)) {
         r = add_keys(g, &signers, &why);
     }
     if (!failed(r) && signers.count > 0) {
-        r = request_add(&e, &signers, &out, &why);
-    }
-    if (!failed(r) && signers.count > 0) {
-        r = keyfile_write_public(to, buf_bytes(&out), &why);
-    }
-    if (!failed(r) && signers.count > 0) {
-        arena_reset(&a);
-        r = read_request(path, buf_bytes(&out), &a, &e, &why);
+        r = request_file_sign(file, &signers, to, &a, &why);
     }
     if (!failed(r) && only_reads) {
-        code = show_sources(g, &e.body);
+        const struct body all = request_file_body(file, &a);
+        code = show_sources(g, &all);
     } else if (!failed(r)) {
-        show_request(g, &e, &a);
+        show_request(g, file, &a);
     }
     signers_done(&signers);
-    buf_done(&out);
-    buf_done(&wire);
     arena_done(&a);
     return failed(r) ? complain_err(r, &why) : code;
 }
@@ -366,7 +371,8 @@ const struct command SIGN = {"request sign",
                              1,
                              "Review a request file and add signatures\n\n"
                              "Without a key, only shows the request. FILE can also be a list of\n"
-                             "requests that an import wrote; that needs a profile and a node.\n\n"
+                             "requests that an import wrote; that needs a profile and a node.\n"
+                             "For each contract in FILE, it shows the template and settings.\n\n"
                              "It reports who has signed and how many must. For a governance\n"
                              "request, it asks a node of the profile, if one answers.",
                              OPTIONS,

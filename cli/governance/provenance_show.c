@@ -1,5 +1,6 @@
 #include "cli/governance/provenance_show.h"
 
+#include "cli/common/command.h"
 #include "cli/template/provenance.h"
 
 static const char *const STATUS[] = {[PROVENANCE_NONE] = "none",
@@ -125,4 +126,49 @@ bool provenance_print(const json_t *provenance, const struct reader *r)
         printf("\n%s\n", words_text(r->language, WORD_UNTESTED));
     }
     return false;
+}
+
+static const char *policy_words(const json_t *origin)
+{
+    const char *policy = text_of(origin, "policy");
+    return strcmp(policy, "template") == 0 ? "with its read policy"
+           : strcmp(policy, "none") == 0   ? "without a read policy"
+                                           : "but with ANOTHER read policy";
+}
+
+static void complain_of_verified(const json_t *p)
+{
+    const json_t *settings = json_object_get(p, "settings");
+    const json_t *violations = json_object_get(p, "violations");
+    complain(
+        EXIT_DONE, "  verified: template %s version %lld, %s; settings:", text_of(p, "template"),
+        (long long)json_integer_value(json_object_get(p, "template_version")), policy_words(p));
+    for (size_t i = 0; i < json_array_size(settings); i++) {
+        const json_t *s = json_array_get(settings, i);
+        complain(EXIT_DONE, "    %s: %s", text_of(s, "key"), text_of(s, "value"));
+    }
+    for (size_t i = 0; i < json_array_size(violations); i++) {
+        const json_t *v = json_array_get(violations, i);
+        complain(EXIT_DONE, "  warning: %s is %s, which violates %s", text_of(v, "key"),
+                 text_of(v, "value"), text_of(v, "condition"));
+    }
+    if (text_of(p, "merged_signers")[0] != '\0') {
+        complain(EXIT_DONE, "  one party signs in two roles for: %s", text_of(p, "merged_signers"));
+    }
+}
+
+void provenance_complain(const json_t *provenance)
+{
+    const char *status = text_of(provenance, "status");
+    const json_t *file = json_object_get(provenance, "delivered");
+    if (strcmp(status, STATUS[PROVENANCE_VERIFIED]) == 0) {
+        complain_of_verified(provenance);
+    } else if (file != NULL) {
+        complain(EXIT_DONE, "  verified: the delivered contract %s, %s", text_of(file, "name"),
+                 policy_words(file));
+    } else if (strcmp(status, STATUS[PROVENANCE_MODIFIED]) == 0) {
+        complain(EXIT_DONE, "  warning: it differs from the template that it names");
+    } else if (strcmp(status, STATUS[PROVENANCE_UNKNOWN]) == 0) {
+        complain(EXIT_DONE, "  not verified: this release lacks the template that it names");
+    }
 }

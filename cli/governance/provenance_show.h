@@ -13,6 +13,9 @@ json_t *provenance_json(struct bytes contract, struct bytes policy);
 /* Prints that object. Returns whether the provenance is verified. */
 bool provenance_print(const json_t *provenance, const struct reader *r);
 
+/* The same in short English lines on standard error, below a line that names the contract. */
+void provenance_complain(const json_t *provenance);
+
 /* A new array of {"key", "value"}, with "comment" where there is one. */
 json_t *provenance_settings_json(const struct template_settings *settings, struct arena *a);
 

@@ -381,6 +381,11 @@ void version_review_warn_request(struct session *s, const struct body *body)
         const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
         brake_review_warn(s, asked.action, asked.args);
         if (is_deployment(asked.action)) {
+            if (count > 0 && !bytes_equal(proposal_contract(argument(args[0], "text")),
+                                          proposal_contract(argument(asked.args, "text")))) {
+                version_review_warn(s, args, count); /* a review covers one contract */
+                count = 0;
+            }
             args[count++] = asked.args;
         } else if (bytes_equal(argument(e->args, "vote"), bytes_text("yes"))) {
             vote = proposal_number(&(struct proposal_shown){.args = e->args}, "proposal");
