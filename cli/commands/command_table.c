@@ -27,6 +27,8 @@ const struct command *const COMMANDS[] = {
     &CONTRACT_CHECK,
     &CONTRACT_TEST,
     &CONTRACT_NEW,
+    &CARE_NEW,
+    &CARE_APPLY,
     &COMMUNITY_NEW,
     &COMMUNITY_SETTLE,
     &COMMUNITY_WRITE_KEYS,

@@ -6,6 +6,7 @@ fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 foreach folder, parts : {
   'ballot': [['ballot'], [ballot_dep], []],
   'bank': [['camt', 'mt940', 'csv', 'pain002'], [bank_dep], []],
+  'care': [['scheme'], [care_app_dep], []],
   'client': [['conditions', 'recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
@@ -34,7 +35,7 @@ foreach folder, parts : {
   foreach target : parts[0]
     name = folder + '_' + target
     seeds = []
-    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'config', 'document', 'energy', 'gateway', 'list', 'meter', 'template', 'verify']
+    if fuzz_longer.contains(name) or folder in ['ballot', 'bank', 'care', 'config', 'document', 'energy', 'gateway', 'list', 'meter', 'template', 'verify']
       seeds = [files(folder / 'seeds.py'), target]
     elif name in ['rules_policy', 'rules_expand']
       seeds = [files('rules/seeds.py'), target]

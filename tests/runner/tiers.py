@@ -86,6 +86,7 @@ FULL_ONLY = [
     "office_caseload*",                       # CI runs care's story of two families
     "office_energy_upgrade",                  # CI runs a story on this release
     "community_upgrade",                      # CI upgrades the contract in `templates`
+    "care_apply",                             # CI creates a scheme in `guide_care`
     "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "office_retention_run",                   # CI runs the command in `office_retention`
@@ -117,7 +118,7 @@ APPLICATIONS = [
     "producer_sales",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
-    "issued_documents", "issued_advices", "care_upgrade", "care_recalculation",
+    "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_desk",

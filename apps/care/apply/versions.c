@@ -1,0 +1,347 @@
+#include "apps/care/apply/versions.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "apps/common/directory/registry.h"
+#include "cli/governance/template_upgrades.h"
+#include "cli/template/header.h"
+#include "cli/template/review.h"
+#include "ledger/state/level.h"
+
+#define HOLDS_CONTRACT "registry.holds"
+#define CHILDHOOD_YEARS "18" /* a parent's mandate must be able to last that long */
+
+struct planner {
+    struct run *run;
+    struct template_input in; /* its settings are those that the file asks for */
+    const char *name;
+    const struct contract_versions *deployed; /* NULL: it is new */
+    struct planned_version **end;
+};
+
+/* ---- settings ---- */
+
+/* Skips what this template does not offer. */
+static err put(struct planner *p, enum setting_kind kind, const char *name, const char *text)
+{
+    if (text == NULL || template_settings_find(&p->in.from.defaults, kind, name) == NULL) {
+        return err_ok();
+    }
+    return template_settings_put(&p->in.settings, setting_of(kind, name, text, &p->in.arena),
+                                 &p->run->session->why);
+}
+
+static bool can_read_holds(const struct planner *p)
+{
+    const struct contract_template *t = &p->in.from;
+    for (size_t i = 0; i < t->optional.count; i++) {
+        if (strcmp(t->optional.list[i].contract, HOLDS_CONTRACT) == 0) {
+            return version_list_find(&p->run->deployed, bytes_text(HOLDS_CONTRACT)) != NULL &&
+                   template_level_needed(t, (uint32_t)1 << i) <= p->run->level;
+        }
+    }
+    return false;
+}
+
+/* What would change the decisions of a running scheme is a default only for a new one. */
+static err put_defaults_of_new(struct planner *p, enum care_contract contract)
+{
+    const struct scheme_file *f = p->run->file;
+    const char *title = f->title != NULL ? f->title : f->name;
+    TRY(put(p, SETTING_TITLE, "",
+            contract == CONTRACT_CARE
+                ? title
+                : RUN_TEXT(p->run, "%s (%s)", title, CARE_TEMPLATES[contract].suffix)));
+    TRY(put(p, SETTING_EFFECTIVE, "", f->effective));
+    TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_CARE].used_as, f->contracts[CONTRACT_CARE]));
+    TRY(put(p, SETTING_USES, HOLDS_CONTRACT, can_read_holds(p) ? HOLDS_CONTRACT : NULL));
+    const bool has_years =
+        template_settings_find(&p->in.settings, SETTING_TERM, "longest_years") != NULL;
+    return put(p, SETTING_TERM, "longest_years", has_years ? NULL : CHILDHOOD_YEARS);
+}
+
+static err put_settings(struct planner *p, enum care_contract contract)
+{
+    const struct run *r = p->run;
+    const struct scheme_file *f = r->file;
+    const char *exact = r->level >= LEVEL_4 ? "true" : NULL;
+    p->in.settings = f->terms[contract];
+    TRY(put(p, SETTING_NAME, "", p->name));
+    TRY(put(p, SETTING_TITLE, "", contract == CONTRACT_CARE ? f->title : NULL));
+    TRY(put(p, SETTING_ZONE, "", f->zone));
+    TRY(put(p, SETTING_EXACT_READS, "", f->exact_reads != NULL ? f->exact_reads : exact));
+    TRY(put(p, SETTING_TERM, "laws", f->laws));
+    for (size_t i = 0; i < CARE_ROLES; i++) {
+        TRY(put(p, SETTING_PARTY, CARE_ROLE_NAMES[i],
+                p->deployed == NULL || r->is_stated[i] ? r->roles[i] : NULL));
+    }
+    for (size_t i = 0; i < CONTRACT_CARE; i++) {
+        TRY(put(p, SETTING_USES, CARE_TEMPLATES[i].used_as, f->contracts[i]));
+    }
+    return p->deployed == NULL ? put_defaults_of_new(p, contract) : err_ok();
+}
+
+/* ---- rendering ---- */
+
+/* `before` is NULL for a first version. */
+static const char *differences(struct planner *p, const struct template_header *before,
+                               const struct template_settings *after)
+{
+    struct run *r = p->run;
+    const char *text = "";
+    if (before != NULL &&
+        strcmp(before->hash, template_identity(&p->in.from.source, &p->in.arena)) != 0) {
+        text = RUN_TEXT(r, "\ntemplate %s: version %lld -> %lld", before->name,
+                        (long long)before->version,
+                        (long long)rules_program_facts(p->in.from.program)->version);
+    }
+    for (const struct template_setting *s = after->list; s < after->list + after->count; s++) {
+        const struct template_setting *old =
+            before == NULL ? NULL : template_settings_find(&before->settings, s->kind, s->name);
+        if (s->kind == SETTING_NAME ||
+            (old != NULL && (s->kind == SETTING_EFFECTIVE || setting_equal(old, s)))) {
+            continue;
+        }
+        text = RUN_TEXT(r, "%s\n%s: %s%s%s", text, setting_key(s, &r->arena),
+                        old == NULL ? "" : setting_display(old, &r->arena),
+                        old == NULL ? "" : " -> ", setting_display(s, &r->arena));
+    }
+    return text;
+}
+
+/* The example's events are long, so only its result is shown. */
+static const char *preview(struct planner *p, const struct template_build *built)
+{
+    const struct contract_template *t = &p->in.from;
+    const char *text = "";
+    for (const struct template_setting *d = t->defaults.list;
+         p->deployed == NULL && d < t->defaults.list + t->defaults.count; d++) {
+        if (d->needs_review &&
+            template_settings_find(&built->output.settings, d->kind, d->name) == NULL) {
+            text = RUN_TEXT(p->run, "%s\n%s: %s (the default; check before use)", text,
+                            setting_key(d, t->arena), setting_display(d, t->arena));
+        }
+    }
+    if (strcmp(t->source.name, CARE_TEMPLATES[CONTRACT_CARE].name) != 0) {
+        return text;
+    }
+    const char *example = template_example_text(&p->in, built);
+    const char *result = strstr(example, "by:\n");
+    return RUN_TEXT(p->run, "%s\n%s%s", text,
+                    result == NULL ? "" : "With these terms, the worked example changes balances ",
+                    result == NULL ? example : result);
+}
+
+static err add_version(struct planner *p, const struct template_build *built,
+                       const struct template_header *before)
+{
+    struct run *r = p->run;
+    const struct template_output *out = &built->output;
+    TRY(template_check_level(&p->in, built, &r->session->why));
+    if (built->compiled.missing_measures[0] != '\0') {
+        return err_fail(&r->session->why, ERR_INVALID,
+                        "the ledger lacks a measure: concordat proposal new action measure_add "
+                        "--arg 'line=%.*s'",
+                        (int)strcspn(built->compiled.missing_measures, "\n"),
+                        built->compiled.missing_measures);
+    }
+    for (const struct violation *v = built->violations; v != NULL; v = v->next) {
+        run_warn(r, RUN_TEXT(r, "%s: %s", p->name, violation_text(v, &r->arena)));
+    }
+    struct planned_version *v = arena_new(&r->arena, 1, sizeof *v);
+    *v = (struct planned_version){
+        .contract = p->name,
+        .what = before == NULL
+                    ? RUN_TEXT(r, "deploy %s", p->name)
+                    : RUN_TEXT(r, "upgrade %s to version %lld from %s", p->name,
+                               (long long)rules_program_facts(built->compiled.program)->version,
+                               template_settings_text(&out->settings, SETTING_EFFECTIVE, "")),
+        .differences = before != NULL || r->is_dry ? differences(p, before, &out->settings) : "",
+        .text = arena_copy(&r->arena, out->source.text),
+        .policy = arena_copy(&r->arena, r->level >= LEVEL_3 ? out->source.policy : bytes_text("")),
+    };
+    if (r->is_dry) {
+        v->differences = RUN_TEXT(r, "%s%s", v->differences, preview(p, built));
+    }
+    *p->end = v;
+    p->end = &v->next;
+    return err_ok();
+}
+
+static err render(struct planner *p, const struct template_settings *settings,
+                  struct bytes previous, const struct template_header *before)
+{
+    struct template_build built;
+    err e =
+        template_build(&p->in.from, settings, previous, &p->in.env, &built, &p->run->session->why);
+    e = failed(e) ? e : add_version(p, &built, before);
+    template_close(&built.compiled);
+    return e;
+}
+
+/* ---- upgrades ---- */
+
+/* The header's name is empty if the version was not rendered from a delivered template. */
+static err read_header(struct planner *p, int64_t version, struct get_contract_reply **ret_reply,
+                       struct template_header *ret)
+{
+    TRY(version_fetch(p->run->session, bytes_text(p->name), (uint64_t)version, ret_reply));
+    if (!template_header_read((*ret_reply)->text, &p->in.arena, ret) || ret->edited ||
+        !ret->delivered) {
+        ret->name[0] = '\0';
+    }
+    return err_ok();
+}
+
+/* Whether a version of an earlier template governs some day from this one on. */
+static err has_old_rules(struct planner *p, int32_t day, bool *ret)
+{
+    const struct version_history *h = &p->deployed->history;
+    const char *identity = template_identity(&p->in.from.source, &p->in.arena);
+    for (*ret = false; day < INT32_MAX && !*ret; day = version_next_date(h, day)) {
+        const struct deployed_version *v = version_in_force(h, h->count, day);
+        struct get_contract_reply *reply = NULL;
+        struct template_header header;
+        if (v != NULL) {
+            TRY(read_header(p, v->number, &reply, &header));
+            *ret = header.name[0] != '\0' && strcmp(header.hash, identity) != 0;
+        }
+    }
+    return err_ok();
+}
+
+/* `upgrade_from` counts only while there are old rules to replace, so that it can stay in the file.
+ * Other changes begin today, or with a version that is still to come. */
+static err choose_first_day(struct planner *p, const char **ret)
+{
+    struct run *r = p->run;
+    const struct version_history *h = &p->deployed->history;
+    int32_t day = INT32_MIN;
+    bool is_old = false;
+    *ret = given_value(r->given, "effective");
+    if (*ret != NULL) {
+        return err_ok();
+    }
+    if (r->file->upgrade_from != NULL) {
+        (void)rules_day_parse(bytes_text(r->file->upgrade_from), &day);
+    }
+    TRY(has_old_rules(p, day, &is_old));
+    if (is_old && r->file->upgrade_from != NULL) {
+        *ret = r->file->upgrade_from;
+        return err_ok();
+    }
+    if (is_old) {
+        run_warn(r, "earlier days keep the rules of an earlier release, also for open claims and "
+                    "recalculations; set `upgrade_from` to the first day that needs the new ones");
+    }
+    day = h->today;
+    for (size_t i = 0; i < h->count; i++) {
+        day = h->versions[i].effective > day ? h->versions[i].effective : day;
+    }
+    *ret = setting_day(day, &r->arena);
+    return err_ok();
+}
+
+static err render_steps(struct planner *p, const struct upgrade_step *first, struct bytes previous)
+{
+    struct run *r = p->run;
+    for (const struct upgrade_step *step = first; step != NULL; step = step->next) {
+        struct planned_version **added = p->end;
+        struct get_contract_reply *base = NULL;
+        struct template_header header;
+        TRY(read_header(p, step->based_on, &base, &header));
+        if (!given_has(r->given, "replace-policy") && template_has_own_policy(&p->in.from, base)) {
+            return err_fail(&r->session->why, ERR_INVALID,
+                            "its read policy is not the template's; give --replace-policy, or "
+                            "upgrade it with `contract new --replaces` first");
+        }
+        TRY(render(p, &step->settings, previous, &header));
+        template_warn_overridden(step);
+        (*added)->follows_planned = step != first;
+        previous = (*added)->text;
+    }
+    return err_ok();
+}
+
+static err plan_upgrade(struct planner *p)
+{
+    struct run *r = p->run;
+    struct get_contract_reply *latest = NULL;
+    struct template_header header;
+    struct upgrade_plan plan;
+    const char *day = NULL;
+    TRY(read_header(p, 0, &latest, &header));
+    if (header.name[0] == '\0') {
+        run_report(r, STEP_KEPT, p->name,
+                   "it is not from a delivered template; change it with `proposal new contract`");
+        return err_ok();
+    }
+    if (strcmp(header.name, p->in.from.source.name) != 0) {
+        return err_fail(&r->session->why, ERR_INVALID,
+                        "it is from template %s, not %s; check `name` and `contracts`", header.name,
+                        p->in.from.source.name);
+    }
+    TRY(choose_first_day(p, &day));
+    TRY(put(p, SETTING_EFFECTIVE, "", day));
+    const struct upgrade_request request = {
+        .changes = &p->in.settings, .env = &p->in.env, .repair = true};
+    TRY(template_upgrade_plan(&p->in.from, &p->deployed->history, &request, &plan,
+                              &r->session->why));
+    return render_steps(p, plan.first, latest->text);
+}
+
+/* ---- all contracts ---- */
+
+static err open_template(struct planner *p, const char *template, const char *name)
+{
+    p->name = name;
+    p->deployed = version_list_find(&p->run->deployed, bytes_text(name));
+    arena_reset(&p->run->session->arena);
+    return template_input_open_named(p->run->given, p->run->session, template, NULL, &p->in,
+                                     &p->run->session->why);
+}
+
+static err plan_contract(struct planner *p, enum care_contract contract)
+{
+    TRY(open_template(p, CARE_TEMPLATES[contract].name, p->run->file->contracts[contract]));
+    TRY(put_settings(p, contract));
+    return p->deployed != NULL ? plan_upgrade(p) : render(p, &p->in.settings, bytes_text(""), NULL);
+}
+
+static err plan_directory(struct planner *p)
+{
+    TRY(open_template(p, "directory", REGISTRY_CONTRACT));
+    TRY(put(p, SETTING_NAME, "", REGISTRY_CONTRACT));
+    TRY(put(p, SETTING_PARTY, "trustee", p->run->roles[ROLE_AUDITOR]));
+    return render(p, &p->in.settings, bytes_text(""), NULL);
+}
+
+static void warn_of_short_mandates(struct run *r)
+{
+    const struct template_setting *years =
+        template_settings_find(&r->file->terms[CONTRACT_MANDATES], SETTING_TERM, "longest_years");
+    if (years != NULL && strtol(years->values[years->count - 1].text, NULL, 10) <
+                             strtol(CHILDHOOD_YEARS, NULL, 10)) {
+        run_warn(r, "with longest_years below " CHILDHOOD_YEARS
+                    ", a parent's mandate ends before her child is of age");
+    }
+}
+
+err versions_plan(struct run *r, struct planned_version **ret)
+{
+    struct planner p = {.run = r, .end = ret};
+    err e = err_ok();
+    *ret = NULL;
+    warn_of_short_mandates(r);
+    if (r->level >= LEVEL_3 &&
+        version_list_find(&r->deployed, bytes_text(REGISTRY_CONTRACT)) == NULL) {
+        e = plan_directory(&p);
+        template_input_close(&p.in);
+    }
+    for (enum care_contract contract = 0; contract < CARE_CONTRACTS && !failed(e); contract++) {
+        e = plan_contract(&p, contract);
+        template_input_close(&p.in);
+    }
+    return failed(e) ? err_wrapf(&r->session->why, e, "%s: %s", r->path, p.name) : e;
+}

@@ -1,0 +1,178 @@
+"""One settings file creates a care scheme and changes it, with each role's own key."""
+import datetime
+import json
+import os
+import stat
+import zoneinfo
+
+import care_scheme
+import harness
+from care_scheme import steps
+from harness import check, equal
+
+STAFF = "party,name,iban\ntown.payer,Payer,NL69TEST0000000001\ntown.north,North,\n"
+CASELOAD = "party,name,iban\ntown.north.z1,Els Bakker,NL42TEST0000000002\n"
+
+
+def write(scheme, name, text):
+    path = os.path.join(scheme.folder, name)
+    with open(path, "w", encoding="utf-8") as f:
+        f.write(text)
+    return path
+
+
+def read(path):
+    with open(path, "rb") as f:
+        return f.read()
+
+
+def institution(bench, name):
+    """A profile with the keys of one institution."""
+    profile = json.loads(read(bench.lab.profile))
+    profile.update(parties={}, governance={name: profile["governance"][name]},
+                   officers={f"{name}.officer": profile["officers"][f"{name}.officer"]},
+                   cert=f"{name}/client/client.crt", key=f"{name}/client/client.key")
+    with open(bench.lab.path(f"only-{name}.json"), "w", encoding="utf-8") as f:
+        json.dump(profile, f)
+    return f.name
+
+
+def rows(scheme, contract, table, party):
+    return {"/".join(r["key"]): r["row"] for r in scheme.bench.lines(
+        "row", "list", contract, table, profile=scheme.profile(party))}
+
+
+def mistakes_are_named(bench, scheme):
+    path = os.path.join(scheme.folder, "example.yaml")
+    bench.run("care", "new", "example", "--out", path)
+    example = read(path).decode()
+    size = bench.size()
+    plan = bench.run("care", "apply", path, "--dry-run").stdout
+    check("payable" in plan, "the example's preview has the worked example's figures")
+    for old, new, message in (
+            ("payer:", "payor:", "line 11: unknown key 'payor'"),
+            ("24 EUR/h", "24,50 EUR/h", "'24' is not a rate"),
+            ("  Wlz:", "  WLZ:", "'WLZ' is not one of the laws"),
+            ("carer_weeks", "carer_week", "terms.carer_week: unknown"),
+            ("officer2", "officer1", "'example.officer1' is already set"),
+            ("funders:", "funders:\n  example.other:", "board: is required")):
+        done = bench.run("care", "apply", write(scheme, "bad.yaml", example.replace(old, new, 1)),
+                         code=2)
+        check(message in done.stderr, f"refused: {message}")
+    equal(bench.size(), size, "neither a preview nor a wrong file records anything")
+
+
+def one_request_creates_it(bench, scheme):
+    first, second = bench.nodes[:2]
+    ours, theirs = institution(bench, first), institution(bench, second)
+    request = os.path.join(scheme.folder, "scheme.request")
+    result = scheme.apply("--out", request, profile=ours)
+    equal(len(steps(result, "done")), 6, "the funder, its officers and the payer are registered")
+    equal(len(steps(result, "written")), 6, "one file has the directory and five contracts")
+    key = os.path.join(scheme.folder, "keys", scheme.payer, scheme.payer + ".key")
+    equal(stat.S_IMODE(os.stat(key).st_mode), 0o600, "a new key is private")
+    review = bench.run("request", "sign", request, "--as", f"ledger.{second}", profile=theirs)
+    equal(review.stderr.count("verified: template"), 6, "a signer sees each provenance once")
+    signed = read(request)
+    equal(steps(scheme.apply("--out", request, profile=ours), "done"), [],
+          "nobody is registered twice")
+    equal(read(request), signed, "a repeated run keeps the collected signatures")
+    part = write(scheme, "part.request", "".join(signed.decode().splitlines(True)[:2]))
+    bench.run("submit", part, profile=theirs)  # as if it was interrupted
+    bench.run("submit", request, profile=theirs)
+
+    north = scheme.funders[0]
+    result = scheme.apply(party=north)
+    equal(len(steps(result, "waiting")), 3, "the funder does all but the people lists")
+    equal(rows(scheme, scheme.registers, "funder", north), {}, "one funder needs no row")
+    equal(list(rows(scheme, scheme.registers, "officer", north)), scheme.officers(north),
+          "its officers are appointed")
+
+
+def people_are_stored_once_complete(bench, scheme):
+    write(scheme, "staff.csv", STAFF)
+    equal(steps(scheme.apply(party=scheme.payer), "done"), [], "the payer waits for all lists")
+    write(scheme, "caseload.csv", CASELOAD)
+    equal(len(steps(scheme.apply(party=scheme.payer), "done")), 2, "then it stores two lists")
+    entry = rows(scheme, "registry.directory", "entry", scheme.payer)
+    check("payable" not in entry[f"{scheme.payer}/{scheme.care}/town.north.z1"],
+          "an account of the second file belongs to the first load")
+    later = ("party,name,iban\ntown.north.z1,Els Bakker,NL85TEST0000000004\n"
+             "town.north.z2,Bram Jansen,NL15TEST0000000003\n")
+    bench.run("directory", "store", scheme.care, write(scheme, "later.csv", later), "--merge",
+              profile=scheme.profile(scheme.payer))
+    equal(steps(scheme.apply(party=scheme.payer), "done"), [],
+          "a run undoes neither an addition nor a change that was made by other means")
+
+
+def changes_are_differences(bench, scheme, today):
+    north = scheme.funders[0]
+    rates = scheme.settings["rates"]["Wlz"]["informal"]
+    rates[0] = rates[0].replace("24 ", "24.50 ")
+    rates.append(f"26 EUR/h from {today + datetime.timedelta(days=40)}")
+    scheme.settings["holidays"] = {str(today + datetime.timedelta(days=9)): "Feast"}
+    officers = scheme.settings["funders"][north]["officers"]
+    officers["town.new"] = officers.pop("town.north.o4")
+    scheme.apply("--invite", "--expires=30d")
+    check(os.listdir(os.path.join(scheme.folder, "keys", "town.new")) == ["invitation.txt"],
+          "an invited officer gets a code and no key")
+    result = scheme.apply(party=north)
+    equal(len(steps(result, "done")), 4, "a rate, a holiday, an officer and the funder's list")
+    check(steps(result, "waiting")[0].startswith("correct the informal"), "a past rate waits")
+    check("town.north.o4" in steps(result, "kept")[0], "an unlisted officer is only reported")
+    result = scheme.apply("--correct-rates", "--remove-missing", party=north)
+    check(any("care recalculate" in line for line in result["next"]), "it names the next step")
+    equal(rows(scheme, scheme.registers, "cap", north)["Wlz/informal/2024-01-01"]["rate"],
+          "24.50 EUR/h", "the past rate is corrected")
+    check(rows(scheme, scheme.registers, "officer", north)["town.north.o4"]["until"] < str(today),
+          "the unlisted officer's appointment has ended")
+
+
+def a_second_funder_joins(bench, scheme):
+    north, south = scheme.funders[0], scheme.add_funder("south")
+    scheme.settings["court"] = "town.court"
+    ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
+    equal(len(steps(scheme.apply(profile=ours), "proposed")), 2, "a court changes two contracts")
+    equal(steps(scheme.apply(profile=ours), "proposed"), [], "what is open is not proposed again")
+    for proposal in bench.lines("proposal", "list"):
+        bench.run("proposal", "vote", str(proposal["number"]), "yes", profile=theirs)
+    request = os.path.join(scheme.folder, "court.request")
+    scheme.apply("--out", request, party=north)
+    court = scheme.profile("town.court")
+    bench.run("request", "sign", request, "--as", "town.court", profile=court)
+    bench.run("submit", request, profile=court)
+    scheme.apply(party=south)
+    equal(list(rows(scheme, scheme.registers, "funder", north)), [north, south], "both work alone")
+    equal(list(rows(scheme, scheme.registers, "officer", south)), scheme.officers(south),
+          "the second funder has its officers")
+    check(f"approval of agreements/{south}" in rows(scheme, scheme.agreements, "issuer", south),
+          "it approves agreements")
+
+
+def nothing_changes_again(bench, scheme):
+    size = bench.size()
+    for party in (None, *scheme.funders, scheme.payer):
+        equal(steps(scheme.apply(party=party)), [], f"no difference for {party or 'institutions'}")
+    office = scheme.profile(scheme.funders[0])
+    copy = os.path.join(scheme.folder, "copy.yaml")
+    bench.run("care", "new", "other", "--from", scheme.care, "--out", copy, profile=office)
+    equal(bench.json("care", "apply", copy, profile=office)["steps"], [],
+          "nor for a file that was written from the ledger")
+    equal(bench.size(), size, "and nothing is recorded")
+
+
+def main(bench, _args):
+    """A scheme from one file: one funder, then changes and a second funder."""
+    bench.up()
+    today = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Amsterdam")).date()
+    scheme = care_scheme.Scheme(bench, funders=["north"], people=["staff.csv", "caseload.csv"])
+    mistakes_are_named(bench, scheme)
+    one_request_creates_it(bench, scheme)
+    people_are_stored_once_complete(bench, scheme)
+    changes_are_differences(bench, scheme, today)
+    a_second_funder_joins(bench, scheme)
+    nothing_changes_again(bench, scheme)
+
+
+if __name__ == "__main__":
+    harness.main(main)
