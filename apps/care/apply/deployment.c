@@ -12,7 +12,7 @@
 struct deployment {
     struct run *run;
     struct signers signers; /* none in a dry run */
-    bool can_govern;
+    bool can_govern, has_deployed_last;
     struct rules_registry *registry;
     json_t *open;  /* contract: the number of its open proposal */
     bool is_stuck; /* an earlier version is neither deployed nor in the file */
@@ -24,6 +24,7 @@ static void report(struct deployment *d, enum step_state state, const struct pla
                    const char *detail)
 {
     d->run->lacks_versions |= state != STEP_DONE;
+    d->has_deployed_last = state == STEP_DONE;
     run_report(d->run, state, v->what, RUN_TEXT(d->run, "%s%s", detail, v->differences));
 }
 
@@ -123,6 +124,10 @@ static err propose(struct deployment *d, const struct planned_version *v)
         return run_refresh(r);
     }
     d->is_stuck = true;
+    if (p->state == PROPOSAL_STATE_FAILED) {
+        report(d, STEP_FAILED, v, RUN_TEXT(r, "%s: %s", number, arena_text(&r->arena, p->why)));
+        return err_ok();
+    }
     report(d, STEP_PROPOSED, v, number);
     then_vote(r, p->number);
     return err_ok();
@@ -163,7 +168,14 @@ static err save_requests(struct deployment *d, const char *path)
     struct session *s = d->run->session;
     struct arena *a = &d->run->arena;
     struct request_file *file = arena_new(a, 1, sizeof *file);
-    if (failed(request_file_read(path, a, file, &s->why)) || !is_still_right(d, file)) {
+    if (failed(request_file_read(path, a, file, &s->why))) {
+        file->count = 0;
+    } else if (!is_still_right(d, file)) {
+        const struct envelope *last = &file->requests[file->count - 1];
+        if (last->signature_count > d->signers.count && is_undecided(s, &last->body)) {
+            run_warn(d->run,
+                     RUN_TEXT(d->run, "%s had other requests, so all must sign it again", path));
+        }
         file->count = 0;
     }
     while (file->count < d->count) {
@@ -219,6 +231,8 @@ static err send_version(struct deployment *d, const struct planned_version *v, b
         obstacle = d->is_stuck                             ? "it follows an open proposal"
                    : d->count == REQUEST_FILE_REQUESTS_MAX ? "the file is full"
                                                            : NULL;
+    } else if (v->follows_planned && !d->has_deployed_last) {
+        obstacle = "after the previous version";
     } else {
         TRY(find_obstacle(d, v, &obstacle));
     }

@@ -314,6 +314,8 @@ static err put_all(struct writer *w, const char *name, const char *care)
                  "warning: this profile may not read all officers, so the file lacks "
                  "some; use the profile of %s",
                  r->roles[ROLE_OFFICE]);
+        buf_put_text(w->out,
+                     "\n# INCOMPLETE: the profile that wrote this could not read all officers.");
     }
     put_funders(w);
     put_rates(w);

@@ -12,7 +12,7 @@ struct registers {
     json_t *rates, *holidays, *funders, *officers; /* of care-office */
     json_t *attesters, *tasks;                     /* of mandates */
     json_t *approvers;                             /* of documents */
-    bool hides_officers, hides_tasks;
+    bool hides_officers, hides_tasks, skipped_tasks;
 };
 
 #define TEXT(g, ...) RUN_TEXT((g)->run, __VA_ARGS__)
@@ -236,7 +236,8 @@ static err apply_identification(struct registers *g, const char *party, bool end
     }
     TRY(change_is_ours(g->run, &c, &is_ours));
     if (row == NULL && g->hides_tasks && !is_ours && !run_has_key(g->run, party)) {
-        return err_ok(); /* the run that entitles the funder does this too */
+        g->skipped_tasks = true;
+        return err_ok();
     }
     c.args = json_pack("{ss ss ss}", "task", "identify", "who", party, "until",
                        ends ? g->yesterday : NO_END);
@@ -384,6 +385,10 @@ static err apply_all(struct registers *g)
     TRY(apply_rates(g));
     TRY(apply_holidays(g));
     TRY(apply_funders(g));
+    if (g->skipped_tasks) {
+        run_report(r, STEP_UNCHECKED, "which funders identify people",
+                   TEXT(g, "left to the run of %s", r->roles[ROLE_COUNCIL]));
+    }
     TRY(change_read_table(r, CONTRACT_REGISTERS, "funder", g->funders,
                           NULL)); /* with those admitted */
     TRY(end_unlisted_officers(g));

@@ -78,12 +78,11 @@ static void warn_of_few_officers(struct run *r, const struct file_funder *funder
     }
     const bool decides = count * institutions >= OFFICERS_TO_DECIDE;
     if (count * institutions < OFFICERS_TO_HEAR_OBJECTIONS) {
-        run_warn(
-            r, RUN_TEXT(r, "%s needs %zu serving officers to decide %s, and has %zu", funder->party,
-                        (decides ? OFFICERS_TO_HEAR_OBJECTIONS : OFFICERS_TO_DECIDE) / institutions,
-                        decides ? "an objection, since those who decided the claim may not"
-                                : "a held claim",
-                        count));
+        const size_t needed = decides ? OFFICERS_TO_HEAR_OBJECTIONS : OFFICERS_TO_DECIDE;
+        run_warn(r, RUN_TEXT(r, "%s has too few serving officers (%zu of %zu) to decide %s",
+                             funder->party, count, needed / institutions,
+                             decides ? "an objection, which those who decided the claim may not"
+                                     : "a held claim"));
     }
 }
 

@@ -224,6 +224,7 @@ err staff_register(struct run *r)
     for (size_t i = 0; i < CARE_ROLES; i++) {
         add_party(parties, r->is_stated[i] ? r->roles[i] : NULL);
     }
+    add_party(parties, r->file->board);
     add_party(parties, r->file->checker);
     err e = err_ok();
     for (void *at = json_object_iter(parties); at != NULL && !failed(e);

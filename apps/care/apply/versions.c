@@ -20,6 +20,12 @@ struct planner {
     struct planned_version **end;
 };
 
+/* The deployed version whose settings an upgrade continues. */
+struct base {
+    struct template_header header;
+    struct contract_template compiled; /* its defaults are the values that the header omits */
+};
+
 /* ---- settings ---- */
 
 /* Skips what this template does not offer. */
@@ -85,20 +91,24 @@ static err put_settings(struct planner *p, enum care_contract contract)
 /* ---- rendering ---- */
 
 /* `before` is NULL for a first version. */
-static const char *differences(struct planner *p, const struct template_header *before,
+static const char *differences(struct planner *p, const struct base *before,
                                const struct template_settings *after)
 {
     struct run *r = p->run;
     const char *text = "";
     if (before != NULL &&
-        strcmp(before->hash, template_identity(&p->in.from.source, &p->in.arena)) != 0) {
-        text = RUN_TEXT(r, "\ntemplate %s: version %lld -> %lld", before->name,
-                        (long long)before->version,
+        strcmp(before->header.hash, template_identity(&p->in.from.source, &p->in.arena)) != 0) {
+        text = RUN_TEXT(r, "\ntemplate %s: version %lld -> %lld", before->header.name,
+                        (long long)before->header.version,
                         (long long)rules_program_facts(p->in.from.program)->version);
     }
     for (const struct template_setting *s = after->list; s < after->list + after->count; s++) {
         const struct template_setting *old =
-            before == NULL ? NULL : template_settings_find(&before->settings, s->kind, s->name);
+            before == NULL ? NULL
+                           : template_settings_find(&before->header.settings, s->kind, s->name);
+        if (before != NULL && old == NULL) {
+            old = template_settings_find(&before->compiled.defaults, s->kind, s->name);
+        }
         if (s->kind == SETTING_NAME ||
             (old != NULL && (s->kind == SETTING_EFFECTIVE || setting_equal(old, s)))) {
             continue;
@@ -134,7 +144,7 @@ static const char *preview(struct planner *p, const struct template_build *built
 }
 
 static err add_version(struct planner *p, const struct template_build *built,
-                       const struct template_header *before)
+                       const struct base *before)
 {
     struct run *r = p->run;
     const struct template_output *out = &built->output;
@@ -170,7 +180,7 @@ static err add_version(struct planner *p, const struct template_build *built,
 }
 
 static err render(struct planner *p, const struct template_settings *settings,
-                  struct bytes previous, const struct template_header *before)
+                  struct bytes previous, const struct base *before)
 {
     struct template_build built;
     err e =
@@ -249,14 +259,19 @@ static err render_steps(struct planner *p, const struct upgrade_step *first, str
     for (const struct upgrade_step *step = first; step != NULL; step = step->next) {
         struct planned_version **added = p->end;
         struct get_contract_reply *base = NULL;
-        struct template_header header;
-        TRY(read_header(p, step->based_on, &base, &header));
+        struct base before;
+        TRY(read_header(p, step->based_on, &base, &before.header));
         if (!given_has(r->given, "replace-policy") && template_has_own_policy(&p->in.from, base)) {
             return err_fail(&r->session->why, ERR_INVALID,
                             "its read policy is not the template's; give --replace-policy, or "
                             "upgrade it with `contract new --replaces` first");
         }
-        TRY(render(p, &step->settings, previous, &header));
+        const struct template_source source = {.name = p->name, .text = base->text};
+        err e =
+            template_open(&source, &p->in.env, &p->in.arena, &before.compiled, &r->session->why);
+        e = failed(e) ? e : render(p, &step->settings, previous, &before);
+        template_close(&before.compiled);
+        TRY(e);
         template_warn_overridden(step);
         (*added)->follows_planned = step != first;
         previous = (*added)->text;

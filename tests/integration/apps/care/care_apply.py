@@ -7,9 +7,10 @@ import zoneinfo
 
 import care_scheme
 import harness
-from care_scheme import steps
+from care_scheme import DIFFERENCES, steps
 from harness import check, equal
 
+RELEASED = os.path.join(harness.ROOT, "contracts", "released", "0.4")
 STAFF = "party,name,iban\ntown.payer,Payer,NL69TEST0000000001\ntown.north,North,\n"
 CASELOAD = "party,name,iban\ntown.north.z1,Els Bakker,NL42TEST0000000002\n"
 
@@ -156,13 +157,62 @@ def nothing_changes_again(bench, scheme):
     office = scheme.profile(scheme.funders[0])
     copy = os.path.join(scheme.folder, "copy.yaml")
     bench.run("care", "new", "other", "--from", scheme.care, "--out", copy, profile=office)
-    equal(bench.json("care", "apply", copy, profile=office)["steps"], [],
+    equal(steps(bench.json("care", "apply", copy, profile=office), *DIFFERENCES, "kept"), [],
           "nor for a file that was written from the ledger")
     equal(bench.size(), size, "and nothing is recorded")
 
 
+def deploy_release(bench, old):
+    """As the guide of release 0.4 did: office and city review jointly."""
+    office, city = old.funders
+    uses = {"registry.mandates": old.mandates}
+    paying = {"office": office, "city": city, "payer": old.payer}
+    for template, name, parties, reads in (
+            ("mandates", old.mandates, {"council": city, "court": city}, {}),
+            ("documents", old.agreements, {"council": city, "court": city, "office": office}, uses),
+            ("care-office", old.registers, {"office": office, "city": city, "auditor": city}, uses),
+            ("care", old.care, paying,
+             {**uses, "documents.care": old.agreements, "care.office": old.registers}),
+            ("care-recovery", old.recoveries, paying, {**uses, "care.office": old.registers})):
+        settings = write(old, "contract.yaml", json.dumps(
+            {"name": name, "effective": "2024-01-01", "zone": "Europe/Amsterdam",
+             "parties": parties, "uses": reads}))
+        source = os.path.join(old.folder, template + ".rules")
+        bench.run("contract", "new", os.path.join(RELEASED, template + ".rules"), "--settings",
+                  settings, "--out", source)
+        bench.run("contract", "deploy", source)
+
+
+def an_earlier_scheme_is_upgraded(bench):
+    old = care_scheme.Scheme(bench, name="old", funders=["office", "city"])
+    office, city = old.funders
+    deploy_release(bench, old)
+    bench.run("care", "new", "old", "--from", old.care, "--out", old.file)
+    write(old, "old.yaml", read(old.file).decode().replace(
+        "\nfunders:\n", "\nfunders:\n  old.third:\n    officers: {old.t1: 2099-12-31}\n"))
+    request = os.path.join(old.folder, "upgrade.request")
+    result = bench.json("care", "apply", old.file, "--out", request)
+    equal(sum(step.endswith(" from 2024-01-01") for step in steps(result, "written")), 5,
+          "all five contracts are upgraded from their first day")
+    bench.run("submit", request)
+    bench.run("care", "apply", old.file, "--out", request, profile=old.profile(office))
+    bench.run("request", "sign", request, "--as", city, profile=old.profile(city))
+    bench.run("submit", request, profile=old.profile(city))
+    for party in (city, "old.third"):
+        result = bench.json("care", "apply", old.file, profile=old.profile(party))
+    equal(steps(result, "waiting"), [], "nothing is left to do")
+    equal(list(rows(old, old.registers, "funder", office)), ["old.third"],
+          "a third funder works alone, and office and city still review jointly")
+    write(old, "old.yaml", read(old.file).decode() + "  care: {carer_weeks: 9}\n")
+    done = [step for step in bench.json("care", "apply", old.file)["steps"]
+            if step["state"] == "done"]
+    check(len(done) == 1 and "carer_weeks: 6 -> 6, 9 from" in done[0]["detail"],
+          "a later term does not reach back to the first day of the upgrade")
+    equal(steps(bench.json("care", "apply", old.file)), [], "and it is changed once")
+
+
 def main(bench, _args):
-    """A scheme from one file: one funder, then changes and a second funder."""
+    """A scheme from one file: one funder, changes, a second funder, and an upgrade."""
     bench.up()
     today = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Amsterdam")).date()
     scheme = care_scheme.Scheme(bench, funders=["north"], people=["staff.csv", "caseload.csv"])
@@ -172,6 +222,7 @@ def main(bench, _args):
     changes_are_differences(bench, scheme, today)
     a_second_funder_joins(bench, scheme)
     nothing_changes_again(bench, scheme)
+    an_earlier_scheme_is_upgraded(bench)
 
 
 if __name__ == "__main__":
