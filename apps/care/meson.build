@@ -1,3 +1,4 @@
+subdir('report')
 care_app_deps = [office_dep]
 care_app_dep = declare_dependency(
   link_with: static_library(
@@ -17,6 +18,7 @@ care_app_dep = declare_dependency(
       'remittance.c',
       'scheme.c',
     ),
+    care_report_sources,
     dependencies: care_app_deps,
   ),
   dependencies: care_app_deps,

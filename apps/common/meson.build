@@ -6,6 +6,7 @@ office_dep = declare_dependency(
     files(
       'paused.c',
       'archive/archive.c', 'archive/audit.c', 'archive/record.c', 'archive/seals.c', 'archive/series.c',
+      'bank/bank_advances.c', 'bank/funders.c',
       'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
       'bank/bank_export_files.c', 'bank/bank_export_report.c', 'bank/bank_file.c',
       'bank/bank_history.c', 'bank/bank_invoices.c', 'bank/bank_obstacle.c', 'bank/bank_plans.c',

@@ -36,6 +36,7 @@ const struct command *const COMMANDS[] = {
     &COMMUNITY_REPORT,
     &CARE_RECALCULATE,
     &CARE_CONFIRM,
+    &CARE_REPORT,
     &CONTRACT_DEPLOY,
     &CONTRACT_RESTORE,
     &CONTRACT_POLICY,

@@ -304,6 +304,15 @@ static const struct job JOBS[] = {
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
     }},
+    {"care-report", JOB_ANYBODY, "care report --json --csv out/funders.csv "
+                                 "--out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"as", JOB_PARTY, JOB_NEEDED},
+        {"month", JOB_WORD, 0},
+        {"from", JOB_WORD, 0},
+        {"through", JOB_WORD, 0},
+        {"lang", JOB_WORD, 0},
+    }},
     {"community-close", JOB_MANAGERS, "community close --json --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_advances.h"
 #include "apps/common/bank/bank_floor.h"
 #include "apps/common/bank/bank_mentions.h"
 #include "apps/common/bank/bank_origins.h"
@@ -211,7 +212,7 @@ static err read_contract(struct bank_account *a, size_t index)
     if (bank_schema_books_own(law_today(&b->law)) && b->schema.who_is_party) {
         find_offices(b, &a->contracts[index]);
     }
-    return err_ok();
+    return forward(a, index, bank_advances_read_funders(b, &a->contracts[index]));
 }
 
 /* All contracts get the same window, because their bookings are compared with each other. */
@@ -275,6 +276,10 @@ static void set_hints(struct bank_account *a, struct match *m)
     struct bank_tables *b = a->tables;
     if (own_money_contract(a) < a->count) {
         m->own_hint = "for the office's own money, WHO is @funding, @treasury or @fees";
+        if (a->contracts[own_money_contract(a)].funder_count > 0) {
+            m->own_hint =
+                arena_printf(&b->arena, "%s; for a funder's advance, @funding:FUNDER", m->own_hint);
+        }
         m->fee_hint = "--fees @fees books them as the office's cost";
     } else if (b->schema.is_funded || !b->schema.who_is_party) {
         m->own_hint = m->fee_hint = arena_printf(&b->arena,
@@ -403,9 +408,34 @@ static err resolve(struct bank_account *a, const char **who, bool takes_first)
     return err_ok();
 }
 
+/* `name` is *who without the contract `named`, which may be a->count. */
+static err resolve_advance(struct bank_account *a, const char **who, size_t named, const char *name)
+{
+    const size_t index = named < a->count ? named : 0;
+    const struct match_contract *c = &a->contracts[index];
+    const char *funder = bank_advance_funder(name);
+    for (size_t i = 0; i < c->funder_count; i++) {
+        if (strcmp(c->funders[i].party, funder) == 0) {
+            *who = qualified(a, index, c->funders[i].advance);
+            return err_ok();
+        }
+    }
+    if (c->funder_count == 0) {
+        return err_fail(&a->tables->session.why, ERR_INVALID,
+                        "%s cannot book %s: its version in force lacks the event assign_advance; "
+                        "give @funding alone, or upgrade the care scheme",
+                        c->name, name);
+    }
+    return err_fail(&a->tables->session.why, ERR_INVALID,
+                    "'%s' is not a funder of %s; nothing was booked", funder, c->name);
+}
+
 err bank_account_resolve(struct bank_account *a, const char **who)
 {
-    return resolve(a, who, false);
+    const char *name = *who;
+    const size_t named = strstr(name, BANK_FUNDING ":") == NULL ? a->count : cut_contract(a, &name);
+    return bank_advance_funder(name) != NULL ? resolve_advance(a, who, named, name)
+                                             : resolve(a, who, false);
 }
 
 err bank_account_resolve_fees(struct bank_account *a, const char **who)
@@ -429,6 +459,7 @@ struct bank_tables_event bank_account_event(struct bank_account *a, const struct
     struct bank_tables *b = &a->tables[match_contract_of(m, k->who)];
     const struct rules_program *program = law_today(&b->law);
     const char *who = match_bare(m, k->who);
+    const char *funder = bank_advance_funder(who);
     const char *ref = match_ledger_ref(m, k->ref);
     const char *day = bank_tables_day(b, k->day);
     const char *amount = bank_tables_amount(b, llabs(k->cents));
@@ -438,10 +469,12 @@ struct bank_tables_event bank_account_event(struct bank_account *a, const struct
         e.args = json_pack("{s:s,s:s,s:s,s:s*}", "ref", ref, "of", match_ledger_ref(m, step->of),
                            "booked", day, "return_code",
                            bank_schema_records_returns(program) ? k->return_code : NULL);
-    } else if (is_purpose(who) && bank_schema_books_own(program)) {
+    } else if ((is_purpose(who) || funder != NULL) && bank_schema_books_own(program)) {
         e.action = "bank_own";
-        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", ref, "purpose", who + 1, "way",
-                           k->cents > 0 ? "in" : "out", "amount", amount, "booked", day);
+        e.funder = funder;
+        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", ref, "purpose",
+                           funder != NULL ? "funding" : who + 1, "way", k->cents > 0 ? "in" : "out",
+                           "amount", amount, "booked", day);
     } else {
         e.action = k->cents > 0 ? "bank_received" : "bank_paid";
         e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*}", "ref", ref, "who", who, "amount", amount,

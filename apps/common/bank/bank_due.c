@@ -78,7 +78,8 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
     balance += b->window.unread_cents;
     for (size_t i = 0; i < b->booking_count; i++) {
         balance += b->bookings[i].cents;
-        has_funding |= !b->bookings[i].undone && strcmp(b->bookings[i].who, "@funding") == 0;
+        has_funding |= !b->bookings[i].undone &&
+                       bytes_has_prefix(bytes_text(b->bookings[i].who), bytes_text("@funding"));
     }
     if (b->schema.is_funded && (!has_funding || balance < 0)) {
         return err_ok(); /* funding is not booked, or only in part, so the balance is unknown */

@@ -1,6 +1,7 @@
 /* Reads the orders and bookings of bank_tables.h. */
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_advances.h"
 #include "apps/common/bank/bank_tables.h"
 #include "base/limits.h"
 #include "base/mem.h"
@@ -277,5 +278,5 @@ err bank_tables_read_bookings(struct bank_tables *b)
     if (b->window.namesake_count > 0) {
         qsort(b->bookings, b->booking_count, sizeof *b->bookings, by_ref);
     }
-    return err_ok();
+    return bank_advances_name_bookings(b);
 }

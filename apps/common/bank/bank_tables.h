@@ -80,6 +80,7 @@ struct bank_tables_event {
     const char *action;
     json_t *args;        /* bank_tables_send takes the reference */
     bool with_next;      /* both or none */
+    const char *funder;  /* whose advance this funding entry is, or NULL; see bank_advances.h */
     const char *refusal; /* set by bank_tables_send; NULL: accepted */
 };
 

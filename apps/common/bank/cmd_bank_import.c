@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_advances.h"
 #include "apps/common/bank/bank_files.h"
 #include "apps/common/bank/bank_mapping.h"
 #include "apps/common/bank/bank_options.h"
@@ -238,7 +239,7 @@ static err send_events(struct importing *u)
     for (size_t i = 0; i < m->step_count; i++) {
         step_events(u)[i] = bank_account_event(&u->account, m, &m->steps[i]);
     }
-    TRY(bank_tables_send(u->books, u->events, u->status.event_count + m->step_count));
+    TRY(bank_advances_send(u->books, u->events, u->status.event_count + m->step_count));
     if (!u->dry) {
         keep_unbooked(u, true);
     }
@@ -414,7 +415,8 @@ const struct command BANK_IMPORT = {
     "the directory. Every import matches and lists them again. Without a FILE, it does\n"
     "only that, and exits with 1 if any remain.\n\n"
     "If contracts share the account, name the others with --with; WHO can then be\n"
-    "CONTRACT/WHO. For the office's own money, WHO is @funding, @treasury or @fees.\n\n"
+    "CONTRACT/WHO. For the office's own money, WHO is @funding, @treasury or @fees.\n"
+    "In a care scheme, @funding:FUNDER books it as that funder's advance.\n\n"
     "A credit undoes a payout only if it has the full amount, or the bank marks it as\n"
     "a return and states the charges. Confirm other returns with --assign REF=ORDER.",
     OPTIONS,

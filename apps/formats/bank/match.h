@@ -133,14 +133,21 @@ struct match_document {
     bool needs_amount; /* anybody's text may resemble the number */
 };
 
+struct match_funder {
+    const char *party;
+    const char *advance; /* the `who` of its payments */
+};
+
 /* What identifies the payers of one contract. */
 struct match_contract {
     const char *name;
     const struct sepa_holder *holders;
     const char *const *known; /* those for whom money may come in */
     const struct match_document *documents;
-    const char *const *offices; /* their payments may be funding */
-    size_t holder_count, known_count, document_count, office_count;
+    const char *const *offices;         /* their payments may be funding */
+    const struct match_funder *funders; /* likewise */
+    size_t holder_count, known_count, document_count, office_count, funder_count;
+    bool matches_advances;      /* money from a funder's account needs no decision */
     const struct map *recorded; /* all whom its tables name; NULL: not known */
     bool holders_pay;           /* `who` is a party, so an IBAN tells it; not so of a bill */
 

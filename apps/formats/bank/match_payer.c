@@ -289,6 +289,16 @@ static int rank(const struct match_contract *c, struct verdict v)
     return v.evidence == NO_EVIDENCE || stranger ? (int)v.evidence : (int)v.evidence + BY_NUMBER;
 }
 
+static const struct match_funder *find_funder(const struct match_contract *c, const char *who)
+{
+    for (size_t i = 0; i < c->funder_count; i++) {
+        if (strcmp(c->funders[i].party, who) == 0) {
+            return &c->funders[i];
+        }
+    }
+    return NULL;
+}
+
 static bool is_office(const struct match_contract *c, const char *who)
 {
     for (size_t i = 0; i < c->office_count; i++) {
@@ -296,7 +306,29 @@ static bool is_office(const struct match_contract *c, const char *who)
             return true;
         }
     }
-    return false;
+    return find_funder(c, who) != NULL;
+}
+
+/* Money from a funder's account, unless its text points to a debt or to somebody else. It goes to
+ * the first contract. */
+static const char *find_advance(struct match *m, const struct camt_payment *p)
+{
+    const char *advance = NULL;
+    for (const struct match_contract *c = m->contracts; c < m->contracts + m->contract_count; c++) {
+        if (advance == NULL && !c->matches_advances) {
+            return NULL;
+        }
+        const struct verdict v = judge(m, c, p, true);
+        const struct match_funder *f = v.who == NULL ? NULL : find_funder(c, v.who);
+        if (v.evidence == BY_NUMBER || (v.who == NULL && v.evidence != NO_EVIDENCE)) {
+            return NULL;
+        }
+        if (advance == NULL && (f == NULL || !has_account(c, v.who, p->iban))) {
+            return NULL;
+        }
+        advance = advance == NULL ? qualified(m, c, f->advance) : advance;
+    }
+    return advance;
 }
 
 static struct payer find_payer(struct match *m, const struct camt_payment *p, bool now)
@@ -332,6 +364,10 @@ struct payer match_payer(struct match *m, const struct camt_payment *p)
 
 struct payer match_payer_now(struct match *m, const struct camt_payment *p)
 {
+    const char *advance = find_advance(m, p);
+    if (advance != NULL) {
+        return (struct payer){.who = advance};
+    }
     return find_payer(m, p, true);
 }
 

@@ -1,11 +1,13 @@
 """Care contracts of release 0.3 with a paid and an open claim are upgraded. The paid claim is
-corrected both ways and recovered, and a repaired template reaches the open one."""
+corrected both ways and recovered, and a repaired template reaches the open one. The funders'
+report catches up with the old version, and follows their advances and a merger."""
 import json
 import re
 import subprocess
 from pathlib import Path
 
 import harness
+import play_bank
 from harness import check, equal
 
 from apps.care import story as care
@@ -13,7 +15,7 @@ from apps.care.story import (CARE, CITY, CITY_OFFICER, DAAN, ELS, LINDE, OFFICE,
                              RECOVERY, REGISTERS)
 from apps.common.demo import Failure, Story
 
-AUDITOR = "rijnstad.rekenkamer"
+AUDITOR, NORTH = "rijnstad.rekenkamer", "gemeente.noord"
 TEMPLATES = ("mandates", "documents", "care-office", "care", "care-recovery")
 
 
@@ -64,6 +66,16 @@ def file_claims(story):
     story.submit(PAYER, RECOVERY, "bank_received", ref="early", who=LINDE, amount="40 EUR",
                  booked=story.today())
     return claims[1], line, claims[0]
+
+
+def penalize_and_recover(story):
+    """The city pays a penalty of 1442.00 EUR, and the office recovers 10.00 EUR."""
+    story.submit(CITY, RECOVERY, "late_decision", ref="P", holder=DAAN, decided=story.today(),
+                 last_day=care.month(story, -4), notice=care.month(story, -4))
+    story.submit(PAYER, RECOVERY, "bank_paid", ref="P", who=DAAN, amount="1442 EUR",
+                 booked=story.today())
+    story.submit(OFFICER, RECOVERY, "propose", ref="old", debtor=DAAN, amount="10 EUR", why="error")
+    story.submit(CITY_OFFICER, RECOVERY, "decide", ref="old", yes=True)
 
 
 def output(story, party, *words):
@@ -161,15 +173,108 @@ def repair(story, claim):
     equal(euros(story, DAAN, f"{CARE}/avail[B]"), 659.5, "and is paid from the budget")
 
 
+def funders_report(story, party, *options):
+    text, said = output(story, party, "care", "report", CARE, "--json", *options)
+    assert text, said
+    return json.loads(text), said
+
+
+def owed(story, party, *options):
+    return {one["funder"]: one["owes"]
+            for one in funders_report(story, party, *options)[0]["funders"]}
+
+
+def catch_up(story):
+    report, said = funders_report(story, PAYER)
+    equal(report["charged"], 1, "the payer charges the old recovery")
+    equal(report["bank"]["uncharged"], "-1718.00 EUR", "a claim and a penalty remain uncharged")
+    check("do not reconcile: 1718.00 EUR" in said, "which the payer is told")
+    requests = story.folder / "requests.jsonl"
+    equal(funders_report(story, OFFICER, "--out", requests)[0]["to_charge"], 1,
+          "an officer finds the budget")
+    equal([event["action"] for event in json.loads(requests.read_text("utf-8"))["events"]],
+          ["charge_budget"], "and gets the request to sign")
+    equal(owed(story, OFFICE, "--dry-run"), {OFFICE: "-10.00 EUR"}, "a dry run charges nothing")
+    equal(owed(story, OFFICE), {OFFICE: "266.00 EUR"}, "the office is charged its claims")
+    equal(owed(story, CITY), {CITY: "1442.00 EUR"}, "the city is charged its penalty")
+    equal(funders_report(story, OFFICE)[0]["charged"], 0, "each only once")
+    check(funders_report(story, PAYER)[0]["bank"]["reconciles"], "now the totals reconcile")
+    check("neither the payer" in output(story, DAAN, "care", "report", CARE)[1],
+          "a holder gets no report")
+
+
+def bear_overpayment(story, claim, line):
+    before = owed(story, OFFICE)
+    correct(story, claim, 4, line | {"minutes": 120}, 45, "It was 2 hours")
+    equal(owed(story, OFFICE), before, "a funder still owes what was overpaid")
+    story.submit(OFFICER, RECOVERY, "propose", ref="S", debtor=ELS, why="error", matter=claim,
+                 amount="200 EUR")
+    story.submit(CITY_OFFICER, RECOVERY, "decide", ref="S", yes=True)
+    [office] = funders_report(story, OFFICER)[0]["funders"]
+    equal([office["totals"][item] for item in ("cost", "overpaid", "recovered")],
+          ["93.00 EUR", "247.50 EUR", "-210.00 EUR"], "until its recovery is decided")
+
+
+def book_advances(story):
+    people, account = (story.files / "people.csv").read_text("utf-8"), play_bank.iban("NL", 76)
+    row = f"{NORTH},Gemeente Noord,Dijk 1,1234 AB,Noord,NL,nl,{account},\n"
+    story.store_list(CARE, PAYER, story.write("funders.csv", people + row))
+    bank = play_bank.Bank(re.search(rf"(?m)^{PAYER},.*,(NL\w+),", people)[1])
+    day = story.today()
+    bank.receive(day, 50000, account, "advance")
+    unknown = bank.receive(day, 30000, play_bank.iban("NL", 77)).ref
+    statement = bank.write(str(story.folder / "advances.xml"))
+
+    def book(*options):
+        text, said = output(story, PAYER, "bank", "import", CARE, statement, "--json", *options)
+        return [(one["what"], one["who"]) for one in json.loads(text)["booked"]] if text else said
+
+    story.submit([OFFICE, CITY], REGISTERS, "admit_funder", who=NORTH)
+    said = book(f"--assign={unknown}=@funding:{ELS}")
+    check("not a funder" in said, "only a funder has advances")
+    equal(book(f"--assign={unknown}=@funding"),
+          [("received", f"@funding:{NORTH}"), ("received", "@funding")],
+          "a funder's account makes a payment its advance")
+    equal([one["ref"] for one in funders_report(story, PAYER)[0]["bank"]["unassigned"]], [unknown],
+          "the report lists funding that is nobody's")
+    for old, new in ("@funding", f"@funding:{OFFICE}"), (f"@funding:{OFFICE}", f"@funding:{CITY}"):
+        equal(book(f"--assign={unknown}={new}"), [("undone", old), ("received", new)],
+              "an assignment is corrected")
+    equal(book(f"--assign={unknown}=@funding:{CITY}"), [], "and not booked twice")
+    equal(owed(story, PAYER), {CITY: "1142.00 EUR", OFFICE: "130.50 EUR", NORTH: "-500.00 EUR"},
+          "advances lower what the funders owe")
+
+
+def merge_and_export(story):
+    story.submit([OFFICE, CITY], REGISTERS, "merge_funders", who=NORTH, followed_by=CITY)
+    equal(owed(story, CITY_OFFICER), {CITY: "642.00 EUR"}, "a successor counts a merged funder")
+    bank = funders_report(story, PAYER)[0]["bank"]
+    equal((bank["reconciles"], bank["unassigned"]), (True, []), "the payer's books reconcile")
+    equal(bank["balance"], "-647.00 EUR", "with the sum of her bank entries")
+    equal(owed(story, CITY, f"--through={care.month(story, -2):%Y-%m}"), {CITY: "0.00 EUR"},
+          "later months do not count")
+    table, later = story.folder / "owed.csv", f"{care.month(story, 1):%Y-%m}"
+    said = story.run("care", "report", CARE, "--month", later, "--csv", table, "--lang=nl",
+                     party=CITY)
+    check(re.search(r"owes the payer +642.00 EUR", said), "the text has the total")
+    equal(table.read_text("utf-8-sig").splitlines()[1:],
+          [f"{CITY};{later};beginstand;;642,00;642,00"], "earlier months are brought forward")
+
+
 def main(bench, _args):
     story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                   Path(bench.build).resolve(), ["--no-pages"])
     story.found("Europe/Amsterdam", managers=[PAYER])
-    story.register(OFFICE, CITY, PAYER, OFFICER, CITY_OFFICER, DAAN, ELS, AUDITOR)
+    story.register(OFFICE, CITY, PAYER, OFFICER, CITY_OFFICER, DAAN, ELS, AUDITOR, NORTH)
     paid, line, objected = file_claims(story)
+    penalize_and_recover(story)
     upgrade(story)
+    catch_up(story)
     correct_and_recover(story, paid, line)
     repair(story, objected)
+    bear_overpayment(story, paid, line)
+    book_advances(story)
+    merge_and_export(story)
 
 
 if __name__ == "__main__":
