@@ -132,8 +132,9 @@ def own_money(care: Desk, _recovery: Desk) -> None:
     check(upgrade in care.run("import", statement, "--fees", "@fees", code=2).stderr
           and upgrade in care.run("import", statement, "--dry-run", code=1).stdout,
           "with a released contract, the messages name the upgrade")
-    for name in ("mandates", "care-office", "care", "care-recovery"):
-        care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
+    for folder in (CONTRACTS / "released/0.4", CONTRACTS):
+        for name in ("mandates", "care-office", "care", "care-recovery"):
+            care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)
     equal(booked(report), [("charged", f"{CARE}/@fees")], "the payer's fees are its own cost")
     check("may be funding" in report["left"][0]["why"], "a funder's money is not her deposit")
