@@ -93,16 +93,6 @@ static err find_event(struct list_import *m, bool members, struct search *s)
     return err_ok();
 }
 
-/* 0 without the option, otherwise 1 or 2. */
-static err option_choice(struct session *s, const char *name, const char *value, const char *first,
-                         const char *second, int *ret)
-{
-    *ret = value == NULL ? 0 : 1 + (strcmp(value, first) != 0);
-    return *ret == 2 && strcmp(value, second) != 0
-               ? err_fail(&s->why, ERR_INVALID, "--%s is %s or %s", name, first, second)
-               : err_ok();
-}
-
 static err type_row(struct list_import *m, struct import_row *row)
 {
     struct arena scratch;
@@ -222,21 +212,18 @@ static err convert(struct list_import *m, bool members, struct search *s)
 err list_import_read(struct law *law, const struct list_import_options *options, bool members,
                      struct list_import *ret)
 {
-    int dates = 0;
-    int decimal = 0;
+    struct list_notation notation = {0};
     *ret = (struct list_import){.session = law->session,
                                 .law = law,
                                 .options = *options,
                                 .path = options->path,
                                 .taken = json_array()};
     arena_init(&ret->arena, IMPORT_ARENA);
-    TRY(option_choice(law->session, "dates", options->dates, "dmy", "mdy", &dates));
-    TRY(option_choice(law->session, "decimal", options->decimal, "point", "comma", &decimal));
+    TRY(list_import_notation(options, &notation.dates, &notation.decimal, &law->session->why));
     struct search s = {.program = law->programs[0],
                        .options = {.columns = options->columns.items,
                                    .constants = options->constants.items,
-                                   .notation = {.dates = (enum meter_dates)dates,
-                                                .decimal = (enum meter_decimal)decimal},
+                                   .notation = notation,
                                    .member_dates = options->member_dates,
                                    .member_amounts = options->member_amounts,
                                    .member_terms = options->member_terms,

@@ -107,6 +107,9 @@ err list_import_find_recorded(struct list_import *m) ERR_MUST_USE;
  * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */
 err list_import_check_names(struct list_import *m) ERR_MUST_USE;
 
+/* The same for an object of parties and their lines. Also DENIED or UNSUPPORTED without a word. */
+err list_import_check_parties(struct list_import *m, json_t *parties) ERR_MUST_USE;
+
 /* Evaluates the new rows at a node without recording them. */
 err list_import_simulate(struct list_import *m) ERR_MUST_USE;
 

@@ -2,6 +2,7 @@
 #ifndef APPS_COMMON_LISTS_LIST_IMPORT_OPTIONS_H
 #define APPS_COMMON_LISTS_LIST_IMPORT_OPTIONS_H
 
+#include "apps/formats/table/notation.h"
 #include "cli/common/option_values.h"
 
 /* A text is NULL if it was not given. The struct does not own its texts. */
@@ -22,5 +23,9 @@ struct list_import_options {
 };
 
 struct list_import_options list_import_options_of(const struct given *g);
+
+/* What --dates and --decimal say. INVALID. */
+err list_import_notation(const struct list_import_options *options, enum meter_dates *ret_dates,
+                         enum meter_decimal *ret_decimal, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

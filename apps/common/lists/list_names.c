@@ -113,7 +113,7 @@ static json_t *new_parties(const struct list_import *m)
     return parties;
 }
 
-static err check_all(struct list_import *m, json_t *parties)
+err list_import_check_parties(struct list_import *m, json_t *parties)
 {
     struct batch b = {.count = 0};
     const char *name;
@@ -134,7 +134,7 @@ static err check_all(struct list_import *m, json_t *parties)
 err list_import_check_names(struct list_import *m)
 {
     json_t *parties = new_parties(m);
-    err e = check_all(m, parties);
+    err e = list_import_check_parties(m, parties);
     json_decref(parties);
     if (err_is(e, ERR_UNSUPPORTED)) {
         complain(EXIT_DONE,

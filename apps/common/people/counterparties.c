@@ -45,6 +45,13 @@ static bool holds_parties(const struct type *t)
     return (t->kind == TYPE_LIST ? t->item : t)->kind == TYPE_PARTY;
 }
 
+/* Of other contracts' tables, only care agreements count: funders write them, and officers need a
+ * caregiver's name before any claim has it. In a mandate, anybody can name a stranger. */
+static bool reveals_names(const struct table *t)
+{
+    return !t->uses || bytes_equal(t->name, bytes_text("agreement"));
+}
+
 static void take_party(struct counterparties_search *search, const json_t *value)
 {
     if (json_is_string(value) && search->found(search->ctx, json_string_value(value))) {
@@ -76,7 +83,7 @@ static err search_table(struct law *law, const struct table *t,
                         struct counterparties_search *search)
 {
     const struct rows_query query = {
-        .request = {.contract = bytes_text(law->name), .place = t->name, .descending = true},
+        .request = {.contract = t->owner, .place = t->name, .descending = true},
         .view = ROWS_VISIBLE};
     size_t missing_before_page = search->missing;
     struct rows rows;
@@ -100,7 +107,7 @@ err counterparties_find(struct law *law, struct counterparties_search *search)
     for (size_t i = 0; i < p->table_count; i++) {
         const struct table *t = p->tables[i];
         bool relevant = false;
-        for (uint32_t k = 0; k < t->row->field_count && !t->uses; k++) {
+        for (uint32_t k = 0; k < t->row->field_count && reveals_names(t); k++) {
             relevant = relevant || holds_parties(t->row->fields[k].type);
         }
         TRY(relevant ? search_table(law, t, search) : err_ok());
@@ -133,7 +140,7 @@ static err mark_by_field(struct law *law, const struct table *t, struct bytes fi
         }
     }
     struct counterparties_search search = {mark_party, parties, where.value_count};
-    const struct rows_query query = {.request = {.contract = bytes_text(law->name),
+    const struct rows_query query = {.request = {.contract = t->owner,
                                                  .place = t->name,
                                                  .page_size = ROW_CONDITION_VALUES_MAX,
                                                  .where = &where,
@@ -158,7 +165,7 @@ err counterparties_among(struct law *law, json_t *parties)
     const struct rules_program *p = law->programs[0];
     for (size_t i = 0; i < p->table_count; i++) {
         const struct table *t = p->tables[i];
-        for (uint32_t k = 0; k < t->row->field_count && !t->uses; k++) {
+        for (uint32_t k = 0; k < t->row->field_count && reveals_names(t); k++) {
             for (bool again = holds_parties(t->row->fields[k].type); again;) {
                 TRY(mark_by_field(law, t, t->row->fields[k].name, parties, &again));
             }

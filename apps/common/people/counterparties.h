@@ -23,8 +23,8 @@ struct counterparties_search {
     size_t missing; /* the search ends at 0 */
 };
 
-/* Reads the contract's own tables. A table is left after a page without a missing party, so that
- * years of one household's readings cost one or two calls. */
+/* Reads the contract's own tables, and the agreements that it uses. A table is left after a page
+ * without a missing party, so that years of one household's readings cost one or two calls. */
 err counterparties_find(struct law *law, struct counterparties_search *search) ERR_MUST_USE;
 
 /* Sets to true each member of the object, at most 100 parties, that a readable row names. It reads

@@ -233,15 +233,6 @@ static void reserve(struct people *p, size_t capacity)
     }
 }
 
-static bool ends_short(const struct list *l)
-{
-    size_t full = 0;
-    while (full < l->count && l->rows[full].count >= l->header.count) {
-        full++;
-    }
-    return !l->workbook && full + 1 == l->count;
-}
-
 static void take_rows(struct reading *r)
 {
     const struct list *l = &r->list;
@@ -261,7 +252,7 @@ static void take_rows(struct reading *r)
     list_notation_infer(l, r->columns[PEOPLE_SIGNED], r->foreign, &notation);
     r->dates = notation.dates;
     reserve(r->people, l->count + 1);
-    r->people->ends_short = ends_short(l);
+    r->people->ends_short = list_ends_short(l);
     if (r->copy != NULL) {
         row_copy_heading(l, r->copy);
     }

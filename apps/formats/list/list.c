@@ -184,6 +184,15 @@ bool list_find_header(struct list *l, list_score *score, void *ctx)
     return true;
 }
 
+bool list_ends_short(const struct list *l)
+{
+    size_t full = 0;
+    while (full < l->count && l->rows[full].count >= l->header.count) {
+        full++;
+    }
+    return !l->workbook && full + 1 == l->count;
+}
+
 void list_done(struct list *l)
 {
     free(l->rows);

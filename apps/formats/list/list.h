@@ -41,6 +41,9 @@ bool list_find_header(struct list *l, list_score *score, void *ctx);
 /* Reports the cells of a column that a C string would cut short. Accepts NO_COLUMN. */
 void list_check_nul(const struct list *l, uint32_t column);
 
+/* Whether the last row, and no other, has fewer cells than the header, as in a file that is cut. */
+bool list_ends_short(const struct list *l);
+
 /* Empty for NO_COLUMN. */
 struct bytes list_text(const struct row *row, uint32_t column);
 

@@ -7,9 +7,6 @@
 #include "apps/formats/table/number.h"
 #include "crypto/sha256.h"
 
-/* Too short for a surname, a meter number or an IBAN. */
-enum { NUMBER_BYTES_MAX = 12, NUMBER_LETTERS_MAX = 3 };
-
 const struct member_term MEMBER_TERM_COLUMNS[MEMBER_TERMS] = {
     {"key_since", "key since|" HEADINGS_KEY_SINCE_DAY_FIRST, CELL_DATE, "", NULL},
     {"share",
@@ -144,12 +141,13 @@ static struct bytes without_zero_decimals(struct bytes text)
 }
 
 /* Leading zeros are dropped, because spreadsheets drop them too. */
-static bool normalize_number(struct bytes text, char ret[NUMBER_BYTES_MAX + 1])
+bool member_number_read(struct bytes text, size_t letters_max, char *ret, size_t ret_size)
 {
     size_t size = 0;
     size_t letters = 0;
     size_t digits = 0;
-    if (text.size > NUMBER_BYTES_MAX) {
+    text = without_zero_decimals(text);
+    if (text.size >= ret_size) {
         return false;
     }
     for (size_t i = 0; i < text.size; i++) {
@@ -165,7 +163,7 @@ static bool normalize_number(struct bytes text, char ret[NUMBER_BYTES_MAX + 1])
         }
     }
     ret[size] = '\0';
-    return digits > 0 && letters <= NUMBER_LETTERS_MAX;
+    return digits > 0 && letters <= letters_max;
 }
 
 bool member_name_read(const struct list *l, const struct row *row, uint32_t column,
@@ -177,7 +175,7 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
         {"tax_office", "tax office|finanzamt|impots|belastingdienst"},
     };
     const struct bytes text = list_text(row, column);
-    char number[NUMBER_BYTES_MAX + 1] = "";
+    char number[MEMBER_NUMBER_BYTES_MAX + 1] = "";
     *ret = (struct member_name){0};
     for (size_t i = 0; i < sizeof ROLES / sizeof *ROLES; i++) {
         if (list_text_is(text, ROLES[i][1])) {
@@ -186,7 +184,7 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
             return true;
         }
     }
-    if (!normalize_number(without_zero_decimals(text), number)) {
+    if (!member_number_read(text, MEMBER_NUMBER_LETTERS_MAX, number, sizeof number)) {
         find_fault(l->findings, LIST_AT(l, row), text,
                    "expected a member number such as 17 or 17a, or 'organiser' or 'supplier'");
         return false;

@@ -73,6 +73,13 @@ struct member_columns member_columns_find(const struct row *header);
 /* Says how to convert the list if it is eegfaktura's workbook of members. */
 void member_list_explain_eegfaktura(const struct list *l);
 
+/* Too short for a surname, a meter number or an IBAN. */
+enum { MEMBER_NUMBER_BYTES_MAX = 12, MEMBER_NUMBER_LETTERS_MAX = 3 };
+
+/* Spells an office's number so that it fits a party name, however a spreadsheet has saved it. False
+ * if it has no digit, a dot or a blank, or is too long. */
+bool member_number_read(struct bytes text, size_t letters_max, char *ret, size_t ret_size);
+
 struct member_name {
     char text[NAME_BYTES_MAX + 1];
     bool is_role; /* text is a role of the contract's header, such as "organiser" */

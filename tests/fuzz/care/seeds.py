@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""seeds.py scheme FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
+"""seeds.py TARGET FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
 import sys
 from pathlib import Path
 
@@ -22,7 +22,18 @@ people: a.csv
 terms: {care: {carer_weeks: [1, 2 from 2027-01-01]}}
 parties: {p: {institution: i, key: p.pub}}
 """
-WORDS = [" from 2028-01-01", "---", "&a ", "*a", "court", "checker", "informal", "care-office"]
+SCHEME_WORDS = [" from 2028-01-01", "---", "&a ", "*a", "court", "checker", "informal", "care-office"]
+CASELOADS = [
+    "Cliëntnr;Naam;BSN;Budgetnr;Wet;Budget van;Budget t/m;Budget (x 1.000);Besteed;Betaald t/m;"
+    "Verhuist naar\n1;A;5;B1;Wlz;1-1-2027;31-12-2027;18,5;250,-;31-01-2027;g\n",
+    "Client no,Contract no,Carer no,Kind,Rate,Unit,Care,Hours per month,Contract start,Contract end\n"
+    "id:p,Z1,5,formal,20.50,hour,a+b,12:30,2027-01-01,\n,Z1,5,formal,21,h,a,8,2027-02-01,2027-09-30\n",
+    "Klientnr;Sterbedatum;Vertreternr;Beziehung;Vertreter bis\n1;2.1.2027;2;Vormund;1.1.2050\n",
+]
+CASELOAD_WORDS = ["id:", "111222333", "9999-12-31", " per ", "IBAN", "04/11/2026", "1.250"]
+SEEDS, WORDS = {"scheme": ([SCHEME], SCHEME_WORDS),
+                "caseload": (CASELOADS, CASELOAD_WORDS)}[sys.argv[1]]
 
-Path(sys.argv[2], "scheme").write_text(SCHEME)
+for number, seed in enumerate(SEEDS):
+    Path(sys.argv[2], str(number)).write_text(seed, "utf-8")
 Path(sys.argv[2] + ".dict").write_text("".join(f'"{word}"\n' for word in WORDS))

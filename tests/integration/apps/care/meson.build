@@ -3,6 +3,7 @@ scripts += {
   'care_recalculation': [files('care_recalculation.py'), []],
   'care_apply': [files('care_apply.py'), []],
   'care_upgrade': [files('care_upgrade.py'), []],
+  'caseload_import': [files('caseload_import.py'), []],
   'guide_care_ledger': [files('care_ledger.py'), []],
   'issued_advices': [files('issued_advices.py'), []],
 }

@@ -1,0 +1,179 @@
+#include "apps/care/caseload/plan.h"
+
+#include <stdlib.h>
+
+#include "apps/common/people/row_copy.h"
+#include "base/hex.h"
+#include "base/mem.h"
+#include "crypto/random.h"
+#include "crypto/sha256.h"
+
+#define COMMITMENT_TAG "concordat/caseload/v1\n"
+#define PLAN_ARENA ((size_t)4 << 30)
+
+enum { EVENTS_STEP = 1024, SALT_SIZE = 32 };
+
+struct planned_event *case_plan_add(struct case_plan *p, const struct case_record *record,
+                                    enum scheme_part part, const char *action, json_t *args)
+{
+    require(args != NULL);
+    if (p->count % EVENTS_STEP == 0) {
+        p->events = mem_resize(p->events, p->count + EVENTS_STEP, sizeof *p->events);
+    }
+    p->events[p->count] = (struct planned_event){.part = part,
+                                                 .action = action,
+                                                 .args = args,
+                                                 .client = record->client,
+                                                 .line = record->line};
+    return &p->events[p->count++];
+}
+
+bool case_plan_compare(json_t *fields, const char *field, const char *old, const char *new)
+{
+    const bool differs = strcmp(old, new) != 0;
+    if (differs) {
+        json_array_append_new(fields, json_pack("{ss ss? ss?}", "field", field, "old",
+                                                old[0] == '\0' ? NULL : old, "new",
+                                                new[0] == '\0' ? NULL : new));
+    }
+    return differs;
+}
+
+bool case_plan_change(struct case_plan *p, const struct case_record *record, struct change change)
+{
+    if (json_array_size(change.fields) == 0) {
+        json_decref(change.fields);
+        return false;
+    }
+    const char *held_back = p->overwrite ? NULL : change.doubt;
+    if (held_back == NULL && p->only_new && !change.is_addition) {
+        held_back = "--only-new was given";
+    }
+    json_array_append_new(p->changes,
+                          json_pack("{sI ss ss so ss*}", "line", (json_int_t)record->line, "what",
+                                    change.what, "id", change.id, "fields", change.fields,
+                                    "held_back", held_back));
+    p->held_back += held_back != NULL;
+    p->needs_reason |= held_back == NULL && !change.is_addition && p->reason == NULL;
+    return held_back == NULL;
+}
+
+const char *case_plan_commit(struct case_plan *p, const char *id)
+{
+    uint8_t salt[SALT_SIZE];
+    uint8_t digest[SHA256_SIZE];
+    char texts[3][(2 * SHA256_SIZE) + 1];
+    struct sha256 hash;
+    random_bytes(salt, sizeof salt);
+    sha256_init(&hash);
+    sha256_add_bytes(&hash, bytes_text(COMMITMENT_TAG));
+    sha256_add(&hash, salt, sizeof salt);
+    sha256_add(&hash, p->file_digest, sizeof p->file_digest);
+    sha256_end(&hash, digest);
+    hex_encode(bytes_of(digest, sizeof digest), texts[0]);
+    hex_encode(bytes_of(salt, sizeof salt), texts[1]);
+    hex_encode(bytes_of(p->file_digest, sizeof p->file_digest), texts[2]);
+    row_copy_text(bytes_text(id), &p->salts);
+    buf_printf(&p->salts, ";%s;%s;%s\r\n", texts[0], texts[1], texts[2]);
+    return arena_text(&p->arena, bytes_text(texts[0]));
+}
+
+/* An empty cell withdraws nothing: most exports simply lack the date. */
+static void plan_death(struct case_plan *p, const struct case_record *client)
+{
+    const struct fact *died = client->facts[CASE_DIED];
+    const bool is_new = json_object_get(p->recorded->parties, client->key) == NULL;
+    struct change change = {"client", client->key, json_array(), NULL, is_new};
+    case_plan_compare(change.fields, "died",
+                      recorded_text(json_object_get(p->recorded->deaths, client->key), "day"),
+                      died->text);
+    if (case_plan_change(p, client, change)) {
+        case_plan_add(p, client, SCHEME_MANDATES, "note_death",
+                      json_pack("{ss ss}", "holder", client->key, "died", died->text));
+        p->affects_claims |= !is_new;
+    }
+}
+
+static void plan_client(struct case_plan *p, const struct case_record *client)
+{
+    p->totals.clients++;
+    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
+        p->totals.budgets++;
+        case_plan_budget(p, b);
+    }
+    for (const struct case_record *a = client->agreements; a != NULL; a = a->next) {
+        p->totals.agreements++;
+        case_plan_agreement(p, a);
+    }
+    for (const struct case_record *m = client->mandates; m != NULL; m = m->next) {
+        p->totals.mandates++;
+        case_plan_mandate(p, m);
+    }
+    if (client->facts[CASE_MOVES_TO] != NULL) {
+        case_plan_move(p, client);
+    }
+    if (client->facts[CASE_DIED] != NULL) {
+        plan_death(p, client);
+    }
+}
+
+static const char *pair_of(struct case_plan *p, const char *holder, const char *caregiver)
+{
+    return arena_printf(&p->arena, "%s %s", holder, caregiver);
+}
+
+/* Under a new number, the same days could be claimed once for each agreement. */
+static void report_second_agreements(struct case_plan *p)
+{
+    json_t *newest = json_object();
+    const char *id;
+    const json_t *agreement;
+    json_object_foreach(p->recorded->agreements, id, agreement)
+    {
+        const json_t *wordings = json_object_get(agreement, "wordings");
+        json_t *w = json_array_get(wordings, json_array_size(wordings) - 1);
+        json_object_set(newest,
+                        pair_of(p, recorded_text(w, "holder"), recorded_text(w, "caregiver")), w);
+    }
+    for (const struct case_record *c = p->file->clients; c != NULL; c = c->next) {
+        for (const struct case_record *a = c->agreements; a != NULL; a = a->next) {
+            const struct fact *const *facts = a->wordings->facts;
+            const json_t *other =
+                json_object_get(newest, pair_of(p, c->key, facts[CASE_CAREGIVER]->text));
+            if (other != NULL && json_object_get(p->recorded->agreements, a->key) == NULL &&
+                recorded_day(other, "until") >= facts[CASE_AGREEMENT_FIRST]->number) {
+                find_notice(p->findings, PLAN_AT(p, a), bytes_text(recorded_text(other, "id")),
+                            "the client already has this agreement with the same caregiver; if it "
+                            "is the one that is meant, write id: and its id as the number");
+            }
+        }
+    }
+    json_decref(newest);
+}
+
+void case_plan_make(struct case_plan *p)
+{
+    require(p->findings->fault_count == 0);
+    arena_init(&p->arena, PLAN_ARENA);
+    buf_init(&p->salts, CASELOAD_BYTES_MAX);
+    p->changes = json_array();
+    p->moves = json_array();
+    report_second_agreements(p);
+    for (const struct case_record *client = p->file->clients; client != NULL;
+         client = client->next) {
+        plan_client(p, client);
+    }
+}
+
+void case_plan_done(struct case_plan *p)
+{
+    for (size_t i = 0; i < p->count; i++) {
+        json_decref(p->events[i].args);
+    }
+    free(p->events);
+    json_decref(p->changes);
+    json_decref(p->moves);
+    buf_done(&p->salts);
+    arena_done(&p->arena);
+    *p = (struct case_plan){0};
+}

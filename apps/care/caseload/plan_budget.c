@@ -1,0 +1,160 @@
+/* Budgets, and what they had spent before they came to the ledger. */
+#include "apps/care/caseload/plan.h"
+
+/* What cannot change after the grant. The defaults pay nothing beyond budget and agreement, and
+ * leave a late claim to the officers. */
+static const struct term {
+    enum case_column column;
+    const char *argument, *otherwise;
+} TERMS[] = {
+    {CASE_LAW, "law", NULL},          {CASE_ANY_PERIOD, "any_period", "false"},
+    {CASE_SHORT, "short", "partial"}, {CASE_LATE, "late", "hold"},
+    {CASE_EXCESS, "hours", "cut"},    {CASE_REVIEW_ABOVE, "review_above", NULL},
+};
+enum { TERM_COUNT = sizeof TERMS / sizeof *TERMS };
+
+static json_t *term_value(const struct term *term, const char *text)
+{
+    return term->column == CASE_ANY_PERIOD ? json_boolean(strcmp(text, "true") == 0)
+                                           : json_string(text);
+}
+
+static json_t *period_and_amount(struct case_plan *p, const struct case_record *b)
+{
+    return json_pack("{ss ss ss ss}", "id", b->key, "amount", b->facts[CASE_AMOUNT]->text, "since",
+                     b->facts[CASE_BUDGET_FIRST]->text, "before",
+                     case_day_text(&p->arena, b->facts[CASE_BUDGET_LAST]->number + 1));
+}
+
+static void set_opening(struct case_plan *p, const struct case_record *b)
+{
+    const struct fact *paid = b->facts[CASE_PAID_THROUGH];
+    case_plan_add(p, b, SCHEME_CARE, "set_opening",
+                  json_pack("{ss ss ss*}", "id", b->key, "amount", b->facts[CASE_SPENT]->text,
+                            "paid_through", paid == NULL ? NULL : paid->text));
+}
+
+static void grant(struct case_plan *p, const struct case_record *b)
+{
+    json_t *args = period_and_amount(p, b);
+    json_object_set_new(args, "holder", json_string(b->client->key));
+    for (const struct term *t = TERMS; t < TERMS + TERM_COUNT; t++) {
+        const char *text = b->facts[t->column] != NULL ? b->facts[t->column]->text : t->otherwise;
+        if (text != NULL) {
+            json_object_set_new(args, t->argument, term_value(t, text));
+        }
+    }
+    case_plan_add(p, b, SCHEME_CARE, "grant", args);
+    if (b->facts[CASE_PAID_THROUGH] != NULL) {
+        set_opening(p, b);
+        p->totals.spent += b->facts[CASE_SPENT]->number;
+    }
+    p->totals.granted += b->facts[CASE_AMOUNT]->number;
+    p->totals.new_budgets++;
+    /* After a move, the former funder may have paid some of its days. */
+    p->affects_claims |= b->client->facts[CASE_CLIENT]->number != 0;
+}
+
+static void check_final_terms(struct case_plan *p, const struct case_record *b, const json_t *was)
+{
+    if (strcmp(recorded_text(was, "holder"), b->client->key) != 0) {
+        find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                   "this budget is another client's, and its holder cannot change; give the new "
+                   "budget a number of its own");
+    }
+    for (const struct term *t = TERMS; t < TERMS + TERM_COUNT; t++) {
+        const struct fact *stated = b->facts[t->column];
+        json_t *value = stated == NULL ? NULL : term_value(t, stated->text);
+        /* --arg is for new budgets. */
+        if (value != NULL && stated->line != 0 &&
+            !json_equal(value, json_object_get(was, t->argument))) {
+            find_fault(
+                p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                "%s cannot change once a budget is granted; restore it and end this budget, "
+                "then add one with a new number. `concordat care recalculate` moves its claims",
+                CASE_COLUMN_FACTS[t->column].name);
+        }
+        json_decref(value);
+    }
+}
+
+static bool amends(struct case_plan *p, const struct case_record *b, const json_t *was,
+                   int64_t granted)
+{
+    const struct fact *amount = b->facts[CASE_AMOUNT];
+    const struct fact *first = b->facts[CASE_BUDGET_FIRST];
+    const struct fact *last = b->facts[CASE_BUDGET_LAST];
+    const int32_t last_was = recorded_day(was, "before") - 1;
+    struct change change = {"budget", b->key, json_array(), NULL, false};
+    if (case_plan_compare(change.fields, "amount", case_cents_text(&p->arena, granted, "EUR"),
+                          amount->text) &&
+        amount->number == recorded_cents(json_object_get(was, "awarded"), "amount")) {
+        change.doubt = "this is the first amount, which was amended since";
+    }
+    case_plan_compare(change.fields, "first day", recorded_text(was, "from"), first->text);
+    if (case_plan_compare(change.fields, "last day", case_day_text(&p->arena, last_was),
+                          last->text) &&
+        last->number > last_was && last_was < p->today) {
+        change.doubt = "the budget has ended";
+    }
+    if (first->number > last_was || last->number < recorded_day(was, "from")) {
+        change.doubt = "another period needs a budget with another number";
+    }
+    return case_plan_change(p, b, change);
+}
+
+static bool changes_opening(struct case_plan *p, const struct case_record *b, const json_t *was)
+{
+    const json_t *opening = json_object_get(was, "opening");
+    const struct fact *paid = b->facts[CASE_PAID_THROUGH];
+    const int64_t before = recorded_cents(opening, "amount");
+    const int64_t spent = json_integer_value(json_object_get(was, "spent"));
+    if (b->facts[CASE_SPENT] == NULL) {
+        return false;
+    }
+    struct change change = {"budget", b->key, json_array(), NULL, opening == NULL && spent == 0};
+    case_plan_compare(change.fields, "already spent", case_cents_text(&p->arena, before, "EUR"),
+                      b->facts[CASE_SPENT]->text);
+    case_plan_compare(change.fields, "paid through", recorded_text(opening, "paid_through"),
+                      paid == NULL ? "" : paid->text);
+    if (spent > before && b->facts[CASE_SPENT]->number > before) {
+        change.doubt = "the ledger has paid claims from this budget, which the amount may include";
+    }
+    if (opening != NULL && (paid == NULL || paid->number < recorded_day(opening, "paid_through"))) {
+        change.doubt = "days that are recorded as paid could be claimed again";
+    }
+    return case_plan_change(p, b, change);
+}
+
+void case_plan_budget(struct case_plan *p, const struct case_record *budget)
+{
+    const json_t *was = json_object_get(p->recorded->budgets, budget->key);
+    if (was == NULL) {
+        grant(p, budget);
+        return;
+    }
+    if (json_object_get(was, "granted") == NULL) {
+        find_fault(p->findings, PLAN_AT(p, budget), bytes_text(budget->key),
+                   "this profile cannot read the budget's amount; use that of its funder");
+        return;
+    }
+    check_final_terms(p, budget, was);
+    const int64_t granted = -json_integer_value(json_object_get(was, "granted"));
+    const int64_t opening = recorded_cents(json_object_get(was, "opening"), "amount");
+    const bool is_amended = amends(p, budget, was, granted);
+    const bool is_opened = changes_opening(p, budget, was);
+    const int64_t more_spent = is_opened ? budget->facts[CASE_SPENT]->number - opening : 0;
+    /* Whichever leaves more in the budget comes first. */
+    if (is_opened && more_spent < 0) {
+        set_opening(p, budget);
+    }
+    if (is_amended) {
+        case_plan_add(p, budget, SCHEME_CARE, "amend", period_and_amount(p, budget));
+    }
+    if (is_opened && more_spent >= 0) {
+        set_opening(p, budget);
+    }
+    p->totals.granted += is_amended ? budget->facts[CASE_AMOUNT]->number : granted;
+    p->totals.spent += json_integer_value(json_object_get(was, "spent")) + more_spent;
+    p->affects_claims |= is_amended || is_opened;
+}

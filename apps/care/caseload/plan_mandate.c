@@ -1,0 +1,153 @@
+/* Representatives, as attestations of the funder. */
+#include "apps/care/caseload/plan.h"
+
+#include "base/hex.h"
+#include "crypto/random.h"
+
+enum { ID_BYTES = 12, RENEWAL_DAYS = 365 };
+
+static int32_t longest_until(const struct case_plan *p, int32_t since)
+{
+    int32_t until = 0;
+    return civil_day_add_months(since, 12 * p->longest_years, CIVIL_MISSING_DOWN, &until) == NUM_OK
+               ? until
+               : CIVIL_DAY_MAX;
+}
+
+/* The day after which it no longer counts. */
+static int32_t end_of(const json_t *attestation)
+{
+    const int32_t until = recorded_day(attestation, "until");
+    const int32_t revoked = recorded_day(attestation, "effective");
+    return revoked <= until ? revoked - 1 : until;
+}
+
+/* The one of this representative and relation that ends last, or NULL. */
+static const json_t *find_attestation(const struct case_plan *p, const struct case_record *m,
+                                      bool *ret_has_other)
+{
+    const json_t *all = json_object_get(p->recorded->mandates, m->client->key);
+    const json_t *found = NULL;
+    *ret_has_other = false;
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *one = json_array_get(all, i);
+        if (strcmp(recorded_text(one, "agent"), m->key) != 0) {
+            continue;
+        }
+        if (strcmp(recorded_text(one, "type"), m->facts[CASE_RELATION]->text) != 0) {
+            *ret_has_other |= end_of(one) >= p->today;
+        } else if (found == NULL || end_of(one) > end_of(found)) {
+            found = one;
+        }
+    }
+    return found;
+}
+
+static int32_t fitted(struct case_plan *p, const struct case_record *m, int32_t since)
+{
+    const struct fact *last = m->facts[CASE_MANDATE_LAST];
+    const int32_t longest = longest_until(p, since);
+    if (last == NULL || last->number > longest) {
+        find_notice(p->findings, PLAN_AT(p, m), bytes_of(NULL, 0),
+                    "a mandate lasts at most %lld years, so this one ends then; an import in its "
+                    "last year prolongs it",
+                    (long long)p->longest_years);
+        return longest;
+    }
+    return (int32_t)last->number;
+}
+
+/* Nobody has acted under it in the ledger before today, so it begins no earlier. Its id is random,
+ * because anybody can take an id with a mandate of her own. */
+static struct planned_event *attest(struct case_plan *p, const struct case_record *m,
+                                    int32_t earliest)
+{
+    const struct fact *first = m->facts[CASE_MANDATE_FIRST];
+    const int32_t since =
+        first != NULL && first->number > earliest ? (int32_t)first->number : earliest;
+    uint8_t random[ID_BYTES];
+    char id[(2 * ID_BYTES) + 1];
+    random_bytes(random, sizeof random);
+    hex_encode(bytes_of(random, sizeof random), id);
+    p->totals.new_mandates++;
+    return case_plan_add(p, m, SCHEME_MANDATES, "attest",
+                         json_pack("{ss ss ss ss ss ss ss sb ss}", "id", id, "type",
+                                   m->facts[CASE_RELATION]->text, "holder", m->client->key, "agent",
+                                   m->key, "scope", "approve", "since",
+                                   case_day_text(&p->arena, since), "until",
+                                   case_day_text(&p->arena, fitted(p, m, since)), "may_pass_on",
+                                   false, "evidence", case_plan_commit(p, id)));
+}
+
+static bool moves_end(struct case_plan *p, const struct case_record *m, const json_t *was,
+                      int32_t end, const char *doubt)
+{
+    struct change change = {"representative",
+                            arena_printf(&p->arena, "%s of %s", m->key, m->client->key),
+                            json_array(), doubt, false};
+    case_plan_compare(change.fields, "last day", case_day_text(&p->arena, end_of(was)),
+                      case_day_text(&p->arena, end));
+    return case_plan_change(p, m, change);
+}
+
+static void shorten(struct case_plan *p, const struct case_record *m, const json_t *was,
+                    int32_t last)
+{
+    const int32_t since = recorded_day(was, "from");
+    if (moves_end(p, m, was, last, NULL)) {
+        case_plan_add(p, m, SCHEME_MANDATES, "revoke",
+                      json_pack("{ss ss ss}", "id", recorded_text(was, "id"), "from_day",
+                                case_day_text(&p->arena, last < since ? since : last + 1), "reason",
+                                "end"));
+    }
+}
+
+static void lengthen(struct case_plan *p, const struct case_record *m, const json_t *was,
+                     int32_t last)
+{
+    const char *reason = recorded_text(was, "reason");
+    const struct fact *first = m->facts[CASE_MANDATE_FIRST];
+    const int32_t end = end_of(was);
+    const int32_t longest = longest_until(p, p->today);
+    const bool begins_anew = first != NULL && first->number > end;
+    if (!begins_anew && (strcmp(reason, "fraud") == 0 || strcmp(reason, "court") == 0)) {
+        find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                    "this mandate was revoked for fraud or by the court, and is not given again");
+    } else if (reason[0] != '\0' || end < p->today) {
+        const char *doubt = reason[0] != '\0' && !begins_anew ? "the mandate was revoked" : NULL;
+        if (moves_end(p, m, was, last < longest ? last : longest, doubt)) {
+            attest(p, m, end < p->today ? p->today : end + 1);
+        }
+    } else if ((last <= longest || end - p->today < RENEWAL_DAYS) && end < longest &&
+               moves_end(p, m, was, fitted(p, m, p->today), NULL)) {
+        const char *id = recorded_text(was, "id");
+        case_plan_add(p, m, SCHEME_MANDATES, "prolong",
+                      json_pack("{ss ss ss}", "id", id, "until",
+                                case_day_text(&p->arena, last < longest ? last : longest),
+                                "evidence", case_plan_commit(p, id)));
+    }
+}
+
+void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
+{
+    const struct fact *stated = mandate->facts[CASE_MANDATE_LAST];
+    const int32_t last = stated == NULL ? CIVIL_DAY_MAX : (int32_t)stated->number;
+    bool has_other = false;
+    const json_t *was = find_attestation(p, mandate, &has_other);
+    if (was != NULL && end_of(was) >= p->today && last < end_of(was) &&
+        strcmp(recorded_text(was, "state"), "active") == 0) {
+        shorten(p, mandate, was, last);
+    } else if (last < p->today) {
+        find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                    "this mandate is over, and is skipped");
+    } else if (was == NULL) {
+        attest(p, mandate, p->today)->may_exist = !has_other;
+        if (has_other) {
+            find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                        "this representative also has a mandate with another relation; to end it, "
+                        "add a row with that relation and its last day");
+        }
+    } else if (last > end_of(was)) {
+        lengthen(p, mandate, was, last);
+    }
+}

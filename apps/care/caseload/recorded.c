@@ -1,0 +1,183 @@
+#include "apps/care/caseload/recorded.h"
+
+#include "apps/care/caseload/fact.h"
+#include "clients/core/rows.h"
+#include "proto/methods.h"
+#include "proto/service.h"
+#include "rules/model/program.h"
+
+const char *recorded_text(const json_t *row, const char *field)
+{
+    const char *text = json_string_value(json_object_get(row, field));
+    return text == NULL ? "" : text;
+}
+
+int32_t recorded_day(const json_t *row, const char *field)
+{
+    int32_t day = 0;
+    return civil_day_parse(bytes_text(recorded_text(row, field)), &day) == NUM_OK ? day
+                                                                                  : CIVIL_DAY_MAX;
+}
+
+int64_t recorded_cents(const json_t *row, const char *field)
+{
+    int64_t cents = 0;
+    return case_cents_parse(recorded_text(row, field), &cents) ? cents : 0;
+}
+
+struct table_reading;
+typedef void row_keeper(const struct table_reading *t, json_t *row);
+
+struct table_reading {
+    enum scheme_part part;
+    const char *table;
+    row_keeper *keep;
+    const char *member; /* of the budget or agreement that gets the row */
+    struct recorded *result;
+};
+
+static void keep_budget(const struct table_reading *t, json_t *row)
+{
+    json_object_set(t->result->budgets, recorded_text(row, "id"), row);
+}
+
+static void add_to_budget(const struct table_reading *t, json_t *row)
+{
+    json_t *budget = json_object_get(t->result->budgets, recorded_text(row, "id"));
+    if (budget != NULL) {
+        json_object_set(budget, t->member, row);
+    }
+}
+
+static void add_to_agreement(const struct table_reading *t, json_t *row)
+{
+    const char *id = recorded_text(row, "id");
+    if (json_object_get(t->result->agreements, id) == NULL) {
+        json_object_set_new(t->result->agreements, id,
+                            json_pack("{s[] s[] s[]}", "wordings", "corrections", "approvals"));
+    }
+    if (json_object_get(row, "from") != NULL) { /* the newest wording's name for its first day */
+        json_object_set(row, "since", json_object_get(row, "from"));
+    }
+    json_array_append(json_object_get(json_object_get(t->result->agreements, id), t->member), row);
+}
+
+static void keep_mandate(const struct table_reading *t, json_t *row)
+{
+    const char *holder = recorded_text(row, "holder");
+    if (json_object_get(t->result->mandates, holder) == NULL) {
+        json_object_set_new(t->result->mandates, holder, json_array());
+    }
+    json_array_append(json_object_get(t->result->mandates, holder), row);
+}
+
+static void keep_death(const struct table_reading *t, json_t *row)
+{
+    json_object_set(t->result->deaths, recorded_text(row, "holder"), row);
+}
+
+static void on_row(void *ctx, struct table_row *row)
+{
+    const struct table_reading *t = ctx;
+    json_t *whole = json_object();
+    for (uint32_t i = 0; i < row->table->row->field_count; i++) {
+        const struct field *f = &row->table->row->fields[i];
+        const char *name = (const char *)f->name.data;
+        json_t *value = i < row->table->key_count
+                            ? json_array_get(row->keys, i)
+                            : json_object_getn(row->fields, name, f->name.size);
+        if (value != NULL && !json_is_null(value)) {
+            json_object_setn(whole, name, f->name.size, value);
+        }
+        if (json_is_string(value) && f->type->kind == TYPE_PARTY) {
+            json_object_set_new(t->result->parties, json_string_value(value), json_true());
+        }
+    }
+    t->keep(t, whole);
+    json_decref(whole);
+}
+
+static err read_table(struct scheme *scheme, struct table_reading *t)
+{
+    struct law *law = NULL;
+    struct rows rows;
+    TRY(scheme_part(scheme, t->part, &law));
+    const struct table_scan scan = {.program = law->programs[0],
+                                    .table = t->table,
+                                    .view = ROWS_OPTIONAL,
+                                    .on_row = on_row,
+                                    .ctx = t};
+    return rows_for_each(law->session, &scan, false, &rows);
+}
+
+/* The place is `spent[B-1]`, with a key in JSON where it needs quotes. */
+static void keep_balance(struct recorded *r, const char *family, const struct listed_account *a)
+{
+    const size_t skipped = strlen(family);
+    if (a->place.size < skipped + 2) {
+        return;
+    }
+    const char *key = (const char *)a->place.data + skipped + 1;
+    const size_t size = a->place.size - skipped - 2;
+    json_t *quoted = json_loadb(key, size, JSON_DECODE_ANY, NULL);
+    json_t *budget = json_is_string(quoted) ? json_object_get(r->budgets, json_string_value(quoted))
+                                            : json_object_getn(r->budgets, key, size);
+    if (budget != NULL) {
+        json_object_set_new(budget, family, json_integer(a->quanta));
+    }
+    json_decref(quoted);
+}
+
+static err read_balances(const struct law *care, const char *family, struct recorded *r)
+{
+    struct session *s = care->session;
+    struct accounts_request q = {.contract = bytes_text(care->name), .family = bytes_text(family)};
+    struct accounts_reply *page = NULL;
+    struct bytes answer;
+    buf_clear(&s->token);
+    do {
+        q.page_token = buf_bytes(&s->token);
+        accounts_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_ACCOUNTS, &answer));
+        TRY(accounts_reply_decode(answer, &s->arena, &page, &s->why));
+        for (size_t i = 0; i < page->account_count; i++) {
+            keep_balance(r, family, &page->accounts[i]);
+        }
+    } while (session_next_page(s, page->next_page_token));
+    return err_ok();
+}
+
+err recorded_read(struct scheme *scheme, struct recorded *ret)
+{
+    *ret = (struct recorded){json_object(), json_object(), json_object(), json_object(),
+                             json_object()};
+    struct table_reading tables[] = {
+        {SCHEME_CARE, "budget", keep_budget, NULL, ret},
+        {SCHEME_CARE, "awarded", add_to_budget, "awarded", ret},
+        {SCHEME_CARE, "opening", add_to_budget, "opening", ret},
+        {SCHEME_DOCUMENTS, "earlier", add_to_agreement, "wordings", ret},
+        {SCHEME_DOCUMENTS, "agreement", add_to_agreement, "wordings", ret},
+        {SCHEME_DOCUMENTS, "correction", add_to_agreement, "corrections", ret},
+        {SCHEME_DOCUMENTS, "approval", add_to_agreement, "approvals", ret},
+        {SCHEME_MANDATES, "attestation", keep_mandate, NULL, ret},
+        {SCHEME_MANDATES, "death", keep_death, NULL, ret},
+    };
+    for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
+        TRY(read_table(scheme, &tables[i]));
+    }
+    if (json_object_size(ret->budgets) > 0) {
+        TRY(read_balances(&scheme->parts[SCHEME_CARE], "granted", ret));
+        TRY(read_balances(&scheme->parts[SCHEME_CARE], "spent", ret));
+    }
+    return err_ok();
+}
+
+void recorded_done(struct recorded *r)
+{
+    json_decref(r->budgets);
+    json_decref(r->agreements);
+    json_decref(r->mandates);
+    json_decref(r->deaths);
+    json_decref(r->parties);
+    *r = (struct recorded){0};
+}

@@ -1,0 +1,34 @@
+/* The cases that a funder reads in the ledger. Rows are JSON, with their keys among the fields. */
+#ifndef APPS_CARE_CASELOAD_RECORDED_H
+#define APPS_CARE_CASELOAD_RECORDED_H
+
+#include <jansson.h>
+
+#include "apps/care/scheme.h"
+
+struct recorded {
+    /* By id: the row, with `awarded`, `opening`, and the cents of `granted` and `spent`. */
+    json_t *budgets;
+    /* By id: {wordings: [oldest first], corrections: [], approvals: []}. */
+    json_t *agreements;
+    json_t *mandates; /* by holder: an array of attestations */
+    json_t *deaths;   /* by holder: the row, if this funder has noted it */
+    json_t *parties;  /* the set of all people in these rows */
+};
+
+/* Free *ret either way. DENIED, TIMEOUT, INVALID. */
+err recorded_read(struct scheme *scheme, struct recorded *ret) ERR_MUST_USE;
+
+/* "" if the object, which may be NULL, has no such text. */
+const char *recorded_text(const json_t *row, const char *field);
+
+/* CIVIL_DAY_MAX without that field, as for an open end. */
+int32_t recorded_day(const json_t *row, const char *field);
+
+/* 0 without that field. */
+int64_t recorded_cents(const json_t *row, const char *field);
+
+/* Accepts an all-zero struct. */
+void recorded_done(struct recorded *r);
+
+#endif

@@ -1,0 +1,117 @@
+#include "apps/care/caseload/report.h"
+
+#include <stdio.h>
+
+#include "apps/care/caseload/names.h"
+#include "cli/common/show.h"
+
+static const char *euros(struct case_plan *p, int64_t cents)
+{
+    return case_cents_text(&p->arena, cents, "EUR");
+}
+
+static const char *value_or_none(const json_t *field, const char *which)
+{
+    return recorded_text(field, which)[0] == '\0' ? "none" : recorded_text(field, which);
+}
+
+static void print_change(const json_t *change)
+{
+    const json_t *fields = json_object_get(change, "fields");
+    printf("line %lld: %s %s\n", (long long)json_integer_value(json_object_get(change, "line")),
+           recorded_text(change, "what"), recorded_text(change, "id"));
+    for (size_t i = 0; i < json_array_size(fields); i++) {
+        const json_t *field = json_array_get(fields, i);
+        printf("  %s: %s -> %s\n", recorded_text(field, "field"), value_or_none(field, "old"),
+               value_or_none(field, "new"));
+    }
+    if (json_object_get(change, "held_back") != NULL) {
+        printf("  NOT CHANGED: %s\n", recorded_text(change, "held_back"));
+    }
+}
+
+static void print_move(const json_t *move)
+{
+    const json_t *agreements = json_object_get(move, "agreements");
+    printf("%s takes over after %s, and needs these numbers in its caseload:\n"
+           "  client " CASE_IN_FULL "%s\n",
+           recorded_text(move, "funder"), recorded_text(move, "last_day"),
+           recorded_text(move, "client"));
+    for (size_t i = 0; i < json_array_size(agreements); i++) {
+        const json_t *one = json_array_get(agreements, i);
+        printf("  agreement " CASE_IN_FULL "%s, caregiver " CASE_IN_FULL "%s\n",
+               recorded_text(one, "id"), recorded_text(one, "caregiver"));
+    }
+}
+
+static void print_end(const struct import_report *r)
+{
+    const struct case_plan *p = r->plan;
+    if (r->end == IMPORT_STOPPED) {
+        printf("Nothing was sent.\n");
+    } else if (p->count == 0) {
+        printf("Nothing to send.\n");
+    } else if (r->end == IMPORT_TRIED) {
+        printf("Events: %zu would be sent; nothing was recorded or written.\n", p->count);
+    } else if (r->end == IMPORT_WRITTEN) {
+        printf("Events: %zu written; now sign and submit the requests.\n", p->count);
+    } else {
+        printf("Events: %zu recorded, %zu rejected.\n", r->sent.accepted, r->sent.rejected);
+    }
+    if (r->end == IMPORT_TRIED && p->needs_reason) {
+        printf("These changes need --reason TEXT.\n");
+    }
+    if (r->end >= IMPORT_WRITTEN) {
+        printf("For the payer: concordat directory store %s %s --merge\n", r->contract,
+               r->people_path);
+    }
+    if (r->end != IMPORT_STOPPED && p->affects_claims) {
+        printf("This can affect paid claims. List them with: concordat care recalculate %s\n",
+               r->contract);
+    }
+}
+
+void case_report_print(const struct import_report *r)
+{
+    struct case_plan *p = r->plan;
+    const struct plan_totals *t = &p->totals;
+    show_plain_output();
+    for (size_t i = 0; i < json_array_size(p->changes); i++) {
+        print_change(json_array_get(p->changes, i));
+    }
+    for (size_t i = 0; i < json_array_size(p->moves); i++) {
+        print_move(json_array_get(p->moves, i));
+    }
+    printf("Clients: %zu. Budgets: %zu (%zu new). Agreements: %zu (%zu new). Representatives: %zu "
+           "(%zu new).\nGranted: %s. Spent: %s. Left: %s.\n",
+           t->clients, t->budgets, t->new_budgets, t->agreements, t->new_agreements, t->mandates,
+           t->new_mandates, euros(p, t->granted), euros(p, t->spent),
+           euros(p, t->granted - t->spent));
+    if (p->held_back > 0) {
+        printf("Changes held back: %zu.%s\n", p->held_back,
+               p->only_new ? "" : " If the file is right and the ledger is not, give --overwrite.");
+    }
+    print_end(r);
+}
+
+json_t *case_report_json(const struct import_report *r)
+{
+    struct case_plan *p = r->plan;
+    const struct plan_totals *t = &p->totals;
+    json_t *report = json_pack(
+        "{ss sI sI sI sI s{sI sI sI} ss ss ss}", "funder", p->funder, "clients",
+        (json_int_t)t->clients, "budgets", (json_int_t)t->budgets, "agreements",
+        (json_int_t)t->agreements, "representatives", (json_int_t)t->mandates, "new", "budgets",
+        (json_int_t)t->new_budgets, "agreements", (json_int_t)t->new_agreements, "representatives",
+        (json_int_t)t->new_mandates, "granted", euros(p, t->granted), "spent", euros(p, t->spent),
+        "left", euros(p, t->granted - t->spent));
+    json_object_update_new(
+        report,
+        json_pack("{sO sO sI sb sb sI sI sI sI so*}", "changes", p->changes, "moves", p->moves,
+                  "held_back", (json_int_t)p->held_back, "needs_reason", p->needs_reason,
+                  "recalculate", p->affects_claims, "events", (json_int_t)p->count, "requests",
+                  (json_int_t)r->sent.requests, "accepted", (json_int_t)r->sent.accepted,
+                  "rejected", (json_int_t)r->sent.rejected, "people_file",
+                  r->end >= IMPORT_WRITTEN ? show_text(bytes_text(r->people_path)) : NULL));
+    return report;
+}

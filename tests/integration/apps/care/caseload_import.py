@@ -1,0 +1,231 @@
+"""`care import caseload` and `directory store --merge`, for two funders with their own keys."""
+import copy
+import datetime
+import hashlib
+import json
+import os
+import runpy
+import time
+
+import care_scheme
+import harness
+from care_setup import ZONE
+from harness import check, equal
+
+DEMO = runpy.run_path(os.path.join(harness.ROOT, "apps", "care", "demo", "caseload.py"))
+TODAY = datetime.datetime.now(ZONE).date()
+REASON = ("--reason", "Decision 17")
+
+
+def day(later):
+    return (TODAY + datetime.timedelta(days=later)).isoformat()
+
+
+def month(later):
+    return DEMO["month"](TODAY, later).isoformat()
+
+
+def row_with(rows, heading, value):
+    return next(row for row in rows if row.get(heading) == value)
+
+
+class Funder:
+    """A funder and her spreadsheet."""
+
+    def __init__(self, bench, scheme, party, clients):
+        self.bench, self.scheme, self.party = bench, scheme, party
+        self.profile = scheme.profile(party)
+        self.rows = DEMO["caseload"](TODAY, clients)
+        self.path = os.path.join(bench.folder, party + ".csv")
+        self.people = os.path.join(bench.folder, party + "-people.csv")
+
+    def run(self, *options, rows=None, code=0):
+        DEMO["write"](self.path, rows or self.rows)
+        return self.bench.run("care", "import", "caseload", self.scheme.care, self.path, *options,
+                              code=code, profile=self.profile)
+
+    def load(self, *options, **more):
+        return json.loads(self.run("--json", *options, **more).stdout)
+
+    def table(self, contract, table):
+        return {tuple(r["key"]): r["row"]
+                for r in self.bench.lines("row", "list", contract, table, profile=self.profile)}
+
+    def agreement(self, number):
+        return self.table(self.scheme.agreements, "agreement")[(f"{self.party}.{number}",)]
+
+    def mandates(self, number):
+        return [row for row in self.table(self.scheme.mandates, "attestation").values()
+                if row["agent"] == f"{self.party}.r{number}"]
+
+    def balance(self, account, number):
+        return self.bench.json("account", "show", f'{self.scheme.care}/{account}["{self.party}.{number}"]',
+                               profile=self.profile)["amount"]
+
+
+def changed(result):
+    return {(change["id"], field["field"]): (field["old"], field["new"])
+            for change in result["changes"] for field in change["fields"]}
+
+
+def first_import(north):
+    bench, scheme = north.bench, north.scheme
+    size = bench.size()
+    tried = north.load("--dry-run")
+    check(not os.path.exists(north.people), "a dry run writes no file")
+    faulty = [north.rows[0] | {"Betaald tot en met": day(3)}, *north.rows[1:]]
+    check(".csv:2:" in north.run(rows=faulty, code=2).stderr,
+          "a row that the contract would reject is named")
+    equal(bench.size(), size, "neither has sent anything")
+
+    requests = os.path.join(bench.folder, "requests.jsonl")
+    north.run("--out", requests, rows=north.rows[:2])
+    bench.run("sign", requests, "--as", north.party, profile=north.profile)
+    bench.run("submit", requests, profile=north.profile)
+    began = time.monotonic()
+    done = north.load()
+    harness.note(f"{done['clients']} clients in {time.monotonic() - began:.1f} s and "
+                 f"{done['requests']} requests")
+    equal(done["new"]["budgets"], tried["clients"] - 2, "an import goes on after a part of it")
+    equal(done["left"], tried["left"], "the totals are those of the dry run")
+    equal(north.balance("avail", "b1001"), "8931.00 EUR", "what was spent is not available")
+    equal(north.table(scheme.care, "budget")[(f"{north.party}.b1001",)]["before"], month(6),
+          "a budget includes its last day")
+    agreement = north.agreement("z1003-2")
+    equal([agreement[field] for field in ("caregiver", "kind", "rate", "functions", "minutes")],
+          [f"{north.party}.z4003", "formal", "43.00 EUR/h", ["guidance", "nursing"], 960],
+          "an agreement in a further row is the client's")
+    equal([m["type"] for m in north.mandates(3009) + north.mandates(3010)], ["parent"] * 2,
+          "both parents are attested")
+
+    with open(north.people.replace("-people", "-salts"), encoding="utf-8") as f:
+        _, _, salt, digest = next(line for line in f if "z1003-2" in line).strip().split(";")
+    seal = north.table(scheme.agreements, "document")[(f"{north.party}.z1003-2", 1)]["seal"]
+    equal(hashlib.sha256(b"concordat/caseload/v1\n" + bytes.fromhex(salt + digest)).hexdigest(), seal,
+          "the kept salt opens the seal")
+
+    size = bench.size()
+    again = north.load()
+    equal((again["requests"], again["changes"], bench.size()), (0, [], size), "again, nothing is sent")
+    equal(north.load(rows=north.rows[:1])["events"], 0, "missing rows change nothing")
+
+
+def changes(north):
+    old = copy.deepcopy(north.rows)
+    rows, party = north.rows, north.party
+    rows[0] |= {"Budgetbedrag (€)": "12.000,00", "Al besteed (€)": "2.800,00", "Uurtarief (€)": "19,75"}
+    rows[1]["Einddatum overeenkomst"] = day(-1)
+    rows[2]["Overlijdensdatum"] = day(-2)
+    rows.append(rows[3] | {"Ingangsdatum overeenkomst": month(-1), "Uurtarief (€)": "44,00"})
+    row_with(rows, "Nummer vertegenwoordiger", "3009")["Vertegenwoordiger tot en met"] = day(-1)
+    row_with(rows, "Nummer vertegenwoordiger", "3010")["Vertegenwoordiger tot en met"] = month(48)
+    row_with(rows, "Overeenkomstnummer", "Z1004-1")["Ingangsdatum overeenkomst"] = month(-7)
+    size = north.bench.size()
+    shown = changed(north.load(code=1))
+    equal(shown[f"{party}.z1001-1", "rate"], ("19.50 EUR/h", "19.75 EUR/h"), "a change is shown")
+    equal(north.load("--only-new")["held_back"], 9, "--only-new leaves all changes out")
+    equal(north.bench.size(), size, "without a reason, nothing changes")
+
+    check("care recalculate" in north.run(*REASON).stdout, "the recalculation is named")
+    equal(north.balance("avail", "b1001"), "9200.00 EUR", "amount and opening are amended")
+    equal(north.table(north.scheme.agreements, "correction")[(f"{party}.z1001-1", 1)]["reason"],
+          REASON[1], "a corrected rate has the reason")
+    equal(north.agreement("z1002-1")["until"], day(-1), "an agreement is closed")
+    equal(north.agreement("z1004-1")["from"], month(-7), "a first day is corrected")
+    equal({key: row["rate"] for key, row in north.table(north.scheme.agreements, "earlier").items()},
+          {(f"{party}.z1003-2", month(-6)): "43.00 EUR/h"}, "only a later rate keeps the earlier one")
+    equal(north.mandates(3009)[0]["state"], "revoked", "a mandate that has ended is revoked")
+    equal(north.mandates(3010)[0]["until"], month(48), "another is prolonged")
+    equal(north.table(north.scheme.mandates, "death")[(f"{party}.c1003",)]["day"], day(-2),
+          "a death is noted")
+    equal(north.load()["events"], 0, "the changed file is recorded in full")
+
+    stale = north.load("--dry-run", *REASON, rows=old)
+    equal({c["id"].split()[0] for c in stale["changes"] if "held_back" in c},
+          {f"{party}.{name}" for name in ("b1001", "z1001-1", "z1002-1", "r3009")},
+          "an older file does not undo an amendment, a correction, an end or a revocation")
+    north.run("--overwrite", *REASON, rows=old[1:2])
+    check("until" not in north.agreement("z1002-1"), "--overwrite opens an agreement again")
+    rows[1] = old[1]
+
+    check("number" in north.run(rows=[rows[0] | {"Wet": "Wmo"}], code=2).stderr.splitlines()[-1],
+          "another law is refused with the remedy")
+    check("holder cannot change" in north.run(rows=[rows[0] | {"Cliëntnummer": "77"}], code=2).stderr,
+          "so is another holder")
+    check("ANOTHER NAME" in north.run(rows=[rows[0] | {"Naam cliënt": "Piet Post"}], code=1).stderr,
+          "another name for a number stops the import")
+
+
+def move(north, south):
+    south.run()
+    equal(south.agreement("z1001-1")["rate"], "19.50 EUR/h", "equal numbers of two funders differ")
+    row = row_with(north.rows, "Cliëntnummer", "1005")
+    last = DEMO["last_day"](TODAY, -1)
+    done = north.load(*REASON, rows=[row | {"Einddatum budget": last, "Verhuist naar": south.party}])
+    [moved] = done["moves"]
+    [agreement] = moved["agreements"]
+    theirs = {heading: value for heading, value in row.items()
+              if not heading.startswith(("Naam", "Adres", "Postcode", "Woonplaats", "IBAN", "Al be", "Betaald"))}
+    theirs |= {"Cliëntnummer": "id:" + moved["client"], "Overeenkomstnummer": "id:" + agreement["id"],
+               "Zorgverlenernummer": "id:" + agreement["caregiver"], "Budgetnummer": "B7",
+               "Nummer vertegenwoordiger": f"id:{north.party}.r3010",
+               "Vertegenwoordiger tot en met": month(48),
+               "Ingangsdatum budget": month(0), "Ingangsdatum overeenkomst": month(0)}
+    equal(south.load(rows=[theirs])["accepted"], 1,
+          "the new funder grants a budget, and keeps the agreement and the mandate")
+    equal(south.load(rows=[theirs])["requests"], 0, "its import can be repeated too")
+
+
+def people(north, south):
+    bench, scheme = north.bench, north.scheme
+    folder = ("--directory", os.path.join(bench.folder, "directory"))
+    payer = scheme.profile(scheme.payer)
+
+    def store(funder, *options):
+        return bench.json("directory", "store", scheme.care, funder.people, "--merge", *folder,
+                          "--owner", scheme.payer, *options, profile=payer)
+
+    def names(party, *options):
+        return bench.json("directory", "list-names", scheme.care, *folder, "--reader", party, *options,
+                          profile=scheme.profile(party))["names"]
+
+    with open(north.people, encoding="utf-8-sig") as f:
+        equal(f.readline().strip().replace('"', "").split(";"),
+              ["party", "name", "address", "postcode", "city", "visible to", "email", "iban"],
+              "the people file has no care data")
+    first = store(north, "--register")
+    check(f"{north.party}.c1012" in [person["party"] for person in first["people"]],
+          "it has kept the people whom later imports lacked")
+    second = store(south)
+    equal((second["count"], second["removed"]), (first["count"] + second["added"], 0),
+          "a merge keeps the other funder's people")
+    check([f"{north.party}.z5001", f"{south.party}.z5001"] in [s["parties"] for s in second["shared"]],
+          "an account under two parties is reported")
+    waiting = bench.run("directory", "list-waiting", scheme.care, *folder, profile=payer).stdout
+    check(f"{south.party}.z5001" in waiting, "a merged account waits")
+    equal(store(south)["requests"], 0, "merging again signs nothing")
+
+    officer = scheme.officers(south.party)[0]
+    seen = names(officer)
+    equal([seen.get(f"{south.party}.{who}") for who in ("c1001", "z5001")],
+          ["Marit Hendriks", "Joost Amrani"], "an officer sees clients and caregivers before any claim")
+    equal({party for party in seen if party.startswith(north.party)},
+          {f"{north.party}.c1005", f"{north.party}.z5005"}, "of another funder, only who has moved")
+    equal(set(names(officer, "--search", "Joost Amrani")), {f"{south.party}.z5001"},
+          "a search finds only her own funder's caregiver")
+
+
+def main(bench, args):
+    """A caseload is imported, changed, imported again, and passed to another funder."""
+    bench.up(options=["--zone", "Europe/Amsterdam"])
+    scheme = care_scheme.create(bench, funders=("north", "south"))
+    north = Funder(bench, scheme, scheme.funders[0], args.clients)
+    south = Funder(bench, scheme, scheme.funders[1], 2)
+    first_import(north)
+    changes(north)
+    move(north, south)
+    people(north, south)
+
+
+if __name__ == "__main__":
+    harness.main(main, clients=12)
