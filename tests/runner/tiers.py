@@ -87,6 +87,7 @@ FULL_ONLY = [
     "office_energy_upgrade",                  # CI runs a story on this release
     "community_upgrade",                      # CI upgrades the contract in `templates`
     "care_apply",                             # CI creates a scheme in `guide_care`
+    "care_funders_upgrade",                   # CI upgrades the contracts in `care_upgrade`
     "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "office_retention_run",                   # CI runs the command in `office_retention`
@@ -119,6 +120,7 @@ APPLICATIONS = [
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
     "directory_lists", "directory_signed",
     "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
+    "care_funders_upgrade",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_desk",

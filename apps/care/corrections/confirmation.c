@@ -200,6 +200,8 @@ static void take_trial(void *ctx, const struct task *task)
     const bool is_checked = is_recalculated(e) && casebook_handles(c->book, e->claim->budget);
     if (next->after != next->before && !is_review(e) && !is_checked) {
         e->obstacle = e->kind == KIND_CORRECTION ? OBSTACLE_STALE_CORRECTION : OBSTACLE_STALE;
+        e->detail =
+            arena_printf(&c->book->arena, "(%s)", entry_money(&c->book->arena, next->after));
         t->must_repeat = true;
     } else if (next->causes != 0) {
         c->recalculation_due = true;

@@ -49,8 +49,9 @@ static const struct {
                                "an officer of that funder confirms it"},
     [OBSTACLE_STALE] = {"stale", "its facts have changed since it was proposed",
                         "the first officer runs `concordat care recalculate` again"},
-    [OBSTACLE_STALE_CORRECTION] = {"stale_correction", "today's facts give another amount",
-                                   "the first officer enters the correction again"},
+    [OBSTACLE_STALE_CORRECTION] =
+        {"stale_correction", "today's facts give another amount",
+         "the first officer enters it again, with `allow` for days that count all the same"},
     [OBSTACLE_NO_PROPOSAL] = {"no_proposal", "it is held for a review that nobody has proposed",
                               "an officer sends `propose`, or allows all its hours with `concordat "
                               "care confirm --propose`"},

@@ -1,5 +1,6 @@
 """Changed rates, moves, agreements and deaths list their claims, and two officers book the list.
 The office and the city review jointly; a third funder works alone."""
+import base64
 import csv
 import json
 import os
@@ -8,9 +9,12 @@ import secrets
 import subprocess
 from datetime import timedelta
 from pathlib import Path
+from types import SimpleNamespace
 
 import harness
+from gateways import Gateway
 from harness import check, equal
+from invoice_office import sign_in
 
 from apps.care.story import (CARE, CITY, CITY_OFFICER, COURT, DAAN, DOCUMENTS, ELS, LINDE, MANDATES,
                              NOOR, OFFICE, OFFICER, PAYER, REGISTERS, YEAR, month)
@@ -260,6 +264,39 @@ def competing_claims(o):
     equal(o.recalculate()["changes"], [], "and is then not needed")
 
 
+def manual_correction(o):
+    line = o.claim("daan", 0)[1]["lines"][0]
+    o.story.submit(OFFICER, CARE, "correct_claim", id="daan/1/1", no=2, lines=[line],
+                   grounds="One day")
+    o.cap("Wlz", 18)
+    equal(column(o.recalculate("--client", DAAN)["not_judged"], "obstacle"),
+          {"daan/1/1": "correction_waits"}, "a recalculation leaves a manual correction alone")
+    equal(column(o.confirm()["blocked"], "obstacle"), {"daan/1/1": "stale_correction"},
+          "which is not booked at the old rate either")
+    o.confirm_seen("--drop")
+
+
+def jobs(o, gateway):
+    def run_and_sign(officer, job, **options):
+        session = sign_in(SimpleNamespace(home=o.story.folder / f"as-{officer}"), gateway, officer)
+        headers = session | {"content-type": "application/json"}
+        answer = gateway.ask("POST", f"/desk/{job}", headers,
+                             json.dumps({"options": {"contract": CARE, **options}})).json()
+        assert answer["exit"] == 0, answer
+        files = {file["name"]: base64.b64decode(file["content"]) for file in answer["files"]}
+        for request in map(json.loads, files["requests.jsonl"].splitlines()):
+            o.send(officer, CARE, *((one["action"], one["args"]) for one in request["events"]))
+        return json.loads(answer["output"])
+
+    listed = run_and_sign(OFFICER, "care-recalculate", reason="The rate is 18", client=NOOR)
+    equal(column(listed["changes"], "client_name", "after"),
+          dict.fromkeys(("noor/1/1", "noor/2/1"), ("Noor de Vries", "360.00 EUR")),
+          "an officer's job lists with names")
+    run_and_sign(CITY_OFFICER, "care-confirm", checksum=listed["checksum"])
+    listed = o.recalculate("--client", NOOR)
+    equal(listed["changes"] + listed["waiting"], [], "the requests of both jobs book the list")
+
+
 def advice(o):
     story = o.story
     story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(), whom=[LINDE])
@@ -279,8 +316,13 @@ def advice(o):
 def main(bench, _args):
     o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                      Path(bench.build).resolve(), ["--no-pages"]))
-    for scenario in paper_claims, lowered_rate, move, agreement_and_death, competing_claims, advice:
+    for scenario in paper_claims, lowered_rate, move, agreement_and_death, competing_claims:
         scenario(o)
+    manual_correction(o)
+    with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
+                 directory=str(o.story.folder / "directory")) as gateway:
+        jobs(o, gateway)
+    advice(o)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 scripts += {
   'care': [files('care.py'), []],
+  'care_funders_upgrade': [files('care_funders_upgrade.py'), []],
   'care_recalculation': [files('care_recalculation.py'), []],
   'care_apply': [files('care_apply.py'), []],
   'care_upgrade': [files('care_upgrade.py'), []],

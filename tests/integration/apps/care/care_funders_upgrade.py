@@ -1,0 +1,196 @@
+"""A scheme that release 0.4.0 has run, with open and paid claims, is upgraded, nodes first. It
+gains a third funder, and recalculates its old claims without undoing the officers' decisions."""
+import json
+import secrets
+from datetime import timedelta
+from pathlib import Path
+
+import harness
+import released
+import releases
+from harness import check, equal
+
+from apps.care.demo import caseload
+from apps.care.story import (CARE, CITY, CITY_OFFICER, COURT, DAAN, DOCUMENTS, OFFICE, OFFICER,
+                             PAYER, REGISTERS, YEAR, month)
+from apps.common.demo import Story
+
+RELEASE_0_4 = "a8992262"
+AUDITOR = "rijnstad.rekenkamer"
+VILLAGE, VILLAGE_OFFICERS = "dorp.gemeente", ("dorp.m1", "dorp.m2")
+# Each claim has two days of ten hours, and its own agreement at 20 EUR an hour.
+OLD_CLAIMS = ("paid", "refused", "excepted", "held", "objected")
+
+
+def rows(story, party, table, contract=CARE):
+    lines = story.run("row", "list", contract, table, "--json", party=party).splitlines()
+    return {row["key"][0]: row["row"] for row in map(json.loads, lines)}
+
+
+def days(story, second_rate=20):
+    return [{"day": month(story, -2) + timedelta(day), "minutes": 600, "rate": f"{rate} EUR/h",
+             "care": "care"} for day, rate in ((4, 20), (19, second_rate))]
+
+
+def set_up_office(story):
+    story.register(OFFICE, CITY, COURT, PAYER, AUDITOR, OFFICER, CITY_OFFICER, DAAN)
+    for template in "mandates", "documents", "care-office", "care", "care-recovery":
+        story.deploy(f"released/0.4/{template}", f"{template}.yaml")
+    since = month(story, -2)
+    for kind in "formal", "informal":
+        story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind=kind, rate="24 EUR/h",
+                     since=since)
+    for funder, officer, review in (OFFICE, OFFICER, {}), (CITY, CITY_OFFICER,
+                                                           {"review_above": "100 EUR"}):
+        story.submit(funder, REGISTERS, "appoint", who=officer, until=story.today() + YEAR)
+        story.submit(funder, CARE, "grant", id=funder, holder=DAAN, law="Wlz", since=since,
+                     before=since + YEAR, amount=f"{4000 + len(review)} EUR", any_period=False,
+                     short="partial", late="hold", hours="hold", **review)
+
+
+def file_claims(story):
+    since = month(story, -2)
+    for name in OLD_CLAIMS:
+        story.submit(DAAN, DOCUMENTS, "register", id=name, no=1, type="agreement", since=since,
+                     seal=secrets.token_hex(32))
+        story.submit(OFFICE, DOCUMENTS, "agree", id=name, no=1, holder=DAAN, caregiver=f"z.{name}",
+                     kind="formal", rate="20 EUR/h", functions=["care"], top_up=False, since=since,
+                     minutes=600 if name == "refused" else 1200)
+        story.submit(DAAN, CARE, "submit", agreement_id=name, no=1, attempt=1, since=since,
+                     budget_id=CITY if name == "held" else OFFICE, before=month(story, -1),
+                     handed_over=story.today(),
+                     lines=days(story, 25 if name in ("excepted", "objected") else 20))
+    story.submit(OFFICER, CARE, "propose", id="refused/1/1", allow=[], grounds="Not agreed")
+    story.submit(CITY_OFFICER, CARE, "confirm", id="refused/1/1", pay="0 EUR")
+    story.submit(OFFICER, CARE, "correct_claim", id="excepted/1/1", no=1, lines=days(story, 25),
+                 allow=[{"day": days(story)[1]["day"], "minutes": 600}], grounds="An emergency")
+    story.submit(CITY_OFFICER, CARE, "confirm_correction", id="excepted/1/1", no=1, after="400 EUR")
+    story.submit(DAAN, CARE, "object", id="objected/1/1")
+    story.submit(PAYER, CARE, "paid_out", ref="1", caregiver="z.paid", amount="400 EUR")
+    equal([(row["status"], row["paid"]) for row in map(rows(story, OFFICER, "claim").get,
+                                                       (f"{name}/1/1" for name in OLD_CLAIMS))],
+          [("approved", "400.00 EUR"), ("approved_cut", "200.00 EUR"),
+           ("approved_cut", "400.00 EUR"), ("held", "0.00 EUR"), ("objected", "200.00 EUR")],
+          "the release has paid, reviewed, corrected and open claims")
+
+
+def upgrade(bench, story):
+    """Returns the settings file."""
+    refused = bench.run("care", "recalculate", CARE, code=2,
+                        profile=story.folder / f"as-{OFFICER}/profile.json")
+    check("care apply" in refused.stderr, "before the upgrade, a recalculation says how to get it")
+    before = rows(story, OFFICER, "claim")
+    settings = story.folder / "scheme.yaml"
+    story.run("care", "new", "rijnstad", "--from", CARE, "--out", settings, party=OFFICE)
+    story.run("care", "apply", settings)
+    equal(rows(story, OFFICER, "claim"), before, "the upgrade changes no claim")
+    listed = story.query("care", "recalculate", CARE, party=OFFICER)
+    equal((listed["judged"], listed["changes"], listed["more_minutes"]), (3, [], []),
+          "an unchanged scheme lists nothing")
+    equal({one["id"]: one["obstacle"] for one in listed["not_judged"]},
+          {"held/1/1": "in_review", "objected/1/1": "in_review"}, "but for its open claims")
+    return settings
+
+
+def decide_open_claims(story):
+    allow = [{"day": line["day"], "minutes": 600} for line in days(story)]
+    story.submit(OFFICER, CARE, "propose", id="held/1/1", allow=allow)
+    story.submit(OFFICER, CARE, "propose", id="objected/1/1", allow=allow[1:])
+    booked = story.query("care", "confirm", CARE, "--total=600 EUR", party=CITY_OFFICER)
+    equal({one["id"]: one["after"] for one in booked["entries"]},
+          {"held/1/1": "400.00 EUR", "objected/1/1": "400.00 EUR"}, "the open claims are decided")
+
+
+def add_funder(story, settings):
+    story.register(VILLAGE, *VILLAGE_OFFICERS)
+    officers = ", ".join(f"{officer}: {story.today() + YEAR}" for officer in VILLAGE_OFFICERS)
+    settings.write_text(settings.read_text(encoding="utf-8").replace(
+        "\nfunders:\n", f"\nfunders:\n  {VILLAGE}:\n    officers: {{{officers}}}\n"),
+        encoding="utf-8")
+    request = story.folder / "funder.request"
+    story.run("care", "apply", settings, "--out", request, party=CITY)
+    signed = sorted(story.folder.glob("funder.request*"))
+    for path, cosigner in zip(signed, (OFFICE, COURT), strict=True):
+        story.run("request", "sign", path, "--as", cosigner, party=cosigner)
+        story.run("submit", path, party=cosigner)
+    story.run("care", "apply", settings, party=VILLAGE)
+    path = story.folder / "caseload.csv"
+    caseload.write(path, caseload.caseload(story.today(), clients=2))
+    story.run("care", "import", "caseload", CARE, path, party=VILLAGE)
+
+
+def new_funder_pays(story):
+    """Returns what its claim costs."""
+    first, second = VILLAGE_OFFICERS
+    name, agreement = min(rows(story, first, "agreement", DOCUMENTS).items())
+    budget = next(budget for budget, row in rows(story, first, "budget").items()
+                  if row["holder"] == agreement["holder"])
+    since, before = month(story, -1), month(story, 0)
+    story.submit(first, CARE, "submit", agreement_id=name, budget_id=budget, no=1, attempt=1,
+                 since=since, before=before, handed_over=before, received=before,
+                 lines=[{"day": since, "minutes": 60, "rate": agreement["rate"],
+                         "care": agreement["functions"][0]}])
+    cost = agreement["rate"].removesuffix("/h")
+    story.run("care", "confirm", CARE, "--total", cost, party=second)
+    story.submit(PAYER, CARE, "paid_out", ref="2", caregiver=agreement["caregiver"], amount=cost)
+    old = sorted(f"{name}/1/1" for name in OLD_CLAIMS)
+    for reader in VILLAGE, first:
+        equal(list(rows(story, reader, "claim")), [f"{name}/1/1"], f"{reader} reads only its claim")
+    equal(list(rows(story, OFFICER, "claim")), old, "the office's officer reads the old ones only")
+    equal(list(rows(story, OFFICE, "budget")), [OFFICE], "and the office only its own budget")
+    return cost
+
+
+def recalculate(story):
+    story.submit([OFFICE, CITY, AUDITOR], REGISTERS, "correct_cap", law="Wlz", kind="formal",
+                 rate="16 EUR/h", since=month(story, -2))
+    listed = story.query("care", "recalculate", CARE, "--reason=Mistyped rate", party=OFFICER)
+    equal({one["id"]: one["after"] for one in listed["changes"]},
+          {f"{name}/1/1": "160.00 EUR" if name == "refused" else "320.00 EUR"
+           for name in OLD_CLAIMS}, "a lower rate keeps the review's refusal, and the exception")
+    booked = story.query("care", "confirm", CARE, "--checksum", listed["checksum"],
+                         party=CITY_OFFICER)
+    equal({one["id"]: one["overpaid"] for one in booked["overpaid"]}, {"paid/1/1": "80.00 EUR"},
+          "the claim that the release has paid out is overpaid")
+    for officer in OFFICER, VILLAGE_OFFICERS[0]:
+        equal(story.query("care", "recalculate", CARE, party=officer)["changes"], [],
+              f"nothing is left for {officer}")
+
+
+def reconcile(story, new_cost):
+    for funder, cost in (OFFICE, "1120.00 EUR"), (CITY, "320.00 EUR"), (VILLAGE, new_cost):
+        report = story.query("care", "report", CARE, party=funder)
+        equal([(one["funder"], one["totals"]["cost"]) for one in report["funders"]],
+              [(funder, cost)], f"{funder} is charged what its budgets have paid")
+    check(story.query("care", "report", CARE, party=PAYER)["bank"]["reconciles"],
+          "the payer's report reconciles with her bank account")
+
+
+def main(bench, _args):
+    current, bench.build = bench.build, releases.released(RELEASE_0_4)
+    bench.cli = harness.lab_module.binary(bench.build, "concordat")
+    bench.level = harness.lab_module.default_level(bench.cli)
+    bench.strict_reads = True
+    bench.up(3, election_ms=3000)
+    tree = Path(bench.folder, "release")
+    check(released.unpack(RELEASE_0_4, tree, "apps/care/demo"), "the release's settings are there")
+    story = Story(tree / "apps/care/demo", Path(bench.lab.folder), Path(bench.build), [])
+    set_up_office(story)
+    file_claims(story)
+    for node in bench.nodes:
+        releases.run_as(bench, node, current)
+    story.cli = bench.cli = harness.lab_module.binary(current, "concordat")
+    settings = upgrade(bench, story)
+    decide_open_claims(story)
+    add_funder(story, settings)
+    new_cost = new_funder_pays(story)
+    recalculate(story)
+    reconcile(story, new_cost)
+    bench.wait_level()
+    bench.kill(bench.nodes[0], 15)
+    check(bench.json("ledger", "audit", bench.lab.path(bench.nodes[0], "data"))["size"] > 0,
+          "the ledger audits from its genesis")
+
+
+if __name__ == "__main__":
+    harness.main(main)
