@@ -305,7 +305,9 @@ static void check_options(const struct list *l, const char *const *pairs,
 static bool has_units(const struct list_mapping *m, uint32_t column)
 {
     for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
-        if (f->notation.unit.by_row && f->notation.unit.unit_column == column) {
+        const struct list_notation *n = &f->notation;
+        if ((n->unit.by_row && n->unit.unit_column == column) ||
+            (n->duration.by_row && n->duration.unit_column == column)) {
             return true;
         }
     }

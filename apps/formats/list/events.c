@@ -17,6 +17,7 @@ struct conversion {
     bool personal;  /* the list has columns that stay off the ledger */
     json_t *events; /* the result */
     json_t *groups; /* the items being collected, by the text of the other arguments */
+    json_t *lines;  /* for each of the groups, the line of each key of a `by` list */
 };
 
 static json_t *field_value(const struct conversion *c, const struct row *row,
@@ -138,6 +139,42 @@ static bool is_before(const json_t *a, const json_t *b)
                : json_integer_value(a) < json_integer_value(b);
 }
 
+/* Whether these are the days of contracts/care.rules. */
+static bool lists_days_of_care(const struct conversion *c)
+{
+    const struct list_argument *list = c->mapping.items;
+    return bytes_equal(list->name, bytes_text("lines")) && list->item_count == 4 &&
+           bytes_equal(list->items[1].name, bytes_text("minutes")) &&
+           bytes_equal(list->items[3].name, bytes_text("care"));
+}
+
+static void check_key_is_new(const struct conversion *c, const struct row *row, json_t *lines,
+                             const json_t *value)
+{
+    const struct list *l = c->list;
+    const struct bytes by = c->mapping.items->items[c->mapping.items->by].name;
+    char *key = json_dumps(value, JSON_ENCODE_ANY);
+    if (key == NULL) {
+        return;
+    }
+    const unsigned long long first = (uint64_t)json_integer_value(json_object_get(lines, key));
+    const struct bytes shown = bytes_text(json_is_string(value) ? json_string_value(value) : key);
+    if (first == 0) {
+        json_object_set_new_nocheck(lines, key, json_integer((json_int_t)row->line));
+    } else if (lists_days_of_care(c)) {
+        find_fault(l->findings, LIST_AT(l, row), shown,
+                   "line %llu has the same day; merge the two rows, or use `concordat care import "
+                   "hours`, which adds up the visits of a day",
+                   first);
+    } else {
+        find_fault(l->findings, LIST_AT(l, row), shown,
+                   "line %llu has the same '%.*s', which one event takes only once; merge the two "
+                   "rows, or remove one",
+                   first, (int)by.size, (const char *)by.data);
+    }
+    free(key);
+}
+
 /* Rows that agree in all other arguments form one event. */
 static void add_item(struct conversion *c, const struct row *row, json_t *args, json_t *item)
 {
@@ -154,14 +191,17 @@ static void add_item(struct conversion *c, const struct row *row, json_t *args, 
         items = json_array();
         json_object_setn_new(args, (const char *)field->name.data, field->name.size, items);
         json_object_set(c->groups, key, items);
+        json_object_set_new(c->lines, key, json_object());
         add_event(c, row, args);
     }
+    json_t *lines = json_object_get(c->lines, key);
     free(key);
     size_t at = json_array_size(items);
     if (!field->records) {
         item = json_object_size(item) == 0 ? json_null() : member_of(item, field->name);
     } else if (field->by >= 0) {
         const struct bytes by = field->items[field->by].name;
+        check_key_is_new(c, row, lines, member_of(item, by));
         while (at > 0 &&
                is_before(member_of(item, by), member_of(json_array_get(items, at - 1), by))) {
             at--;
@@ -249,6 +289,8 @@ static void find_units(struct list *l, struct list_mapping *m)
     for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
         if (f->field.kind == CELL_AMOUNT) {
             list_take_unit_row(l, f->column, f->field.unit);
+        } else if (f->field.counts != TIME_UNSTATED) {
+            list_take_unit_row(l, f->column, bytes_text("h"));
         }
     }
     for (struct list_field *f = m->fields; f < m->fields + m->count; f++) {
@@ -257,6 +299,14 @@ static void find_units(struct list *l, struct list_mapping *m)
             (f->field.kind == CELL_INT &&
              stated_unit_read(f->field.name, f->field.unit).exponent == 0)) {
             f->notation.unit = list_unit_find(l, f->column, f->field.unit, f->suffix);
+        }
+        if (f->field.counts != TIME_UNSTATED) {
+            f->notation.duration = list_duration_find(l, f->column, f->field.counts);
+        } else if (f->field.kind == CELL_INT && !f->extra && f->heading != NULL &&
+                   f->notation.unit.column.mismatch) {
+            find_notice(l->findings, LIST_AT(l, &l->header), f->notation.unit.heading,
+                        "this heading states a unit, but the argument has none; its numbers are "
+                        "NOT converted, so check which unit the contract counts");
         }
         if (f->column == NO_COLUMN) {
             f->notation.unit.heading = f->field.name;
@@ -271,7 +321,8 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
                            .options = options,
                            .contract = schema->contract,
                            .events = json_array(),
-                           .groups = json_object()};
+                           .groups = json_object(),
+                           .lines = json_object()};
     list_map(&l->header, schema, options, &c.mapping);
     find_units(l, &c.mapping);
     list_mapping_report(l, options, &c.mapping);
@@ -301,5 +352,6 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
         convert_row(&c, &l->rows[i]);
     }
     json_decref(c.groups);
+    json_decref(c.lines);
     return c.events;
 }

@@ -17,6 +17,9 @@ static struct list_argument describe(const struct rules_program *p, struct field
                               .word_count = f.type->word_count,
                               .list_max = f.type->list_max,
                               .by = f.type->by};
+    if (d.kind == CELL_INT) {
+        d.counts = time_unit_of_name(f.name);
+    }
     if (d.kind == CELL_TIME) {
         d.has_zone = contract_zone_name(p).size > 0;
         d.zone = contract_zone(p);
@@ -43,6 +46,15 @@ static void describe_items(const struct rules_program *p, const struct type *ite
     list->items = items;
 }
 
+/* The interval in contracts/trigger.rules is the one delivered duration without a unit in its
+ * name. */
+static bool is_sensor_interval(const struct event *e, uint32_t i)
+{
+    return i + 1 < e->arg_count && e->args[i].type->kind == TYPE_INT &&
+           bytes_equal(e->args[i].name, bytes_text("every")) &&
+           bytes_equal(e->args[i + 1].name, bytes_text("high_at"));
+}
+
 struct list_schema list_schema_of(const struct rules_program *program, struct bytes event,
                                   struct arena *a)
 {
@@ -50,6 +62,9 @@ struct list_schema list_schema_of(const struct rules_program *program, struct by
     struct list_argument *arguments = arena_new(a, e->arg_count + 1, sizeof *arguments);
     for (uint32_t i = 0; i < e->arg_count; i++) {
         arguments[i] = describe(program, e->args[i], a);
+        if (is_sensor_interval(e, i)) {
+            arguments[i].counts = TIME_SECONDS;
+        }
         if (arguments[i].kind == CELL_LIST) {
             describe_items(program, e->args[i].type->item, a, &arguments[i]);
         }

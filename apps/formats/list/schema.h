@@ -2,6 +2,7 @@
 #ifndef APPS_FORMATS_LIST_SCHEMA_H
 #define APPS_FORMATS_LIST_SCHEMA_H
 
+#include "apps/formats/list/time_unit.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
 
@@ -23,6 +24,7 @@ struct list_argument {
     bool optional;
     enum list_kind kind;
     struct bytes unit;      /* of an amount */
+    enum time_unit counts;  /* of an integer, or UNSTATED */
     struct civil_zone zone; /* of a timestamp: the contract's */
     bool has_zone;
     const struct bytes *words; /* all values of a string, if they are fixed */

@@ -18,7 +18,7 @@ bool list_is_unit(struct bytes text, struct bytes expected)
     return is_only_unit(&u);
 }
 
-static bool announces_units(struct bytes heading)
+bool list_announces_units(struct bytes heading)
 {
     char folded[HEADING_MAX];
     return words_kind(words_fold(heading, folded)) == COLUMN_UNIT ||
@@ -53,7 +53,7 @@ void list_take_unit_row(struct list *l, uint32_t column, struct bytes expected)
     }
     for (uint32_t i = 0; i < l->rows[0].count; i++) {
         const struct bytes text = list_text(l->rows, i);
-        if (!number_blank(text) && !list_is_unit(text, expected) && !announces_units(text)) {
+        if (!number_blank(text) && !list_is_unit(text, expected) && !list_announces_units(text)) {
             return;
         }
     }
@@ -76,7 +76,7 @@ static struct stated_unit read_title_row(const struct row *row, uint32_t column,
         struct stated_unit one = stated_unit_read_title(list_text(row, i), expected);
         struct decimal d;
         /* It may be meant only for the column below it, or for the figure beside it. */
-        const bool local = (i > 0 && !announces_units(list_text(row, i - 1))) ||
+        const bool local = (i > 0 && !list_announces_units(list_text(row, i - 1))) ||
                            number_parse(list_text(row, i + 1), '.', &d) ||
                            number_parse(list_text(row, i + 1), ',', &d);
         one.ambiguous |= local && (one.exponent != 0 || contradicts(assumed, &one));
@@ -105,7 +105,7 @@ static struct stated_unit read_titles(const struct list *l, uint32_t column, str
 static bool is_unit_column(const struct list *l, uint32_t column, struct bytes expected,
                            bool any_quantity)
 {
-    const bool announced = announces_units(list_text(&l->header, column));
+    const bool announced = list_announces_units(list_text(&l->header, column));
     for (size_t i = 0; i < l->count; i++) {
         const struct bytes text = list_text(&l->rows[i], column);
         if (number_blank(text) ||

@@ -33,6 +33,9 @@ struct list_unit list_unit_find(const struct list *l, uint32_t column, struct by
 bool list_unit_of_cell(const struct list *l, const struct row *row, const struct cell *cell,
                        struct bytes own, const struct list_unit *u, struct stated_unit *ret);
 
+/* Whether a heading is that of a column of units. */
+bool list_announces_units(struct bytes heading);
+
 /* Whether a text is a unit or scale and nothing else. */
 bool list_is_unit(struct bytes text, struct bytes expected);
 

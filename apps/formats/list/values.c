@@ -244,6 +244,25 @@ static json_t *verbatim_amount(const char *number, struct bytes unit)
                         (const char *)rest.data);
 }
 
+/* `number` is NULL if the cell has none. */
+static json_t *integer_value(const struct list *l, struct duration_cell c, char *number,
+                             const struct list_notation *n)
+{
+    struct decimal d;
+    int64_t converted = 0;
+    if (number != NULL && !scale_number(number, n->unit.column.exponent)) {
+        return text_value(c.cell->text);
+    }
+    c.number = number != NULL && decimal_parse(bytes_text(number), &d) ? &d : NULL;
+    const enum duration_end end = n->duration.wanted == TIME_UNSTATED
+                                      ? DURATION_AS_WRITTEN
+                                      : list_duration_of_cell(l, &n->duration, &c, &converted);
+    if (end != DURATION_AS_WRITTEN) {
+        return end == DURATION_CONVERTED ? json_integer(converted) : NULL;
+    }
+    return literal_value(number != NULL && c.own.size == 0 ? bytes_text(number) : c.cell->text);
+}
+
 static json_t *number_value(const struct list *l, const struct row *row, const struct cell *cell,
                             const struct list_argument *type, const struct list_notation *n)
 {
@@ -258,11 +277,8 @@ static json_t *number_value(const struct list *l, const struct row *row, const s
         return NULL;
     }
     if (type->kind == CELL_INT) {
-        const bool plain = parsed == PARSED && unit.size == 0;
-        if (plain && !scale_number(number, n->unit.column.exponent)) {
-            return text_value(cell->text);
-        }
-        return literal_value(plain ? bytes_text(number) : cell->text);
+        const struct duration_cell c = {.row = row, .cell = cell, .own = unit};
+        return integer_value(l, c, parsed == PARSED ? number : NULL, n);
     }
     if (parsed == NO_NUMBER) {
         return text_value(cell->text);

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "apps/formats/list/durations.h"
 #include "apps/formats/list/list.h"
 #include "apps/formats/list/schema.h"
 #include "apps/formats/list/units.h"
@@ -16,6 +17,7 @@ struct list_notation {
     enum meter_decimal decimal;
     bool never_grouped; /* 1.250 and 1,250 are 1.25 */
     struct list_unit unit;
+    struct list_duration duration;
 };
 
 /* Fills in what is unknown from the column's unambiguous cells. `day_first`: the language of the
