@@ -30,6 +30,8 @@ care_app_dep = declare_dependency(
       'apply/change.c', 'apply/cmd_care_apply.c', 'apply/cmd_care_new.c', 'apply/deployment.c',
       'apply/describe.c', 'apply/people.c', 'apply/registers.c', 'apply/roles.c', 'apply/run.c',
       'apply/scheme_file.c', 'apply/staff.c', 'apply/versions.c',
+      'hours/cases.c', 'hours/cmd_import_hours.c', 'hours/headings.c', 'hours/match.c',
+      'hours/names.c', 'hours/plan.c', 'hours/report.c', 'hours/requests.c', 'hours/visits.c',
       'remittance.c',
       'scheme.c',
     ),

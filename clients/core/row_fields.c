@@ -113,8 +113,7 @@ int32_t field_day(struct table_row *row, const char *name)
     return day;
 }
 
-/* "0.13000 EUR/kWh" as a count of 10^-decimals of that unit. */
-static int64_t amount(struct table_row *row, const char *name, const char *unit, unsigned decimals)
+int64_t field_amount(struct table_row *row, const char *name, const char *unit, unsigned decimals)
 {
     const char *text = field_text(row, name);
     const size_t size = strcspn(text, " ");
@@ -133,12 +132,12 @@ static int64_t amount(struct table_row *row, const char *name, const char *unit,
 
 int64_t field_money(struct table_row *row, const char *name)
 {
-    return amount(row, name, "EUR", EUR_DECIMALS);
+    return field_amount(row, name, "EUR", EUR_DECIMALS);
 }
 
 int64_t field_quantity(struct table_row *row, const char *name)
 {
-    return amount(row, name, "Wh", KWH_DECIMALS - 3);
+    return field_amount(row, name, "Wh", KWH_DECIMALS - 3);
 }
 
 int64_t field_energy(struct table_row *row, const char *name)
@@ -148,12 +147,13 @@ int64_t field_energy(struct table_row *row, const char *name)
 
 int64_t field_price(struct table_row *row, const char *name)
 {
-    return field_has(row, name) ? amount(row, name, "EUR/kWh", PRICE_DECIMALS) : FIGURE_UNKNOWN;
+    return field_has(row, name) ? field_amount(row, name, "EUR/kWh", PRICE_DECIMALS)
+                                : FIGURE_UNKNOWN;
 }
 
 int64_t field_rate(struct table_row *row, const char *name)
 {
-    return field_has(row, name) ? amount(row, name, "pct", RATE_DECIMALS) : FIGURE_UNKNOWN;
+    return field_has(row, name) ? field_amount(row, name, "pct", RATE_DECIMALS) : FIGURE_UNKNOWN;
 }
 
 bool program_has_field(const struct rules_program *p, const char *table, const char *field)

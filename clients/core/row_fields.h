@@ -37,6 +37,9 @@ int32_t field_day(struct table_row *row, const char *name);
 int64_t field_money(struct table_row *row, const char *name);
 int64_t field_quantity(struct table_row *row, const char *name);
 
+/* "0.13000 EUR/kWh" as a count of 10^-decimals of that unit. */
+int64_t field_amount(struct table_row *row, const char *name, const char *unit, unsigned decimals);
+
 /* These may be absent: then false, 0, FIGURE_UNKNOWN. */
 bool field_has(const struct table_row *row, const char *name);
 bool field_true(const struct table_row *row, const char *name);

@@ -6,7 +6,7 @@ fuzz_longer = ['rules_text', 'rules_lines', 'rules_args', 'rules_pair']
 foreach folder, parts : {
   'ballot': [['ballot'], [ballot_dep], []],
   'bank': [['camt', 'mt940', 'csv', 'pain002'], [bank_dep], []],
-  'care': [['caseload', 'scheme'], [care_app_dep], []],
+  'care': [['caseload', 'scheme', 'visits'], [care_app_dep], []],
   'client': [['conditions', 'recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],

@@ -121,6 +121,7 @@ APPLICATIONS = [
     "directory_lists", "directory_signed",
     "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
     "care_funders_upgrade",
+    "care_hours",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_desk",

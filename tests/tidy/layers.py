@@ -40,7 +40,7 @@ SUBFOLDERS = {
     "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "letters",
                     "schedule", "yearly"],
     "apps/ballot": ["format", "election", "."],
-    "apps/care": [".", "caseload", "apply", "corrections", "report"],
+    "apps/care": [".", "caseload", "apply", "corrections", "hours", "report"],
     "apps/energy": ["meter", "prices", "bill", "invoice", "import", "keys", "billing", "books",
                     "."],
     "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "."],

@@ -219,7 +219,7 @@ static bool settle_fraction(const struct list *l, const struct list_duration *d,
                    "the unit as 'decimal hours' or 'h.mm'");
         return false;
     }
-    if (is_open) {
+    if (is_open && (!d->proves_decimals || hundredths % 25 != 0)) {
         find_notice(l->findings, LIST_AT(l, c->row), c->cell->text,
                     "hours are read as decimals, so that 1.50 is an hour and a half");
     }
@@ -230,8 +230,7 @@ static bool settle_fraction(const struct list *l, const struct list_duration *d,
 static struct stated_time unit_of_number(struct stated_time column, const struct duration_cell *c)
 {
     const struct number_format *format = c->cell->format;
-    const struct stated_time own =
-        c->own.size > 0 ? time_stated_alone(c->own) : (struct stated_time){0};
+    const struct stated_time own = time_stated_alone(c->own);
     if (own.unit != TIME_UNSTATED) {
         column.unit = own.unit;
     } else if (c->own.size > 0) {

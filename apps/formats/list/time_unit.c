@@ -29,6 +29,8 @@ static const struct {
                     "year jahr an annee jaar", ""},
 };
 
+static const struct stated_time NOTHING = {0};
+
 struct time_length time_unit_length(enum time_unit unit)
 {
     require(unit > TIME_UNSTATED && unit < TIME_UNCLEAR);
@@ -157,13 +159,13 @@ struct stated_time time_stated_alone(struct bytes text)
     if (r.other_words > 0) {
         r.stated.unit = TIME_UNCLEAR;
     }
-    return number_blank(text) ? (struct stated_time){0} : r.stated;
+    return number_blank(text) ? NOTHING : r.stated;
 }
 
 struct stated_time time_stated_in_title(struct bytes title)
 {
     const struct reading r = read_words(title);
-    return r.rank == RANK_INTRODUCED ? r.stated : (struct stated_time){0};
+    return r.rank == RANK_INTRODUCED ? r.stated : NOTHING;
 }
 
 void time_stated_merge(struct stated_time *t, struct stated_time other)

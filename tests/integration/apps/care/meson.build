@@ -3,6 +3,7 @@ scripts += {
   'care_funders_upgrade': [files('care_funders_upgrade.py'), []],
   'care_recalculation': [files('care_recalculation.py'), []],
   'care_apply': [files('care_apply.py'), []],
+  'care_hours': [files('care_hours.py'), []],
   'care_upgrade': [files('care_upgrade.py'), []],
   'caseload_import': [files('caseload_import.py'), []],
   'guide_care_ledger': [files('care_ledger.py'), []],

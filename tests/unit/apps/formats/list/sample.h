@@ -13,7 +13,8 @@ static const char SAMPLE[] =
     "measure h to 0.25\n"
     "party office = \"office\" record Part { no: int }\n"
     "on admit(meter: party, price?: EUR/kWh, since?: date, amount?: EUR, rate?: pct, n?: int,\n"
-    "    paid?: bool, kind?: \"Land\" | \"stay\", ref?: string(20), heat?: Wh, care?: h)\n"
+    "    paid?: bool, kind?: \"Land\" | \"stay\", ref?: string(20), heat?: Wh, care?: h,\n"
+    "    minutes?: int, max_days?: int, months?: int, year?: int, every?: int, high_at?: int)\n"
     "    signed by office dated day(now, \"UTC\") { clause 1 \"a\" emit a { n: 1 } }\n"
     "on plan(who: party, parts: list<Part by no, max 3>)\n"
     "    signed by office dated day(now, \"UTC\") { clause 2 \"b\" emit b { n: 1 } }\n";

@@ -1,0 +1,339 @@
+#include "apps/care/hours/cases.h"
+
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "clients/core/rows.h"
+#include "crypto/random.h"
+#include "rules/model/program.h"
+#include "rules/tools/contract_zone.h"
+
+typedef void on_row_fn(void *ctx, struct table_row *row);
+
+static err scan(struct law *law, const char *table, const char *key, void *ctx, on_row_fn *on_row)
+{
+    const struct bytes keys[] = {session_text(key)};
+    const struct rows_query query = {.request = {.contract = bytes_text(law->name),
+                                                 .place = bytes_text(table),
+                                                 .page_size = PAGE_SIZE_MAX,
+                                                 .keys = keys,
+                                                 .key_count = key != NULL},
+                                     .table = program_table(law->programs[0], bytes_text(table)),
+                                     .view = ROWS_OPTIONAL};
+    struct rows rows;
+    if (query.table == NULL) {
+        return err_ok();
+    }
+    rows_open(&rows, law->session, &query);
+    while (rows_next(&rows)) {
+        on_row(ctx, &rows.row);
+    }
+    return rows_close(&rows);
+}
+
+err cases_scan(struct cases *c, const char *table, const char *key, void *ctx, on_row_fn *on_row)
+{
+    return scan(&c->scheme->parts[SCHEME_CARE], table, key, ctx, on_row);
+}
+
+static const char *copy_text(struct arena *a, struct table_row *row, const char *name)
+{
+    return field_has(row, name) ? arena_text(a, bytes_text(field_text(row, name))) : "";
+}
+
+static int64_t field_hourly(struct table_row *row, const char *name)
+{
+    return field_amount(row, name, "EUR/h", EUR_DECIMALS);
+}
+
+/* ---- agreements and budgets ---- */
+
+static void on_officer(void *ctx, struct table_row *row)
+{
+    struct cases *c = ctx;
+    c->funder = field_day(row, "until") >= c->today ? copy_text(c->arena, row, "of") : NULL;
+}
+
+static struct case_holder *holder_of(struct cases *c, struct table_row *row)
+{
+    const struct bytes party = bytes_text(field_text(row, "holder"));
+    struct case_holder *h = map_get(&c->holders, party);
+    if (h == NULL) {
+        h = arena_new(c->arena, 1, sizeof *h);
+        h->party = arena_text(c->arena, party);
+        map_put(&c->holders, party, h);
+    }
+    return h;
+}
+
+static struct case_agreement *add_agreement(struct cases *c, const char *id,
+                                            struct case_holder *holder)
+{
+    struct case_agreement *a = arena_new(c->arena, 1, sizeof *a);
+    *a = (struct case_agreement){
+        .next = holder->agreements, .id = arena_text(c->arena, bytes_text(id)), .holder = holder};
+    holder->agreements = a;
+    map_put(&c->agreements, bytes_text(id), a);
+    return a;
+}
+
+struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,
+                                              struct case_holder *holder)
+{
+    struct case_agreement *a = add_agreement(c, id, holder);
+    a->wordings = arena_new(c->arena, 1, sizeof *a->wordings);
+    *a->wordings = (struct case_wording){
+        .from = CIVIL_DAY_MIN, .until = CIVIL_DAY_MAX, .caregiver = "", .rate = FIGURE_UNKNOWN};
+    return a;
+}
+
+/* A row of `earlier` or `agreement`; the wordings of an agreement arrive in order. */
+static void on_wording(void *ctx, struct table_row *row)
+{
+    struct cases *c = ctx;
+    const char *id = field_text(row, "id");
+    const json_t *kinds = json_object_get(row->fields, "functions");
+    struct case_agreement *a = map_get(&c->agreements, bytes_text(id));
+    a = a != NULL ? a : add_agreement(c, id, holder_of(c, row));
+    struct case_wording *w = arena_new(c->arena, 1, sizeof *w);
+    *w = (struct case_wording){.earlier = a->wordings,
+                               .from = field_day(row, field_has(row, "since") ? "since" : "from"),
+                               .until = field_has(row, "until") ? field_day(row, "until")
+                                                                : CIVIL_DAY_MAX,
+                               .caregiver = copy_text(c->arena, row, "caregiver"),
+                               .rate = field_hourly(row, "rate")};
+    for (; w->kind_count < json_array_size(kinds) && w->kind_count < CARE_KINDS_MAX;
+         w->kind_count++) {
+        const char *kind = json_string_value(json_array_get(kinds, w->kind_count));
+        w->kinds[w->kind_count] = arena_text(c->arena, session_text(kind));
+    }
+    a->wordings = w;
+}
+
+static void on_budget(void *ctx, struct table_row *row)
+{
+    struct cases *c = ctx;
+    struct case_holder *holder = holder_of(c, row);
+    struct case_budget *b = arena_new(c->arena, 1, sizeof *b);
+    *b = (struct case_budget){.next = holder->budgets,
+                              .id = copy_text(c->arena, row, "id"),
+                              .holder = holder->party,
+                              .from = field_day(row, "from"),
+                              .before = field_day(row, "before"),
+                              .paid_through = NO_DAY,
+                              .reviews_hours = strcmp(field_text(row, "hours"), "hold") == 0};
+    holder->budgets = b;
+    map_put(&c->budgets, bytes_text(b->id), b);
+}
+
+static void on_opening(void *ctx, struct table_row *row)
+{
+    const struct cases *c = ctx;
+    struct case_budget *b = map_get(&c->budgets, bytes_text(field_text(row, "id")));
+    if (b != NULL) {
+        b->paid_through = field_day(row, "paid_through");
+    }
+}
+
+err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struct cases *ret)
+{
+    struct law *registers = NULL;
+    struct law *documents = NULL;
+    uint64_t seed[2];
+    *ret = (struct cases){.scheme = scheme, .arena = a, .signer = signer, .held = json_array()};
+    random_bytes(seed, sizeof seed);
+    map_init(&ret->holders, seed[0], seed[1]);
+    map_init(&ret->agreements, seed[0], seed[1]);
+    map_init(&ret->budgets, seed[0], seed[1]);
+    uint64_t now_ns = 0;
+    const struct law *care = &scheme->parts[SCHEME_CARE];
+    TRY(law_ledger_now(care->session, &now_ns));
+    ret->today =
+        (int32_t)(zone_local(contract_zone(law_today(care)), (int64_t)(now_ns / 1000000000)) /
+                  86400);
+    TRY(scheme_part(scheme, SCHEME_REGISTERS, &registers));
+    TRY(scheme_part(scheme, SCHEME_DOCUMENTS, &documents));
+    TRY(scan(registers, "officer", signer, ret, on_officer));
+    TRY(scan(documents, "earlier", NULL, ret, on_wording));
+    TRY(scan(documents, "agreement", NULL, ret, on_wording));
+    TRY(cases_scan(ret, "budget", NULL, ret, on_budget));
+    return cases_scan(ret, "opening", NULL, ret, on_opening);
+}
+
+const struct case_wording *case_wording_on(const struct case_agreement *a, int32_t day)
+{
+    const struct case_wording *w = a->wordings;
+    while (w->from > day && w->earlier != NULL) {
+        w = w->earlier;
+    }
+    return w;
+}
+
+/* ---- timesheets and claims ---- */
+
+const struct case_day *case_day_find(const struct case_days *days, int32_t day)
+{
+    for (size_t i = 0; i < days->count; i++) {
+        if (days->items[i].day == day) {
+            return &days->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* A line's minutes include those of its other kinds of care. */
+static const json_t *kinds_on(struct cases *c, struct table_row *line, const json_t *parts)
+{
+    json_t *kinds = json_object();
+    json_int_t rest = field_int(line, "minutes");
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        struct table_row part = {.json = line->json, .fields = json_array_get(parts, i)};
+        if (field_day(&part, "day") == field_day(line, "day")) {
+            const char *kind = field_text(&part, "care");
+            const json_int_t before = json_integer_value(json_object_get(kinds, kind));
+            rest -= field_int(&part, "minutes");
+            json_object_set_new(kinds, kind, json_integer(before + field_int(&part, "minutes")));
+        }
+    }
+    json_object_set_new(kinds, field_text(line, "care"), json_integer(rest));
+    json_array_append_new(c->held, kinds);
+    return kinds;
+}
+
+static void on_sheet(void *ctx, struct table_row *row)
+{
+    struct cases *c = ctx;
+    struct case_agreement *a = map_get(&c->agreements, bytes_text(field_text(row, "agreement")));
+    if (a == NULL) {
+        return;
+    }
+    const json_t *lines = json_object_get(row->fields, "lines");
+    struct case_sheet *s = arena_new(c->arena, 1, sizeof *s);
+    *s = (struct case_sheet){.next = a->sheets,
+                             .from = field_day(row, "since"),
+                             .before = field_day(row, "before"),
+                             .is_returned = field_has(row, "returned"),
+                             .days.count = json_array_size(lines)};
+    s->days.items = arena_new(c->arena, s->days.count + 1, sizeof *s->days.items);
+    for (size_t i = 0; i < s->days.count; i++) {
+        struct table_row line = {.json = row->json, .fields = json_array_get(lines, i)};
+        s->days.items[i] = (struct case_day){
+            .day = field_day(&line, "day"),
+            .filed = field_int(&line, "minutes"),
+            .rate = field_hourly(&line, "rate"),
+            .code = "",
+            .kinds = kinds_on(c, &line, json_object_get(row->fields, "other_care"))};
+        if (line.fault != NULL) {
+            field_reject(row, line.fault);
+        }
+    }
+    a->sheets = s;
+}
+
+void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *claim)
+{
+    claim->budget = copy_text(a, row, "budget");
+    claim->status = copy_text(a, row, "status");
+    claim->from = field_day(row, "from");
+    claim->before = field_day(row, "before");
+    claim->claimed = field_money(row, "claimed");
+    claim->paid = field_money(row, "paid") + field_money(row, "own");
+    claim->waiting = strcmp(claim->status, "held") == 0
+                         ? field_money(row, "taken") - field_money(row, "paid")
+                         : 0;
+    claim->is_reviewed = json_array_size(json_object_get(row->fields, "by")) > 0;
+    claim->is_proposed = field_has(row, "first");
+}
+
+bool case_claim_is_alive(const struct case_claim *claim)
+{
+    return strcmp(claim->status, "rejected") != 0 && strcmp(claim->status, "withdrawn") != 0;
+}
+
+/* Its id is AGREEMENT/NO/ATTEMPT. */
+static void on_claim(void *ctx, struct table_row *row)
+{
+    struct cases *c = ctx;
+    struct case_agreement *a = map_get(&c->agreements, bytes_text(field_text(row, "agreement")));
+    if (a == NULL || strlen(field_text(row, "id")) <= strlen(a->id)) {
+        return;
+    }
+    char *end = NULL;
+    struct case_claim *claim = arena_new(c->arena, 1, sizeof *claim);
+    *claim = (struct case_claim){.next = a->claims, .id = copy_text(c->arena, row, "id")};
+    claim->no = strtoll(claim->id + strlen(a->id) + 1, &end, 10);
+    claim->attempt = *end == '/' ? strtoll(end + 1, NULL, 10) : 0;
+    case_claim_read(row, c->arena, claim);
+    /* A holder may choose any number; one that has no successor is not counted on from. */
+    claim->attempt = claim->attempt < FIGURE_MAX ? claim->attempt : 0;
+    a->highest_no = claim->no > a->highest_no && claim->no < FIGURE_MAX ? claim->no : a->highest_no;
+    a->claims = claim;
+}
+
+err cases_load_claims(struct cases *c)
+{
+    TRY(cases_scan(c, "timesheet", NULL, c, on_sheet));
+    return cases_scan(c, "claim", NULL, c, on_claim);
+}
+
+struct loading_days {
+    struct arena *arena;
+    struct case_days *days;
+};
+
+/* A row of `line` or `draft_line`. */
+static void on_day(void *ctx, struct table_row *row)
+{
+    const struct loading_days *l = ctx;
+    const json_t *despite = json_object_get(row->fields, "despite");
+    if (l->days->items == NULL) {
+        l->days->items = arena_new(l->arena, CLAIM_DAYS_MAX, sizeof *l->days->items);
+    }
+    if (l->days->count == CLAIM_DAYS_MAX) {
+        field_reject(row, "day");
+        return;
+    }
+    struct case_day *d = &l->days->items[l->days->count++];
+    *d = (struct case_day){.day = field_day(row, "day"),
+                           .filed = field_int(row, "filed"),
+                           .minutes = field_int(row, "minutes"),
+                           .rate = field_hourly(row, "asked"),
+                           .code = copy_text(l->arena, row, "code"),
+                           .has_limit = field_has(row, "reviewed")};
+    for (size_t i = 0; i < json_array_size(despite); i++) {
+        const struct bytes code = session_text(json_string_value(json_array_get(despite, i)));
+        const bool is_hours = bytes_equal(code, bytes_text("R11"));
+        d->despite_hours |= is_hours;
+        d->despite_fault |= !is_hours && !bytes_equal(code, bytes_text("R19"));
+    }
+}
+
+err cases_load_days(struct cases *c, struct case_claim *claim)
+{
+    struct loading_days l = {c->arena, &claim->days};
+    return claim->days.items != NULL ? err_ok() : cases_scan(c, "line", claim->id, &l, on_day);
+}
+
+static void on_correction(void *ctx, struct table_row *row)
+{
+    *(int64_t *)ctx = field_int(row, "no") + 1;
+}
+
+err cases_load_correction(struct cases *c, const struct case_claim *claim, int64_t *ret_no,
+                          struct case_days *ret_draft)
+{
+    struct loading_days l = {c->arena, ret_draft};
+    *ret_no = 1;
+    *ret_draft = (struct case_days){0};
+    TRY(cases_scan(c, "correction", claim->id, ret_no, on_correction));
+    return cases_scan(c, "draft_line", claim->id, &l, on_day);
+}
+
+void cases_done(struct cases *c)
+{
+    map_done(&c->holders);
+    map_done(&c->agreements);
+    map_done(&c->budgets);
+    json_decref(c->held);
+    *c = (struct cases){0};
+}

@@ -1,0 +1,124 @@
+/* The agreements, budgets, timesheets and claims that the signer of an hours file may read.
+ * Everything lives in one arena. Money is in cents. */
+#ifndef APPS_CARE_HOURS_CASES_H
+#define APPS_CARE_HOURS_CASES_H
+
+#include "apps/care/scheme.h"
+#include "base/map.h"
+#include "clients/core/row_fields.h"
+
+enum { CARE_KINDS_MAX = 8, CLAIM_DAYS_MAX = 62 }; /* as in the contracts */
+
+struct case_wording {
+    struct case_wording *earlier;
+    int32_t from, until;
+    const char *caregiver;
+    int64_t rate; /* FIGURE_UNKNOWN if the agreement is not readable */
+    const char *kinds[CARE_KINDS_MAX];
+    size_t kind_count;
+};
+
+struct case_budget {
+    struct case_budget *next; /* of the same holder */
+    const char *id, *holder;
+    int32_t from, before;
+    int32_t paid_through; /* before it came here, or NO_DAY */
+    bool reviews_hours;   /* instead of cutting those above the agreement */
+};
+
+struct case_day {
+    int32_t day;
+    int64_t filed, minutes, rate; /* minutes: those that count; rate: as asked */
+    const char *code;             /* why they were cut, or "" */
+    bool despite_fault;           /* a code other than R11 and R19 was known when it was decided */
+    bool despite_hours;           /* R11 was */
+    bool has_limit;               /* officers have limited its minutes */
+    const json_t *kinds;          /* of a timesheet: minutes by kind of care */
+};
+
+struct case_days {
+    struct case_day *items; /* NULL until they are loaded */
+    size_t count;
+};
+
+struct case_claim {
+    struct case_claim *next; /* of the same agreement */
+    const char *id, *budget, *status;
+    int32_t from, before;
+    int64_t no, attempt;
+    int64_t claimed, paid, waiting; /* paid: from the budget and own money */
+    bool is_reviewed, is_proposed;
+    struct case_days days;
+};
+
+struct case_sheet {
+    struct case_sheet *next; /* of the same agreement */
+    int32_t from, before;
+    bool is_returned;
+    struct case_days days;
+};
+
+struct case_agreement {
+    struct case_agreement *next; /* of the same holder */
+    const char *id;
+    struct case_holder *holder;
+    struct case_wording *wordings; /* the latest first; never NULL */
+    struct case_claim *claims;
+    struct case_sheet *sheets;
+    int64_t highest_no; /* of the readable claims, and of those that the import adds */
+};
+
+struct case_holder {
+    const char *party;
+    struct case_agreement *agreements;
+    struct case_budget *budgets;
+};
+
+struct cases {
+    struct scheme *scheme;
+    struct arena *arena;
+    const char *signer;
+    const char *funder; /* whose serving officer the signer is, or NULL */
+    int32_t today;
+    struct map holders, agreements, budgets; /* by party or id */
+    json_t *held;                            /* owned; keeps what the structs refer to */
+};
+
+/* Loads holders, agreements and budgets. Call cases_done also after a failure. */
+err cases_load(struct scheme *scheme, const char *signer, struct arena *a,
+               struct cases *ret) ERR_MUST_USE;
+
+/* Adds an agreement that the signer cannot read. */
+struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,
+                                              struct case_holder *holder);
+
+/* Adds the timesheets and claims of the known agreements. */
+err cases_load_claims(struct cases *c) ERR_MUST_USE;
+
+/* Loads the claim's days, once. */
+err cases_load_days(struct cases *c, struct case_claim *claim) ERR_MUST_USE;
+
+/* The number of the claim's next correction, and the days of one that waits (items NULL: none). */
+err cases_load_correction(struct cases *c, const struct case_claim *claim, int64_t *ret_no,
+                          struct case_days *ret_draft) ERR_MUST_USE;
+
+/* Calls on_row for the readable rows of a table of the care contract; `key` is their first, or
+ * NULL. */
+err cases_scan(struct cases *c, const char *table, const char *key, void *ctx,
+               void (*on_row)(void *ctx, struct table_row *row)) ERR_MUST_USE;
+
+/* Reads the fields of a row of `claim`, but not its key. */
+void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *claim);
+
+/* Whether it covers its period: it is neither rejected nor withdrawn. */
+bool case_claim_is_alive(const struct case_claim *claim);
+
+/* As in the contract, days before the first wording are judged by it. */
+const struct case_wording *case_wording_on(const struct case_agreement *a, int32_t day);
+
+/* NULL if there is none. */
+const struct case_day *case_day_find(const struct case_days *days, int32_t day);
+
+void cases_done(struct cases *c);
+
+#endif

@@ -1,0 +1,207 @@
+/* concordat care import hours: a file of visits as timesheets, claims or corrections. */
+#include "apps/care/commands.h"
+
+#include "apps/care/hours/report.h"
+#include "apps/care/hours/requests.h"
+#include "apps/common/lists/list_import_options.h"
+#include "cli/common/findings_report.h"
+#include "cli/common/option_values.h"
+#include "cli/common/profile_options.h"
+#include "cli/common/show.h"
+#include "cli/common/unsigned.h"
+#include "rules/tools/contract_zone.h"
+
+enum { IMPORT_ARENA_MAX = 1 << 30 };
+
+static const struct option OPTIONS[] = {
+    {"as", "PARTY", "caregiver, holder, representative or officer; default: the profile's", false},
+    {"received", "DATE", "day on which the office received the papers; default: today", false},
+    {"handed-over", "DATE", "day on which the caregiver handed them over; default: the same",
+     false},
+    {"funder", "PARTY", "funder whose numbers the file has; default: an officer's own", false},
+    {"unit", "UNIT", "minutes, hours, decimal-hours or h.mm, if the heading lacks it", false},
+    {"column", "NAME=HEADING", "read client, day, duration and so on from that column", true},
+    {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},
+    {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
+    {"allow-overlaps", NULL, "count visits that overlap, as of two carers at once", false},
+    {"allow-after-death", NULL, "enter days after the client's death, for a review", false},
+    {"replace", NULL, "send changed months again if nothing of them is paid", false},
+    {"correct", NULL, "propose corrections of decided claims that differ; officers only", false},
+    {"reason", "TEXT", "reason for the corrections, which client and caregiver read", false},
+    {"dry-run", NULL, "show the decisions without submitting", false},
+    UNSIGNED_OPTION("out"),
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+struct import {
+    struct session session;
+    struct scheme scheme;
+    struct arena arena;
+    struct findings findings;
+    struct visits visits;
+    struct cases cases;
+    struct hours_plan plan;
+    int code;
+    bool has_report;
+};
+
+/* ---- options ---- */
+
+static err read_date(struct session *s, const char *name, int32_t *ret)
+{
+    const char *value = given_value(s->given, name);
+    *ret = NO_DAY;
+    return value != NULL && civil_day_parse(bytes_text(value), ret) != NUM_OK
+               ? err_fail(&s->why, ERR_INVALID, "--%s is a date such as 2027-03-02", name)
+               : err_ok();
+}
+
+static err read_file(struct import *m)
+{
+    struct session *s = &m->session;
+    const struct option_values columns = given_all(s->given, "column");
+    const char *unit = given_value(s->given, "unit");
+    const struct list_import_options notation = {.dates = given_value(s->given, "dates"),
+                                                 .decimal = given_value(s->given, "decimal")};
+    struct visits_options options = {.columns = columns.items,
+                                     .unit = time_stated_in(session_text(unit)),
+                                     .zone =
+                                         contract_zone(law_today(&m->scheme.parts[SCHEME_CARE]))};
+    TRY(list_import_notation(&notation, &options.dates, &options.decimal, &s->why));
+    if (unit != NULL && options.unit.unit != TIME_MINUTES && options.unit.unit != TIME_HOURS) {
+        return err_fail(&s->why, ERR_INVALID, "--unit is minutes, hours, decimal-hours or h.mm");
+    }
+    (void)visits_read(s->given->arguments[1], &options, &m->findings, &m->visits);
+    return err_ok();
+}
+
+static err load_cases(struct import *m)
+{
+    struct session *s = &m->session;
+    const char *signer = given_value(s->given, "as");
+    signer = signer != NULL ? signer : profile_only_party(&s->profile);
+    if (signer == NULL) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "the profile has several parties; name the signer with --as PARTY");
+    }
+    TRY(cases_load(&m->scheme, signer, &m->arena, &m->cases));
+    if (m->cases.funder == NULL && given_has(s->given, "correct")) {
+        return err_fail(&s->why, ERR_INVALID, "--correct is for a serving officer, and %s is none",
+                        signer);
+    }
+    return err_ok();
+}
+
+/* ---- steps ---- */
+
+static err make_plan(struct import *m)
+{
+    const struct given *g = m->session.given;
+    const struct match_options matching = {.funder = given_value(g, "funder"),
+                                           .allows_overlaps = given_has(g, "allow-overlaps")};
+    const struct plan_options planning = {.replaces = given_has(g, "replace"),
+                                          .corrects = given_has(g, "correct")};
+    TRY(scheme_load(&m->session, g->arguments[0], &m->scheme));
+    TRY(read_file(m));
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    TRY(load_cases(m));
+    const struct care_days days = match_visits(&m->cases, &m->visits, &matching, &m->findings);
+    return m->findings.fault_count > 0
+               ? err_ok()
+               : hours_plan_make(&m->cases, days, &planning, &m->findings, &m->plan);
+}
+
+static bool is_preview(const struct given *g)
+{
+    return given_has(g, "dry-run") || given_has(g, "out");
+}
+
+static err import(struct import *m)
+{
+    const struct given *g = m->session.given;
+    struct hours_requests requests = {.cases = &m->cases,
+                                      .plan = &m->plan,
+                                      .findings = &m->findings,
+                                      .reason = given_value(g, "reason"),
+                                      .allows_after_death = given_has(g, "allow-after-death")};
+    m->code = EXIT_USAGE;
+    TRY(read_date(&m->session, "received", &requests.received));
+    TRY(read_date(&m->session, "handed-over", &requests.handed_over));
+    TRY(make_plan(m));
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    TRY(hours_requests_try(&requests));
+    if (m->findings.fault_count > 0) {
+        m->code = EXIT_REFUSED;
+        return err_ok();
+    }
+    bool sends = false;
+    m->code = EXIT_DONE;
+    for (size_t i = 0; i < m->plan.count; i++) {
+        sends |= period_is_sent(&m->plan.periods[i]);
+        m->code = m->plan.periods[i].action == PERIOD_CHANGED ? EXIT_REFUSED : m->code;
+    }
+    if (given_has(g, "out")) {
+        TRY(hours_requests_write(&requests));
+    } else if (sends && !is_preview(g)) {
+        TRY(hours_requests_send(&requests));
+    }
+    m->code = m->findings.fault_count > 0 ? EXIT_REFUSED : m->code;
+    m->has_report = true;
+    return err_ok();
+}
+
+static int run(const struct given *g)
+{
+    struct import m = {0};
+    if (given_has(g, "correct") != (session_text(given_value(g, "reason")).size > 0)) {
+        return complain(EXIT_USAGE, "--correct and --reason TEXT go together");
+    }
+    const int code = session_open(g, &m.session);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    arena_init(&m.arena, IMPORT_ARENA_MAX);
+    const err e = import(&m);
+    (void)findings_report(&m.findings);
+    if (m.has_report && g->json) {
+        show_json_line(hours_report_json(&m.cases, &m.plan, is_preview(g)));
+    } else if (m.has_report) {
+        hours_report_print(&m.cases, &m.plan, is_preview(g));
+    } else if (!failed(e)) {
+        complain(m.code, "nothing was sent");
+    }
+    hours_plan_done(&m.plan);
+    cases_done(&m.cases);
+    visits_done(&m.visits);
+    arena_done(&m.arena);
+    scheme_done(&m.scheme);
+    return failed(e) ? session_fail(&m.session, e) : session_close(&m.session, m.code);
+}
+
+const struct command CARE_IMPORT_HOURS = {
+    "care import hours",
+    "CONTRACT FILE",
+    2,
+    2,
+    "Hand over hours, file claims or enter paper claims from a list of visits\n\n"
+    "FILE is CSV or a workbook with a row for each visit: `Client number` or\n"
+    "`Agreement`, `Date`, and `Hours`, `Minutes`, or `Start` and `End`. A unit is never\n"
+    "guessed. Visits of a day are added up; the rate comes from the agreement.\n\n"
+    "A caregiver hands the hours over. A holder or representative files them. An\n"
+    "officer enters them as paper claims, which a second officer confirms with\n"
+    "`concordat care confirm`.\n\n"
+    "Every claim is tried first, and nothing is sent if a row is wrong (exit code 2) or\n"
+    "the contract refuses a period (1). Importing the file again changes nothing. A\n"
+    "month that differs from the ledger is named (1), and needs --replace or --correct.",
+    OPTIONS,
+    "  concordat care import hours rijnstad.pgb february.xlsx --dry-run\n"
+    "  concordat care import hours rijnstad.pgb papers.csv --received 2027-03-02\n"
+    "  concordat care import hours rijnstad.pgb visits.csv --unit minutes\n"
+    "  concordat care import hours rijnstad.pgb papers.csv --correct --reason 'Misread'\n",
+    run};

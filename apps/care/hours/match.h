@@ -1,0 +1,37 @@
+/* Finds each visit's agreement, rate and kind of care, and adds up the visits of a day. */
+#ifndef APPS_CARE_HOURS_MATCH_H
+#define APPS_CARE_HOURS_MATCH_H
+
+#include "apps/care/hours/cases.h"
+#include "apps/care/hours/visits.h"
+
+struct care_day {
+    struct place at; /* of its first visit */
+    struct case_agreement *agreement;
+    const struct case_budget *budget; /* that the file names, or NULL */
+    int32_t day;
+    int32_t received, handed_over; /* the latest that the file states, or NO_DAY */
+    int64_t minutes, rate;
+    bool states_rate; /* otherwise it is the agreed one */
+    struct care_part {
+        const char *kind;
+        int64_t minutes;
+    } parts[CARE_KINDS_MAX]; /* the longest first */
+    size_t part_count;
+};
+
+struct care_days {
+    struct care_day *items; /* in the arena of the cases; by holder, agreement and day */
+    size_t count;
+};
+
+struct match_options {
+    const char *funder; /* whose numbers the file has, or NULL */
+    bool allows_overlaps;
+};
+
+/* Errors go to the findings; with any, the result must not be used. */
+struct care_days match_visits(struct cases *c, const struct visits *visits,
+                              const struct match_options *options, struct findings *f);
+
+#endif

@@ -1,0 +1,466 @@
+#include "apps/care/hours/plan.h"
+
+#include <stdlib.h>
+
+#include "apps/formats/table/words.h"
+#include "base/mem.h"
+#include "base/require.h"
+
+enum { PERIODS_STEP = 256 };
+
+struct planner {
+    struct cases *cases;
+    const struct plan_options *options;
+    struct findings *findings;
+    struct hours_plan *plan;
+};
+
+/* ---- periods ---- */
+
+static enum hours_role role_on(const struct cases *c, const struct care_day *d)
+{
+    if (strcmp(case_wording_on(d->agreement, d->day)->caregiver, c->signer) == 0) {
+        return ROLE_CAREGIVER;
+    }
+    return c->funder != NULL && strcmp(d->agreement->holder->party, c->signer) != 0 ? ROLE_OFFICER
+                                                                                    : ROLE_HOLDER;
+}
+
+static void cut_at(struct period *p, int32_t day, int32_t boundary)
+{
+    if (boundary <= day && boundary > p->from) {
+        p->from = boundary;
+    } else if (boundary > day && boundary < p->before) {
+        p->before = boundary;
+    }
+}
+
+/* The day's month, within one wording and one budget. */
+static void set_bounds(struct period *p, int32_t day)
+{
+    p->from = civil_day_month(day);
+    p->before = civil_day_valid((int64_t)p->from + MONTH_DAYS_MAX)
+                    ? civil_day_month(p->from + MONTH_DAYS_MAX)
+                    : CIVIL_DAY_MAX;
+    for (const struct case_wording *w = p->agreement->wordings; w != NULL; w = w->earlier) {
+        /* Days before the first wording are refused with the claim of their month. */
+        if (w->earlier != NULL || p->role == ROLE_CAREGIVER) {
+            cut_at(p, day, w->from);
+        }
+    }
+    if (p->budget != NULL) {
+        cut_at(p, day, p->budget->from);
+        cut_at(p, day, p->budget->before);
+    }
+}
+
+/* Returns how many budgets may pay the day. */
+static size_t find_budget(const struct care_day *d, const struct case_budget **ret)
+{
+    size_t count = 0;
+    *ret = NULL;
+    for (const struct case_budget *b = d->agreement->holder->budgets; b != NULL; b = b->next) {
+        if (b->from <= d->day && d->day < b->before && (d->budget == NULL || d->budget == b)) {
+            *ret = b;
+            count++;
+        }
+    }
+    return count;
+}
+
+/* How well a claim of the day's period stands for the day; 0: not at all. */
+static int rank_claim(const struct case_claim *claim, int32_t day, const struct case_budget *budget)
+{
+    const struct case_day *line = case_day_find(&claim->days, day);
+    const bool has_budget = budget != NULL && strcmp(claim->budget, budget->id) == 0;
+    /* A day that was refused for lack of a budget may be claimed from the next one. */
+    const bool has_day = line != NULL && (has_budget || budget == NULL || line->minutes > 0 ||
+                                          strcmp(line->code, "R13") != 0);
+    if (!has_day && !has_budget) {
+        return 0;
+    }
+    return case_claim_is_alive(claim) ? 2 + has_day + (has_day && line->minutes > 0) : 1;
+}
+
+static bool is_later(const struct case_claim *a, const struct case_claim *b)
+{
+    return a->no != b->no ? a->no > b->no : a->attempt > b->attempt;
+}
+
+/* Recorded claims go before today's boundaries, which a later wording may have moved. */
+static err find_claim(struct cases *c, const struct care_day *d, const struct case_budget *budget,
+                      struct case_claim **ret)
+{
+    int best = 0;
+    *ret = NULL;
+    for (struct case_claim *claim = d->agreement->claims; claim != NULL; claim = claim->next) {
+        if (claim->from <= d->day && d->day < claim->before) {
+            TRY(cases_load_days(c, claim));
+            const int rank = rank_claim(claim, d->day, budget);
+            if (rank > best || (rank > 0 && rank == best && is_later(claim, *ret))) {
+                best = rank;
+                *ret = claim;
+            }
+        }
+    }
+    return err_ok();
+}
+
+static void add_day(struct hours_plan *plan, const struct period *key, const struct care_day *d)
+{
+    size_t at = plan->count;
+    for (size_t i = plan->count; i > 0 && plan->periods[i - 1].agreement == d->agreement; i--) {
+        const struct period *p = &plan->periods[i - 1];
+        if (p->recorded == key->recorded && p->from == key->from && p->budget == key->budget &&
+            p->role == key->role && p->day_count < CLAIM_DAYS_MAX) {
+            at = i - 1;
+        }
+    }
+    if (at == plan->count) {
+        if (plan->count % PERIODS_STEP == 0) {
+            plan->periods = mem_resize(plan->periods, plan->count + PERIODS_STEP, sizeof *key);
+        }
+        plan->periods[plan->count++] = *key;
+    }
+    plan->periods[at].days[plan->periods[at].day_count++] = d;
+}
+
+/* Whether a new claim can take the day. */
+static bool check_budget(const struct planner *p, const struct care_day *d,
+                         const struct case_budget *budget, size_t count)
+{
+    const struct case_holder *holder = d->agreement->holder;
+    const struct bytes party = bytes_text(holder->party);
+    if (count > 1) {
+        find_fault(p->findings, &d->at, party,
+                   "several budgets of this client cover the day; add a column 'Budget'");
+    } else if (count == 0 && (holder->budgets == NULL || d->budget != NULL)) {
+        find_fault(p->findings, &d->at, party,
+                   "this client has no such budget on this day, or %s may not read it",
+                   p->cases->signer);
+    } else if (count == 0) {
+        find_notice(p->findings, &d->at, party,
+                    "this day is LEFT OUT, since no budget that %s reads covers it; after a move, "
+                    "the other funder enters it",
+                    p->cases->signer);
+    } else if (d->day <= budget->paid_through) {
+        find_notice(p->findings, &d->at, party,
+                    "this day is LEFT OUT, since it was paid before the budget was imported");
+    } else {
+        return true;
+    }
+    return false;
+}
+
+static err place_day(struct planner *p, const struct care_day *d)
+{
+    struct period key = {.agreement = d->agreement, .role = role_on(p->cases, d)};
+    if (key.role != ROLE_CAREGIVER) {
+        const size_t count = find_budget(d, &key.budget);
+        const bool is_claimable = count == 1 && d->day > key.budget->paid_through;
+        TRY(find_claim(p->cases, d, is_claimable ? key.budget : NULL, &key.recorded));
+        if (key.recorded == NULL && !check_budget(p, d, key.budget, count)) {
+            p->plan->days_left_out++;
+            return err_ok();
+        }
+    }
+    set_bounds(&key, d->day);
+    if (key.recorded != NULL) {
+        key.budget = map_get(&p->cases->budgets, bytes_text(key.recorded->budget));
+        key.from = key.recorded->from;
+        key.before = key.recorded->before;
+    }
+    add_day(p->plan, &key, d);
+    return err_ok();
+}
+
+/* ---- differences ---- */
+
+/* Nobody reads the kinds of care of a claim, and a later change of the agreed rate is a matter for
+ * `care recalculate`. */
+static bool is_same_day(const struct care_day *d, const struct case_day *recorded)
+{
+    if (recorded == NULL || recorded->filed != d->minutes ||
+        ((d->states_rate || strcmp(recorded->code, "R09") == 0) && recorded->rate != d->rate)) {
+        return false;
+    }
+    for (size_t i = 0; i < d->part_count && recorded->kinds != NULL; i++) {
+        const json_t *minutes = json_object_get(recorded->kinds, d->parts[i].kind);
+        if (json_integer_value(minutes) != d->parts[i].minutes) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool has_days(const struct period *p, const struct case_days *recorded)
+{
+    for (size_t i = 0; i < p->day_count; i++) {
+        if (!is_same_day(p->days[i], case_day_find(recorded, p->days[i]->day))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_same(const struct period *p, const struct case_days *recorded)
+{
+    return recorded->count == p->day_count && has_days(p, recorded);
+}
+
+/* Whether the claim has days in months of which the file says nothing. */
+static bool has_other_months(const struct period *p)
+{
+    const struct case_days *days = &p->recorded->days;
+    return days->count > 0 &&
+           (civil_day_month(days->items[0].day) < civil_day_month(p->days[0]->day) ||
+            civil_day_month(days->items[days->count - 1].day) >
+                civil_day_month(p->days[p->day_count - 1]->day));
+}
+
+/* A claim keeps the days that it has refused for lack of a budget, even if another pays them. */
+static bool is_same_claim(const struct period *p)
+{
+    const struct case_days *days = &p->recorded->days;
+    const int32_t first = civil_day_month(p->days[0]->day);
+    const int32_t last = civil_day_month(p->days[p->day_count - 1]->day);
+    size_t at = 0;
+    for (const struct case_day *d = days->items; d != NULL && d < days->items + days->count; d++) {
+        const int32_t month = civil_day_month(d->day);
+        const bool is_listed = at < p->day_count && p->days[at]->day == d->day;
+        if (!is_listed && first <= month && month <= last &&
+            (d->minutes > 0 || strcmp(d->code, "R13") != 0)) {
+            return false;
+        }
+        at += is_listed;
+    }
+    return has_days(p, days);
+}
+
+static const struct case_sheet *sheet_of(const struct period *p)
+{
+    const struct case_sheet *s = p->agreement->sheets;
+    while (s != NULL && (s->from >= p->before || s->before <= p->from)) {
+        s = s->next;
+    }
+    return s;
+}
+
+static void note_decided(const struct planner *pl, const struct period *p, const char *id)
+{
+    if (p->role == ROLE_OFFICER) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(id),
+                    "this claim is decided with other hours, and is not filed again; to propose a "
+                    "correction, give --correct --reason TEXT");
+        findings_suggest(pl->findings, "correct", NULL);
+    } else {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(id),
+                    "this claim has other hours, and is not filed again; the client reports the "
+                    "mistake, and an officer imports the file with --correct");
+    }
+}
+
+static void note_waiting(const struct planner *pl, const struct period *p, const char *id)
+{
+    find_notice(pl->findings, &p->days[0]->at, bytes_text(id),
+                "other hours were sent for this period, and are not paid; give --replace to send "
+                "these instead");
+    findings_suggest(pl->findings, "replace", NULL);
+}
+
+/* ---- actions ---- */
+
+/* The period may have one claim for each budget. Sets p->recorded to one of them. */
+static err compare_with_claims(struct cases *c, struct period *p, bool *ret_same)
+{
+    struct case_day items[MONTH_DAYS_MAX];
+    struct case_days claimed = {.items = items};
+    for (struct case_claim *claim = p->agreement->claims; claim != NULL; claim = claim->next) {
+        if (!case_claim_is_alive(claim) || claim->from >= p->before || claim->before <= p->from) {
+            continue;
+        }
+        p->recorded = claim;
+        TRY(cases_load_days(c, claim));
+        for (size_t i = 0; i < claim->days.count; i++) {
+            const struct case_day *d = &claim->days.items[i];
+            if (p->from <= d->day && d->day < p->before &&
+                case_day_find(&claimed, d->day) == NULL) {
+                require(claimed.count < MONTH_DAYS_MAX);
+                items[claimed.count++] = *d;
+            }
+        }
+    }
+    *ret_same = is_same(p, &claimed);
+    return err_ok();
+}
+
+static err decide_sheet(const struct planner *pl, struct period *p)
+{
+    const struct case_sheet *sheet = p->agreement->sheets;
+    bool is_claimed_so = false;
+    while (sheet != NULL && sheet->from != p->from) {
+        sheet = sheet->next;
+    }
+    TRY(compare_with_claims(pl->cases, p, &is_claimed_so));
+    const bool is_same_sheet = sheet != NULL && is_same(p, &sheet->days);
+    const bool is_returned = sheet != NULL && sheet->is_returned && p->recorded == NULL;
+    if (is_returned && is_same_sheet && !pl->options->replaces) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                    "the client has returned these hours; correct them, or give --replace to send "
+                    "them again");
+    } else if (is_claimed_so || (is_same_sheet && !is_returned)) {
+        p->action = PERIOD_UNCHANGED;
+    } else if (p->recorded != NULL) {
+        p->action = PERIOD_CHANGED;
+        note_decided(pl, p, p->recorded->id);
+    } else if (sheet != NULL && !is_returned && !pl->options->replaces) {
+        p->action = PERIOD_CHANGED;
+        note_waiting(pl, p, p->agreement->id);
+    } else {
+        p->action = PERIOD_HAND_OVER;
+    }
+    return err_ok();
+}
+
+int64_t period_exception(const struct period *p, const struct care_day *d)
+{
+    const struct case_day *old = case_day_find(&p->recorded->days, d->day);
+    if (old == NULL) {
+        return 0;
+    }
+    /* Earlier versions left only the code on a day that was paid all the same. */
+    const bool has_fault =
+        old->despite_fault || (old->code[0] != '\0' && !words_have("R11 R12", old->code));
+    const bool was_contested =
+        old->code[0] != '\0' && words_have("upheld revised", p->recorded->status);
+    /* Where hours are reviewed, the contract itself keeps what the review has allowed. */
+    const bool is_cut_again = p->budget != NULL && !p->budget->reviews_hours;
+    if (!has_fault && !(is_cut_again && (old->despite_hours || was_contested))) {
+        return 0;
+    }
+    return old->minutes < d->minutes ? old->minutes : d->minutes;
+}
+
+/* A correction repeats only the refusals that have a code or a limit. */
+static void check_refusals_stand(const struct planner *pl, const struct period *p)
+{
+    for (size_t i = 0; i < p->day_count && p->recorded->is_reviewed; i++) {
+        const struct case_day *old = case_day_find(&p->recorded->days, p->days[i]->day);
+        if (old != NULL && old->minutes < old->filed && old->minutes < p->days[i]->minutes &&
+            old->code[0] == '\0' && !old->has_limit) {
+            find_fault(pl->findings, &p->days[i]->at, bytes_text(p->recorded->id),
+                       "a review allowed only %lld minutes of this day, and a correction would "
+                       "pay the rest; enter those minutes, or remove the row if there are none",
+                       (long long)old->minutes);
+        }
+    }
+}
+
+static err decide_correction(const struct planner *pl, struct period *p)
+{
+    struct case_days draft = {0};
+    TRY(cases_load_correction(pl->cases, p->recorded, &p->no, &draft));
+    if (is_same(p, &draft)) {
+        p->action = PERIOD_UNCHANGED;
+        p->has_draft = true;
+        p->draft_after = FIGURE_UNKNOWN;
+    } else if (pl->options->corrects && p->role == ROLE_OFFICER) {
+        p->action = PERIOD_CORRECT;
+        check_refusals_stand(pl, p);
+    } else {
+        note_decided(pl, p, p->recorded->id);
+    }
+    return err_ok();
+}
+
+/* A period that is filed again keeps its number, which samples and excuses refer to. */
+static void file_again(struct period *p, enum period_action action)
+{
+    p->action = action;
+    p->no = p->recorded->no;
+    p->attempt = p->recorded->attempt + 1;
+}
+
+static err decide_claim(const struct planner *pl, struct period *p)
+{
+    const struct case_claim *old = p->recorded;
+    const bool replaces = pl->options->replaces;
+    const bool is_withdrawn = strcmp(old->status, "withdrawn") == 0;
+    const bool is_open = words_have("held objected", old->status);
+    const bool is_unchanged = is_same_claim(p);
+    p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
+    if (is_withdrawn && (!is_unchanged || replaces)) {
+        file_again(p, PERIOD_FILE);
+    } else if (is_withdrawn) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                    "this claim was withdrawn; give --replace to file the same hours again");
+    } else if (is_unchanged) {
+        return err_ok();
+    } else if (has_other_months(p)) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                    "this claim has other hours, and days in further months; to change it, put all "
+                    "of them in the file");
+    } else if (is_open && (strcmp(old->status, "held") != 0 || old->paid > 0)) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                    "this claim has other hours, and is under review; it can be corrected once "
+                    "that is decided");
+    } else if (replaces && (is_open || !case_claim_is_alive(old))) {
+        file_again(p, is_open ? PERIOD_REPLACE : PERIOD_FILE);
+    } else if (is_open || (!case_claim_is_alive(old) && p->role != ROLE_OFFICER)) {
+        note_waiting(pl, p, old->id);
+    } else {
+        return decide_correction(pl, p);
+    }
+    return err_ok();
+}
+
+static err decide(const struct planner *pl, struct period *p)
+{
+    if (p->role == ROLE_CAREGIVER) {
+        return decide_sheet(pl, p);
+    }
+    if (p->recorded != NULL) {
+        return decide_claim(pl, p);
+    }
+    const struct case_sheet *sheet = sheet_of(p);
+    p->action = PERIOD_FILE;
+    p->no = ++p->agreement->highest_no;
+    p->attempt = 1;
+    if (sheet != NULL && !has_days(p, &sheet->days)) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                    "the caregiver has handed over other hours for this period");
+    }
+    return err_ok();
+}
+
+err hours_plan_make(struct cases *c, struct care_days days, const struct plan_options *options,
+                    struct findings *f, struct hours_plan *ret)
+{
+    struct planner p = {.cases = c, .options = options, .findings = f, .plan = ret};
+    *ret = (struct hours_plan){0};
+    TRY(cases_load_claims(c));
+    for (size_t i = 0; i < days.count; i++) {
+        TRY(place_day(&p, &days.items[i]));
+    }
+    for (size_t i = 0; i < ret->count; i++) {
+        require(ret->periods[i].day_count > 0);
+        TRY(decide(&p, &ret->periods[i]));
+    }
+    return err_ok();
+}
+
+bool period_is_filed(const struct period *p)
+{
+    return p->action == PERIOD_FILE || p->action == PERIOD_REPLACE;
+}
+
+bool period_is_sent(const struct period *p)
+{
+    return p->action != PERIOD_UNCHANGED && p->action != PERIOD_CHANGED;
+}
+
+void hours_plan_done(struct hours_plan *plan)
+{
+    free(plan->periods);
+    *plan = (struct hours_plan){0};
+}

@@ -1,0 +1,65 @@
+/* Groups days into the periods of timesheets and claims, and decides what each one needs. */
+#ifndef APPS_CARE_HOURS_PLAN_H
+#define APPS_CARE_HOURS_PLAN_H
+
+#include "apps/care/hours/match.h"
+
+enum { MONTH_DAYS_MAX = 31 };
+
+/* What the signer is to an agreement. */
+enum hours_role { ROLE_CAREGIVER, ROLE_HOLDER, ROLE_OFFICER };
+
+enum period_action {
+    PERIOD_UNCHANGED,
+    PERIOD_CHANGED, /* but nothing is sent; a notice says what would be needed */
+    PERIOD_HAND_OVER,
+    PERIOD_FILE,
+    PERIOD_REPLACE, /* withdraws the recorded claim, and files again */
+    PERIOD_CORRECT,
+};
+
+struct period {
+    struct case_agreement *agreement;
+    enum hours_role role;
+    int32_t from, before;
+    const struct case_budget *budget; /* NULL for a caregiver */
+    struct case_claim *recorded;      /* the claim that has these days already, or NULL */
+    const struct care_day *days[CLAIM_DAYS_MAX];
+    size_t day_count;
+    enum period_action action;
+    int64_t no, attempt; /* of the new claim; for a correction, `no` is its own */
+
+    /* From the dry run, and then from the ledger. */
+    struct case_claim decision; /* its status is NULL if there is none, or it is not readable */
+    const char *reasons;        /* their codes, or NULL */
+    bool has_draft;             /* a correction waits, */
+    int64_t draft_after;        /* and makes this amount due; FIGURE_UNKNOWN if it is not ours */
+    bool is_estate, is_refused;
+};
+
+struct plan_options {
+    bool replaces, corrects;
+};
+
+struct hours_plan {
+    struct period *periods; /* owned; by holder and agreement */
+    size_t count;
+    size_t days_left_out;
+};
+
+/* Errors in the file go to the findings. Call hours_plan_done also after a failure. */
+err hours_plan_make(struct cases *c, struct care_days days, const struct plan_options *options,
+                    struct findings *f, struct hours_plan *ret) ERR_MUST_USE;
+
+/* Whether it needs a request. */
+bool period_is_sent(const struct period *p);
+
+/* Whether it makes a new claim. */
+bool period_is_filed(const struct period *p);
+
+/* The minutes of a day that officers have allowed against the rules, which a correction keeps. */
+int64_t period_exception(const struct period *p, const struct care_day *d);
+
+void hours_plan_done(struct hours_plan *plan);
+
+#endif

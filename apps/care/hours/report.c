@@ -1,0 +1,188 @@
+#include "apps/care/hours/report.h"
+
+#include <stdio.h>
+
+#include "apps/care/corrections/entry.h"
+#include "apps/care/hours/requests.h"
+#include "cli/common/show.h"
+
+static const char *const ACTIONS[] = {
+    [PERIOD_UNCHANGED] = "unchanged", [PERIOD_CHANGED] = "differs",
+    [PERIOD_HAND_OVER] = "hand_over", [PERIOD_FILE] = "file",
+    [PERIOD_REPLACE] = "replace",     [PERIOD_CORRECT] = "correct"};
+
+struct totals {
+    size_t sent, unchanged, differing, refused;
+    int64_t minutes, claimed, paid, waiting; /* of those that are sent */
+    size_t for_holder, for_second_officer, for_review;
+};
+
+static const char *date(struct arena *a, int32_t day)
+{
+    char *text = arena_new(a, CIVIL_DATE_TEXT_MAX, 1);
+    civil_day_print(day, text);
+    return text;
+}
+
+static int64_t minutes_of(const struct period *p)
+{
+    int64_t minutes = 0;
+    for (size_t i = 0; i < p->day_count; i++) {
+        minutes += p->days[i]->minutes;
+    }
+    return minutes;
+}
+
+/* Rounded once, as in the contract. */
+static int64_t claimed_of(const struct period *p)
+{
+    int64_t sum = 0;
+    for (size_t i = 0; i < p->day_count; i++) {
+        sum += p->days[i]->minutes * p->days[i]->rate;
+    }
+    return (sum + 30) / 60;
+}
+
+/* The claim as it stands after the import, or NULL. */
+static const struct case_claim *claim_of(const struct period *p)
+{
+    if (period_is_filed(p)) {
+        return p->decision.status == NULL ? NULL : &p->decision;
+    }
+    return p->recorded;
+}
+
+static struct totals totals_of(const struct hours_plan *plan)
+{
+    struct totals t = {0};
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct period *p = &plan->periods[i];
+        const struct case_claim *claim = claim_of(p);
+        const bool is_held = claim != NULL && strcmp(claim->status, "held") == 0;
+        t.refused += p->is_refused;
+        t.unchanged += p->action == PERIOD_UNCHANGED;
+        t.differing += p->action == PERIOD_CHANGED;
+        if (p->is_refused) {
+            continue;
+        }
+        t.for_holder += p->role == ROLE_CAREGIVER && claim == NULL;
+        t.for_second_officer += p->has_draft || (is_held && claim->is_proposed);
+        t.for_review += is_held && !claim->is_proposed;
+        if (period_is_sent(p)) {
+            t.sent++;
+            t.minutes += minutes_of(p);
+            t.claimed += claimed_of(p);
+            t.paid += p->decision.paid;
+            t.waiting += p->decision.waiting;
+        }
+    }
+    return t;
+}
+
+static const char *outcome_text(struct arena *a, const struct period *p)
+{
+    const struct case_claim *claim = claim_of(p);
+    if (p->is_refused) {
+        return "refused";
+    }
+    if (p->action == PERIOD_CHANGED) {
+        return "differs from the ledger, not sent";
+    }
+    if (p->action == PERIOD_HAND_OVER) {
+        return "handed over";
+    }
+    if (p->action == PERIOD_CORRECT && p->draft_after != FIGURE_UNKNOWN) {
+        return arena_printf(a, "correction from %s to %s", entry_money(a, claim->paid),
+                            entry_money(a, p->draft_after));
+    }
+    if (p->action == PERIOD_CORRECT || claim == NULL) {
+        return "accepted";
+    }
+    const char *text = arena_printf(a, "%s%s%s", claim->status, p->reasons == NULL ? "" : " ",
+                                    p->reasons == NULL ? "" : p->reasons);
+    if (claim->paid > 0) {
+        text = arena_printf(a, "%s, %s paid", text, entry_money(a, claim->paid));
+    }
+    return claim->waiting > 0
+               ? arena_printf(a, "%s, %s waiting", text, entry_money(a, claim->waiting))
+               : text;
+}
+
+static void print_waiting(const struct cases *c, const struct totals *t, bool is_preview)
+{
+    const char *heading = is_preview ? "would wait" : "waiting";
+    if (t->for_holder > 0) {
+        printf("%s for the client or her representative to file: %zu\n", heading, t->for_holder);
+    }
+    if (t->for_review > 0) {
+        printf("%s for a review by two officers, in their work list: %zu\n", heading,
+               t->for_review);
+    }
+    if (t->for_second_officer > 0) {
+        printf("%s for a second officer: %zu; she runs `concordat care confirm %s`\n", heading,
+               t->for_second_officer, c->scheme->names[SCHEME_CARE]);
+    }
+}
+
+void hours_report_print(const struct cases *c, const struct hours_plan *plan, bool is_preview)
+{
+    struct arena *a = c->arena;
+    const struct totals t = totals_of(plan);
+    show_plain_output();
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct period *p = &plan->periods[i];
+        const char *id = period_claim_id(p, a);
+        if (p->action != PERIOD_UNCHANGED) {
+            printf("%-28s %s to %s %4lld:%02lld h %13s  %s\n", id != NULL ? id : p->agreement->id,
+                   date(a, p->from), date(a, p->before - 1), (long long)(minutes_of(p) / 60),
+                   (long long)(minutes_of(p) % 60), entry_money(a, claimed_of(p)),
+                   outcome_text(a, p));
+        }
+    }
+    printf("%zu %s, %zu unchanged", t.sent, is_preview ? "would be sent" : "sent", t.unchanged);
+    if (t.differing + t.refused + plan->days_left_out > 0) {
+        printf(", %zu differ, %zu refused; days left out: %zu", t.differing, t.refused,
+               plan->days_left_out);
+    }
+    putchar('\n');
+    if (t.sent > 0) {
+        printf("total: %lld:%02lld h, %s claimed, %s paid, %s waiting\n",
+               (long long)(t.minutes / 60), (long long)(t.minutes % 60), entry_money(a, t.claimed),
+               entry_money(a, t.paid), entry_money(a, t.waiting));
+    }
+    print_waiting(c, &t, is_preview);
+}
+
+static json_t *period_json(struct arena *a, const struct period *p)
+{
+    const struct case_claim *claim = claim_of(p);
+    const bool has_after = p->has_draft && p->draft_after != FIGURE_UNKNOWN;
+    return json_pack(
+        "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss?}", "line",
+        (json_int_t)p->days[0]->at.line, "holder", p->agreement->holder->party, "agreement",
+        p->agreement->id, "budget", p->budget ? p->budget->id : NULL, "claim",
+        period_claim_id(p, a), "since", date(a, p->from), "before", date(a, p->before), "minutes",
+        (json_int_t)minutes_of(p), "claimed", entry_money(a, claimed_of(p)), "action",
+        p->is_refused ? "refused" : ACTIONS[p->action], "status", claim ? claim->status : NULL,
+        "reasons", p->reasons, "paid", claim ? entry_money(a, claim->paid) : NULL, "waiting",
+        claim ? entry_money(a, claim->waiting) : NULL, "corrected_to",
+        has_after ? entry_money(a, p->draft_after) : NULL);
+}
+
+json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, bool is_preview)
+{
+    struct arena *a = c->arena;
+    const struct totals t = totals_of(plan);
+    json_t *periods = json_array();
+    for (size_t i = 0; i < plan->count; i++) {
+        json_array_append_new(periods, period_json(a, &plan->periods[i]));
+    }
+    return json_pack("{sb so sI sI sI sI sI sI ss ss ss s{sI sI sI}}", "preview", is_preview,
+                     "periods", periods, "sent", (json_int_t)t.sent, "unchanged",
+                     (json_int_t)t.unchanged, "differing", (json_int_t)t.differing, "refused",
+                     (json_int_t)t.refused, "days_left_out", (json_int_t)plan->days_left_out,
+                     "minutes", (json_int_t)t.minutes, "claimed", entry_money(a, t.claimed), "paid",
+                     entry_money(a, t.paid), "waiting", entry_money(a, t.waiting), "waits_for",
+                     "holder", (json_int_t)t.for_holder, "second_officer",
+                     (json_int_t)t.for_second_officer, "review", (json_int_t)t.for_review);
+}

@@ -1,0 +1,395 @@
+#include "apps/care/hours/visits.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "apps/care/hours/headings.h"
+#include "apps/formats/list/values.h"
+#include "apps/formats/table/moment.h"
+#include "apps/formats/table/number.h"
+#include "base/mem.h"
+
+enum {
+    DAY_S = 86400,
+    CLOCK_TEXT_MAX = 5,     /* 09.30 */
+    CENTS_MAX = 1000000000, /* so that the sum of a file fits */
+};
+
+struct reader {
+    struct list *list;
+    const struct visits_options *options;
+    struct hours_columns columns;
+    struct list_notation notations[HOURS_COLUMNS];
+};
+
+/* ---- cells ---- */
+
+static const struct cell *cell_of(const struct reader *r, const struct row *row,
+                                  enum hours_column column)
+{
+    static const struct cell EMPTY = {.text = {(const uint8_t *)"", 0}};
+    const uint32_t at = r->columns.at[column];
+    return list_text(row, at).size > 0 ? &row->cells[at] : &EMPTY;
+}
+
+static bool is_blank(const struct reader *r, const struct row *row, enum hours_column column)
+{
+    return number_blank(cell_of(r, row, column)->text);
+}
+
+static struct list_argument type_of(enum hours_column column)
+{
+    if (column == HOURS_RATE || column == HOURS_AMOUNT) {
+        return (struct list_argument){.kind = CELL_AMOUNT,
+                                      .unit = bytes_text(column == HOURS_RATE ? "EUR/h" : "EUR")};
+    }
+    if (column == HOURS_DAY || column == HOURS_RECEIVED || column == HOURS_HANDED_OVER) {
+        return (struct list_argument){.kind = CELL_DATE};
+    }
+    return (struct list_argument){.kind = column == HOURS_DURATION ? CELL_INT : CELL_STRING};
+}
+
+/* NULL if the cell is blank, or after an error. */
+static json_t *value_of(const struct reader *r, const struct row *row, enum hours_column column)
+{
+    const struct list_argument type = type_of(column);
+    return list_value(r->list, row, cell_of(r, row, column), &type, &r->notations[column]);
+}
+
+static const char *read_text(const struct reader *r, const struct row *row,
+                             enum hours_column column)
+{
+    json_t *value = is_blank(r, row, column) ? NULL : value_of(r, row, column);
+    const char *text =
+        value == NULL ? "" : arena_text(&r->list->arena, bytes_text(json_string_value(value)));
+    json_decref(value);
+    return text;
+}
+
+static void refuse_date(const struct reader *r, const struct row *row, enum hours_column column)
+{
+    find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, column)->text,
+               "expected a date such as 2027-02-15; every row needs its own");
+}
+
+static int32_t read_day(const struct reader *r, const struct row *row, enum hours_column column)
+{
+    int32_t day = NO_DAY;
+    json_t *value = value_of(r, row, column);
+    if (value != NULL && civil_day_parse(bytes_text(json_string_value(value)), &day) != NUM_OK) {
+        refuse_date(r, row, column);
+    }
+    json_decref(value);
+    return day;
+}
+
+static int64_t read_cents(const struct reader *r, const struct row *row, enum hours_column column)
+{
+    json_t *value = value_of(r, row, column);
+    if (value == NULL) {
+        return FIGURE_UNKNOWN;
+    }
+    const char *text = json_string_value(value);
+    const size_t size = strcspn(text, " ");
+    struct decimal d;
+    int64_t cents = 0;
+    bool rounded = false;
+    /* An amount is only compared, and a formula may have left it unrounded. */
+    if (text[size] != ' ' || !bytes_equal(bytes_text(text + size + 1), type_of(column).unit) ||
+        !decimal_parse(bytes_of(text, size), &d) || d.negative ||
+        !decimal_to_mwh(d, 100, &cents, &rounded) || cents > CENTS_MAX ||
+        (column == HOURS_RATE && (rounded || cents == 0))) {
+        find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, column)->text,
+                   "expected euros and cents above zero, such as 24.50; a rate is for an hour");
+        cents = FIGURE_UNKNOWN;
+    }
+    json_decref(value);
+    return cents;
+}
+
+/* 0 if the cell is blank, or after an error. */
+static int64_t read_minutes(const struct reader *r, const struct row *row)
+{
+    json_t *value = value_of(r, row, HOURS_DURATION);
+    int64_t minutes = json_integer_value(value);
+    if (value != NULL && (!json_is_integer(value) || minutes < 0 || minutes > DAY_MINUTES)) {
+        find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, HOURS_DURATION)->text,
+                   "expected a duration of whole minutes and at most 24 hours, such as 2:30; check "
+                   "the unit of the column");
+        minutes = 0;
+    }
+    json_decref(value);
+    return minutes;
+}
+
+/* ---- start and end ---- */
+
+/* A number is a time only if a workbook shows it so: 0.30 is not 07:12, and 9.3 is unclear. */
+static bool parse_time(const struct reader *r, const struct row *row, enum hours_column column,
+                       struct moment *ret)
+{
+    char text[CLOCK_TEXT_MAX];
+    struct cell cell = *cell_of(r, row, column);
+    struct decimal d;
+    int64_t minutes = 0;
+    bool rounded = false;
+    const enum meter_dates order = r->notations[column].dates;
+    if (cell.number) {
+        if (cell.format == NULL || !cell.format->time || !decimal_parse(cell.text, &d) ||
+            d.negative || !decimal_to_mwh(decimal_of_sheet(d), DAY_MINUTES, &minutes, &rounded)) {
+            return false;
+        }
+        *ret = (struct moment){.s = minutes * 60, .time = true};
+        return minutes <= (int64_t)2 * DAY_MINUTES ||
+               (moment_parse(&cell, order, r->list->date1904, ret) && !ret->absolute);
+    }
+    if (cell.text.size >= 4 && cell.text.size <= sizeof text) {
+        char *sign = (char *)memcpy(text, cell.text.data, cell.text.size) + cell.text.size - 3;
+        *sign = *sign == '.' || *sign == 'u' ? ':' : *sign;
+        cell.text = bytes_of(text, cell.text.size);
+    }
+    return !number_parse(cell.text, '.', &d) && !number_parse(cell.text, ',', &d) &&
+           (order != METER_DATES_ASK || !moment_doubtful(cell.text)) &&
+           moment_parse(&cell, order, r->list->date1904, ret) && ret->time && !ret->span &&
+           (ret->date || !ret->absolute);
+}
+
+static int32_t day_at(int64_t local_s)
+{
+    return (int32_t)((local_s / DAY_S) - (local_s % DAY_S < 0));
+}
+
+/* Leaves room for an offset and the next day. */
+static bool is_in_range(int64_t s)
+{
+    return s >= 0 && civil_day_valid((int64_t)day_at(s) + 3);
+}
+
+static bool to_instant(const struct reader *r, const struct row *row, enum hours_column column,
+                       struct moment m, int64_t *ret_s)
+{
+    *ret_s = m.s;
+    if (!m.absolute && zone_instant(r->options->zone, m.s, ret_s) != ZONE_ONCE) {
+        find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, column)->text,
+                   "the clocks skip or repeat this time; write the offset, as in "
+                   "2026-10-25T02:30:00+02:00");
+        return false;
+    }
+    return true;
+}
+
+static void read_times(const struct reader *r, const struct row *row, struct visit *v)
+{
+    const struct civil_zone zone = r->options->zone;
+    struct findings *f = r->list->findings;
+    struct moment start;
+    struct moment end;
+    const bool has_start = parse_time(r, row, HOURS_START, &start);
+    if (!has_start || !parse_time(r, row, HOURS_END, &end)) {
+        find_fault(f, &v->at, cell_of(r, row, has_start ? HOURS_END : HOURS_START)->text,
+                   "expected a start and an end such as 09:30 or 2027-02-15 09:30");
+        return;
+    }
+    if (!start.date && v->day == NO_DAY) {
+        return;
+    }
+    start.s += start.date ? 0 : (int64_t)v->day * DAY_S;
+    if (!is_in_range(start.s) || (end.date && !is_in_range(end.s))) {
+        refuse_date(r, row, start.date ? HOURS_START : HOURS_DAY);
+        return;
+    }
+    const int64_t local_s = start.absolute ? zone_local(zone, start.s) : start.s;
+    v->day = v->day == NO_DAY ? day_at(local_s) : v->day;
+    if (!end.date) {
+        end.s += (int64_t)day_at(local_s) * DAY_S;
+        end.s += end.s < local_s ? DAY_S : 0;
+    }
+    if (!to_instant(r, row, HOURS_START, start, &v->start_s) ||
+        !to_instant(r, row, HOURS_END, end, &v->end_s)) {
+        v->end_s = v->start_s;
+        return;
+    }
+    const int64_t elapsed_s = v->end_s - v->start_s;
+    if (day_at(local_s) != v->day || elapsed_s <= 0 || elapsed_s > DAY_S || elapsed_s % 60 != 0) {
+        find_fault(f, &v->at, cell_of(r, row, HOURS_END)->text,
+                   "a visit begins on its day, and lasts whole minutes and at most 24 hours");
+        v->end_s = v->start_s;
+    } else if (day_at(zone_local(zone, v->end_s) - 1) != v->day) {
+        find_notice(f, &v->at, cell_of(r, row, HOURS_END)->text,
+                    "this visit ends after midnight, and counts for the day on which it began");
+    }
+}
+
+static bool has_break(const struct reader *r, const struct row *row)
+{
+    const struct bytes text = cell_of(r, row, HOURS_BREAK)->text;
+    for (size_t i = 0; i < text.size; i++) {
+        if (isalnum(text.data[i]) && text.data[i] != '0') {
+            return !number_blank(text);
+        }
+    }
+    return false;
+}
+
+/* A stated duration counts, and the times check it. */
+static void settle_minutes(const struct reader *r, const struct row *row, struct visit *v)
+{
+    struct findings *f = r->list->findings;
+    const long long elapsed = (v->end_s - v->start_s) / 60;
+    const struct bytes stated = cell_of(r, row, HOURS_DURATION)->text;
+    if (number_blank(stated) && elapsed > 0 && has_break(r, row)) {
+        find_fault(f, &v->at, cell_of(r, row, HOURS_BREAK)->text,
+                   "breaks are not deducted; add a column 'Hours' or 'Minutes' with the time of "
+                   "care");
+    } else if (number_blank(stated)) {
+        v->minutes = elapsed;
+    } else if (elapsed > 0 && v->minutes > elapsed) {
+        find_fault(f, &v->at, stated, "this is more than the time from start to end");
+    } else if (v->minutes > 0 && v->minutes < elapsed) {
+        find_notice(f, &v->at, stated, "this is less than the time from start to end, and counts");
+    }
+}
+
+/* ---- rows ---- */
+
+/* Whether the row is a visit. */
+static bool read_row(const struct reader *r, const struct row *row, struct visit *ret)
+{
+    const struct list *l = r->list;
+    for (size_t i = l->header.count; i < row->count && !l->workbook; i++) {
+        if (row->cells[i].text.size > 0) {
+            find_fault(l->findings, LIST_AT(l, row), row->cells[i].text,
+                       "this row has more cells than the header; quote values that contain the "
+                       "separator");
+            return false;
+        }
+    }
+    *ret = (struct visit){.at = *LIST_AT(l, row),
+                          .client = read_text(r, row, HOURS_CLIENT),
+                          .agreement = read_text(r, row, HOURS_AGREEMENT),
+                          .caregiver = read_text(r, row, HOURS_CAREGIVER),
+                          .budget = read_text(r, row, HOURS_BUDGET),
+                          .care = read_text(r, row, HOURS_CARE),
+                          .day = read_day(r, row, HOURS_DAY),
+                          .received = read_day(r, row, HOURS_RECEIVED),
+                          .handed_over = read_day(r, row, HOURS_HANDED_OVER),
+                          .minutes = read_minutes(r, row),
+                          .rate = read_cents(r, row, HOURS_RATE),
+                          .amount = read_cents(r, row, HOURS_AMOUNT)};
+    const bool has_times = r->columns.at[HOURS_START] != NO_COLUMN &&
+                           r->columns.at[HOURS_END] != NO_COLUMN &&
+                           !(is_blank(r, row, HOURS_START) && is_blank(r, row, HOURS_END));
+    if (has_times) {
+        read_times(r, row, ret);
+        settle_minutes(r, row, ret);
+    }
+    if (ret->day == NO_DAY && is_blank(r, row, HOURS_DAY) && (has_times || ret->minutes > 0)) {
+        refuse_date(r, row, HOURS_DAY);
+    } else if (ret->minutes == 0 && l->findings->fault_count == 0 && ret->amount > 0) {
+        find_fault(l->findings, &ret->at, cell_of(r, row, HOURS_AMOUNT)->text,
+                   "this row has an amount but no hours; only hours of care can be claimed");
+    } else if (ret->minutes == 0 && l->findings->fault_count == 0) {
+        find_notice(l->findings, &ret->at, cell_of(r, row, HOURS_DAY)->text,
+                    "this row has no hours and is skipped");
+    }
+    return ret->minutes > 0 && ret->day != NO_DAY;
+}
+
+static bool is_day_first(const struct list *l)
+{
+    return row_find(&l->header, "datum|dag|tag|jour|zorgdatum|leistungsdatum|date des soins|uren|"
+                                "stunden|heures|duree|debut|heure de debut") != NO_COLUMN;
+}
+
+static void find_duration(struct reader *r)
+{
+    struct list_duration *d = &r->notations[HOURS_DURATION].duration;
+    const uint32_t at = r->columns.at[HOURS_DURATION];
+    *d = list_duration_find(r->list, at, TIME_MINUTES);
+    d->must_be_stated = true;
+    if (hours_heading_may_be_clock(d->heading) && list_text(&r->list->units, at).size == 0 &&
+        time_stated_in(d->heading).unit != TIME_UNSTATED) {
+        d->column.unit = TIME_UNSTATED;
+    }
+    time_stated_merge(&d->column, r->options->unit);
+}
+
+static void find_notations(struct reader *r)
+{
+    struct list *l = r->list;
+    const uint32_t *at = r->columns.at;
+    list_take_unit_row(l, at[HOURS_DURATION], bytes_text("h"));
+    list_take_unit_row(l, at[HOURS_RATE], type_of(HOURS_RATE).unit);
+    for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
+        struct list_notation *n = &r->notations[column];
+        const struct list_argument type = type_of(column);
+        *n = (struct list_notation){.dates = r->options->dates, .decimal = r->options->decimal};
+        list_notation_infer(l, at[column], is_day_first(l), n);
+        if (type.kind == CELL_AMOUNT) {
+            n->unit = list_unit_find(l, at[column], type.unit,
+                                     hours_heading_unit(list_text(&l->header, at[column]), column));
+        }
+    }
+    /* So that "EUR 50" is a complete rate. */
+    const struct stated_unit hourly = {.per = "h"};
+    stated_unit_merge(&r->notations[HOURS_RATE].unit.column, &hourly);
+    find_duration(r);
+}
+
+static void report_unused_columns(const struct reader *r)
+{
+    const struct list *l = r->list;
+    const struct list_duration *d = &r->notations[HOURS_DURATION].duration;
+    for (uint32_t i = 0; i < l->header.count; i++) {
+        bool is_used = d->by_row && d->unit_column == i;
+        for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
+            is_used |= r->columns.at[column] == i;
+        }
+        if (!is_used && list_text(&l->header, i).size > 0) {
+            find_notice(l->findings, NULL, list_text(&l->header, i),
+                        "these columns are not sent to the ledger");
+        }
+    }
+}
+
+bool visits_read(const char *path, const struct visits_options *options, struct findings *f,
+                 struct visits *ret)
+{
+    *ret = (struct visits){.list = mem_new(1, sizeof *ret->list)};
+    struct list *l = ret->list;
+    struct reader r = {.list = l, .options = options};
+    if (!list_read(path, f, l) || !hours_headings_find(l, options->columns, &r.columns)) {
+        return false;
+    }
+    if (l->count > VISITS_MAX) {
+        find_fault(f, LIST_AT(l, &l->rows[VISITS_MAX]), bytes_of(NULL, 0),
+                   "the list is too large; split it before this row");
+        return false;
+    }
+    if (list_ends_short(l)) {
+        find_fault(f, LIST_AT(l, &l->rows[l->count - 1]), bytes_of(NULL, 0),
+                   "the file seems to be cut off in this row, which has fewer cells than the "
+                   "others; save it again");
+    }
+    find_notations(&r);
+    report_unused_columns(&r);
+    ret->names_clients =
+        r.columns.at[HOURS_CLIENT] != NO_COLUMN || r.columns.at[HOURS_AGREEMENT] != NO_COLUMN;
+    ret->items = arena_new(&l->arena, l->count + 1, sizeof *ret->items);
+    for (const struct row *row = l->rows; row < l->rows + l->count; row++) {
+        ret->count += read_row(&r, row, &ret->items[ret->count]);
+    }
+    if (ret->count == 0 && f->fault_count == 0) {
+        find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0), "this file has no visits");
+    }
+    return f->fault_count == 0;
+}
+
+void visits_done(struct visits *v)
+{
+    if (v->list != NULL) {
+        list_done(v->list);
+    }
+    free(v->list);
+    *v = (struct visits){0};
+}

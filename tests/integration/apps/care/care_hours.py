@@ -1,0 +1,248 @@
+"""A file of visits becomes timesheets, claims, paper claims and corrections, each with its own key.
+The office and the city review jointly; a village works alone."""
+import json
+import re
+import secrets
+import subprocess
+from datetime import timedelta
+from pathlib import Path
+
+import harness
+from harness import check, equal
+
+from apps.care.story import (CARE, CITY, CITY_OFFICER, COURT, DOCUMENTS, MANDATES, OFFICE, OFFICER,
+                             PAYER, REGISTERS, YEAR, month)
+from apps.common.demo import Story
+
+VILLAGE, VILLAGE_OFFICER = "dorp", "dorp.m1"
+SECOND = f"{OFFICE}.7"  # the second agreement of client 2, as a caseload names it
+AGENCY, HOLDER = f"{OFFICE}.z1", f"{OFFICE}.c1"
+
+
+class Office:
+    """Client N has the budget bN and the agreement aN, at 20 EUR an hour."""
+
+    def __init__(self, story):
+        self.story = story
+        self.first, self.second = month(story, -2), month(story, -1)
+
+    def day(self, number, second=False):
+        return (self.second if second else self.first) + timedelta(number - 1)
+
+    def send(self, party, contract, *events):
+        lines = "".join(json.dumps({"action": action, "args": args}, default=str) + "\n"
+                        for action, args in events)
+        self.story.run("submit", contract, "--events", self.story.write("events.jsonl", lines),
+                       "--as", party, party=party)
+
+    def grant(self, number, **more):
+        return "grant", dict(id=f"b{number}", holder=f"{OFFICE}.c{number}", law="Wmo",
+                             since=self.first, before=self.second + YEAR, amount="5000 EUR",
+                             any_period=False, short="partial", late="hold", hours="cut") | more
+
+    def agreement(self, number, **more):
+        return "enter_agreement", dict(
+            id=f"a{number}", no=1, holder=f"{OFFICE}.c{number}", caregiver=AGENCY, kind="formal",
+            rate="20 EUR/h", functions=["personal_care"], top_up=False, since=self.first,
+            seal=secrets.token_hex(32)) | more
+
+    def profile(self, party):
+        return self.story.folder / f"as-{party}/profile.json"
+
+    def run(self, party, rows, *options, code=0):
+        text = "".join(";".join(map(str, row)) + "\n" for row in rows)
+        done = subprocess.run(
+            [self.story.cli, "care", "import", "hours", CARE, self.story.write("hours.csv", text),
+             *options, "--profile", self.profile(party)],
+            capture_output=True, text=True, check=False)
+        assert done.returncode == code, f"exit {done.returncode}: {done.stdout}{done.stderr}"
+        return done
+
+    def periods(self, party, rows, *options, fields=("claim", "action"), code=0):
+        result = json.loads(self.run(party, rows, "--json", *options, code=code).stdout)
+        return [tuple(period[field] for field in fields) for period in result["periods"]]
+
+    def refusal(self, party, rows, *options, code=2):
+        return self.run(party, rows, *options, code=code).stderr
+
+    def rows(self, party, table):
+        lines = self.story.run("row", "list", CARE, table, "--json", party=party).splitlines()
+        return {tuple(row["key"]): row["row"] for row in map(json.loads, lines)}
+
+
+def set_up(story):
+    story.found("Europe/Amsterdam")
+    story.register(OFFICE, CITY, COURT, PAYER, "rijnstad.rekenkamer", OFFICER, CITY_OFFICER,
+                   VILLAGE, VILLAGE_OFFICER, AGENCY, HOLDER)
+    settings = (story.files / "documents.yaml").read_text(encoding="utf-8")
+    if "care.office" not in settings:
+        settings = settings.replace("uses: {", f"uses: {{care.office: {REGISTERS}, ")
+    story.deploy("mandates")
+    story.deploy("care-office")
+    story.deploy("documents", story.write("with-officers.yaml", settings))
+    story.deploy("care")
+    o = Office(story)
+    until = story.today() + YEAR
+    story.submit([OFFICE, CITY], REGISTERS, "admit_funder", who=VILLAGE)
+    story.submit([CITY, COURT], DOCUMENTS, "entitle", type="approval of agreements", who=VILLAGE,
+                 since=story.today(), until=until)
+    for funder, officer in (OFFICE, OFFICER), (CITY, CITY_OFFICER), (VILLAGE, VILLAGE_OFFICER):
+        story.submit(funder, REGISTERS, "appoint", who=officer, until=until)
+    o.send(OFFICE, CARE, *(o.grant(number) for number in (1, 2, 3, 4)),
+           o.grant(5, before=o.day(16)),
+           ("set_opening", dict(id="b2", amount="100 EUR", paid_through=o.day(2))))
+    o.send(OFFICE, DOCUMENTS, o.agreement(1, functions=["personal_care", "guidance"]),
+           o.agreement(1, no=2, since=o.day(16), rate="30 EUR/h"), o.agreement(2),
+           o.agreement(2, id=SECOND, caregiver=f"{OFFICE}.z2"), o.agreement(3, since=o.day(5)),
+           o.agreement(4), o.agreement(5))
+    return o
+
+
+def agency_and_holder(o):
+    head = ("Cliëntnummer", "Datum", "Uren", "Zorgsoort")
+    rows = [head, ("001", o.day(3), "1:30", "Persoonlijke verzorging"), (1, o.day(20), 1, ""),
+            (1, o.day(3), 2, "guidance")]
+    check("--unit" in o.refusal(AGENCY, [("Client", "Datum", "Duur"), (1, o.day(20), 3)]),
+          "a unit is never guessed")
+    check("personal_care, guidance" in o.refusal(AGENCY, [head, (1, o.day(3), 1, "")]),
+          "nor is one of several kinds of care")
+    check("R02" in o.refusal(AGENCY, [*rows, (1, o.story.today() + timedelta(2), 1, "")], code=1),
+          "a month that is not over is refused")
+    equal(o.rows(AGENCY, "timesheet"), {}, "with the whole file")
+    equal(o.periods(AGENCY, rows, fields=("since", "minutes", "claimed", "action")),
+          [(str(o.first), 210, "70.00 EUR", "hand_over"),
+           (str(o.day(16)), 60, "30.00 EUR", "hand_over")],
+          "a caregiver hands over each part of a month at its wording's rate")
+    equal(o.rows(AGENCY, "timesheet")["a1", str(o.first)]["other_care"],
+          [{"day": str(o.day(3)), "minutes": 90, "care": "personal_care"}],
+          "a second kind of care is a part of its day")
+    equal(o.periods(AGENCY, rows), [(None, "unchanged")] * 2, "the same file changes nothing")
+    rows[2] = (1, o.day(20), 2, "")
+    check("--replace" in o.refusal(AGENCY, rows, code=1), "a changed timesheet needs an option")
+    equal(o.periods(AGENCY, rows, "--replace"), [(None, "unchanged"), (None, "hand_over")],
+          "which sends only that one")
+    equal(o.periods(HOLDER, [row[1:] for row in rows], fields=("claim", "status", "paid")),
+          [("a1/1/1", "approved", "70.00 EUR"), ("a1/2/1", "approved", "60.00 EUR")],
+          "the holder files without naming herself")
+    rows[2] = (1, o.day(20), 3, "")
+    check("--correct" in o.refusal(AGENCY, rows, "--replace", code=1),
+          "a claimed month is not handed over again")
+
+
+def general_import(o):
+    """`request import` converts hours too, but does not add up visits."""
+    text = f"agreement_id;day;Uren;rate;care\na4;{o.day(3)};3;20,00;personal_care\n"
+    command = ("request", "import", CARE, o.story.write("days.csv", text), "--event=hand_over",
+               "--column=minutes=Uren", f"--arg=since={o.first}", "--as", AGENCY)
+    o.story.run(*command, party=AGENCY)
+    equal(o.rows(AGENCY, "timesheet")["a4", str(o.first)]["lines"][0]["minutes"], 180,
+          "three hours are 180 minutes")
+    o.story.write("days.csv", text + text.splitlines()[1])
+    done = subprocess.run([o.story.cli, *command, "--profile", o.profile(AGENCY)],
+                          capture_output=True, text=True, check=False)
+    check(re.search(r"days.csv:3: .*line 2 .*care import hours", done.stderr),
+          "two rows of one day are named, with the command for them")
+
+
+def paper_claims(o):
+    head = ("Client", "Caregiver", "Date", "Minutes")
+    received = f"--received={o.second}"
+    rows = [head, (2, 1, o.day(2), 60), (2, 1, o.day(3), 60), (2, 2, o.day(3), 120)]
+    check("several agreements" in o.refusal(OFFICER, [head, (2, "", o.day(3), 60)]),
+          "an agreement is not guessed")
+    check("another amount" in o.refusal(OFFICER, [(*head, "Amount"), (2, 1, o.day(3), 3, 60)]),
+          "an amount reveals hours under 'Minutes'")
+    check("line 2" in o.refusal(OFFICER, [("Client", "Date", "Start", "End"),
+                                          (4, o.day(3), "22:00", "02:00"),
+                                          (4, o.day(4), "01:00", "03:00")]),
+          "visits that overlap after midnight are named")
+    equal(o.periods(OFFICER, [("Agreement", "Date", "Hours"), ("007", o.day(3), 1)], "--dry-run"),
+          [(f"{SECOND}/1/1", "file")], "an agreement is found by its number")
+    fields = ("claim", "status", "reasons", "waiting")
+    predicted = o.periods(OFFICER, rows, received, "--dry-run", fields=fields)
+    equal(predicted, [("a2/1/1", "held", "R21", "20.00 EUR"),
+                      (f"{SECOND}/1/1", "held", "R21", "40.00 EUR")],
+          "the preview has each decision, without the day that was paid before")
+    out = o.story.folder / "requests.jsonl"
+    o.run(OFFICER, rows, received, "--out", out)
+    equal(len(out.read_text().splitlines()), 2, "--out writes a request for each claim")
+    equal(o.rows(OFFICER, "paper"), {}, "neither records anything")
+    check(f"second officer: 2; she runs `concordat care confirm {CARE}`"
+          in o.run(OFFICER, rows, received).stdout, "the import says what waits for whom")
+    equal(o.rows(OFFICER, "paper")["a2/1/1",]["received"], str(o.second), "--received is recorded")
+    equal(o.periods(OFFICER, rows), [("a2/1/1", "unchanged"), (f"{SECOND}/1/1", "unchanged")],
+          "importing it again changes nothing")
+    rows[2] = (2, 1, o.day(3), 90)
+    equal(o.periods(OFFICER, rows, code=1)[0], ("a2/1/1", "differs"), "a changed claim is named")
+    equal(o.periods(OFFICER, rows, received, "--replace")[0], ("a2/1/2", "replace"),
+          "--replace enters it again under its number")
+    equal(o.rows(OFFICER, "claim")["a2/1/1",]["status"], "withdrawn", "and withdraws the first")
+
+
+def correction(o):
+    """The agreement begins on the 5th, and officers allow the 4th all the same."""
+    head, claim = ("Agreement", "Date", "Hours"), "a3/1/1"
+    rows = [head, ("a3", o.day(4), 1), ("a3", o.day(6), 2), ("a3", o.day(7), 2)]
+    o.run(OFFICER, rows, f"--received={o.second}")
+    o.send(OFFICER, CARE, ("propose", dict(id=claim, allow=[dict(day=o.day(6), minutes=120)])))
+    o.send(CITY_OFFICER, CARE, ("confirm", dict(id=claim, pay="40 EUR")))
+    rows[2] = ("a3", o.day(6), 3)
+    check("--correct" in o.refusal(OFFICER, rows, "--replace", code=1),
+          "a decided claim is never filed twice")
+    correct = "--correct", "--reason=Misread"
+    check("a review allowed only 0 minutes" in o.refusal(OFFICER, rows, *correct),
+          "a correction does not undo a review's refusal")
+    lines = [dict(day=o.day(number), minutes=minutes, rate="20 EUR/h", care="personal_care")
+             for number, minutes in ((4, 60), (6, 120))]
+    o.send(OFFICER, CARE, ("correct_claim", dict(id=claim, no=1, lines=lines, grounds="Agreed",
+                                                 allow=[dict(day=o.day(4), minutes=60)])))
+    o.send(CITY_OFFICER, CARE, ("confirm_correction", dict(id=claim, no=1, after="60 EUR")))
+    equal(o.periods(OFFICER, rows[:3], *correct, fields=("action", "corrected_to")),
+          [("correct", "80.00 EUR")], "--correct keeps the officers' exception")
+    equal(o.periods(OFFICER, rows[:3], *correct), [(claim, "unchanged")], "and is safe to repeat")
+    o.send(CITY_OFFICER, CARE, ("confirm_correction", dict(id=claim, no=2, after="80 EUR")))
+    equal(o.periods(OFFICER, rows[:3]), [(claim, "unchanged")], "then the ledger equals the file")
+
+
+def estate(o):
+    o.story.submit(COURT, MANDATES, "note_death", holder=f"{OFFICE}.c4", died=o.day(10))
+    rows = [("Client", "Date", "Hours"), (4, o.day(10), 1), (4, o.day(11), 1)]
+    refusal = o.refusal(OFFICER, rows, code=1)
+    check(re.search(r"hours.csv:3: .*recorded death", refusal), "a day after the death is named")
+    equal(o.periods(OFFICER, rows, "--allow-after-death", "--dry-run", fields=("reasons",)),
+          [("R19 R21",)], "an option leaves it to a review")
+    o.run(OFFICER, rows[:2])
+    check(o.rows(OFFICER, "paper")["a4/1/1",]["estate"], "the last month is the estate's")
+
+
+def move(o):
+    """The client moves to the village on the 16th."""
+    o.send(VILLAGE, CARE, o.grant(5, id="v5", since=o.day(16)))
+    rows = [("Client", "Date", "Hours"), (5, o.day(15), 1), (5, o.day(16), 2),
+            (5, o.day(1, second=True), 3)]
+    fields = ("claim", "budget", "minutes")
+    equal(o.periods(OFFICER, rows, fields=fields), [("a5/1/1", "b5", 60)],
+          "the old funder enters only its own days")
+    check("--funder" in o.refusal(VILLAGE_OFFICER, rows), "its numbers are not the new funder's")
+    theirs = f"--funder={OFFICE}"
+    check("cannot read the agreements" in o.refusal(VILLAGE_OFFICER, rows, theirs),
+          "an officer who reads no agreement is told what the file needs")
+    full = [(*rows[0], "Agreement", "Rate", "Care"),
+            *((*row, "a5", 20, "personal_care") for row in rows[1:])]
+    expected = [("a5/2/1", "v5", 120), ("a5/3/1", "v5", 180)]
+    equal(o.periods(VILLAGE_OFFICER, full, theirs, "--dry-run", fields=fields), expected,
+          "and such a file works")
+    o.story.submit(OFFICE, DOCUMENTS, "share_agreement", id="a5", funder=VILLAGE, shared=True)
+    equal(o.periods(VILLAGE_OFFICER, rows, theirs, fields=fields), expected,
+          "the new funder's numbers follow those that it cannot read")
+
+
+def main(bench, _args):
+    o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
+                     Path(bench.build).resolve(), ["--no-pages"]))
+    for scenario in agency_and_holder, general_import, paper_claims, correction, estate, move:
+        scenario(o)
+
+
+if __name__ == "__main__":
+    harness.main(main)

@@ -1,0 +1,138 @@
+/* Hours files as agencies write them give the right visits, or an error that names the cause. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "apps/care/hours/visits.h"
+#include "tests/unit/apps/energy/meter/try.h"
+
+/* EXPECTED is "CLIENT DAY MINUTES[ RATE]|" for each visit, or part of the error. */
+enum { TEXT, EXPECTED, UNIT, COLUMN, SAMPLE_PARTS };
+
+static void check(const char *const s[SAMPLE_PARTS], bool refused)
+{
+    struct findings f = {0};
+    struct visits visits;
+    struct buf got;
+    const char *columns[] = {s[COLUMN], NULL};
+    struct visits_options options = {
+        .columns = columns, .unit = time_stated_in(bytes_text(s[UNIT] == NULL ? "" : s[UNIT]))};
+    assert_int_equal(civil_zone_parse(bytes_text("Europe/Amsterdam"), &options.zone), NUM_OK);
+    char *path = try_file("hours.csv", s[TEXT]);
+    const bool is_read = visits_read(path, &options, &f, &visits);
+    buf_init(&got, 4096);
+    for (size_t i = 0; i < visits.count && is_read; i++) {
+        const struct visit *v = &visits.items[i];
+        char day[CIVIL_DATE_TEXT_MAX];
+        civil_day_print(v->day, day);
+        buf_printf(&got, "%s %s %lld", v->client, day, (long long)v->minutes);
+        if (v->rate != FIGURE_UNKNOWN) {
+            buf_printf(&got, " %lld", (long long)v->rate);
+        }
+        buf_put_text(&got, "|");
+    }
+    buf_put_text(&got, is_read ? "" : f.faults[0].message.text);
+    buf_put_u8(&got, 0);
+    const char *text = (const char *)got.data;
+    if (is_read == refused ||
+        (refused ? strstr(text, s[EXPECTED]) == NULL : strcmp(text, s[EXPECTED]) != 0)) {
+        fail_msg("%s gives: %s", s[TEXT], text);
+    }
+    buf_done(&got);
+    visits_done(&visits);
+    try_remove(path);
+    findings_done(&f);
+}
+
+static void headings_are_found(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Cliënt;Cliëntnummer;Dag;Datum;Uren;Uurtarief\nNoor;7;ma;15-02-2027;3;€ 50,00\n",
+         "7 2027-02-15 180 5000|"},
+        {"Klient;Datum;Dauer (Min.);Stundensatz (€)\n7;03/02/2027;45;24,5\n",
+         "7 2027-02-03 45 2450|"},
+        {"Bénéficiaire,Date,Heures,Taux horaire\n7,03/02/2027,2h30,20\n", "7 2027-02-03 150 2000|"},
+        {"Hours of February\n\nClient,Date,Hours worked,Rate per hour (EUR)\n7,2027-02-15,2:05,20\n"
+         "Total,,2:05,\n",
+         "7 2027-02-15 125 2000|"},
+        {"Client;Date;Duur\n;;minuten\n7;2027-02-15;30\n", "7 2027-02-15 30|"},
+        {"Client;Date;Duur\n7;2027-02-15;1u30\n7;2027-02-16;45 min\n",
+         "7 2027-02-15 90|7 2027-02-16 45|"},
+        {"Client;Date;Hours\n7;2027-02-15;\n7;2027-02-16;0\n7;2027-02-17;1\n", "7 2027-02-17 60|"},
+        {"Client;Date;Tijd;Uren\n7;2027-02-15;09:00;1\n", "7 2027-02-15 60|"},
+        {"Client;Date;Duur\n7;2027-02-15;3\n", "7 2027-02-15 180|", "hours"},
+        {"Client;Date;Uren\n7;2027-02-15;1,30\n", "7 2027-02-15 90|", "h.mm"},
+        {"Client;Date;Uren\n7;2027-02-15;1,30\n", "7 2027-02-15 78|", "decimal-hours"},
+        {"Client;Date;Uren;Reisuren\n7;2027-02-15;1;2\n", "7 2027-02-15 60|", NULL,
+         "duration=Uren"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], false);
+    }
+}
+
+static void times_give_the_elapsed_minutes(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Client;Datum;Van;Tot\n7;2027-02-15;9.30;11u00\n", "7 2027-02-15 90|"},
+        {"Client;Date;Start;End\n7;2027-02-15;0.30;1:00 AM\n", "7 2027-02-15 30|"},
+        {"Client;Date;Start;End\n7;2027-02-28;22:00;06:00\n", "7 2027-02-28 480|"},
+        {"Client;Date;Start;End\n7;2027-02-15;22:00;24:00\n", "7 2027-02-15 120|"},
+        {"Client;Date;Start;End\n7;2027-03-27;22:00;06:00\n", "7 2027-03-27 420|"},
+        {"Client;Date;Start;End\n7;2026-10-24;22:00;06:00\n", "7 2026-10-24 540|"},
+        {"Client;Start;End\n7;15.02.2027 08:00;16.02.2027 08:00\n", "7 2027-02-15 1440|"},
+        {"Client;Start;End\n7;2026-10-24T23:30:00Z;2026-10-25T02:30:00+01:00\n",
+         "7 2026-10-25 120|"},
+        {"Client;Date;Start;End;Pauze;Uren\n7;2027-02-15;9:00;12:00;30;2:30\n",
+         "7 2027-02-15 150|"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], false);
+    }
+}
+
+static void doubts_are_errors(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Client;Date;Duur\n7;2027-02-15;3\n", "--unit"},
+        {"Client;Date;Time\n7;2027-02-15;9:30\n", "--unit"},
+        {"Client;Date;Heure\n7;2027-02-15;9:30\n", "--unit"},
+        {"Client;Date;Uren\n7;2027-02-15;3\n", "different ways", "minutes"},
+        {"Client;Date;Uren\n7;2027-02-15;1,30\n", "decimal hours"},
+        {"Client;Date;Uren\n7;2027-02-15;90\n", "at most 24 hours"},
+        {"Client;Date;Uren\n7;2027-02-15;-1\n", "expected a duration"},
+        {"Client;Date;Minutes\n7;2027-02-15;1,5\n", "expected a duration"},
+        {"Client;Date;Hours;Minutes\n7;2027-02-15;2;30\n", "another column"},
+        {"Client,Date,Hours\n7,2027-02-15,1,5\n", "more cells"},
+        {"Client;Date;Hours\n7;2027-02-15;1\n7;;1\n", "expected a date"},
+        {"Client;Date;Hours\n7;03/02/2027;1\n", "--dates"},
+        {"Client;Date;Hours;Rate\n7;2027-02-15;1;20,125\n8;2027-02-15;1;20,5\n", "euros and cents"},
+        {"Client;Date;Hours;Amount\n7;2027-02-15;;12\n", "no hours"},
+        {"Client;Date;Hours\n", "no visits"},
+        {"Client;Date;Minutes;Rate\n7;2027-02-15;120;20\n7;2027-02-16;1", "cut off"},
+        {"Client;Date;Remark\n7;2027-02-15;x\n", "the header needs"},
+        {"Client;Date;Hours\n7;2027-02-15;1\n", "--column takes", NULL, "hours=Hours"},
+        {"Client;Date;Start;End\n7;2027-02-15;9:00;\n", "a start and an end"},
+        {"Client;Date;Start;End\n7;2027-02-15;0.375;0.5\n", "a start and an end"},
+        {"Client;Date;Start;End\n7;2027-02-15;9:00;9:00\n", "at most 24 hours"},
+        {"Client;Date;Start;End\n7;2026-10-25;2:30;9:00\n", "skip or repeat"},
+        {"Client;Date;Start;End;Break\n7;2027-02-15;9:00;12:00;30\n", "breaks"},
+        {"Client;Date;Start;End;Hours\n7;2027-02-15;9:00;10:00;2\n", "more than the time"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], true);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(headings_are_found),
+        cmocka_unit_test(times_give_the_elapsed_minutes),
+        cmocka_unit_test(doubts_are_errors),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
