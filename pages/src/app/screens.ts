@@ -3,7 +3,7 @@ import { Accounts } from "../accounts";
 import { Vote } from "../ballot";
 import { Cards } from "../card";
 import { Identify } from "../card/identify";
-import { Care } from "../care";
+import { CareWithJobs } from "../care-jobs";
 import { Cases } from "../cases";
 import { Check } from "../check";
 import { CommunityPage } from "../community";
@@ -23,7 +23,7 @@ import { Setup } from "../setup";
 export const SCREENS = {
   accounts: Accounts,
   card: Cards,
-  care: Care,
+  care: CareWithJobs,
   cases: Cases,
   check: Check,
   circulation: ReportPage,

@@ -1,12 +1,10 @@
 /** Who funds care. Office and city review jointly; a funder with a row in the register works alone. */
 import type { SchemaReply } from "concordat/proto/contracts";
+import { APPROVALS } from "../documents/entitlements";
 import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { type Scheme, scheme } from "./contracts";
 import { type Award, rows, rowsIfDeclared, type Standing } from "./rows";
-
-/** The type of document to which a funder must be entitled. */
-const APPROVALS = "approval of agreements";
 
 export async function funderRow({ office }: Scheme, who: string) {
   return (await rowsIfDeclared<{ followed_by?: string }>(office, "funder", [who]))[0];

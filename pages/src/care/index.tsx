@@ -25,7 +25,9 @@ import { rankedSchemes } from "./standing";
 
 const TABS = { decide: Waiting, own: Overview, mandates: Mandates };
 
-const SCREENS = new Map<string | undefined, ComponentType<Screen>>([
+export type ScreensByName = Map<string | undefined, ComponentType<Screen>>;
+
+const SCREENS: ScreensByName = new Map([
   ["hours", Hours],
   ["approve", Approval],
   ["return", SendBack],
@@ -61,8 +63,8 @@ function WorkList() {
   return null;
 }
 
-function Screens({ standing, path: [name, ...path] }: Screen) {
-  const Shown = SCREENS.get(name);
+function Screens({ standing, path: [name, ...path], more }: Screen & { more: ScreensByName }) {
+  const Shown = SCREENS.get(name) ?? more.get(name);
   if (Shown) return <Shown standing={standing} path={path} />;
   if (standing.isInstitution || (name === "decide" && !standing.needsGrant)) return <WorkList />;
   const names = (["decide", "own", "mandates"] as const).slice(standing.needsGrant ? 0 : 1);
@@ -83,7 +85,7 @@ function Screens({ standing, path: [name, ...path] }: Screen) {
 }
 
 /** Links from other areas name their contract: #/care/in/CONTRACT/SCREEN. */
-export function Care({ path: whole }: { path: string[] }) {
+export function Care({ path: whole, more }: { path: string[]; more: ScreensByName }) {
   const path = whole[0] === "in" ? whole.slice(2) : whole;
   const load = useLoad(rankedSchemes, []);
   useLayoutEffect(rememberScheme, [whole[1]]);
@@ -100,7 +102,12 @@ export function Care({ path: whole }: { path: string[] }) {
             {all.length > 1 && (
               <Choice label={t("check.contract")} options={names} value={care} onValue={choose} />
             )}
-            <Screens key={[care, ...path].join("/")} standing={shown.standing} path={path} />
+            <Screens
+              key={[care, ...path].join("/")}
+              standing={shown.standing}
+              path={path}
+              more={more}
+            />
           </>
         );
       }}

@@ -4,8 +4,10 @@ import { Action, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
+import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
+import { titleOf } from "../values/labels";
 import { Terms } from "./agreements";
 import { Claims } from "./claims";
 import { scheme } from "./contracts";
@@ -55,6 +57,9 @@ export function Work(props: Props) {
         {agreements.filter(isOwn).map((terms) => (
           <Client key={terms.id} {...props} terms={terms} />
         ))}
+        {props.standing.takesHours && site().desk.includes("import-hours") && (
+          <Go to={["upload"]} text={titleOf({ contract: scheme().care, event: "upload_hours" })} />
+        )}
       </Card>
       {[...claims, ...sheets].some(isOwn) && (
         <Card title={t("care.work")}>

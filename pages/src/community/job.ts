@@ -63,7 +63,7 @@ export async function runJob<Report, Args>(
   job: {
     name: string;
     actions: string[];
-    of: Community;
+    of: Pick<Community, "name">;
     /** Contracts that it may also change. A function finds them in what the page shows. */
     others?: string[] | ((report: Report) => string[]);
     as: Actor;

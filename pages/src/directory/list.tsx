@@ -1,6 +1,6 @@
 /** The visitor's own people list for a contract, stored at this page's gateway. */
-import { useState } from "preact/hooks";
-import { Action, Files, save } from "../shell/controls";
+import { useMemo, useState } from "preact/hooks";
+import { Action, Choice, Files, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { Loaded, useLoad } from "../shell/load";
 import { atThisGateway, listsOf } from "../shell/names";
@@ -29,6 +29,8 @@ export async function storedList(contract: string): Promise<File | undefined> {
 export function StoredList({ contract }: { contract: string }) {
   const exists = useLoad(() => hasStoredList(contract), [contract]);
   const [chosen, setChosen] = useState<File>();
+  const [merges, setMerges] = useState(false);
+  const key = useMemo(() => ({}), [chosen, merges]);
   async function download(): Promise<void> {
     const file = await storedList(contract);
     if (file) save(file.name, new Uint8Array(await file.arrayBuffer()));
@@ -38,13 +40,24 @@ export function StoredList({ contract }: { contract: string }) {
       {(isStored) => (
         <>
           <p>{t(isStored ? "directory.exists" : "directory.none")}</p>
+          {isStored && (
+            <Choice
+              label={t("directory.mode")}
+              options={[
+                ["false", t("directory.mode.replace")],
+                ["true", t("directory.mode.merge")],
+              ]}
+              value={`${merges}`}
+              onValue={(text) => setMerges(text === "true")}
+            />
+          )}
           <Files
             label={t("directory.file")}
             hint={t("directory.file.hint")}
             onFiles={([file]) => setChosen(file)}
           />
           {chosen && (
-            <Storing key={chosen} contract={contract} file={chosen} onStored={exists.again} />
+            <Storing key={key} {...{ contract, merges }} file={chosen} onStored={exists.again} />
           )}
           <div class="buttons">
             {isStored && <Action label={t("directory.download")} run={download} />}

@@ -31,9 +31,14 @@ interface Report {
   shared: { iban: string; parties: string[] }[];
 }
 
-export interface Preview {
+interface Upload {
   contract: string;
   file: File;
+  /** The people whom the file lacks stay. */
+  merges: boolean;
+}
+
+export interface Preview extends Upload {
   report: Report;
   notices: string[];
   isSigned: boolean;
@@ -49,9 +54,9 @@ export async function translatedMessages({ findings }: Work): Promise<string[]> 
 }
 
 /** Removals need no further consent, because the preview shows them. */
-async function runStore(contract: string, file: File, more: Record<string, string>) {
+async function runStore({ contract, file, merges }: Upload, more: Record<string, string>) {
   const register = `${await hasRegistry()}`;
-  const options = { contract, register, "remove-missing": "true", ...more };
+  const options = { contract, register, [merges ? "merge" : "remove-missing"]: "true", ...more };
   const order = { options, files: [{ role: "list", file }] };
   const work = await desk("directory-store", order, atThisGateway());
   const notices = await translatedMessages(work);
@@ -63,10 +68,11 @@ async function runStore(contract: string, file: File, more: Record<string, strin
 }
 
 /** Throws UserError if the file has errors. */
-export async function previewList(contract: string, file: File): Promise<Preview> {
-  const { report, notices } = await runStore(contract, file, { check: "true" });
+export async function previewList(upload: Upload): Promise<Preview> {
+  const { contract } = upload;
+  const { report, notices } = await runStore(upload, { check: "true" });
   const [registration] = await registryRows<Registration>("register", [visit().party, contract]);
-  return { contract, file, report, notices, isSigned: await hasRegistry(), registration };
+  return { ...upload, report, notices, isSigned: await hasRegistry(), registration };
 }
 
 export const changeCount = ({ added, changed, removed }: Report) => added + changed + removed;
@@ -94,10 +100,9 @@ export async function storeList(
   checker = "",
   onProgress?: (fraction: number) => void,
 ): Promise<void> {
-  const { contract, file } = preview;
   await confirmPresence(); // bank files take their account numbers from the list
-  const { requests } = await runStore(contract, file, checker ? { checker } : {});
+  const { requests } = await runStore(preview, checker ? { checker } : {});
   await checkRequests(preview, checker, requests);
   await submitAll(requests, onProgress);
-  await reloadNames(contract);
+  await reloadNames(preview.contract);
 }

@@ -86,6 +86,7 @@ function Review({ preview, onStored }: { preview: Preview; onStored(): void }) {
 export function Storing(props: {
   contract: string;
   file: File;
+  merges?: boolean;
   /** It follows another signature, after which she may believe that she is done. */
   isSecondStep?: boolean;
   onStored(): void;
@@ -96,7 +97,8 @@ export function Storing(props: {
     props.onStored();
   }
   const load = useLoad(async () => {
-    const preview = await previewList(props.contract, props.file);
+    const { contract, file, merges = false } = props;
+    const preview = await previewList({ contract, file, merges });
     if (!preview.isSigned && preview.report.changes.length === 0) {
       await storeList(preview);
       onStored();

@@ -2,6 +2,9 @@
 import { contractsWith, type Deployed, rows } from "../proofs/contracts";
 import { visit } from "../shell/visit";
 
+/** The type to which a funder of care is entitled. It certifies nothing. */
+export const APPROVALS = "approval of agreements";
+
 export interface Entitlement extends Deployed {
   type: string;
   who: string;
@@ -14,7 +17,9 @@ export async function loadEntitlements(): Promise<Entitlement[]> {
   const found = [];
   for (const deployed of await contractsWith("check_document")) {
     const all = await rows<Entitlement>(deployed.contract, "issuer");
-    const own = all.filter(({ who, type }) => who === visit().party && type !== "agreement");
+    const own = all.filter(
+      ({ who, type }) => who === visit().party && !["agreement", APPROVALS].includes(type),
+    );
     found.push(...own.map((one) => ({ ...one, ...deployed })));
   }
   return found;

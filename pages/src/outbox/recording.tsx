@@ -41,6 +41,8 @@ export function Recording(props: {
   label: string;
   /** The later requests rely on such a one, and are not sent if it is rejected. */
   isNeeded?(request: Unsigned): boolean;
+  /** Before the first request is signed; it may throw. */
+  check?(): Promise<void>;
   onDone?(): void;
 }) {
   const { as, requests } = props;
@@ -62,6 +64,7 @@ export function Recording(props: {
   }, [answered === undefined || ended]);
   async function record(): Promise<void> {
     await confirmPresence();
+    if (answered === undefined) await props.check?.();
     setAnswered(run.answers.length);
     for (const request of requests.slice(run.answers.length)) {
       const began = Date.now();

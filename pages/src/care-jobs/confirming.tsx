@@ -1,0 +1,135 @@
+/** A second officer confirms, or rejects, a whole list of what waits for her. */
+import { useState } from "preact/hooks";
+import { scheme } from "../care/contracts";
+import { Go, type Screen } from "../care/parts";
+import { Recording } from "../outbox/recording";
+import { Choice } from "../shell/controls";
+import { Card, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { language, t, UserError } from "../shell/words";
+import { titleOf } from "../values/labels";
+import { Amounts, type Args, checkEvents, type Entry, Remarks } from "./entries";
+import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
+
+type Report = Record<"entries" | "blocked" | "unproposed", Entry[]> & {
+  checksum: string;
+  recalculation_due: boolean;
+};
+
+const KINDS = {
+  all: [],
+  paper: ["paper"],
+  review: ["review"],
+  corrections: ["recalculation", "correction", "move"],
+};
+
+const EVENTS = {
+  confirm: ["confirm", "confirm_correction", "confirm_split"],
+  drop: ["withdraw", "drop_correction"],
+};
+
+interface Wanted {
+  kinds: keyof typeof KINDS;
+  action: keyof typeof EVENTS;
+}
+
+async function listOf({ kinds, action }: Wanted) {
+  const options = { kind: KINDS[kinds].join("\n"), drop: `${action === "drop"}`, lang: language() };
+  const job = await runCareJob<Report, Args>("care-confirm", EVENTS[action], { options });
+  checkEvents(job.events, job.report?.entries ?? []);
+  return job;
+}
+
+function Lists(props: Wanted & { job: Awaited<ReturnType<typeof listOf>>; report: Report }) {
+  const { job, report, action } = props;
+  const [isDone, setDone] = useState(false);
+  const title = t(`care.list.${action}.title`);
+  // The page may have been open for hours, and only the job sees that a proposal's facts changed.
+  async function checkUnchanged(): Promise<void> {
+    const now = await listOf(props);
+    if (now.report?.checksum !== report.checksum) throw new UserError(t("care.list.changed"));
+  }
+  return (
+    <>
+      <Card title={title}>
+        {report.entries.length === 0 ? (
+          <p role="status">{t("care.list.none")}</p>
+        ) : (
+          <>
+            <Amounts name="entries" title={title} entries={report.entries} />
+            {action === "drop" && <Notice tone="warn">{t("care.list.drop.effect")}</Notice>}
+            <Recording
+              as={visit()}
+              requests={job.requests}
+              label={t(`care.list.${action}`)}
+              check={checkUnchanged}
+              onDone={() => setDone(true)}
+            />
+          </>
+        )}
+        {isDone && report.recalculation_due && (
+          <>
+            <p>{t("care.list.again")}</p>
+            <Go
+              to={["recalculate"]}
+              text={titleOf({ contract: scheme().care, event: "check_paid" })}
+            />
+          </>
+        )}
+      </Card>
+      <Remarks
+        name="blocked"
+        title={t("care.list.blocked")}
+        entries={[...report.blocked, ...report.unproposed]}
+      />
+      <SaveFiles files={job.files} />
+    </>
+  );
+}
+
+function Chosen() {
+  const [wanted, setWanted] = useState<Wanted>({ kinds: "all", action: "confirm" });
+  const load = useLoad(() => listOf(wanted), [wanted]);
+  return (
+    <>
+      <Card>
+        <Choice
+          label={t("care.list.kinds")}
+          options={(["all", "paper", "review", "corrections"] as const).map((one) => [
+            one,
+            t(`care.list.kinds.${one}`),
+          ])}
+          value={wanted.kinds}
+          onValue={(kinds) => setWanted({ ...wanted, kinds: kinds as Wanted["kinds"] })}
+        />
+        <Choice
+          label={t("care.list.action")}
+          options={(["confirm", "drop"] as const).map((one) => [one, t(`care.list.${one}`)])}
+          value={wanted.action}
+          onValue={(action) => setWanted({ ...wanted, action: action as Wanted["action"] })}
+        />
+        <button type="button" onClick={() => setWanted({ ...wanted })}>
+          {t("care.list.reload")}
+        </button>
+      </Card>
+      <Loaded load={load} waiting={t("shell.working")}>
+        {(job) => (
+          <>
+            <Findings job={job} />
+            {job.report && <Lists {...wanted} job={job} report={job.report} />}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+export function ConfirmList({ standing }: Screen) {
+  const title = titleOf({ contract: scheme().care, event: "confirm_list" });
+  return (
+    <JobPage {...{ standing, title }} lead={t("care.list.lead")} needs="officer">
+      <Chosen />
+    </JobPage>
+  );
+}

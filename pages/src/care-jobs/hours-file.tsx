@@ -1,0 +1,185 @@
+/** A file of visits: a caregiver hands it over, and an officer enters it as paper claims. */
+import { useState } from "preact/hooks";
+import { scheme } from "../care/contracts";
+import { hours, period, spelled } from "../care/durations";
+import { useNameOf } from "../care/names";
+import { Code, type Screen } from "../care/parts";
+import type { Status } from "../care/rows";
+import { filesOf } from "../community/job";
+import { money } from "../community/parts";
+import { Recording } from "../outbox/recording";
+import { type Event, insist } from "../outbox/requests";
+import { Field, Files } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Facts, Notice } from "../shell/layout";
+import { LoadedList } from "../shell/list";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { labelOf, titleOf } from "../values/labels";
+import { Findings, JobPage, runCareJob } from "./job";
+import { type Answers, Questions } from "./questions";
+
+const EVENTS = ["hand_over", "submit", "withdraw"];
+
+interface Period {
+  holder: string;
+  agreement: string;
+  since: string;
+  before: string;
+  minutes: number;
+  claimed: string;
+  action: "unchanged" | "differs" | "refused" | "hand_over" | "file" | "replace" | "correct";
+  status: Status | null;
+  reasons: string | null;
+  paid: string | null;
+  waiting: string | null;
+}
+
+interface Report {
+  periods: Period[];
+  sent: number;
+  unchanged: number;
+  minutes: number;
+  claimed: string;
+  waiting: string;
+  waits_for: { second_officer: number; review: number };
+}
+
+type Args = { agreement_id?: string; since?: string; lines?: { minutes: number }[] };
+
+/** What she signs must have the hours that the preview shows. */
+function checkEvents(events: Event<Args>[], periods: Period[]): void {
+  for (const { action, args } of events.filter(({ args }) => args.lines)) {
+    const minutes = args.lines?.reduce((all, line) => all + Number(line.minutes), 0);
+    const isShown = (it: Period) =>
+      it.agreement === args.agreement_id && it.since === args.since && it.minutes === minutes;
+    insist(periods.some(isShown), `${action} ${args.agreement_id} ${args.since}`);
+  }
+}
+
+const codesOf = ({ reasons }: Period) =>
+  (reasons?.match(/R\d\d/g) ?? []).filter((it) => it !== "R21");
+
+function resultOf(it: Period): string {
+  if (it.action === "differs" || it.action === "refused" || it.action === "hand_over") {
+    return t(`care.upload.${it.action}`);
+  }
+  const status = it.status ? t(`care.status.${it.status}`) : "";
+  return codesOf(it).length > 0 ? `${status} (${codesOf(it).join(", ")})` : status;
+}
+
+function Preview({ report, isOfficer }: { report: Report; isOfficer: boolean }) {
+  const nameOf = useNameOf();
+  const periods = report.periods.filter(({ action }) => action !== "unchanged");
+  const counts = { count: format.number(report.sent), unchanged: format.number(report.unchanged) };
+  const totals: [string, string][] = [
+    [t("care.field.hours"), spelled(BigInt(report.minutes))],
+    [t("care.claimed"), money(report.claimed)],
+  ];
+  if (isOfficer) totals.push([t("care.waiting"), money(report.waiting)]);
+  return (
+    <>
+      <Notice tone="info" live="status">
+        {t("care.upload.found", counts)}
+      </Notice>
+      <LoadedList
+        name="periods"
+        title={t("cases.preview")}
+        rows={periods}
+        columns={[
+          { head: t("arg.holder"), text: ({ holder }) => nameOf(holder) },
+          {
+            head: t("care.period"),
+            text: ({ since, before }) => period(since, before),
+            rank: ({ since }) => Date.parse(since),
+          },
+          { head: t("care.stands"), text: resultOf },
+          {
+            head: t("care.field.hours"),
+            text: ({ minutes }) => hours(BigInt(minutes)),
+            rank: ({ minutes }) => minutes,
+            figures: true,
+          },
+          { head: t("care.claimed"), text: ({ claimed }) => money(claimed), figures: true },
+        ]}
+      />
+      {[...new Set(periods.flatMap(codesOf))].sort().map((code) => (
+        <Code key={code} code={code} />
+      ))}
+      {report.sent > 0 && (
+        <div class="amounts">
+          <Facts items={totals} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function Import(props: { file: File; received: string; isOfficer: boolean }) {
+  const { file, received, isOfficer } = props;
+  const [answers, setAnswers] = useState<Answers>({});
+  const load = useLoad(async () => {
+    const order = { files: filesOf("list", [file]), options: { ...answers, received } };
+    const job = await runCareJob<Report, Args>("import-hours", EVENTS, order);
+    checkEvents(job.events, job.report?.periods ?? []);
+    return job;
+  }, [answers, received]);
+  return (
+    <>
+      <Questions findings={load.value?.findings} value={answers} onValue={setAnswers} />
+      <Loaded load={load} waiting={t("community.reading")}>
+        {(job) => (
+          <>
+            <Findings job={job} />
+            {job.report && <Preview report={job.report} isOfficer={isOfficer} />}
+            {job.requests.length > 0 && (
+              <>
+                {isOfficer && <p>{t("care.upload.second")}</p>}
+                <Recording
+                  as={visit()}
+                  requests={job.requests}
+                  label={t(isOfficer ? "care.upload.sign" : "care.sign.hand_over")}
+                />
+              </>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+export function HoursFile({ standing }: Screen) {
+  const isOfficer = standing.officerOf !== undefined;
+  const [file, setFile] = useState<File>();
+  const [received, setReceived] = useState(isOfficer ? standing.today : "");
+  const { care } = scheme();
+  return (
+    <JobPage
+      standing={standing}
+      title={titleOf({ contract: care, event: "upload_hours" })}
+      lead={t(isOfficer ? "care.entry.lead.file" : "care.upload.lead")}
+      needs={isOfficer ? "officer" : undefined}
+    >
+      <Card>
+        {isOfficer && (
+          <Field
+            type="date"
+            required
+            max={standing.today}
+            label={labelOf({ contract: care, event: "submit" }, "received")}
+            value={received}
+            onValue={setReceived}
+          />
+        )}
+        <Files
+          label={t("care.upload.file")}
+          hint={t("care.upload.file.hint")}
+          onFiles={([one]) => setFile(one)}
+        />
+        {file && <Import key={file} {...{ file, received, isOfficer }} />}
+      </Card>
+    </JobPage>
+  );
+}

@@ -1,0 +1,17 @@
+/** The screens of care that run a job. They use the community's job screens, which care may not. */
+import { Care, type ScreensByName } from "../care";
+import { ConfirmList } from "./confirming";
+import { HoursFile } from "./hours-file";
+import { Owed } from "./owed";
+import { Recalculation } from "./recalculating";
+
+const SCREENS: ScreensByName = new Map([
+  ["recalculate", Recalculation],
+  ["list", ConfirmList],
+  ["upload", HoursFile],
+  ["owed", Owed],
+]);
+
+export function CareWithJobs({ path }: { path: string[] }) {
+  return <Care path={path} more={SCREENS} />;
+}

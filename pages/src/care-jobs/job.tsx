@@ -1,0 +1,66 @@
+/** Runs a job for the scheme that is shown. */
+import type { ComponentChildren } from "preact";
+import { scheme } from "../care/contracts";
+import type { Screen } from "../care/parts";
+import { type Job, runJob } from "../community/job";
+import { Said } from "../community/parts";
+import { href } from "../shell/address";
+import { BackLink } from "../shell/back";
+import { save } from "../shell/controls";
+import type { Order, Work } from "../shell/desk";
+import { Notice, Page } from "../shell/layout";
+import { loadMessages } from "../shell/messages";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+
+/** `actions`: the events that its requests may have, in the scheme's contracts. */
+export async function runCareJob<Report, Args>(name: string, actions: string[], order: Order) {
+  const { care, documents, mandates, recovery } = scheme();
+  const others = [documents, mandates, recovery];
+  await loadMessages();
+  return runJob<Report, Args>({ name, actions, of: { name: care }, others, as: visit() }, order);
+}
+
+export function JobPage(props: {
+  standing: Screen["standing"];
+  title: string;
+  lead: string;
+  needs?: "paper" | "officer";
+  children: ComponentChildren;
+}) {
+  const { standing, needs } = props;
+  const isOutdated = needs !== undefined && !standing.takesPaper;
+  const isClosed = needs === "officer" && !standing.officerOf;
+  return (
+    <Page title={props.title} lead={props.lead}>
+      {isOutdated || isClosed ? (
+        <Notice tone="info">{t(isOutdated ? "care.upgrade" : "care.officers_only")}</Notice>
+      ) : (
+        props.children
+      )}
+      <div class="buttons">
+        <BackLink href={standing.officerOf ? href("care", "decide") : href("care")} />
+      </div>
+    </Page>
+  );
+}
+
+/** Faults if there is no report, and otherwise warnings. */
+export function Findings({ job: { report, findings } }: { job: Job<unknown, unknown> }) {
+  if (report === undefined)
+    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+  if (findings.length === 0) return null;
+  return <Said tone="warn" title={t("care.job.notes")} lines={findings} />;
+}
+
+export function SaveFiles({ files }: Pick<Work, "files">) {
+  return (
+    <div class="buttons">
+      {files.map(({ name, content }) => (
+        <button key={name} type="button" onClick={() => save(name, content)}>
+          {t("community.save.file", { name })}
+        </button>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,150 @@
+/** An officer lists the decided claims that changed facts affect, and proposes the list. */
+import { useState } from "preact/hooks";
+import { scheme } from "../care/contracts";
+import { Grounds } from "../care/corrected";
+import { spelled } from "../care/durations";
+import { Go, type Screen } from "../care/parts";
+import { Recording } from "../outbox/recording";
+import { insist } from "../outbox/requests";
+import { Field, Form } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { language, t, UserError } from "../shell/words";
+import { hintOf, labelOf, titleOf } from "../values/labels";
+import { Amounts, type Args, checkEvents, type Entry, Remarks } from "./entries";
+import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
+
+const REASON_BYTES_MAX = 200;
+
+type Report = Record<"changes" | "waiting" | "dropped" | "more_minutes" | "not_judged", Entry[]> & {
+  judged: number;
+};
+
+/** Without a reason, it only lists. */
+async function recalculate(reason: string) {
+  const job = await runCareJob<Report, Args>(
+    "care-recalculate",
+    ["recalculate", "drop_correction"],
+    {
+      options: { reason, lang: language() },
+    },
+  );
+  const { changes = [], dropped = [] } = job.report ?? {};
+  checkEvents(job.events, [...changes, ...dropped]);
+  insist(
+    job.events.every(({ args }) => (args.grounds ?? reason) === reason),
+    "another reason",
+  );
+  return job;
+}
+
+function ReasonForm({ onReason }: { onReason(reason: string): void }) {
+  const [text, setText] = useState("");
+  const where = { contract: scheme().care, event: "correct_claim" };
+  async function run(): Promise<void> {
+    const reason = text.trim();
+    if (reason === "") throw new UserError(t("care.recalculate.reason"));
+    if (new TextEncoder().encode(reason).length > REASON_BYTES_MAX) {
+      throw new UserError(t("forms.text.long", { count: REASON_BYTES_MAX }));
+    }
+    onReason(reason);
+  }
+  return (
+    <Form label={t("forms.check")} run={run}>
+      <Field
+        label={labelOf(where, "grounds")}
+        hint={hintOf(where, "grounds")}
+        autocomplete="off"
+        value={text}
+        onValue={setText}
+      />
+    </Form>
+  );
+}
+
+function Lists(props: {
+  job: Awaited<ReturnType<typeof recalculate>>;
+  report: Report;
+  reason: string;
+  onReason(reason: string): void;
+}) {
+  const { job, reason, onReason } = props;
+  const { changes, waiting, dropped, more_minutes, not_judged, judged } = props.report;
+  const [isProposed, setProposed] = useState(false);
+  const counts = { all: format.number(judged), count: format.number(changes.length) };
+  const title = t("care.recalculate.changes");
+  return (
+    <>
+      <Notice tone="info" live="status" focus={reason !== ""}>
+        {t(changes.length > 0 ? "care.recalculate.found" : "care.recalculate.none", counts)}
+      </Notice>
+      {changes.length + dropped.length > 0 && (
+        <Card title={title}>
+          {changes.length > 0 && <Amounts name="changes" title={title} entries={changes} />}
+          {dropped.length > 0 && <p>{t("care.recalculate.dropped", { count: dropped.length })}</p>}
+          {reason === "" ? (
+            <ReasonForm onReason={onReason} />
+          ) : (
+            <>
+              <Grounds label={t("care.grounds.officer")} text={reason} />
+              <Recording
+                as={visit()}
+                requests={job.requests}
+                label={t("care.recalculate.sign")}
+                onDone={() => setProposed(true)}
+              />
+              {isProposed ? (
+                <p>{t("care.recalculate.next")}</p>
+              ) : (
+                <button type="button" onClick={() => onReason("")}>
+                  {t("forms.change")}
+                </button>
+              )}
+            </>
+          )}
+        </Card>
+      )}
+      {waiting.length > 0 && (
+        <Card title={t("care.recalculate.waiting")}>
+          <Amounts name="waiting" title={t("care.recalculate.waiting")} entries={waiting} />
+          <Go to={["list"]} text={titleOf({ contract: scheme().care, event: "confirm_list" })} />
+        </Card>
+      )}
+      <Remarks name="skipped" title={t("care.recalculate.not_judged")} entries={not_judged} />
+      <Remarks
+        name="more"
+        title={t("care.recalculate.more")}
+        entries={more_minutes}
+        remarkOf={(it) =>
+          t("care.recalculate.more.why", { hours: spelled(BigInt(it.more_minutes)) })
+        }
+      />
+      <SaveFiles files={job.files} />
+    </>
+  );
+}
+
+function Check() {
+  const [reason, setReason] = useState("");
+  return (
+    <Loaded load={useLoad(() => recalculate(reason), [reason])} waiting={t("shell.working")}>
+      {(job) => (
+        <>
+          <Findings job={job} />
+          {job.report && <Lists {...{ job, reason }} report={job.report} onReason={setReason} />}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function Recalculation({ standing }: Screen) {
+  const title = titleOf({ contract: scheme().care, event: "check_paid" });
+  return (
+    <JobPage {...{ standing, title }} lead={t("care.recalculate.lead")} needs="officer">
+      <Check />
+    </JobPage>
+  );
+}
