@@ -1,7 +1,8 @@
 // The desk of a funder that works alone, under strict reads, each role with its own sign-in: paper
-// claims, an objection to one, and a recalculation.
+// claims, an objection to one, a recalculation, files of clients and hours, and what the funder owes.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
@@ -23,7 +24,7 @@ const [YEAR, MONTH] = TODAY.split("-").map(Number);
 const dayOf = (offset, no = 1) => new Date(Date.UTC(YEAR, MONTH - 1 + offset, no)).toISOString().slice(0, 10);
 const LOCALES = { en: "en-GB" };
 const written = (page, iso, style) => new Date(iso).toLocaleDateString(LOCALES[page.lang] ?? page.lang, { timeZone: "UTC", ...style });
-const euros = (page, value) => new Intl.NumberFormat(page.lang, { style: "currency", currency: "EUR" }).format(value);
+const euros = (page, value, more) => new Intl.NumberFormat(page.lang, { style: "currency", currency: "EUR", ...more }).format(value);
 
 let stage;
 let ledger;
@@ -223,6 +224,129 @@ async function agreements(north, son) {
   stage.ok("a registered agreement goes to the client's funder, which approves one and corrects another");
 }
 
+async function confirmList(officer, shot, total) {
+  await workList(officer);
+  await officer.press("care:event.confirm_list");
+  await expect(officer.locator(".amounts strong")).toHaveText(euros(officer, total, { signDisplay: "always" }));
+  await look(officer, shot);
+  await officer.press("confirm");
+  await officer.sees("community.recorded");
+}
+
+async function estate(first, second) {
+  await enter(first, PIET, -1, "12-estate");
+  await first.go(`#/care/list`);
+  await first.sees("care.obstacle.own_entry");
+  await first.sees("care.list.none");
+  await confirmList(second, "12-list", 120);
+  assert.equal(await owed(), "240.00 EUR");
+  stage.ok("an estate's last month is confirmed as a list, but not by who entered it");
+}
+
+async function propose(officer, shot) {
+  await workList(officer);
+  await officer.press("care:event.check_paid");
+  await officer.enter("care:arg.correct_claim.grounds", "Tarif 18 €");
+  if (shot) await look(officer, shot);
+  await officer.press("forms.check");
+  await officer.press("care.recalculate.sign");
+  await officer.sees("care.recalculate.next");
+}
+
+/** Piet's rate has fallen to 18.00, and half of Anna's claim was paid too much. */
+async function recalculation(first, second) {
+  await first.go("#/care/recalculate");
+  await expect(rowWith(first, PEOPLE[PIET], first.t("care:choice.cause.agreement"))).toContainText(euros(first, 108));
+  await expect(rowWith(first, PEOPLE[ANNA], first.t("care:choice.cause.review"))).toContainText(euros(first, 60));
+  await propose(first, "14-recalculate");
+  assert.equal(await owed(), "240.00 EUR");
+
+  await second.go("#/care/list");
+  await second.control("care.list.confirm").waitFor();
+  await submit([OFFICE, CITY, AUDITOR], REGISTERS, "correct_cap", { law: "Wmo", kind: "informal", since: dayOf(-12), rate: "17.00 EUR/h" });
+  await second.press("confirm");
+  await second.sees("care.list.changed");
+  await second.press("care.list.reload");
+  await second.sees("care.obstacle.stale");
+  await look(second, "15-stale");
+  assert.equal(await owed(), "240.00 EUR");
+  stage.ok("a list whose facts change while it is shown is not booked");
+
+  await propose(first);
+  await confirmList(second, "16-confirm-list", -87);
+  assert.equal(await owed(), "153.00 EUR");
+  stage.ok("two officers recalculate nine hours at the corrected maximum of 17.00");
+}
+
+async function caseload(north, payer) {
+  await workList(north);
+  await north.press("care:event.caseload");
+  const [headings] = readFileSync((await north.saved("care.caseload.blank")).path, "utf8").split("\r\n");
+  const cells = {
+    "Client number": 7, "Client name": "Mia Bos", "Budget number": "B7", Law: "Wmo", "Budget amount (EUR)": 3000,
+    "Budget first day": dayOf(-6), "Budget last day": dayOf(6, 0), "Already spent (EUR)": 500, "Paid through": dayOf(-2, 0),
+    "Agreement number": "Z7", "Caregiver number": 8, "Caregiver name": "Lot Dekker", "Caregiver IBAN": "NL93TEST0000005001",
+    "Formal/informal": "informal", "Hourly rate (EUR)": 15, "Kinds of care": "guidance", "Agreement first day": dayOf(-6),
+  };
+  const fileOf = (name, row) =>
+    stage.scratch(name, `${headings}\n${headings.replace("\ufeff", "").split(";").map((one) => row[one] ?? "").join(";")}\n`);
+  await north.upload("care.caseload.file", fileOf("clients.csv", cells));
+  await north.sees(euros(north, 2500));
+  await north.press("confirm");
+  await north.sees("care.caseload.save_first");
+  const save = (name) => north.saved(north.getByRole("button", { name: north.t("community.save.file", { name }) }));
+  const people = await save("people.csv");
+  await save("people-salts.csv");
+  await look(north, "17-caseload");
+  await north.press("confirm");
+  await north.sees("community.recorded", { count: 3, all: 3 });
+  await north.upload("care.caseload.file", fileOf("again.csv", cells));
+  await north.sees("care.caseload.nothing");
+  await north.upload("care.caseload.file", fileOf("raised.csv", { ...cells, "Budget amount (EUR)": 3500 }));
+  await expect(rowWith(north, north.t("care.caseload.name.amount"))).toContainText(euros(north, 3500));
+  await expect(north.control("confirm")).toHaveCount(0); // until she gives a reason
+  await look(north, "18-changes");
+
+  await payer.go("#/directory");
+  await payer.choose("directory.mode", "true");
+  await payer.upload("directory.file", people.path);
+  await payer.sees("directory.preview", { added: 2, removed: 0 });
+  await step(stage, payer, "desk-19-merge");
+  await payer.press("directory.store");
+  await payer.sees("directory.stored");
+  stage.ok("a funder imports a client once, and the payer adds her to its list");
+}
+
+async function hoursFile(first, second) {
+  const visits = [3, 3, 4].map((no) => `7;${dayOf(-1, no)};${no * 10}`);
+  await workList(first);
+  await first.press("care:event.upload_hours");
+  await first.upload("care.upload.file", stage.scratch("visits.csv", `Client number;Date;Duration\n${visits.join("\n")}\n`));
+  await first.choose("care.ask.unit", "minutes");
+  await expect(rowWith(first, "Mia Bos")).toContainText(euros(first, 25));
+  await look(first, "20-hours-file");
+  await first.press("confirm");
+  await first.sees("community.recorded", { count: 1, all: 1 });
+  await confirmList(second, "20-hours-list", 25);
+  stage.ok("three visits of 100 minutes in all become a paper claim of 25.00");
+}
+
+async function report(payer, north) {
+  await submit(PAYER, CARE, "bank_own", { ref: "F1", purpose: "funding", way: "in", amount: "100 EUR", booked: today() });
+  await workList(payer);
+  await payer.press("care:event.assign_advance");
+  await payer.choose("care:arg.paid_by", NORTH);
+  await payer.press("forms.check");
+  await sign(payer);
+  for (const page of [payer, north]) {
+    await workList(page);
+    await page.press("care:event.owed");
+    await expect(page.locator(".figure")).toContainText(euros(page, 153 + 25 - 100));
+    await look(page, "21-owed");
+  }
+  stage.ok("payer and funder see the cost of care less the advance");
+}
+
 async function strangers() {
   const other = await open(CITY_OFFICER, "en");
   await other.sees("care:view.reviews.empty");
@@ -247,12 +371,20 @@ async function way(given) {
   const son = await open(SON, "nl", "#/");
   await paperClaims(first, second, son);
   await objection(son, third, fourth);
-  await enter(first, PIET, -1, "12-estate");
+  await fourth.context().close();
+  await estate(first, second);
+  await second.context().close();
   const north = await open(NORTH, "nl");
   await north.sees(euros(north, 1200));
   await look(north, "13-budgets");
   await agreements(north, son);
+  await son.context().close();
+  await recalculation(first, third);
+  const payer = await open(PAYER, "fr");
+  await caseload(north, payer);
+  await hoursFile(first, third);
+  await report(payer, north);
   await strangers();
 }
 
-await play(way, { lab: ["--zone", ZONE, "--directory", ...[PAYER, NORTH].map((party) => `--manager=${party}`)] });
+await play(way, { lab: ["--zone", ZONE, "--directory", ...[PAYER, NORTH, "north.o1"].map((party) => `--manager=${party}`)] });

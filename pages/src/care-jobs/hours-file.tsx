@@ -18,7 +18,7 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { labelOf, titleOf } from "../values/labels";
 import { Findings, JobPage, runCareJob } from "./job";
-import { type Answers, Questions } from "./questions";
+import { type Answers, HoursQuestions } from "./questions";
 
 const EVENTS = ["hand_over", "submit", "withdraw"];
 
@@ -127,7 +127,7 @@ function Import(props: { file: File; received: string; isOfficer: boolean }) {
   }, [answers, received]);
   return (
     <>
-      <Questions findings={load.value?.findings} value={answers} onValue={setAnswers} />
+      <HoursQuestions findings={load.value?.findings} value={answers} onValue={setAnswers} />
       <Loaded load={load} waiting={t("community.reading")}>
         {(job) => (
           <>

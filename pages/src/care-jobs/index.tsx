@@ -1,5 +1,6 @@
 /** The screens of care that run a job. They use the community's job screens, which care may not. */
 import { Care, type ScreensByName } from "../care";
+import { Caseload } from "./caseload";
 import { ConfirmList } from "./confirming";
 import { HoursFile } from "./hours-file";
 import { Owed } from "./owed";
@@ -9,6 +10,7 @@ const SCREENS: ScreensByName = new Map([
   ["recalculate", Recalculation],
   ["list", ConfirmList],
   ["upload", HoursFile],
+  ["caseload", Caseload],
   ["owed", Owed],
 ]);
 

@@ -6,17 +6,15 @@ import { spelled } from "../care/durations";
 import { Go, type Screen } from "../care/parts";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
-import { Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { language, t, UserError } from "../shell/words";
-import { hintOf, labelOf, titleOf } from "../values/labels";
+import { language, t } from "../shell/words";
+import { titleOf } from "../values/labels";
 import { Amounts, type Args, checkEvents, type Entry, Remarks } from "./entries";
 import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
-
-const REASON_BYTES_MAX = 200;
+import { ReasonForm } from "./questions";
 
 type Report = Record<"changes" | "waiting" | "dropped" | "more_minutes" | "not_judged", Entry[]> & {
   judged: number;
@@ -38,30 +36,6 @@ async function recalculate(reason: string) {
     "another reason",
   );
   return job;
-}
-
-function ReasonForm({ onReason }: { onReason(reason: string): void }) {
-  const [text, setText] = useState("");
-  const where = { contract: scheme().care, event: "correct_claim" };
-  async function run(): Promise<void> {
-    const reason = text.trim();
-    if (reason === "") throw new UserError(t("care.recalculate.reason"));
-    if (new TextEncoder().encode(reason).length > REASON_BYTES_MAX) {
-      throw new UserError(t("forms.text.long", { count: REASON_BYTES_MAX }));
-    }
-    onReason(reason);
-  }
-  return (
-    <Form label={t("forms.check")} run={run}>
-      <Field
-        label={labelOf(where, "grounds")}
-        hint={hintOf(where, "grounds")}
-        autocomplete="off"
-        value={text}
-        onValue={setText}
-      />
-    </Form>
-  );
 }
 
 function Lists(props: {

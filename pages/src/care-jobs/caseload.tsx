@@ -1,0 +1,256 @@
+/** A funder's spreadsheet of clients, budgets, agreements and representatives. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { scheme } from "../care/contracts";
+import { useNameOf } from "../care/names";
+import type { Screen } from "../care/parts";
+import { sum } from "../care/rows";
+import { filesOf } from "../community/job";
+import { money } from "../community/parts";
+import { Ambiguities } from "../community/questions";
+import { Recording } from "../outbox/recording";
+import { type Event, insist } from "../outbox/requests";
+import { Action, Files, save } from "../shell/controls";
+import { desk } from "../shell/desk";
+import * as format from "../shell/format";
+import { Card, Facts, Notice } from "../shell/layout";
+import { LoadedList } from "../shell/list";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { isWord, t, UserError } from "../shell/words";
+import { titleOf } from "../values/labels";
+import { Findings, JobPage, runCareJob } from "./job";
+import { type Answers, Flag, ReasonForm } from "./questions";
+
+const EVENTS = [
+  ...["grant", "amend", "set_opening", "attest", "prolong", "revoke", "note_death"],
+  ...["enter_agreement", "amend_agreement", "close_agreement", "share_agreement"],
+];
+const COUNTED = ["budgets", "agreements", "representatives"] as const;
+
+type Counts = Record<(typeof COUNTED)[number], number>;
+
+interface Change {
+  line: number;
+  what: string;
+  id: string;
+  fields: { field: string; old: string | null; new: string | null }[];
+  held_back?: string;
+}
+
+interface Move {
+  funder: string;
+  client: string;
+  last_day: string;
+  agreements: { id: string; caregiver: string }[];
+}
+
+interface Report extends Counts, Record<"granted" | "spent" | "left", string> {
+  clients: number;
+  new: Counts;
+  changes: Change[];
+  moves: Move[];
+  held_back: number;
+  needs_reason: boolean;
+  recalculate: boolean;
+  events: number;
+}
+
+type Args = { amount?: string };
+
+/** The budgets that she grants must be those that the totals count. */
+function checkEvents(events: Event<Args>[], report: Report): void {
+  const grants = events.filter(({ action }) => action === "grant");
+  const granted = sum(grants.map(({ args }) => new Amount(`${args.amount}`)));
+  insist(events.length === report.events, "another number of events");
+  insist(grants.length === report.new.budgets, "another number of budgets");
+  insist(granted.compare(new Amount(report.granted)) <= 0, "more than the total");
+}
+
+async function importFile(file: File, answers: Answers) {
+  const order = { files: filesOf("list", [file]), options: answers };
+  const job = await runCareJob<Report, Args>("import-caseload", EVENTS, order);
+  if (job.report && job.events.length > 0) checkEvents(job.events, job.report);
+  return job;
+}
+
+/** The command names things in English; a later release may name more. */
+function named(name: string): string {
+  const word = `care.caseload.name.${name.toLowerCase().replace(/\W/g, "_")}`;
+  return isWord(word) ? t(word) : name;
+}
+
+function valueText(value: string | null): string {
+  if (value === null) return "–";
+  if (/^\d{4}-\d\d-\d\d$/.test(value)) return format.day(value, { dateStyle: "medium" });
+  if (/^[\d.]+ EUR(\/h)?$/.test(value)) return money(value);
+  return ["yes", "formal", "informal"].includes(value) ? named(value) : value;
+}
+
+function changeText({ fields, held_back }: Change): string {
+  const parts = fields.map(
+    (it) => `${named(it.field)}: ${valueText(it.old)} → ${valueText(it.new)}`,
+  );
+  return parts.join("; ") + (held_back ? ` (${t("care.caseload.held")})` : "");
+}
+
+function Moves({ moves }: { moves: Move[] }) {
+  const nameOf = useNameOf();
+  return (
+    <>
+      {moves.map(({ funder, client, last_day, agreements }) => {
+        const ids = [client, ...agreements.flatMap(({ id, caregiver }) => [id, caregiver])];
+        const numbers = ids.map((id) => `id:${id}`).join(", ");
+        const values = { funder: nameOf(funder), day: format.day(last_day), numbers };
+        return (
+          <p class="care-grounds" key={client}>
+            {t("care.caseload.move", values)}
+          </p>
+        );
+      })}
+    </>
+  );
+}
+
+function Preview({ report }: { report: Report }) {
+  const counts = COUNTED.map((name): [string, string] => [
+    t(`care.caseload.${name}`),
+    t("care.caseload.new", {
+      all: format.number(report[name]),
+      count: format.number(report.new[name]),
+    }),
+  ]);
+  return (
+    <>
+      <div class="amounts" role="status">
+        <Facts
+          items={[
+            [t("care.caseload.clients"), format.number(report.clients)],
+            ...counts,
+            [t("care.caseload.granted"), money(report.granted)],
+            [t("care.budget.spent"), money(report.spent)],
+            [t("care.budget.left"), money(report.left)],
+          ]}
+        />
+      </div>
+      <LoadedList
+        name="changes"
+        title={t("directory.changes")}
+        rows={report.changes}
+        columns={[
+          { head: t("care.caseload.what"), text: ({ what, id }) => `${named(what)} ${id}` },
+          { head: t("directory.changes"), text: changeText },
+          { head: t("care.caseload.row"), text: ({ line }) => `${line}`, figures: true },
+        ]}
+      />
+      <Moves moves={report.moves} />
+    </>
+  );
+}
+
+/** The salts are new in each run, so she must have those of the requests that she signs. */
+function Sign({ job }: { job: Awaited<ReturnType<typeof importFile>> }) {
+  const [saved, setSaved] = useState<string[]>([]);
+  async function checkSaved(): Promise<void> {
+    if (job.files.some(({ name }) => !saved.includes(name))) {
+      throw new UserError(t("care.caseload.save_first"));
+    }
+  }
+  return (
+    <>
+      <p>{t("care.caseload.files")}</p>
+      <div class="buttons">
+        {job.files.map(({ name, content }) => (
+          <Action
+            key={name}
+            label={t("community.save.file", { name })}
+            run={async () => {
+              save(name, content);
+              setSaved([...saved, name]);
+            }}
+          />
+        ))}
+      </div>
+      {job.requests.length === 0 ? (
+        <Notice tone="info">{t("care.caseload.nothing")}</Notice>
+      ) : (
+        <Recording
+          as={visit()}
+          requests={job.requests}
+          label={t("care.caseload.sign")}
+          check={checkSaved}
+          isNeeded={() => true}
+        />
+      )}
+      {job.report?.recalculate && <Notice tone="info">{t("care.caseload.recalculate")}</Notice>}
+    </>
+  );
+}
+
+function Import({ file }: { file: File }) {
+  const [answers, setAnswers] = useState<Answers>({});
+  const load = useLoad(() => importFile(file, answers), [answers]);
+  const { report, exit, findings } = load.value ?? {};
+  const asked = { value: answers, onValue: setAnswers };
+  // Without another cause, the command has stopped at names that are in use elsewhere.
+  const isTaken = report !== undefined && exit !== 0 && !report.needs_reason;
+  return (
+    <>
+      <Ambiguities {...asked} options={["dates", "decimal"]} findings={findings} />
+      <Flag {...asked} option="unit" yes="EUR/h" label={t("care.ask.hourly")} findings={findings} />
+      <Loaded load={load} waiting={t("community.reading")}>
+        {(job) => (
+          <>
+            <Findings job={job} />
+            {job.report && <Preview report={job.report} />}
+            {job.report?.needs_reason && (
+              <ReasonForm onReason={(reason) => setAnswers({ ...answers, reason })} />
+            )}
+          </>
+        )}
+      </Loaded>
+      <Flag {...asked} option="only-new" label={t("care.ask.only-new")} findings={findings} />
+      <Flag
+        {...asked}
+        option="overwrite"
+        label={t("care.ask.overwrite")}
+        isAsked={!!report?.held_back && !answers["only-new"]}
+      />
+      <Flag
+        {...asked}
+        option="same-person"
+        yes="*"
+        label={t("cases.same_people")}
+        isAsked={isTaken}
+      />
+      {load.value && exit === 0 && <Sign key={load.value} job={load.value} />}
+    </>
+  );
+}
+
+async function saveBlank(): Promise<void> {
+  const { files, messages } = await desk("blank-caseload", {});
+  if (files[0] === undefined) throw new UserError(t("community.faults"), { cause: messages });
+  save(files[0].name, files[0].content);
+}
+
+export function Caseload({ standing }: Screen) {
+  const [file, setFile] = useState<File>();
+  const title = titleOf({ contract: scheme().care, event: "caseload" });
+  return (
+    <JobPage {...{ standing, title }} lead={t("care.caseload.lead")} needs="paper">
+      <Card>
+        <Files
+          label={t("care.caseload.file")}
+          hint={t("care.caseload.file.hint")}
+          onFiles={([one]) => setFile(one)}
+        />
+        {file ? (
+          <Import key={file} file={file} />
+        ) : (
+          <Action label={t("care.caseload.blank")} run={saveBlank} />
+        )}
+      </Card>
+    </JobPage>
+  );
+}
