@@ -105,6 +105,7 @@ static const struct job JOBS[] = {
         {"column", JOB_TEXT, JOB_MANY},
         {"arg", JOB_TEXT, JOB_MANY},
     }},
+    {"blank-caseload", JOB_ANYBODY, "care import caseload --json --blank out/caseload.csv", {{0}}},
     {"import-caseload", JOB_MANAGERS,
      "care import caseload --json --out out/requests.jsonl --people-out out/people.csv", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
