@@ -15,6 +15,8 @@ struct totals {
     size_t sent, unchanged, differing, refused;
     int64_t minutes, claimed, paid, waiting; /* of those that are sent */
     size_t for_holder, for_second_officer, for_review;
+    int64_t proposed; /* what waits for the second officer */
+    bool has_drafts;
 };
 
 static const char *date(struct arena *a, int32_t day)
@@ -67,6 +69,8 @@ static struct totals totals_of(const struct hours_plan *plan)
         }
         t.for_holder += p->role == ROLE_CAREGIVER && claim == NULL;
         t.for_second_officer += p->has_draft || (is_held && claim->is_proposed);
+        t.proposed += is_held && claim->is_proposed ? claim->waiting : 0;
+        t.has_drafts = t.has_drafts || p->has_draft;
         t.for_review += is_held && !claim->is_proposed;
         if (period_is_sent(p)) {
             t.sent++;
@@ -119,8 +123,12 @@ static void print_waiting(const struct cases *c, const struct totals *t, bool is
                t->for_review);
     }
     if (t->for_second_officer > 0) {
-        printf("%s for a second officer: %zu; she runs `concordat care confirm %s`\n", heading,
-               t->for_second_officer, c->scheme->names[SCHEME_CARE]);
+        /* A total alone does not name a list with corrections. */
+        const char *total = t->has_drafts ? ""
+                                          : arena_printf(c->arena, " --kind paper --total '%s'",
+                                                         entry_money(c->arena, t->proposed));
+        printf("%s for a second officer: %zu; she runs `concordat care confirm %s%s`\n", heading,
+               t->for_second_officer, c->scheme->names[SCHEME_CARE], total);
     }
 }
 

@@ -167,8 +167,10 @@ def paper_claims(o):
     o.run(OFFICER, rows, received, "--out", out)
     equal(len(out.read_text().splitlines()), 2, "--out writes a request for each claim")
     equal(o.rows(OFFICER, "paper"), {}, "neither records anything")
-    check(f"second officer: 2; she runs `concordat care confirm {CARE}`"
+    check(f"2; she runs `concordat care confirm {CARE} --kind paper --total '60.00 EUR'`"
           in o.run(OFFICER, rows, received).stdout, "the import says what waits for whom")
+    equal(o.story.query("care", "confirm", CARE, "--kind=paper", "--dry-run",
+                        party=CITY_OFFICER)["total"], "60.00 EUR", "and that is her total")
     equal(o.rows(OFFICER, "paper")["a2/1/1",]["received"], str(o.second), "--received is recorded")
     equal(o.periods(OFFICER, rows), [("a2/1/1", "unchanged"), (f"{SECOND}/1/1", "unchanged")],
           "importing it again changes nothing")
