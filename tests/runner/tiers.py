@@ -88,6 +88,7 @@ FULL_ONLY = [
     "community_upgrade",                      # CI upgrades the contract in `templates`
     "care_apply",                             # CI creates a scheme in `guide_care`
     "care_funders_upgrade",                   # CI upgrades the contracts in `care_upgrade`
+    "caseload_import",                        # CI reads the files in `caseload`
     "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`
     "office_retention_history",               # CI forgets rows, and prunes in `pruning`
     "office_retention_run",                   # CI runs the command in `office_retention`
@@ -118,7 +119,7 @@ APPLICATIONS = [
     "handover", "operator_figures", "pending_versions",
     "producer_sales",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
-    "directory_lists", "directory_signed",
+    "directory_lists", "directory_signed", "caseload_import",
     "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
     "care_funders_upgrade",
     "care_hours",

@@ -59,8 +59,8 @@ class Funder:
                 if row["agent"] == f"{self.party}.r{number}"]
 
     def balance(self, account, number):
-        return self.bench.json("account", "show", f'{self.scheme.care}/{account}["{self.party}.{number}"]',
-                               profile=self.profile)["amount"]
+        place = f"{self.scheme.care}/{account}[{self.party}.{number}]"
+        return self.bench.json("account", "show", place, profile=self.profile)["amount"]
 
 
 def changed(result):
@@ -101,19 +101,21 @@ def first_import(north):
     with open(north.people.replace("-people", "-salts"), encoding="utf-8") as f:
         _, _, salt, digest = next(line for line in f if "z1003-2" in line).strip().split(";")
     seal = north.table(scheme.agreements, "document")[(f"{north.party}.z1003-2", 1)]["seal"]
-    equal(hashlib.sha256(b"concordat/caseload/v1\n" + bytes.fromhex(salt + digest)).hexdigest(), seal,
-          "the kept salt opens the seal")
+    equal(hashlib.sha256(b"concordat/caseload/v1\n" + bytes.fromhex(salt + digest)).hexdigest(),
+          seal, "the kept salt opens the seal")
 
     size = bench.size()
     again = north.load()
-    equal((again["requests"], again["changes"], bench.size()), (0, [], size), "again, nothing is sent")
+    equal((again["requests"], again["changes"], bench.size()), (0, [], size),
+          "again, nothing is sent")
     equal(north.load(rows=north.rows[:1])["events"], 0, "missing rows change nothing")
 
 
 def changes(north):
     old = copy.deepcopy(north.rows)
     rows, party = north.rows, north.party
-    rows[0] |= {"Budgetbedrag (€)": "12.000,00", "Al besteed (€)": "2.800,00", "Uurtarief (€)": "19,75"}
+    rows[0] |= {"Budgetbedrag (€)": "12.000,00", "Al besteed (€)": "2.800,00",
+                "Uurtarief (€)": "19,75"}
     rows[1]["Einddatum overeenkomst"] = day(-1)
     rows[2]["Overlijdensdatum"] = day(-2)
     rows.append(rows[3] | {"Ingangsdatum overeenkomst": month(-1), "Uurtarief (€)": "44,00"})
@@ -132,8 +134,9 @@ def changes(north):
           REASON[1], "a corrected rate has the reason")
     equal(north.agreement("z1002-1")["until"], day(-1), "an agreement is closed")
     equal(north.agreement("z1004-1")["from"], month(-7), "a first day is corrected")
-    equal({key: row["rate"] for key, row in north.table(north.scheme.agreements, "earlier").items()},
-          {(f"{party}.z1003-2", month(-6)): "43.00 EUR/h"}, "only a later rate keeps the earlier one")
+    earlier = north.table(north.scheme.agreements, "earlier")
+    equal({key: row["rate"] for key, row in earlier.items()},
+          {(f"{party}.z1003-2", month(-6)): "43.00 EUR/h"}, "a later rate keeps the earlier one")
     equal(north.mandates(3009)[0]["state"], "revoked", "a mandate that has ended is revoked")
     equal(north.mandates(3010)[0]["until"], month(48), "another is prolonged")
     equal(north.table(north.scheme.mandates, "death")[(f"{party}.c1003",)]["day"], day(-2),
@@ -150,8 +153,8 @@ def changes(north):
 
     check("number" in north.run(rows=[rows[0] | {"Wet": "Wmo"}], code=2).stderr.splitlines()[-1],
           "another law is refused with the remedy")
-    check("holder cannot change" in north.run(rows=[rows[0] | {"Cliëntnummer": "77"}], code=2).stderr,
-          "so is another holder")
+    refusal = north.run(rows=[rows[0] | {"Cliëntnummer": "77"}], code=2).stderr
+    check("holder cannot change" in refusal, "so is another holder")
     check("ANOTHER NAME" in north.run(rows=[rows[0] | {"Naam cliënt": "Piet Post"}], code=1).stderr,
           "another name for a number stops the import")
 
@@ -161,12 +164,14 @@ def move(north, south):
     equal(south.agreement("z1001-1")["rate"], "19.50 EUR/h", "equal numbers of two funders differ")
     row = row_with(north.rows, "Cliëntnummer", "1005")
     last = DEMO["last_day"](TODAY, -1)
-    done = north.load(*REASON, rows=[row | {"Einddatum budget": last, "Verhuist naar": south.party}])
+    leaves = row | {"Einddatum budget": last, "Verhuist naar": south.party}
+    done = north.load(*REASON, rows=[leaves])
     [moved] = done["moves"]
     [agreement] = moved["agreements"]
-    theirs = {heading: value for heading, value in row.items()
-              if not heading.startswith(("Naam", "Adres", "Postcode", "Woonplaats", "IBAN", "Al be", "Betaald"))}
-    theirs |= {"Cliëntnummer": "id:" + moved["client"], "Overeenkomstnummer": "id:" + agreement["id"],
+    unknown = ("Naam", "Adres", "Postcode", "Woonplaats", "IBAN", "Al besteed", "Betaald")
+    theirs = {heading: value for heading, value in row.items() if not heading.startswith(unknown)}
+    theirs |= {"Cliëntnummer": "id:" + moved["client"],
+               "Overeenkomstnummer": "id:" + agreement["id"],
                "Zorgverlenernummer": "id:" + agreement["caregiver"], "Budgetnummer": "B7",
                "Nummer vertegenwoordiger": f"id:{north.party}.r3010",
                "Vertegenwoordiger tot en met": month(48),
@@ -186,8 +191,15 @@ def people(north, south):
                           "--owner", scheme.payer, *options, profile=payer)
 
     def names(party, *options):
-        return bench.json("directory", "list-names", scheme.care, *folder, "--reader", party, *options,
-                          profile=scheme.profile(party))["names"]
+        return bench.json("directory", "list-names", scheme.care, *folder, "--reader", party,
+                          *options, profile=scheme.profile(party))["names"]
+
+    def sign_up(party):
+        home = os.path.dirname(scheme.profile(party))
+        key = os.path.join(home, party + ".key")
+        bench.run("party", "write-profile", party, "--dir", home)
+        bench.run("key", "new", party, "--out", key)
+        bench.run("party", "add", party, "--key", key + ".pub", "--as", "ville.officer")
 
     with open(north.people, encoding="utf-8-sig") as f:
         equal(f.readline().strip().replace('"', "").split(";"),
@@ -199,7 +211,8 @@ def people(north, south):
     second = store(south)
     equal((second["count"], second["removed"]), (first["count"] + second["added"], 0),
           "a merge keeps the other funder's people")
-    check([f"{north.party}.z5001", f"{south.party}.z5001"] in [s["parties"] for s in second["shared"]],
+    sharing = [one["parties"] for one in second["shared"]]
+    check([f"{north.party}.z5001", f"{south.party}.z5001"] in sharing,
           "an account under two parties is reported")
     waiting = bench.run("directory", "list-waiting", scheme.care, *folder, profile=payer).stdout
     check(f"{south.party}.z5001" in waiting, "a merged account waits")
@@ -208,11 +221,18 @@ def people(north, south):
     officer = scheme.officers(south.party)[0]
     seen = names(officer)
     equal([seen.get(f"{south.party}.{who}") for who in ("c1001", "z5001")],
-          ["Marit Hendriks", "Joost Amrani"], "an officer sees clients and caregivers before any claim")
+          ["Marit Hendriks", "Joost Amrani"],
+          "an officer sees clients and caregivers before any claim")
     equal({party for party in seen if party.startswith(north.party)},
           {f"{north.party}.c1005", f"{north.party}.z5005"}, "of another funder, only who has moved")
     equal(set(names(officer, "--search", "Joost Amrani")), {f"{south.party}.z5001"},
           "a search finds only her own funder's caregiver")
+    client, caregiver, parent = (f"{north.party}.{who}" for who in ("c1005", "z5005", "r3010"))
+    sign_up(client)
+    sign_up(caregiver)
+    equal(set(names(client)), {client, caregiver, parent, f"{north.party}.r3009"},
+          "a client sees her caregiver and representatives, and nobody else")
+    equal(set(names(caregiver)), {client, caregiver}, "a caregiver sees her client")
 
 
 def main(bench, args):
