@@ -10,7 +10,7 @@ import story
 import town
 from banking import clerk
 from care_office import checks, facts, ledger, planted
-from care_office.caseload import desk
+from care_office.caseload import commands, desk
 from care_office.caseload import facts as caseload_facts
 from care_office.caseload import office as caseload_office
 from care_office.facts import START, months_after
@@ -54,7 +54,8 @@ def play(told, args):
     if args.nodes:
         with town.founded(START, args) as place:
             clerk.plant(place, args.bug)
-            nodes = Nodes(place, args.contracts.resolve(), args.rendered)
+            nodes = Nodes(place, args.contracts.resolve())
+            nodes.deploy(args.rendered)
             summary, counts = live(nodes, told, args)
             return f"{summary}, {place.cost()}", counts
     with offline(args.rendered, FAMILIES_LEVEL, args) as place:
@@ -69,20 +70,38 @@ def live_caseload(at_desk, told):
             f"{counts['late facts']} late facts, {at_desk.ledger.events} events"), counts
 
 
+def play_imported(told, args):
+    with tempfile.TemporaryDirectory() as folder:
+        with town.founded(START, args) as place:
+            at_desk = commands.Commands(Nodes(place, args.contracts), told.setting)
+            records = at_desk.record_start(Path(folder))
+            cost = place.cost()
+        with offline(Path(folder), CASELOAD_LEVEL, args) as place:
+            summary, counts = live_caseload(commands.Replay(place, told.setting, records), told)
+            return f"{summary}; the start took {cost}", counts
+
+
 def play_caseload(told, args):
-    rendered = args.rendered / ("single" if told.setting.arrangement == "one" else "several")
-    with offline(rendered, CASELOAD_LEVEL, args) as place:
+    if args.imported:
+        return play_imported(told, args)
+    if args.nodes:
+        with town.founded(START, args) as place:
+            at_desk = commands.Commands(Nodes(place, args.contracts), told.setting)
+            summary, counts = live_caseload(at_desk, told)
+            return f"{summary}, {place.cost()}", counts
+    with offline(args.rendered / told.setting.arrangement, CASELOAD_LEVEL, args) as place:
         return live_caseload(desk.Desk(place, told.setting), told)
 
 
 def render(args):
+    """`care apply` needs none of this: it has the templates that were built in."""
     command = os.path.join(town.BUILD, "cli/concordat")
     if not args.caseload:
         ledger.render(command, args.contracts, args.rendered, ledger.SETTINGS)
-        return
-    for name in "single", "several":
-        ledger.render(command, args.contracts, args.rendered / name,
-                      desk.contract_settings(is_single=name == "single"))
+    elif not args.nodes and not args.imported:
+        for name in [args.funders] if args.funders else caseload_facts.ARRANGEMENTS:
+            ledger.render(command, args.contracts, args.rendered / name,
+                          desk.contract_settings(name))
 
 
 def main():
@@ -96,11 +115,17 @@ def main():
     options.add_argument("--nodes", action="store_true", help="use real nodes and bank files")
     options.add_argument("--caseload", action="store_true",
                          help="play the caseloads of funders, in place of two families")
+    options.add_argument("--imported", action="store_true",
+                         help="import a caseload on real nodes, and go on without nodes")
     options.add_argument("--funders", choices=caseload_facts.ARRANGEMENTS,
                          help="of a caseload, in place of the seed's choice")
     options.add_argument("--contracts", type=Path, default=Path(town.harness.ROOT, "contracts"),
                          metavar="DIR", help="another folder of templates, to try a change")
     args = options.parse_args()
+    args.caseload |= args.imported
+    if args.caseload and (args.nodes or args.imported) and (
+            args.bug or args.contracts != options.get_default("contracts")):
+        options.error("`care apply` uses the built-in templates; leave out --bug and --contracts")
     if not args.caseload and args.months and args.months < 6:
         options.error("two families need at least 6 months")
     with tempfile.TemporaryDirectory() as folder:

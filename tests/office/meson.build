@@ -3,6 +3,9 @@ office_scripts = {
   'office_bank': [files('bank_years.py'), []],
   'office_energy': [files('energy_years.py'), ['--months', '6', '--seed', '2', '--sparse']],
   'office_nodes_care': [files('care_years.py'), ['--nodes', '--months', '6', '--count', '2']],
+  'office_nodes_caseload': [
+    files('care_years.py'), ['--caseload', '--nodes', '--months', '4', '--funders', 'two'],
+  ],
   'office_nodes_tax': [
     files('tax.py'), ['--nodes', '--brief', '--years', '1', '--seed', '2', '--count', '2'],
   ],
@@ -58,6 +61,7 @@ endforeach
 foreach name, options : {
   'office_care': ['--seed', '2'],
   'office_caseload': ['--caseload', '--count', '20'],
+  'office_caseload_imported': ['--imported', '--months', '12', '--count', '2'],
 }
   test(
     name,
@@ -65,7 +69,7 @@ foreach name, options : {
     args: [files('care_years.py'), options, '--shorten', '30'],
     suite: 'integration',
     env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
-    depends: [concordat, contracts_ledger],
+    depends: [concordat, concordatd, contracts_ledger, wrong_clock],
     timeout: 600,
   )
 endforeach

@@ -12,14 +12,16 @@ from town import Role, Town
 
 
 class Nodes(ledger.Ledger):
-    def __init__(self, town: Town, templates: Path, rendered: Path) -> None:
+    def __init__(self, town: Town, templates: Path) -> None:
         super().__init__()
         self.town, self.templates = town, templates
         self.roles: dict[str, Role] = {}
+
+    def deploy(self, rendered: Path) -> None:
         for party in ledger.OFFICE, ledger.CITY, ledger.COURT, ledger.AUDITOR, PAYER:
             self.role(party)
         for template in ledger.SETTINGS:
-            town.council.run("proposal", "new", "contract", rendered / f"{template}.rules")
+            self.town.council.run("proposal", "new", "contract", rendered / f"{template}.rules")
 
     def role(self, party: str) -> Role:
         if party not in self.roles:

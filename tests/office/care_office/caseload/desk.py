@@ -9,8 +9,8 @@ from care_office.caseload import facts
 from care_office.caseload.facts import Client, Setting
 from care_office.caseload.model import Budget, World
 from care_office.facts import START
-from care_office.ledger import (AUDITOR, CARE, COURT, DOCUMENTS, MANDATES, REGISTERS, Key, Ledger,
-                                Row, cents_of, euros)
+from care_office.ledger import (CARE, DOCUMENTS, MANDATES, PAYER, REGISTERS, Key, Ledger, Row,
+                                cents_of, euros)
 from care_office.registers import CARE_KIND, digest
 
 APPROVALS = "approval of agreements"
@@ -53,21 +53,18 @@ def teams_of(setting: Setting) -> list[Team]:
     return [Team((funder,)) for funder in setting.funders]
 
 
-def role_holders(setting: Setting) -> list[str]:
-    """The office and the city, who may be one party."""
-    return list(setting.funders[:2])
+def roles(arrangement: str) -> dict[str, str]:
+    """As `care apply` gives them. A single funder is its own board."""
+    board = facts.FUNDERS[0] if arrangement == "one" else facts.BOARD
+    office, city = facts.FUNDERS[:2] if arrangement == "joint" else (board, board)
+    return dict.fromkeys(["council", "court", "auditor"], board) | {
+        "office": office, "city": city, "payer": PAYER}
 
 
-def contract_settings(is_single: bool) -> dict[str, dict[str, Any]]:
-    office, city = facts.FUNDERS[0], facts.FUNDERS[0 if is_single else 1]
-    parties = {"office": office, "city": city, "council": city}
-    return {template: settings | {"parties": {role: parties.get(role, party)
-                                              for role, party in settings["parties"].items()}}
+def contract_settings(arrangement: str) -> dict[str, dict[str, Any]]:
+    parties = roles(arrangement)
+    return {template: settings | {"parties": {role: parties[role] for role in settings["parties"]}}
             for template, settings in ledger.SETTINGS.items()}
-
-
-def agreement_id(client: Client) -> str:
-    return f"{client.funder}.A{client.no}"
 
 
 def written(lines: tuple[tuple[date, int, int], ...]) -> list[Row]:
@@ -76,13 +73,17 @@ def written(lines: tuple[tuple[date, int, int], ...]) -> list[Row]:
 
 
 def wording(client: Client, since: date, rate: int) -> Row:
-    return {"id": agreement_id(client), "caregiver": client.caregiver, "kind": "informal",
+    return {"id": client.agreement, "caregiver": client.caregiver, "kind": "informal",
             "rate": euros(rate, "EUR/h"), "functions": [CARE_KIND], "top_up": False, "since": since}
 
 
 class Desk:
     def __init__(self, place: Ledger, setting: Setting) -> None:
         self.ledger, self.setting, self.teams = place, setting, teams_of(setting)
+
+    def holders(self, *names: str) -> list[str]:
+        """Of these roles, each once."""
+        return list(dict.fromkeys(roles(self.setting.arrangement)[name] for name in names))
 
     def team_of(self, funder: str) -> Team:
         return next(team for team in self.teams if funder in team.funders)
@@ -101,16 +102,15 @@ class Desk:
     # ---- the start ----
 
     def found(self) -> None:
-        tell, end, holders = self.ledger.tell, self.setting.end, role_holders(self.setting)
-        registrars = [holders[-1], COURT]
+        tell, end = self.ledger.tell, self.setting.end
         for funder in self.setting.funders:
             if self.setting.arrangement in ("two", "five"):
-                tell(holders, REGISTERS, "admit_funder", who=funder)
-            tell(registrars, MANDATES, "entitle", type=REPRESENTATIVE, who=funder, since=START,
-                 until=end)
-            if funder != holders[0]:
-                tell(registrars, DOCUMENTS, "entitle", type=APPROVALS, who=funder, since=START,
-                     until=end)
+                tell(self.holders("office", "city"), REGISTERS, "admit_funder", who=funder)
+            tell(self.holders("council", "court"), MANDATES, "entitle", type=REPRESENTATIVE,
+                 who=funder, since=START, until=end)
+            if [funder] != self.holders("office"):
+                tell(self.holders("council", "court"), DOCUMENTS, "entitle", type=APPROVALS,
+                     who=funder, since=START, until=end)
         for officer in (officer for team in self.teams for officer in team.officers):
             tell(officer.partition(".")[0], REGISTERS, "appoint", who=officer, until=end)
         for law in facts.LAWS:
@@ -118,7 +118,7 @@ class Desk:
 
     def set_cap(self, cap: facts.Cap) -> None:
         is_past = cap.day < self.ledger.today
-        self.ledger.tell(role_holders(self.setting) + [AUDITOR] * is_past, REGISTERS,
+        self.ledger.tell(self.holders("office", "city", *["auditor"] * is_past), REGISTERS,
                          "correct_cap" if is_past else "set_cap", law=cap.law, kind="informal",
                          since=cap.day, rate=euros(cap.rate, "EUR/h"))
 
@@ -148,7 +148,7 @@ class Desk:
 
     def arguments(self, entry: Entry, on_paper: bool) -> Row:
         """Of `submit`, with a number that no split and no command takes."""
-        return {"agreement_id": agreement_id(entry.client), "budget_id": entry.budget.id,
+        return {"agreement_id": entry.client.agreement, "budget_id": entry.budget.id,
                 "no": 1000 + self.ledger.events, "attempt": 1, "since": entry.since,
                 "before": entry.before, "handed_over": self.ledger.today,
                 "lines": written(entry.lines), "received": self.ledger.today if on_paper else None}

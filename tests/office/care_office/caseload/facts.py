@@ -13,6 +13,7 @@ from story import Episode, Story
 
 FUNDERS = ("noord", "oost", "zuid", "west", "midden")
 ARRANGEMENTS = {"one": 1, "joint": 2, "two": 2, "five": 5}  # and their numbers of funders
+BOARD = "bestuur"
 LAWS = ("Wmo", "Jw")
 MONTHS = 18
 QUIET_MONTHS = 2  # after the last care, for late news
@@ -46,6 +47,10 @@ class Client:
     @property
     def representative(self) -> str:
         return f"{self.funder}.r{self.no}"
+
+    @property
+    def agreement(self) -> str:
+        return f"{self.funder}.{self.no}"
 
 
 @dataclass(frozen=True)
@@ -127,8 +132,8 @@ class Move:
 
 
 class Inventor:
-    """Rates are multiples of four cents, and a client who moves works in quarters of an hour. The
-    manual leaves open which part of a split claim gets a cent of rounding."""
+    """Rates are multiples of four cents, and where a month may be split into several claims, care
+    comes in quarters of an hour. So no amount depends on how the parts are rounded."""
 
     def __init__(self, draw: random.Random, months: int, arrangement: str) -> None:
         self.draw, self.months = draw, months
@@ -206,8 +211,10 @@ class Inventor:
             is_late = sheet.month > IMPORT_DAY and self.chance(0.08)
             yield Episode(sheet, self.later(sheet.month) if is_late else over)
 
-    def rates(self, client: Client) -> Iterator[Episode]:
-        for day in [START] * self.chance(0.4) + [self.day()] * self.chance(0.4):
+    def rates(self, client: Client, has_limit: bool) -> Iterator[Episode]:
+        """With a limit, a month stays one claim. Of two, both might deserve the freed hours."""
+        change = self.day().replace(day=1) if has_limit else self.day()
+        for day in [START] * self.chance(0.4) + [change] * self.chance(0.4):
             fact = Rate(client.party, day, client.rate + self.draw.choice([-1, 1])
                         * self.draw.randrange(20, 300, 4))
             yield self.tell(fact, max(day, IMPORT_DAY), replace(fact, rate=fact.rate - 400),
@@ -234,8 +241,9 @@ class Inventor:
 
     def life(self, client: Client, fates: set[str]) -> list[Episode]:
         """No refused hours of a client who moves come to count later: they may need a new claim."""
-        holder, until, episodes = client.party, self.last, list(self.rates(client))
         moves, has_limit = "moves" in fates, bool(client.limit) or "other hours" in fates
+        holder, until, episodes = client.party, self.last, list(self.rates(client, has_limit))
+        step = 15 if moves or any(episode.fact.day.day > 1 for episode in episodes) else 1
         if moves:
             episodes.append(self.move(client))
         if "ends" in fates:
@@ -249,7 +257,7 @@ class Inventor:
             right = Limit(holder, self.limit() if self.chance(0.8) else None)
             episodes.append(self.tell(low, self.day()) if moves
                             else self.tell(right, self.day(), low))
-        episodes += self.sheets(client, until, 15 if moves else 1, not (moves and has_limit))
+        episodes += self.sheets(client, until, step, not (moves and has_limit))
         return self.death(client, episodes) if "dies" in fates else episodes
 
     def caps(self) -> Iterator[Episode]:

@@ -62,7 +62,7 @@ class World:
 
     def budgets(self, client: Client) -> list[Budget]:
         end, moves = self.setting.end, self.of(client, facts.Move)
-        first = Budget(f"{client.funder}.B{client.no}", client.funder, client.law, START,
+        first = Budget(f"{client.funder}.{100 + client.no}", client.funder, client.law, START,
                        moves[0].day if moves else end, client.cents, client.spent)
         return [first, *(Budget(f"{move.funder}.M-{client.party}", move.funder, move.law, move.day,
                                 end, move.cents, 0) for move in moves)]

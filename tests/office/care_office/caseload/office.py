@@ -6,12 +6,12 @@ from typing import Any
 
 from care_office.caseload import checks, facts
 from care_office.caseload.checks import Claim
-from care_office.caseload.desk import Desk, Entry, Listed, Team, agreement_id, wording, written
+from care_office.caseload.desk import Desk, Entry, Listed, Team, wording, written
 from care_office.caseload.facts import IMPORT_DAY, Client, Hours
 from care_office.caseload.model import World
 from care_office.caseload.money import Money
 from care_office.facts import START, days, months_after
-from care_office.ledger import CARE, COURT, DOCUMENTS, MANDATES, Row, cents_of, euros
+from care_office.ledger import CARE, DOCUMENTS, MANDATES, Row, cents_of, euros
 from care_office.model import value_on
 from story import Story
 
@@ -198,8 +198,7 @@ class Office:
                              document_no=1, minutes=self.world.limit(client) or 0, until=date.max,
                              reason="As signed", **wording(client, since, rate))
         if last < date.max:
-            self.ledger.tell(funder, DOCUMENTS, "close_agreement", id=agreement_id(client),
-                             until=last)
+            self.ledger.tell(funder, DOCUMENTS, "close_agreement", id=client.agreement, until=last)
 
     def move(self, client: Client, is_known: bool) -> None:
         old, new = self.world.budgets(client)
@@ -209,7 +208,7 @@ class Office:
         if is_known:
             return
         if new.funder != old.funder:
-            self.ledger.tell(old.funder, DOCUMENTS, "share_agreement", id=agreement_id(client),
+            self.ledger.tell(old.funder, DOCUMENTS, "share_agreement", id=client.agreement,
                              funder=new.funder, shared=True)
         self.desk.grant(client, new)
         paid = self.world.paid_days(client)
@@ -227,7 +226,8 @@ class Office:
         if isinstance(fact, facts.Move):
             self.move(client, bool(before.of(client, facts.Move)))
         elif isinstance(fact, facts.Death):
-            self.ledger.tell(COURT, MANDATES, "note_death", holder=client.party, died=fact.day)
+            self.ledger.tell(self.desk.holders("court"), MANDATES, "note_death",
+                             holder=client.party, died=fact.day)
         elif isinstance(fact, (Hours, facts.Complaint)):
             claim = self.first_claim(client, fact.month)
             if claim and not self.object_to(claim) and isinstance(fact, Hours):
