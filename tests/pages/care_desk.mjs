@@ -312,7 +312,7 @@ async function caseload(north, payer) {
   await payer.upload("directory.file", people.path);
   await payer.sees("directory.preview", { added: 2, removed: 0 });
   await step(stage, payer, "desk-19-merge");
-  await payer.press("directory.store");
+  await payer.press("directory.sign");
   await payer.sees("directory.stored");
   stage.ok("a funder imports a client once, and the payer adds her to its list");
 }
