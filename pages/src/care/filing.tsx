@@ -97,7 +97,7 @@ function OnClaim(props: {
       </Card>
     );
     const without = ["disowns", ...(disowns ? ["ground"] : [])];
-    const form = { above, fixed: { id, disowns }, hidden: ["id"], without };
+    const form = { above, fixed: { id, disowns }, hidden: ["id", "disowns"], without };
     if (event !== "report_mistake") return { ...form, legalDate: claim.from };
     const next = (told: Told) =>
       told.end === "accepted" ? <p>{t("care.report.next")}</p> : tell(told);
