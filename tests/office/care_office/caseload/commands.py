@@ -157,6 +157,7 @@ class Commands(Desk):
         return cents_of(self.report(funder)[funder]["owes"])
 
     def check_reads(self, world: World) -> None:
+        """A client who has moved counts for both funders."""
         expect = self.ledger.expect
         owing = {funder: cents_of(one["owes"]) for funder, one in self.report(PAYER).items()}
         expect("the payer's report equals the model", owing,
@@ -168,8 +169,9 @@ class Commands(Desk):
                 own = {budget.id: client for client in self.setting.clients
                        for budget in world.budgets(client) if budget.funder in funders}
                 expect(READS_OWN, set(self.ledger.rows(reader, CARE, "budget")), set(own), reader)
-                claims = self.ledger.rows(reader, CARE, "claim").values()
-                expect(READS_OWN, {row["budget"] for row in claims} - own.keys(), set(), reader)
+                claims = self.ledger.rows(reader, CARE, "claim")
+                holders = {row["holder"] for row in claims.values()}
+                expect(READS_OWN, holders - {one.party for one in own.values()}, set(), reader)
                 if len(self.teams) > 1:
                     expect(READS_OWN, set(self.ledger.rows(reader, DOCUMENTS, "agreement")),
                            {client.agreement for client in own.values()}, reader)
