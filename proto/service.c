@@ -302,10 +302,7 @@ SHAPE(explain_reply, concordat__v1__explain_reply__descriptor);
 /* ---- proposals.proto ---- */
 
 static const struct shape_field FIELDS_vote_shown[] = {
-    F_VALUE(vote_shown, institution),
-    F_VALUE(vote_shown, ballot),
-    F_VALUE(vote_shown, height),
-};
+    F_VALUE(vote_shown, institution), F_VALUE(vote_shown, ballot), F_VALUE(vote_shown, height)};
 SHAPE(vote_shown, concordat__v1__vote__descriptor);
 
 static const struct shape_field FIELDS_proposal_shown[] = {
@@ -326,6 +323,8 @@ static const struct shape_field FIELDS_proposal_shown[] = {
     F_VALUE(proposal_shown, needed),
     F_LIST(proposal_shown, votes, vote_count, &SHAPE_vote_shown),
     F_VALUE(proposal_shown, trial),
+    F_VALUE(proposal_shown, after),
+    F_VALUE(proposal_shown, waiting),
 };
 SHAPE(proposal_shown, concordat__v1__proposal__descriptor);
 

@@ -284,6 +284,8 @@ struct proposal_shown {
     struct vote_shown *votes;
     size_t vote_count;
     struct bytes trial;
+    uint64_t after;
+    bool waiting;
 };
 
 struct list_proposals_request {

@@ -26,6 +26,10 @@ static const struct option CONTRACT_OPTIONS[] = {
     PROPOSE_OPTIONS,
     {"backtest", "MONTH", "show voters a backtest on this month, such as 2026-07", false},
     {"from", "DATE", "deploy on this day, not before voting closes; default: on approval", false},
+    {"after", "NUMBER",
+     "deploy once this open proposal has been executed, such as that of a\n"
+     "contract that FILE uses; requires feature level 5",
+     false},
     DEPLOYMENT_POLICY_OPTIONS,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -48,6 +52,7 @@ const struct command PROPOSAL_NEW_CONTRACT = {
     "require feature level 2.",
     CONTRACT_OPTIONS,
     "  concordat proposal new contract tariff.rules --backtest 2026-07\n"
+    "  concordat proposal new contract billing.rules --after 7\n"
     "  concordat proposal new contract tariff.rules --closes $(date -d '+7 days' +%F) \\\n"
     "      --from $(date -d '+2 months' +%Y-%m-01) --note 'New prices, as discussed'\n",
     run_contract};
@@ -88,6 +93,35 @@ static void print_upgrade(const struct given *g, const struct template_upgrade *
     }
 }
 
+/* Proposes the versions of one contract, each after the one before. Without signers, it only lists
+ * them. */
+static err propose_versions(struct session *s, struct template_input *in,
+                            const struct signers *signers, const struct template_upgrade *first,
+                            int *ret_code)
+{
+    uint64_t after = 0;
+    *ret_code = first->state == UPGRADE_FAILED ? EXIT_REFUSED : EXIT_DONE;
+    for (const struct template_upgrade *u = first; u != NULL; u = u->follower) {
+        print_upgrade(s->given, u);
+        if (u->state == UPGRADE_READY && (u == first || after != 0)) {
+            version_review_warn_after(s, after, u->args);
+        }
+        if (u->state == UPGRADE_READY && signers != NULL) {
+            struct buf args;
+            buf_init_in(&args, &in->arena, BODY_BYTES_MAX);
+            TRY(propose_put_args(s, "contract_deploy", u->args, &args));
+            if (after != 0) {
+                rules_args_put_int(&args, "after", (int64_t)after);
+            }
+            TRY(proposal_open(s, signers, &args, &after, ret_code));
+        }
+        if (*ret_code != EXIT_DONE) {
+            break;
+        }
+    }
+    return err_ok();
+}
+
 static err propose_upgrades(struct session *s, struct template_input *in, struct signers *signers,
                             int *ret_code)
 {
@@ -103,17 +137,8 @@ static err propose_upgrades(struct session *s, struct template_input *in, struct
                              s->given->arguments[0]);
     }
     for (const struct template_upgrade *u = plan; u != NULL; u = u->next) {
-        int code = u->state == UPGRADE_FAILED ? EXIT_REFUSED : EXIT_DONE;
-        print_upgrade(s->given, u);
-        if (u->state == UPGRADE_READY) {
-            version_review_warn(s, &u->args, 1);
-        }
-        if (u->state == UPGRADE_READY && !dry) {
-            struct buf args;
-            buf_init_in(&args, &in->arena, BODY_BYTES_MAX);
-            TRY(propose_put_args(s, "contract_deploy", u->args, &args));
-            TRY(proposal_send_as(s, signers, "propose", &args, 0, &code));
-        }
+        int code = EXIT_DONE;
+        TRY(propose_versions(s, in, dry ? NULL : signers, u, &code));
         *ret_code = code == EXIT_DONE ? *ret_code : code;
     }
     return err_ok();
@@ -147,8 +172,9 @@ const struct command PROPOSAL_NEW_UPGRADES = {
     1,
     "Propose upgrades of all contracts from a template\n\n"
     "Each contract keeps its settings and past values. Versions with later dates get\n"
-    "the change too, one proposal at a time, and an institution can have eight open\n"
-    "proposals. So repeat the command after each vote until all are current.",
+    "the change too: from feature level 5 at once, and below it one proposal at a\n"
+    "time. An institution can have eight open proposals. So repeat the command after\n"
+    "the votes until all are current.",
     UPGRADES_OPTIONS,
     "  first=$(date -d '+2 months' +%Y-%m-01)\n"
     "  concordat proposal new upgrades community --effective $first --dry-run\n"

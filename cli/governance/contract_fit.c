@@ -43,20 +43,31 @@ err fit_target_fetch(struct session *s, struct arena *a, struct fit_target *t)
     return err_ok();
 }
 
-static const struct fit_contract *find(const struct fit_target *t, struct bytes name)
+static struct fit_contract *find(const struct fit_target *t, struct bytes name)
 {
-    const struct fit_contract *c = t->contracts;
+    struct fit_contract *c = t->contracts;
     while (c != NULL && !bytes_equal(bytes_text(c->name), name)) {
         c = c->next;
     }
     return c;
 }
 
+void fit_target_expect(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a)
+{
+    struct fit_contract *c = find(t, name);
+    if (c == NULL) {
+        fit_target_add(t, name, text, a);
+    } else {
+        c->text = text;
+        c->reads_nothing = false;
+    }
+}
+
 /* The latest version, which the ledger compares with even while it is pending. */
 static err load(const struct checker *k, const struct fit_contract *c, struct law *ret)
 {
     struct rules_diag diag;
-    if (k->target->session != NULL) {
+    if (k->target->session != NULL && c->text.size == 0) {
         return law_load_version(k->target->session, c->name, 0, ret);
     }
     *ret = (struct law){.programs = {law_compile_deployed(c->text, k->target->registry, &diag)},

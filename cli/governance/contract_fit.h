@@ -8,7 +8,7 @@
 
 struct fit_contract {
     const char *name;
-    struct bytes text;  /* in a genesis; a running ledger is asked for it */
+    struct bytes text;  /* in a genesis or a proposal; empty: the ledger is asked for it */
     bool reads_nothing; /* it is known to have no `uses`, and is not fetched again */
     struct fit_contract *next;
 };
@@ -41,6 +41,9 @@ void fit_target_add_list(struct fit_target *t, const struct version_list *deploy
 err fit_target_fetch(struct session *s, struct arena *a, struct fit_target *t) ERR_MUST_USE;
 
 void fit_target_add(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a);
+
+/* Takes a proposed version for the latest one of its contract. */
+void fit_target_expect(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a);
 
 /* INVALID: no ledger would compile the text. With a session, reterr must be its `why`. */
 err contract_fit(struct fit_target *t, const struct template_source *version, struct arena *a,

@@ -3,9 +3,11 @@
 #include "base/limits.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
+#include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
 #include "cli/common/source_map.h"
+#include "cli/governance/predecessors.h"
 #include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
@@ -21,6 +23,7 @@ struct policy_source {
     const char *path;      /* NULL: there is none */
     bool named;            /* by the user, rather than found beside the contract */
     struct bytes replaced; /* that of an earlier version, instead of the file's text; or empty */
+    const struct predecessor *before; /* the versions that are deployed first */
 };
 
 static err already_printed(struct session *s)
@@ -46,8 +49,26 @@ err deployment_fetch_policy(struct session *s, struct bytes contract, uint64_t v
     return err_ok();
 }
 
-static err load_owner(struct session *s, const char *name, struct law *ret)
+static err load_proposed(struct session *s, const char *name, struct bytes text, struct law *ret)
 {
+    struct rules_diag diag;
+    *ret = (struct law){.session = s, .name = name, .count = 1};
+    TRY(registry_ask(s, &ret->registries[0]));
+    ret->programs[0] = law_compile_deployed(text, ret->registries[0], &diag);
+    if (ret->programs[0] == NULL) {
+        law_done(ret);
+        return err_fail(&s->why, ERR_INVALID, "the proposed %s: %s", name, diag.message);
+    }
+    return err_ok();
+}
+
+static err load_owner(struct session *s, const char *name, const struct predecessor *before,
+                      struct law *ret)
+{
+    const struct predecessor *proposed = predecessors_find(before, bytes_text(name));
+    if (proposed != NULL) {
+        return load_proposed(s, name, proposed->text, ret);
+    }
     if (strcmp(name, SUCCESSORS_CONTRACT) != 0) {
         return law_load_version(s, name, 0, ret);
     }
@@ -59,14 +80,15 @@ static err load_owner(struct session *s, const char *name, struct law *ret)
 
 /* A policy must not change the order of deployment. So a missing owner is only a warning, as is a
  * mismatch unless the user has named the policy. */
-static err check_imports(struct session *s, const struct rules_policy *policy, const char *path,
-                         bool named)
+static err check_imports(struct session *s, const struct rules_policy *policy,
+                         const struct policy_source *source)
 {
+    const char *path = source->path;
     const struct rules_policy_facts *facts = rules_policy_facts(policy);
     for (size_t i = 0; i < facts->import_count; i++) {
         const char *name = arena_text(&s->arena, facts->imports[i]);
         struct law owner;
-        err e = load_owner(s, name, &owner);
+        err e = load_owner(s, name, source->before, &owner);
         if (err_is(e, ERR_DENIED)) {
             complain(EXIT_DONE,
                      "warning: %s uses %s, which is not deployed; until it is, the rules that "
@@ -77,7 +99,7 @@ static err check_imports(struct session *s, const struct rules_policy *policy, c
         TRY(e);
         e = rules_policy_uses_check(policy, owner.programs[0], &s->why);
         law_done(&owner);
-        if (failed(e) && !named) {
+        if (failed(e) && !source->named) {
             complain(EXIT_DONE,
                      "warning: %s does not match the deployed %s (%s); until it does, the rules "
                      "that depend on it add no readers",
@@ -126,7 +148,7 @@ static err put_policy(struct session *s, const struct rules_program *program,
     if (policy == NULL) {
         return already_printed(s);
     }
-    const err e = check_imports(s, policy, path, source->named);
+    const err e = check_imports(s, policy, source);
     if (!failed(e) && !status->strict_reads) {
         policy_file_warn_sensitive(policy, status->closed_books,
                                    "run `concordat proposal new action setting_change --arg "
@@ -141,11 +163,14 @@ static err put_policy(struct session *s, const struct rules_program *program,
 }
 
 /* A missing predecessor is left for the ledger to report. */
-static void warn_dropped_policy(struct session *s, const struct rules_facts *next)
+static void warn_dropped_policy(struct session *s, const struct rules_facts *next,
+                                const struct predecessor *before)
 {
-    struct bytes previous = {0};
+    const struct predecessor *proposed = predecessors_find(before, next->contract);
+    struct bytes previous = proposed == NULL ? bytes_of(NULL, 0) : proposed->policy;
     if (next->replaces > 0 &&
-        !failed(deployment_fetch_policy(s, next->contract, (uint64_t)next->replaces, &previous)) &&
+        (proposed != NULL || !failed(deployment_fetch_policy(
+                                 s, next->contract, (uint64_t)next->replaces, &previous))) &&
         previous.size > 0) {
         complain(EXIT_DONE,
                  "warning: version %lld has a read policy and this version has none, so its "
@@ -160,7 +185,7 @@ static err put_policy_if_any(struct session *s, const struct rules_program *prog
 {
     struct status_reply *status = NULL;
     if (source->path == NULL) {
-        warn_dropped_policy(s, rules_program_facts(program));
+        warn_dropped_policy(s, rules_program_facts(program), source->before);
         policy_file_warn_retention(program, NULL);
         return err_ok();
     }
@@ -230,6 +255,9 @@ static err choose_version(struct session *s, struct fit_target *target, struct a
         return err_ok();
     }
     TRY(fit_target_fetch(s, a, target));
+    for (const struct predecessor *p = policy->before; p != NULL; p = p->next) {
+        fit_target_expect(target, p->contract, p->text, a);
+    }
     TRY(version_choose_file(target, &file, a, &s->why));
     if (!bytes_equal(file.text, *text)) {
         *text = file.text;
@@ -243,7 +271,11 @@ static err put_contract(struct session *s, bool without_vote, struct law_file *f
                         struct arena *a, struct buf *args)
 {
     const char *path = s->given->arguments[0];
-    struct policy_source policy = {.path = given_value(s->given, "policy")};
+    struct predecessor *before = NULL;
+    uint64_t after = 0;
+    TRY(predecessor_option(s, &after));
+    TRY(predecessors_fetch(s, after, &before));
+    struct policy_source policy = {.path = given_value(s->given, "policy"), .before = before};
     struct source_file loaded = {.path = path};
     policy.named = policy.path != NULL;
     if (!policy.named && !given_has(s->given, "no-policy")) {
@@ -266,9 +298,13 @@ static err put_contract(struct session *s, bool without_vote, struct law_file *f
     }
     generated_warn(loaded, SOURCE_CONTRACT);
     source_report_expansion(law_file_loaded(file), SOURCE_CONTRACT);
-    hint_skipped_version(s, path, rules_program_facts(file->program));
+    if (predecessors_find(before, rules_program_facts(file->program)->contract) == NULL) {
+        hint_skipped_version(s, path, rules_program_facts(file->program));
+    }
     rules_args_put_text(args, "text", text);
-    return put_policy_if_any(s, file->program, &policy, args);
+    TRY(put_policy_if_any(s, file->program, &policy, args));
+    version_review_warn_after(s, after, buf_bytes(args));
+    return err_ok();
 }
 
 static err deploy_file(struct session *s, bool without_vote, const char **ret_action,
@@ -289,9 +325,6 @@ static err deploy_file(struct session *s, bool without_vote, const char **ret_ac
     const err e = put_contract(s, without_vote, &file, &arena, args);
     law_file_close(&file, EXIT_DONE);
     arena_done(&arena);
-    if (!failed(e)) {
-        version_review_warn(s, &(struct bytes){args->data, args->size}, 1);
-    }
     return e;
 }
 

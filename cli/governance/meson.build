@@ -7,7 +7,7 @@ cli_governance_dep = declare_dependency(
       'node_change.c', 'pauses.c', 'proposal_diff.c', 'proposals.c', 'provenance_show.c',
       'read_widening.c', 'restoration.c', 'template_upgrades.c', 'templates.c', 'timer_review.c',
       'brake_review.c', 'handover_review.c', 'margin_change.c', 'signature_count.c',
-      'optional_contracts.c', 'request_file.c',
+      'optional_contracts.c', 'predecessors.c', 'request_file.c',
       'version_choice.c', 'version_list.c', 'version_review.c',
     ),
     c_args: cli_args,

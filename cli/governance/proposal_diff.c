@@ -12,6 +12,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
 #include "cli/governance/margin_change.h"
+#include "cli/governance/predecessors.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
@@ -405,6 +406,23 @@ static err fetch_displaced(struct session *s, struct bytes heading, struct get_c
     return e;
 }
 
+/* The replaced version if a predecessor is yet to deploy it, and else the displaced one. */
+static err fetch_replaced(struct session *s, const struct proposal_shown *p, struct bytes heading,
+                          struct get_contract_reply **ret)
+{
+    struct predecessor *before = NULL;
+    TRY(predecessors_fetch(s, proposal_awaited(p), &before));
+    const struct predecessor *last = predecessors_find(before, word_after(heading, "contract"));
+    if (last == NULL) {
+        return fetch_displaced(s, heading, ret);
+    }
+    *ret = arena_new(&s->arena, 1, sizeof **ret);
+    (*ret)->contract.version = number_after(proposal_heading(last->text), "version");
+    (*ret)->text = last->text;
+    (*ret)->policy = last->policy;
+    return err_ok();
+}
+
 static err contract_difference(struct session *s, const struct proposal_shown *p,
                                struct proposal_diff *ret)
 {
@@ -416,7 +434,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     json_t *policy = NULL;
     struct get_contract_reply *replaced = NULL;
     if (replaces != 0) {
-        TRY(fetch_displaced(s, heading, &replaced));
+        TRY(fetch_replaced(s, p, heading, &replaced));
     }
     if (replaced != NULL) {
         old = replaced->text;
@@ -436,7 +454,8 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     json_object_set_new(ret->json, "provenance",
                         provenance_json(text, proposal_argument(p, "policy")));
     if (p->ended_height == 0) {
-        json_object_update_new(ret->json, version_review_json(s, &p->args, 1));
+        json_object_update_new(ret->json,
+                               version_review_json_after(s, proposal_awaited(p), p->args));
     }
     return err_ok();
 }

@@ -7,6 +7,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/pauses.h"
+#include "cli/governance/predecessors.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };
@@ -139,6 +140,11 @@ uint32_t proposal_agreed(const struct proposal_shown *p)
     return count;
 }
 
+uint64_t proposal_awaited(const struct proposal_shown *p)
+{
+    return p->waiting ? p->after : 0;
+}
+
 /* ---- showing ---- */
 
 static json_t *time_or_null(uint64_t ns)
@@ -166,6 +172,10 @@ json_t *proposal_json(const struct proposal_shown *p)
                           (int)proposal_agreed(p), "votes", votes);
     json_object_set_new(j, "ended", time_or_null(p->ended_ns));
     json_object_set_new(j, "month", p->trial.size == 0 ? json_null() : show_text(p->trial));
+    if (p->after != 0) {
+        json_object_set_new(j, "after", json_integer((json_int_t)p->after));
+        json_object_set_new(j, "waiting", json_boolean(p->waiting));
+    }
     if (p->state == PROPOSAL_STATE_FAILED) {
         json_object_set_new(j, "clause", show_text(p->clause));
         json_object_set_new(j, "why", show_text(p->why));
@@ -179,9 +189,13 @@ void proposal_print_line(const struct proposal_shown *p)
     char closes[SHOW_TIME_SIZE];
     what_of(p, what);
     show_time(p->ended_ns != 0 ? p->ended_ns : p->closes_ns, closes);
-    printf("%6llu  %-9s  %-14.*s  %u of %-2u  %.16s  %s\n", (unsigned long long)p->number,
+    printf("%6llu  %-9s  %-14.*s  %u of %-2u  %.16s  %s", (unsigned long long)p->number,
            proposal_state_name(p->state), TEXT(p->institution), proposal_agreed(p), p->needed,
            closes, what);
+    if (p->waiting) {
+        printf(" (waits for %llu)", (unsigned long long)p->after);
+    }
+    putchar('\n');
 }
 
 /* "  yes: energie, ville"; nothing if nobody voted so. */
@@ -222,6 +236,13 @@ static void print_dates(const struct proposal_shown *p, const struct reader *r)
     }
     if (p->state == PROPOSAL_STATE_OPEN) {
         printf("  %s\n", TOLD(r, WORD_UNTIL, reader_time(r, p->closes_ns)));
+    }
+    if (p->waiting) {
+        printf("  %s\n",
+               TOLD(r, WORD_AFTER, arena_printf(r->arena, "%llu", (unsigned long long)p->after)));
+    }
+    if (p->waiting && p->from_ns == 0) {
+        return;
     }
     printf("  %s\n", p->from_ns != 0        ? TOLD(r, WORD_FROM, reader_time(r, p->from_ns))
                      : has_notice(p)        ? TOLD(r, WORD_NOTICE, needed)
@@ -334,6 +355,11 @@ err propose_put_args(struct session *s, const char *action, struct bytes inner, 
     rules_args_put_text(args, "action", bytes_text(action));
     rules_args_put_octets(args, "args", inner);
     TRY(put_dates(s, args));
+    uint64_t after = 0;
+    TRY(predecessor_option(s, &after));
+    if (after != 0) {
+        rules_args_put_int(args, "after", (int64_t)after);
+    }
     for (size_t i = 0; i < 2; i++) {
         const char *text = given_value(s->given, FROM_OPTIONS[i]);
         if (text != NULL) {
@@ -343,15 +369,16 @@ err propose_put_args(struct session *s, const char *action, struct bytes inner, 
     return err_ok();
 }
 
-static err show_after(struct session *s, const struct submit_reply *sent, uint64_t number)
+static err show_after(struct session *s, const struct submit_reply *sent, uint64_t *number)
 {
     struct list_proposals_reply *r = NULL;
     struct list_proposals_request q = {
-        .number = number, .has_position = number == 0, .position = sent->outcomes[0].position};
+        .number = *number, .has_position = *number == 0, .position = sent->outcomes[0].position};
     TRY(proposals_ask(s, &q, &r));
     if (r->proposal_count != 1) {
         return err_fail(&s->why, ERR_INVALID, "the node did not return the proposal");
     }
+    *number = r->proposals[0].number;
     if (s->given->json) {
         json_t *j = show_reply_json(sent);
         json_object_set_new(j, "proposal", proposal_json(&r->proposals[0]));
@@ -364,12 +391,19 @@ static err show_after(struct session *s, const struct submit_reply *sent, uint64
     return err_ok();
 }
 
-static err send_body(struct session *s, const struct event *event, const struct signers *signers,
-                     uint64_t number, int *ret_code)
+/* *number: 0 for `propose`, which sets it. */
+static err send_action(struct session *s, const struct signers *signers, const char *action,
+                       const struct buf *args, uint64_t *number, int *ret_code)
 {
+    const struct event event = {
+        .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(args)};
     struct body body;
     struct submit_reply *r = NULL;
-    govern_body(&s->profile, event, signers->list[0].party, &body);
+    if (args->size > ARGS_BYTES_MAX || args->overflow) {
+        return err_fail(&s->why, ERR_LIMIT, "what is proposed is larger than %d bytes",
+                        ARGS_BYTES_MAX);
+    }
+    govern_body(&s->profile, &event, signers->list[0].party, &body);
     if (given_has(s->given, "out")) {
         return govern_write(s->given, &body, signers, &s->why);
     }
@@ -388,13 +422,14 @@ static err send_body(struct session *s, const struct event *event, const struct 
 err proposal_send_as(struct session *s, const struct signers *signers, const char *action,
                      const struct buf *args, uint64_t number, int *ret_code)
 {
-    const struct event event = {
-        .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(args)};
-    if (args->size > ARGS_BYTES_MAX || args->overflow) {
-        return err_fail(&s->why, ERR_LIMIT, "what is proposed is larger than %d bytes",
-                        ARGS_BYTES_MAX);
-    }
-    return send_body(s, &event, signers, number, ret_code);
+    return send_action(s, signers, action, args, &number, ret_code);
+}
+
+err proposal_open(struct session *s, const struct signers *signers, const struct buf *args,
+                  uint64_t *ret_number, int *ret_code)
+{
+    *ret_number = 0;
+    return send_action(s, signers, "propose", args, ret_number, ret_code);
 }
 
 err proposal_send(struct session *s, const char *action, const struct buf *args, uint64_t number,

@@ -31,13 +31,17 @@ const char *proposal_state_name(enum proposal_state state);
 /* How many agree. */
 uint32_t proposal_agreed(const struct proposal_shown *p);
 
+/* The proposal that it still waits for; 0: none. */
+uint64_t proposal_awaited(const struct proposal_shown *p);
+
 json_t *proposal_json(const struct proposal_shown *p);
 
 /* One line of a list, and the same as some lines in the reader's language. */
 void proposal_print_line(const struct proposal_shown *p);
 void proposal_print(const struct proposal_shown *p, const struct reader *r);
 
-/* Appends the arguments of the event `propose`: the action, its arguments, the dates and note. */
+/* Appends the arguments of the event `propose`: the action, its arguments, and what the options
+ * say of the dates, the note and the predecessor. */
 err propose_put_args(struct session *s, const char *action, struct bytes inner,
                      struct buf *args) ERR_MUST_USE;
 
@@ -50,5 +54,9 @@ err proposal_send(struct session *s, const char *action, const struct buf *args,
 struct signers;
 err proposal_send_as(struct session *s, const struct signers *signers, const char *action,
                      const struct buf *args, uint64_t number, int *ret_code) ERR_MUST_USE;
+
+/* The same for `propose`; sets *ret_number if it was accepted. */
+err proposal_open(struct session *s, const struct signers *signers, const struct buf *args,
+                  uint64_t *ret_number, int *ret_code) ERR_MUST_USE;
 
 #endif

@@ -1,5 +1,6 @@
 #include "cli/governance/template_upgrades.h"
 
+#include "base/require.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
@@ -154,6 +155,49 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
     return e;
 }
 
+/* Plans a later step as a proposal that follows `last`, and returns it. */
+static struct template_upgrade *schedule_follower(struct planner *p, struct template_upgrade *last,
+                                                  const struct template_source *source,
+                                                  long long version, const char *day)
+{
+    struct arena *a = &p->in->arena;
+    last->follower = arena_new(a, 1, sizeof *last->follower);
+    last->follower->contract = last->contract;
+    last->follower->detail = arena_printf(a, "version %lld, from %s", version, day);
+    schedule(p, source, last->follower);
+    return last->follower;
+}
+
+/* Renders the steps after the first, and schedules all that can be proposed now. */
+static err plan_steps(struct planner *p, const struct upgrade_step *first,
+                      const struct template_source *next, long long version,
+                      struct template_upgrade *u)
+{
+    struct template_source later[UPGRADE_STEPS_MAX] = {*next};
+    const bool chains = p->in->env.level >= LEVEL_5;
+    size_t count = 1;
+    for (const struct upgrade_step *step = first->next; step != NULL; step = step->next, count++) {
+        require(count < UPGRADE_STEPS_MAX);
+        later[count] = later[count - 1];
+        TRY(render_step(p, step, false, &later[count]));
+        template_warn_overridden(step);
+        if (!chains) {
+            u->detail = arena_printf(
+                &p->in->arena, "%s%s %s", u->detail,
+                count == 1 ? "; after the vote, repeat this command to carry the change past"
+                           : " and",
+                template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
+        }
+    }
+    schedule(p, next, u);
+    const struct upgrade_step *step = first->next;
+    for (size_t i = 1; chains && i < count && u->state == UPGRADE_READY; i++, step = step->next) {
+        u = schedule_follower(p, u, &later[i], version + (long long)i,
+                              template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
+    }
+    return err_ok();
+}
+
 /* Later steps are rendered too, so that a plan that cannot be finished is not begun. */
 static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
                         const struct template_settings *changes, struct template_upgrade *u)
@@ -180,19 +224,7 @@ static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
     if (strcmp(day, template_settings_text(request.changes, SETTING_EFFECTIVE, "")) != 0) {
         u->detail = arena_printf(a, "%s, from %s", u->detail, day);
     }
-    struct template_source later = next;
-    for (const struct upgrade_step *step = plan.first->next; step != NULL; step = step->next) {
-        TRY(render_step(p, step, false, &later));
-        template_warn_overridden(step);
-        u->detail =
-            arena_printf(a, "%s%s %s", u->detail,
-                         step == plan.first->next
-                             ? "; after the vote, repeat this command to carry the change past"
-                             : " and",
-                         template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
-    }
-    schedule(p, &next, u);
-    return err_ok();
+    return plan_steps(p, plan.first, &next, version + 1, u);
 }
 
 /* Plans with the newest version of the template that the ledger would take for this contract. */

@@ -16,7 +16,8 @@ struct template_upgrade {
     const char *contract;
     enum upgrade_state state;
     const char *detail;
-    struct bytes args; /* of contract_deploy, if ready */
+    struct bytes args;                 /* of contract_deploy, if ready */
+    struct template_upgrade *follower; /* from level 5 on, the contract's next version, or NULL */
     struct template_upgrade *next;
 };
 

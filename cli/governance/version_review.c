@@ -7,6 +7,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
 #include "cli/governance/handover_review.h"
+#include "cli/governance/predecessors.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/restoration.h"
 #include "cli/governance/timer_review.h"
@@ -188,6 +189,45 @@ json_t *version_review_json(struct session *s, const struct bytes *args, size_t 
     return r.result;
 }
 
+/* A party keeps no role in a contract whose proposed version does not name her. */
+static void drop_handed_over(json_t *review, const struct predecessor *before)
+{
+    json_t *kept = json_object_get(review, "kept_roles");
+    for (size_t i = json_array_size(kept); i-- > 0;) {
+        const json_t *one = json_array_get(kept, i);
+        const char *party = json_string_value(json_object_get(one, "party"));
+        const char *contract = json_string_value(json_object_get(one, "contract"));
+        const struct predecessor *p = predecessors_find(before, bytes_text(contract));
+        if (p != NULL && memmem(p->text.data, p->text.size, party, strlen(party)) == NULL) {
+            json_array_remove(kept, i);
+        }
+    }
+    if (json_array_size(kept) == 0) {
+        json_object_del(review, "kept_roles");
+    }
+}
+
+json_t *version_review_json_after(struct session *s, uint64_t after, struct bytes args)
+{
+    const struct bytes contract = proposal_contract(argument(args, "text"));
+    struct bytes all[UPGRADE_STEPS_MAX];
+    struct predecessor *before = NULL;
+    size_t count = 0;
+    if (failed(predecessors_fetch(s, after, &before))) {
+        s->why.text[0] = '\0'; /* it is reviewed alone */
+    }
+    for (const struct predecessor *p = before; p != NULL && count + 1 < UPGRADE_STEPS_MAX;
+         p = p->next) {
+        if (bytes_equal(p->contract, contract)) {
+            all[count++] = p->args;
+        }
+    }
+    all[count++] = args;
+    json_t *review = version_review_json(s, all, count);
+    drop_handed_over(review, before);
+    return review;
+}
+
 /* ---- in words ---- */
 
 struct printer {
@@ -349,6 +389,13 @@ void version_review_warn(struct session *s, const struct bytes *args, size_t cou
     json_decref(review);
 }
 
+void version_review_warn_after(struct session *s, uint64_t after, struct bytes args)
+{
+    json_t *review = version_review_json_after(s, after, args);
+    version_review_complain(review);
+    json_decref(review);
+}
+
 static bool is_deployment(struct bytes action)
 {
     return bytes_equal(action, bytes_text("contract_deploy"));
@@ -362,7 +409,7 @@ void version_review_warn_vote(struct session *s, uint64_t number)
         return;
     }
     if (is_deployment(r->proposals[0].action)) {
-        version_review_warn(s, &r->proposals[0].args, 1);
+        version_review_warn_after(s, proposal_awaited(&r->proposals[0]), r->proposals[0].args);
     } else {
         brake_review_warn(s, r->proposals[0].action, r->proposals[0].args);
     }

@@ -21,12 +21,17 @@
 /* A new object. If it is not empty, it also has "contract". */
 json_t *version_review_json(struct session *s, const struct bytes *args, size_t count);
 
+/* The same for one version, together with those of its contract that proposal `after` and its
+ * predecessors deploy first. `after` may be 0. */
+json_t *version_review_json_after(struct session *s, uint64_t after, struct bytes args);
+
 /* Prints an object with these keys on standard output, or in English on standard error. */
 void version_review_print(const json_t *review, const struct reader *r);
 void version_review_complain(const json_t *review);
 
 /* Reviews and complains. */
 void version_review_warn(struct session *s, const struct bytes *args, size_t count);
+void version_review_warn_after(struct session *s, uint64_t after, struct bytes args);
 
 /* The same if an open proposal deploys a contract; otherwise its brake_review.h. */
 void version_review_warn_vote(struct session *s, uint64_t number);

@@ -54,9 +54,13 @@ void govern_deploy(struct deed *d)
     if (!policy_fits(d)) {
         return;
     }
-    enum deploy_end end =
-        contracts_deploy(&d->l->contracts, d->args[ARG_TEXT], d->l->apply.head.height,
-                         d->trial ? NULL : d->l->batch, &contract, &d->why);
+    require(d->trial || !d->early);
+    struct contracts *all = &d->l->contracts;
+    const uint64_t height = d->l->apply.head.height;
+    const enum deploy_end end =
+        d->early ? contracts_check_early(all, d->args[ARG_TEXT], height, &d->why)
+                 : contracts_deploy(all, d->args[ARG_TEXT], height, d->trial ? NULL : d->l->batch,
+                                    &contract, &d->why);
     require((size_t)end < sizeof(CLAUSES) / sizeof(CLAUSES[0]));
     if (end != DEPLOY_OK) {
         d->clause = CLAUSES[end];

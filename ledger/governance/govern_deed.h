@@ -15,6 +15,7 @@ struct deed {
     const struct request *request; /* NULL: a timer, or nobody asks for it yet */
     const uint8_t *salt;           /* of that request, or of the one that led to the timer */
     bool trial; /* of what institutions decide together: it is only judged, and nothing made */
+    bool early; /* that trial precedes other proposals, which may deploy what it needs */
     enum govern_action action;
     struct bytes args[ARGS_COUNT]; /* data NULL: not given */
     int64_t numbers[ARGS_COUNT];   /* of those that are numbers or truths */
@@ -134,7 +135,7 @@ void govern_name_assign(struct deed *d);
 void govern_erase(struct deed *d);
 bool govern_erase_counted(struct deed *d); /* against the block's limit; false: rejected */
 bool govern_erase_retained(struct deed *d, uint64_t position); /* not pruned; false: rejected */
-void govern_erase_request(struct deed *d, uint64_t position); /* of a record that exists */
+void govern_erase_request(struct deed *d, uint64_t position);  /* of a record that exists */
 
 /* govern_erase_list.c */
 void govern_erase_list(struct deed *d);

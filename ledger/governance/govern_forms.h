@@ -98,6 +98,7 @@ enum govern_arg {
     ARG_TIME,
     ARG_GRACE,
     ARG_EVENT,
+    ARG_AFTER,
     ARGS_COUNT,
 };
 

@@ -135,8 +135,9 @@ static void cast_all(struct deed *d, struct ledger_proposal *p, enum ledger_ball
 
 static struct timer timer_of(const struct ledger_proposal *p)
 {
+    const struct rules_time date = {.seconds = p->state == PROPOSAL_AGREED ? p->from : p->closes};
     return (struct timer){
-        .at = {.seconds = p->state == PROPOSAL_AGREED ? p->from : p->closes},
+        .at = p->wakes_ns != 0 ? rules_time_of_ns(p->wakes_ns) : date,
         .position = p->timer,
         .contract = bytes_text(GOVERNANCE_CONTRACT),
         .event = bytes_text(GOVERNANCE_TIMER_EVENT),
@@ -156,6 +157,60 @@ static void schedule(struct deed *d, struct ledger_proposal *p)
     event_hash(d->l->apply.head.digest, 0, timer.hash);
     timer_enqueue(d->l, &timer);
     buf_done(&args);
+}
+
+static void unschedule(struct deed *d, struct ledger_proposal *p)
+{
+    if (p->timer != PROPOSAL_NO_TIMER) {
+        const struct timer timer = timer_of(p);
+        timer_dequeue(d->l, &timer);
+    }
+    p->timer = PROPOSAL_NO_TIMER;
+    p->wakes_ns = 0;
+}
+
+/* ---- predecessors ---- */
+
+/* The open proposal that follows this one; 0: none. */
+static uint64_t follower_of(const struct proposals_open *open, uint64_t number)
+{
+    require(number > 0);
+    for (size_t i = 0; i < open->count; i++) {
+        if (open->list[i].after == number) {
+            return open->list[i].number;
+        }
+    }
+    return 0;
+}
+
+/* The follower is settled by a timer of the next block. So it sees all that its predecessor has
+ * changed, and a block compiles one contract of a chain at most. */
+static void wake_follower(struct deed *d, const struct proposals_open *open,
+                          const struct ledger_proposal *ended)
+{
+    struct ledger_proposal next;
+    const uint64_t number = follower_of(open, ended->number);
+    if (number == 0) {
+        return;
+    }
+    const bool there = proposal_get(d->l, number, &d->l->apply.event_arena, &next);
+    require(there && next.after_state == PROPOSAL_OPEN);
+    unschedule(d, &next);
+    next.after_state = ended->state;
+    next.wakes_ns = d->l->apply.head.time_ns + 1;
+    schedule(d, &next);
+    proposal_put(d->l, &next);
+}
+
+static bool awaits_predecessor(const struct deed *d, const struct ledger_proposal *p)
+{
+    return p->after != 0 &&
+           (p->after_state == PROPOSAL_OPEN || d->l->apply.head.time_ns < p->wakes_ns);
+}
+
+static bool has_lost_predecessor(const struct ledger_proposal *p)
+{
+    return p->after != 0 && p->after_state != PROPOSAL_OPEN && p->after_state != PROPOSAL_EXECUTED;
 }
 
 /* ---- the end ---- */
@@ -182,19 +237,17 @@ static const char *end_name(enum ledger_proposal_state state)
     return "?";
 }
 
-static void forget_open(struct deed *d, uint64_t number)
+static void forget_open(struct deed *d, struct proposals_open *open, uint64_t number)
 {
-    struct proposals_open open;
-    proposals_open_get(d->l, &d->l->apply.event_arena, &open);
     size_t kept = 0;
-    for (size_t i = 0; i < open.count; i++) {
-        if (open.list[i].number != number) {
-            open.list[kept++] = open.list[i];
+    for (size_t i = 0; i < open->count; i++) {
+        if (open->list[i].number != number) {
+            open->list[kept++] = open->list[i];
         }
     }
-    require(kept + 1 == open.count);
-    open.count = kept;
-    proposals_open_put(d->l, &open);
+    require(kept + 1 == open->count);
+    open->count = kept;
+    proposals_open_put(d->l, open);
 }
 
 /* ["proposal_end","23",0,7,"failed","1.3","version 2 is not above ..."]; the last two only then. */
@@ -213,16 +266,21 @@ static void end_effect(struct deed *d, const struct ledger_proposal *p)
 
 static void end(struct deed *d, struct ledger_proposal *p, enum ledger_proposal_state state)
 {
-    if (p->timer != PROPOSAL_NO_TIMER) {
-        const struct timer timer = timer_of(p);
-        timer_dequeue(d->l, &timer);
-        p->timer = PROPOSAL_NO_TIMER;
-    }
+    struct proposals_open open;
+    unschedule(d, p);
     p->state = state;
     p->ended_height = d->l->apply.head.height;
     p->ended_ns = d->l->apply.head.time_ns;
     end_effect(d, p);
-    forget_open(d, p->number);
+    proposals_open_get(d->l, &d->l->apply.event_arena, &open);
+    forget_open(d, &open, p->number);
+    wake_follower(d, &open, p);
+}
+
+static void reject_predecessor(struct deed *d, uint64_t number, enum ledger_proposal_state state)
+{
+    deed_reject(d, "20.7", "it follows proposal %llu, which has ended as %s; propose both again",
+                (unsigned long long)number, end_name(state));
 }
 
 /* The deed's own effects stand in the same record, behind those of the proposal. */
@@ -293,7 +351,11 @@ static void settle(struct deed *d, struct ledger_proposal *p)
     const bool agreed = w.yes >= p->needed && !(over && asks_leader(&asked));
     const bool waits = (asked.action == ACTION_KEYS_RESTORE || needs_notice(&asked)) && !over;
     const bool objected = is_objected(&asked, p);
-    if (agreed && now >= p->from && !waits && !objected) {
+    const bool follows = awaits_predecessor(d, p);
+    if (has_lost_predecessor(p)) {
+        reject_predecessor(&asked, p->after, p->after_state);
+        execute(d, &asked, p);
+    } else if (agreed && now >= p->from && !waits && !follows && !objected) {
         check_notice(&asked, rules_time_of_ns(p->opened_ns).seconds, p->closes, p->from != 0);
         execute(d, &asked, p);
     } else if (!agreed && over && !objected) {
@@ -303,7 +365,9 @@ static void settle(struct deed *d, struct ledger_proposal *p)
     } else if (over) {
         p->state = PROPOSAL_AGREED;
         end_effect(d, p);
-        schedule(d, p);
+        if (!follows) { /* else the end of its predecessor wakes it */
+            schedule(d, p);
+        }
     } else if (p->timer == PROPOSAL_NO_TIMER) {
         schedule(d, p);
     }
@@ -364,11 +428,42 @@ static bool room_good(struct deed *d, const struct proposals_open *open)
     return d->clause == NULL;
 }
 
+/* Sets asked->early if it has to wait. A predecessor that was executed while the request was under
+ * way is no mistake, and is ignored. */
+static bool predecessor_good(struct deed *d, struct deed *asked, const struct proposals_open *open)
+{
+    struct ledger_proposal before;
+    const int64_t number = d->numbers[ARG_AFTER];
+    if (d->args[ARG_AFTER].data == NULL) {
+        return true;
+    }
+    if (asks_leader(asked) || needs_notice(asked)) {
+        deed_reject(d, "20.7",
+                    "args.after: a change of nodes or a deletion of history cannot wait for "
+                    "another proposal; propose it when that has been executed");
+    } else if (number <= 0 ||
+               !proposal_get(d->l, (uint64_t)number, &d->l->apply.event_arena, &before)) {
+        deed_reject(d, "20.7", "args.after: there is no proposal %lld", (long long)number);
+    } else if (before.ended_height != 0) {
+        if (before.state != PROPOSAL_EXECUTED) {
+            reject_predecessor(d, before.number, before.state);
+        }
+    } else if (follower_of(open, before.number) != 0) {
+        deed_reject(d, "20.7",
+                    "args.after: proposal %llu already follows proposal %lld; name the last of "
+                    "the chain",
+                    (unsigned long long)follower_of(open, before.number), (long long)number);
+    } else {
+        asked->early = true;
+    }
+    return d->clause == NULL;
+}
+
 /* What it asks for, as far as the state says today: nobody shall vote on what cannot be. */
-static bool asked_good(struct deed *d, struct deed *asked)
+static bool asked_good(struct deed *d, struct deed *asked, const struct proposals_open *open)
 {
     if (deed_take(asked, d->args[ARG_ACTION], d->args[ARG_ARGS]) && dates_good(d, asked) &&
-        trial_good(d, asked)) {
+        trial_good(d, asked) && predecessor_good(d, asked, open)) {
         if (asked->action == ACTION_DEPLOY && d->l->apply.texts++ >= TEXTS_MAX) {
             deed_reject(d, "20.5", "%d contracts were proposed in this block: propose it again",
                         TEXTS_MAX);
@@ -387,7 +482,7 @@ static bool asked_good(struct deed *d, struct deed *asked)
     return d->clause == NULL;
 }
 
-/* ["propose","20",0,7,"ville","contract_deploy",closes,from or 0] */
+/* ["propose","20",0,7,"ville","contract_deploy",closes,from or 0], and its predecessor if any */
 static void propose_effect(struct deed *d, const struct ledger_proposal *p)
 {
     effect_begin(d, "propose", "20", p->number);
@@ -395,7 +490,11 @@ static void propose_effect(struct deed *d, const struct ledger_proposal *p)
     json_put_string(&d->effects, p->institution);
     buf_put_u8(&d->effects, ',');
     json_put_string(&d->effects, p->action);
-    buf_printf(&d->effects, ",%lld,%lld]", (long long)p->closes, (long long)p->from);
+    buf_printf(&d->effects, ",%lld,%lld", (long long)p->closes, (long long)p->from);
+    if (p->after != 0) {
+        buf_printf(&d->effects, ",%llu", (unsigned long long)p->after);
+    }
+    buf_put_u8(&d->effects, ']');
 }
 
 void govern_propose(struct deed *d)
@@ -410,7 +509,7 @@ void govern_propose(struct deed *d)
                     PROPOSAL_NOTE_BYTES_MAX);
         return;
     }
-    if (!room_good(d, &open) || !asked_good(d, &asked)) {
+    if (!room_good(d, &open) || !asked_good(d, &asked, &open)) {
         return;
     }
     struct ledger_proposal p = {
@@ -423,12 +522,15 @@ void govern_propose(struct deed *d)
         .trial = d->args[ARG_TRIAL],
         .closes = d->numbers[ARG_CLOSES],
         .from = d->numbers[ARG_FROM],
+        .after = asked.early ? (uint64_t)d->numbers[ARG_AFTER] : 0,
+        .after_state = PROPOSAL_OPEN,
         .position = d->l->apply.head.position,
         .opened_ns = d->l->apply.head.time_ns,
         .timer = PROPOSAL_NO_TIMER,
     };
     open.last = p.number;
     open.list[open.count].number = p.number;
+    open.list[open.count].after = p.after;
     open.list[open.count++].institution = p.institution;
     proposals_open_put(d->l, &open);
     propose_effect(d, &p);
@@ -482,9 +584,10 @@ void govern_withdraw(struct deed *d)
     (void)deed_take(&asked, p.action, p.args);
     if (weigh(&asked, &p).yes >= p.needed) {
         deed_reject(d, "22.2",
-                    "proposal %llu is agreed, and waits for its date: who has changed its mind "
+                    "proposal %llu is agreed, and waits for its %s: who has changed its mind "
                     "votes no",
-                    (unsigned long long)p.number);
+                    (unsigned long long)p.number,
+                    awaits_predecessor(d, &p) ? "predecessor" : "date");
         return;
     }
     end(d, &p, PROPOSAL_WITHDRAWN);
@@ -505,6 +608,7 @@ void govern_proposal_due(struct deed *d, const struct timer *timer)
     bool there = proposal_get(d->l, (uint64_t)number.number, &d->l->apply.event_arena, &p);
     require(there && p.ended_height == 0);
     p.timer = PROPOSAL_NO_TIMER; /* it has fired */
+    p.wakes_ns = 0;
     settle(d, &p);
 }
 

@@ -7,7 +7,10 @@
 #include "ledger/tables/read.h"
 
 #define OPEN_KEY "proposals"
-enum { PROPOSAL_VERSION = 1, OPEN_VERSION = 1, KEY_SIZE = sizeof(PROPOSAL_PREFIX) - 1 + 8 };
+enum { KEY_SIZE = sizeof(PROPOSAL_PREFIX) - 1 + 8 };
+
+/* Of a proposal, and of the list of open ones. The second is written only if it is needed. */
+enum { VERSION_PLAIN = 1, VERSION_AFTER = 2 };
 
 struct proposal_key {
     uint8_t data[KEY_SIZE];
@@ -35,7 +38,7 @@ void proposal_put(struct ledger *l, const struct ledger_proposal *p)
     const struct proposal_key key = key_of(p->number);
     struct buf *v = &l->value;
     buf_clear(v);
-    buf_put_u8(v, PROPOSAL_VERSION);
+    buf_put_u8(v, p->after == 0 ? VERSION_PLAIN : VERSION_AFTER);
     buf_put_u8(v, (uint8_t)p->state);
     buf_put_sized(v, p->institution);
     buf_put_sized(v, p->action);
@@ -58,6 +61,11 @@ void proposal_put(struct ledger *l, const struct ledger_proposal *p)
         buf_put_u8(v, (uint8_t)p->votes[i].ballot);
         buf_put_u64(v, p->votes[i].height);
     }
+    if (p->after != 0) {
+        buf_put_u64(v, p->after);
+        buf_put_u8(v, (uint8_t)p->after_state);
+        buf_put_u64(v, p->wakes_ns);
+    }
     require(!v->overflow);
     rows_put(&l->proposals, bytes_of(key.data, KEY_SIZE), buf_bytes(v));
 }
@@ -76,6 +84,21 @@ static void votes_decode(struct cursor *c, struct ledger_proposal *p)
         if (vote->ballot > BALLOT_ABSTAIN) {
             cursor_fail(c);
         }
+    }
+}
+
+static bool is_state(enum ledger_proposal_state state)
+{
+    return state >= PROPOSAL_OPEN && state <= PROPOSAL_WITHDRAWN;
+}
+
+static void predecessor_decode(struct cursor *c, struct ledger_proposal *p)
+{
+    p->after = cursor_u64(c);
+    p->after_state = (enum ledger_proposal_state)cursor_u8(c);
+    p->wakes_ns = cursor_u64(c);
+    if (p->after == 0 || !is_state(p->after_state)) {
+        cursor_fail(c);
     }
 }
 
@@ -102,8 +125,11 @@ static err proposal_decode(uint64_t number, struct bytes value, struct ledger_pr
     p.why = cursor_sized(&c, ERR_TEXT_MAX);
     p.needed = cursor_u32(&c);
     votes_decode(&c, &p);
-    if (!cursor_done(&c) || version != PROPOSAL_VERSION || p.state < PROPOSAL_OPEN ||
-        p.state > PROPOSAL_WITHDRAWN) {
+    if (version == VERSION_AFTER) {
+        predecessor_decode(&c, &p);
+    }
+    if (!cursor_done(&c) || (version != VERSION_PLAIN && version != VERSION_AFTER) ||
+        !is_state(p.state)) {
         return (err){ERR_CORRUPT};
     }
     *ret = p;
@@ -179,9 +205,12 @@ static err open_decode(struct bytes value, struct proposals_open *ret)
     while (cursor_ok(&c) && cursor_left(&c) > 0 && ret->count < PROPOSALS_OPEN_MAX) {
         ret->list[ret->count].number = cursor_u64(&c);
         ret->list[ret->count].institution = cursor_sized(&c, NAME_BYTES_MAX);
+        ret->list[ret->count].after = version == VERSION_AFTER ? cursor_u64(&c) : 0;
         ret->count++;
     }
-    return cursor_done(&c) && version == OPEN_VERSION ? err_ok() : (err){ERR_CORRUPT};
+    return cursor_done(&c) && (version == VERSION_PLAIN || version == VERSION_AFTER)
+               ? err_ok()
+               : (err){ERR_CORRUPT};
 }
 
 void proposals_open_get(struct ledger *l, struct arena *a, struct proposals_open *ret)
@@ -199,12 +228,19 @@ void proposals_open_put(struct ledger *l, const struct proposals_open *open)
 {
     require(l != NULL);
     require(open->count <= PROPOSALS_OPEN_MAX);
+    bool has_after = false;
+    for (size_t i = 0; i < open->count; i++) {
+        has_after = has_after || open->list[i].after != 0;
+    }
     buf_clear(&l->value);
-    buf_put_u8(&l->value, OPEN_VERSION);
+    buf_put_u8(&l->value, has_after ? VERSION_AFTER : VERSION_PLAIN);
     buf_put_u64(&l->value, open->last);
     for (size_t i = 0; i < open->count; i++) {
         buf_put_u64(&l->value, open->list[i].number);
         buf_put_sized(&l->value, open->list[i].institution);
+        if (has_after) {
+            buf_put_u64(&l->value, open->list[i].after);
+        }
     }
     require(!l->value.overflow);
     rows_put(&l->proposals, bytes_text(OPEN_KEY), buf_bytes(&l->value));

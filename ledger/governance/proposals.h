@@ -8,6 +8,10 @@
  *    '---closing date--> EXPIRED, or if it has an effective date and is agreed:
  *                        AGREED --that date--> EXECUTED or FAILED; EXPIRED if it is agreed no more
  *
+ * From level 5 on, a proposal may follow another, its predecessor. It is executed only in a later
+ * block than that one, and is AGREED if it still waits at its closing date. It is FAILED if the
+ * predecessor ends otherwise. A proposal has one open follower at most, so a record changes two.
+ *
  * The two dates are timers of the reserved contract `ledger`, so every node keeps them at the same
  * block. ledger/governance/govern_proposals.c decides all of this; here is what is stored, in
  * FAMILY_META (docs/reference/formats/governance.md). */
@@ -20,7 +24,7 @@
 
 enum ledger_proposal_state {
     PROPOSAL_OPEN = 1,
-    PROPOSAL_AGREED = 2, /* nobody votes any more; it waits for its date */
+    PROPOSAL_AGREED = 2, /* nobody votes any more; it waits for its date or its predecessor */
     PROPOSAL_EXECUTED = 3,
     PROPOSAL_FAILED = 4,
     PROPOSAL_REFUSED = 5,
@@ -49,7 +53,10 @@ struct ledger_proposal {
     struct bytes note;
     struct bytes trial;   /* "2026-07": a month to try a contract on (backtest.h); or empty */
     int64_t closes, from; /* Unix seconds; from 0: as soon as it is agreed */
-    uint64_t position;    /* of the record that opened it */
+    uint64_t after;       /* its predecessor; 0: none */
+    /* OPEN until the predecessor ends. It is kept here because pruning deletes that proposal. */
+    enum ledger_proposal_state after_state;
+    uint64_t position; /* of the record that opened it */
     uint64_t opened_ns;
     uint64_t ended_height, ended_ns; /* 0: it has not */
     struct bytes clause, why;        /* FAILED */
@@ -60,6 +67,7 @@ struct ledger_proposal {
 
     /* private: position of the record that scheduled its next date, or PROPOSAL_NO_TIMER */
     uint64_t timer;
+    uint64_t wakes_ns; /* private: that date if it is the end of its predecessor; else 0 */
 };
 
 struct ledger_proposals_query {
@@ -100,6 +108,7 @@ struct proposals_open {
     struct {
         uint64_t number;
         struct bytes institution;
+        uint64_t after;
     } list[PROPOSALS_OPEN_MAX];
     size_t count;
 };

@@ -398,7 +398,7 @@ static err tests_run(const struct rules_program *program, struct errtext *reterr
 }
 
 static enum deploy_end checks(const struct contracts *c, const struct rules_program *program,
-                              struct errtext *reterr)
+                              bool early, struct errtext *reterr)
 {
     const struct rules_facts *facts = rules_program_facts(program);
     if (name_reserved(facts->contract)) {
@@ -412,21 +412,20 @@ static enum deploy_end checks(const struct contracts *c, const struct rules_prog
                        (long long)facts->version, (unsigned long long)last->version);
         return DEPLOY_VERSION;
     }
-    if (last != NULL && failed(rules_successor_check(last->program, program, reterr))) {
+    if (!early && last != NULL && failed(rules_successor_check(last->program, program, reterr))) {
         return DEPLOY_VERSION;
     }
-    if (failed(uses_check(c, program, reterr))) {
+    if (!early && failed(uses_check(c, program, reterr))) {
         return DEPLOY_USES;
     }
     return failed(tests_run(program, reterr)) ? DEPLOY_TEST : DEPLOY_OK;
 }
 
-enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_t height,
-                                 struct kv_batch *batch, const struct ledger_contract **ret,
-                                 struct errtext *reterr)
+/* On success, the caller owns *ret. */
+static enum deploy_end compile_new(struct contracts *c, struct bytes text, uint64_t height,
+                                   struct rules_program **ret, struct errtext *reterr)
 {
     require(c != NULL);
-    require(ret != NULL);
     require(reterr != NULL);
     const bool raised = level_at(c->levels, height) >= LEVEL_3;
     if (c->count == (raised ? (size_t)LEVEL_3_CONTRACTS_MAX : (size_t)CONTRACTS_MAX)) {
@@ -434,14 +433,33 @@ enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_
                        raised ? ", which is its limit: deploy on another ledger" : "");
         return DEPLOY_LIMIT;
     }
-    struct rules_program *program = NULL;
     struct rules_diag diag;
     const struct rules_env env = env_at(c, height);
-    if (failed(rules_compile(&env, text, &program, &diag))) {
+    if (failed(rules_compile(&env, text, ret, &diag))) {
         (void)err_fail(reterr, ERR_INVALID, "%u:%u: %s", diag.line, diag.column, diag.message);
         return DEPLOY_TEXT;
     }
-    enum deploy_end end = checks(c, program, reterr);
+    return DEPLOY_OK;
+}
+
+enum deploy_end contracts_check_early(struct contracts *c, struct bytes text, uint64_t height,
+                                      struct errtext *reterr)
+{
+    struct rules_program *program = NULL;
+    enum deploy_end end = compile_new(c, text, height, &program, reterr);
+    end = end == DEPLOY_OK ? checks(c, program, true, reterr) : end;
+    rules_program_free(program);
+    return end;
+}
+
+enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_t height,
+                                 struct kv_batch *batch, const struct ledger_contract **ret,
+                                 struct errtext *reterr)
+{
+    require(ret != NULL);
+    struct rules_program *program = NULL;
+    enum deploy_end end = compile_new(c, text, height, &program, reterr);
+    end = end == DEPLOY_OK ? checks(c, program, false, reterr) : end;
     if (end != DEPLOY_OK || batch == NULL) {
         rules_program_free(program);
         return end;

@@ -98,4 +98,9 @@ enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_
                                  struct kv_batch *batch, const struct ledger_contract **ret,
                                  struct errtext *reterr);
 
+/* Makes only those checks whose failure no other deployment can cure: all but the fit with the
+ * replaced version and `uses`. */
+enum deploy_end contracts_check_early(struct contracts *c, struct bytes text, uint64_t height,
+                                      struct errtext *reterr);
+
 #endif

@@ -33,7 +33,7 @@
     X(5, "0.5.0", true,                                                                            \
       "pausing a contract, and cancelling its timers; timers fire within a budget, and yield to "  \
       "other contracts' requests; contracts page through tables with first; secret tables in "     \
-      "read policies")
+      "read policies; proposals that follow each other")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

@@ -32,6 +32,8 @@ static bool describe(const struct ledger_proposal *p, struct arena *a, struct pr
         .votes = arena_try(a, p->vote_count + 1, sizeof *ret->votes),
         .vote_count = p->vote_count,
         .trial = p->trial,
+        .after = p->after,
+        .waiting = p->after != 0 && p->after_state == PROPOSAL_OPEN && p->ended_height == 0,
     };
     for (size_t i = 0; i < p->vote_count && ret->votes != NULL; i++) {
         ret->votes[i] = (struct vote_shown){p->votes[i].institution, (enum vote)p->votes[i].ballot,

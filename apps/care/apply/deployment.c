@@ -7,15 +7,23 @@
 #include "cli/governance/proposals.h"
 #include "cli/governance/request_file.h"
 #include "cli/governance/version_review.h"
+#include "ledger/governance/proposals.h"
+#include "ledger/state/level.h"
 #include "proto/methods.h"
 
 struct deployment {
     struct run *run;
     struct signers signers; /* none in a dry run */
-    bool can_govern, has_deployed_last;
+    bool can_govern;
+    bool has_sent_last; /* the previous version is deployed, or in the chain */
     struct rules_registry *registry;
-    json_t *open;  /* contract: the number of its open proposal */
-    bool is_stuck; /* an earlier version is neither deployed nor in the file */
+    json_t *open;      /* contract: the numbers of its open proposals */
+    const char *votes; /* the numbers to vote on, each after a blank */
+    /* From level 5 on, each proposal of a run follows the one before, so one round decides all. */
+    const struct planned_version *chain[PROPOSALS_OWN_MAX];
+    size_t chain_count;
+    uint64_t chain_end; /* the number of the last one, or 0 */
+    bool is_stuck;      /* an earlier version is neither deployed nor in the file */
     const struct planned_version *versions[REQUEST_FILE_REQUESTS_MAX]; /* for the file */
     size_t count;
 };
@@ -24,7 +32,7 @@ static void report(struct deployment *d, enum step_state state, const struct pla
                    const char *detail)
 {
     d->run->lacks_versions |= state != STEP_DONE;
-    d->has_deployed_last = state == STEP_DONE;
+    d->has_sent_last = state == STEP_DONE;
     run_report(d->run, state, v->what, RUN_TEXT(d->run, "%s%s", detail, v->differences));
 }
 
@@ -57,17 +65,20 @@ static err list_open_proposals(struct deployment *d)
         TRY(proposals_ask(s, &q, &r));
         for (const struct proposal_shown *p = r->proposals; p < r->proposals + r->proposal_count;
              p++) {
-            const struct bytes contract = proposal_contract(proposal_argument(p, "text"));
-            json_object_set_new(d->open, arena_text(&s->arena, contract),
-                                json_integer((json_int_t)p->number));
+            const char *contract =
+                arena_text(&s->arena, proposal_contract(proposal_argument(p, "text")));
+            if (json_object_get(d->open, contract) == NULL) {
+                json_object_set_new(d->open, contract, json_array());
+            }
+            json_array_append_new(json_object_get(d->open, contract),
+                                  json_integer((json_int_t)p->number));
         }
         more = session_next_page(s, r->next_page_token);
     }
     return err_ok();
 }
 
-/* Sets *ret to what keeps the ledger from taking the version now, or to NULL. A proposal is checked
- * when it is opened, so it cannot wait for another one. */
+/* Sets *ret to what keeps the ledger from taking the version after the chain, or to NULL. */
 static err find_obstacle(struct deployment *d, const struct planned_version *v, const char **ret)
 {
     struct run *r = d->run;
@@ -79,16 +90,28 @@ static err find_obstacle(struct deployment *d, const struct planned_version *v, 
     arena_init(&scratch, TEMPLATE_ARENA_MAX);
     list.arena = &scratch;
     fit_target_add_list(&target, &list);
+    for (size_t i = 0; i < d->chain_count; i++) {
+        fit_target_expect(&target, bytes_text(d->chain[i]->contract), d->chain[i]->text, &scratch);
+    }
     const err e = contract_fit(&target, &source, &scratch, &obstacle, &r->session->why);
     *ret = failed(e) || obstacle.reason == NULL ? NULL : RUN_TEXT(r, "%s", obstacle.reason);
     arena_done(&scratch);
     return e;
 }
 
-static void then_vote(struct run *r, uint64_t number)
+static void then_vote(struct deployment *d, uint64_t number)
 {
-    run_then(r, RUN_TEXT(r, "the other institutions run `concordat proposal vote %llu yes`",
-                         (unsigned long long)number));
+    d->votes = RUN_TEXT(d->run, "%s %llu", d->votes, (unsigned long long)number);
+}
+
+/* `number` is 0 in a dry run. */
+static void extend_chain(struct deployment *d, const struct planned_version *v, uint64_t number)
+{
+    if (d->run->level >= LEVEL_5) {
+        d->chain[d->chain_count++] = v;
+        d->chain_end = number;
+        d->has_sent_last = true;
+    }
 }
 
 static err propose(struct deployment *d, const struct planned_version *v)
@@ -100,9 +123,12 @@ static err propose(struct deployment *d, const struct planned_version *v)
     struct list_proposals_reply *shown = NULL;
     struct body body;
     struct buf args;
-    version_review_warn(s, &inner, 1);
+    version_review_warn_after(s, d->chain_end, inner);
     buf_init_in(&args, &r->arena, BODY_BYTES_MAX);
     TRY(propose_put_args(s, "contract_deploy", inner, &args));
+    if (d->chain_end != 0) {
+        rules_args_put_int(&args, "after", (int64_t)d->chain_end);
+    }
     const struct event event = governance_event("propose", buf_bytes(&args));
     govern_body(&s->profile, &event, d->signers.list[0].party, &body);
     TRY(govern_send(s, &body, &d->signers, &reply));
@@ -129,7 +155,8 @@ static err propose(struct deployment *d, const struct planned_version *v)
         return err_ok();
     }
     report(d, STEP_PROPOSED, v, number);
-    then_vote(r, p->number);
+    then_vote(d, p->number);
+    extend_chain(d, v, p->number);
     return err_ok();
 }
 
@@ -221,8 +248,10 @@ static err send_version(struct deployment *d, const struct planned_version *v, b
         d->is_stuck = true;
         report(d, STEP_WAITING, v,
                RUN_TEXT(r, "proposal %lld for this contract is open",
-                        (long long)json_integer_value(open)));
-        then_vote(r, (uint64_t)json_integer_value(open));
+                        (long long)json_integer_value(json_array_get(open, 0))));
+        for (size_t i = 0; i < json_array_size(open); i++) {
+            then_vote(d, (uint64_t)json_integer_value(json_array_get(open, i)));
+        }
         return err_ok();
     }
     if (!d->can_govern) {
@@ -231,8 +260,10 @@ static err send_version(struct deployment *d, const struct planned_version *v, b
         obstacle = d->is_stuck                             ? "it follows an open proposal"
                    : d->count == REQUEST_FILE_REQUESTS_MAX ? "the file is full"
                                                            : NULL;
-    } else if (v->follows_planned && !d->has_deployed_last) {
+    } else if (v->follows_planned && !d->has_sent_last) {
         obstacle = "after the previous version";
+    } else if (d->chain_count == PROPOSALS_OWN_MAX) {
+        obstacle = "the institution has too many open proposals";
     } else {
         TRY(find_obstacle(d, v, &obstacle));
     }
@@ -243,6 +274,7 @@ static err send_version(struct deployment *d, const struct planned_version *v, b
         d->versions[d->count++] = v;
     } else if (r->is_dry) {
         report(d, STEP_PLANNED, v, "as a proposal");
+        extend_chain(d, v, 0);
     } else {
         return propose(d, v);
     }
@@ -261,6 +293,10 @@ static err send_all(struct deployment *d, const struct planned_version *first)
     TRY(list_open_proposals(d));
     for (const struct planned_version *v = first; v != NULL; v = v->next) {
         TRY(send_version(d, v, &waits));
+    }
+    if (d->votes[0] != '\0') {
+        run_then(
+            r, RUN_TEXT(r, "the other institutions run `concordat proposal vote%s yes`", d->votes));
     }
     if (d->count > 0) {
         TRY(write_file(d));
@@ -281,7 +317,8 @@ err deployment_apply(struct run *r, const struct planned_version *first)
     }
     struct deployment d = {.run = r,
                            .can_govern = govern_has_key(r->given, &r->session->profile),
-                           .open = json_object()};
+                           .open = json_object(),
+                           .votes = ""};
     const err e = send_all(&d, first);
     signers_done(&d.signers);
     rules_registry_free(d.registry);

@@ -17,7 +17,10 @@ export interface Motion {
   args: Record<string, string>;
   /** That it is about. */
   node: NodeRow | undefined;
-  /** Whether the ledger has the version that its contract replaces. A first deployment may name one. */
+  /**
+   * Whether the ledger or a predecessor has the version that its contract replaces. A first
+   * deployment may name one.
+   */
   amends: boolean;
 }
 
@@ -44,14 +47,31 @@ export async function askMotions(which: { number?: bigint; ended?: boolean }): P
   const nodes = named ? (await ledger.call(Operator.method.nodes, { ever: true })).nodes : [];
   const deploys = proposals.some(({ action }) => action === "contract_deploy");
   const contracts = deploys ? await visit().contracts() : [];
-  return proposals.map((proposal) => {
+  const motions: Motion[] = [];
+  for (const proposal of proposals) {
     const args = argsOf(proposal);
     const { contract, replaces } = readHeading(args.text ?? "") ?? {};
-    const amends = contracts.some(
+    const versions = [...contracts, ...(replaces ? await askAwaited(proposal, proposals) : [])];
+    const amends = versions.some(
       ({ name, version }) => name === contract && `${version}` === replaces,
     );
-    return { proposal, args, amends, node: nodes.find(({ id }) => `${id}` === args.node) };
-  });
+    motions.push({ proposal, args, amends, node: nodes.find(({ id }) => `${id}` === args.node) });
+  }
+  return motions;
+}
+
+/** The contract versions that its predecessors are yet to deploy. */
+async function askAwaited(proposal: Proposal, known: Proposal[]) {
+  const versions: { name: string; version: string }[] = [];
+  for (let last: Proposal | undefined = proposal; last?.waiting; ) {
+    const number: bigint = last.after;
+    last =
+      known.find((one) => one.number === number) ??
+      (await visit().ledger.call(Proposals.method.list, { number })).proposals[0];
+    const heading = last && readHeading(argsOf(last).text ?? "");
+    if (heading) versions.push({ name: heading.contract, version: heading.version });
+  }
+  return versions;
 }
 
 export function headingOf({ args, amends }: Motion) {
@@ -124,6 +144,10 @@ export function standingOf(proposal: Proposal): string {
   const objected =
     restores && voters(proposal, Ballot.NO).includes(`${argsOf(proposal).institution}`);
   if (state === ProposalState.REFUSED && objected) return t("council.why.objected", { time });
+  const after = { number: proposal.after, time };
+  if (state === ProposalState.FAILED && clause === "20.7") return t("council.why.orphaned", after);
+  const waits = proposal.waiting ? t("council.when.after", after) : "";
+  if (state === ProposalState.AGREED && (waits || fromNs === 0n)) return waits;
   const key = `council.why.${ProposalState[state]?.toLowerCase()}`;
-  return isWord(key) ? t(key, { ...values, time }) : "";
+  return isWord(key) ? `${t(key, { ...values, time })} ${waits}`.trim() : "";
 }

@@ -37,6 +37,7 @@ function outlookOf(proposal: Proposal): string {
   if (proposal.fromNs > 0n) return t("council.when.from", { time: moment(proposal.fromNs) });
   if (proposal.action === "keys_restore") return t("council.when.restore");
   if (proposal.action === "prune") return t("council.when.prune");
+  if (proposal.waiting) return "";
   const enough = voters(proposal, Ballot.YES).length >= proposal.needed;
   return t(enough ? "council.when.concerned" : "council.when.at_once");
 }

@@ -162,11 +162,29 @@ def rights(bench: Any) -> None:
     check("ends when" in open_notes(1).stderr and reads("bob"), "today's policy can still be set")
 
 
+def one_round(bench: Any) -> None:
+    def key(institution: str) -> str:
+        return f"--key={institution}={bench.lab.path(institution, 'keys', 'governance.key')}"
+
+    c = Club(bench, "chained")
+    c.change(month(6), days=6)
+    c.change(month(9), days=9)
+    bench.raise_level("--draft")
+    c.change(month(3), key(bench.nodes[0]), fee=3)
+    numbers = [str(proposal["number"]) for proposal in bench.lines("proposal", "list")]
+    equal(len(numbers), 3, "at level 5, one command proposes a version for each period")
+    equal(bench.json("proposal", "show", numbers[1])["after"], int(numbers[0]),
+          "each follows the one before")
+    bench.run("proposal", "vote", *numbers, "yes", key(bench.nodes[1]))
+    equal([c.on(month(n))[1:] for n in (3, 6, 9)], [(3, 1), (3, 6), (3, 9)],
+          "and one round of votes finishes the upgrade")
+
+
 def main(bench: Any, _options: Any) -> None:
     bench.up()
     for party in "ann", "bob":
         register(bench, party)
-    for part in override, withdraw, repair, repeated_list, files, rights:
+    for part in override, withdraw, repair, repeated_list, files, rights, one_round:
         part(bench)
 
 

@@ -245,6 +245,11 @@ static struct council_deed choose(const struct member *a)
         deed.what = COUNCIL_PROPOSE;
         choose_change(a, &deed);
         choose_dates(a, &deed);
+        /* Regression tests with these options rely on the histories of their seeds. */
+        const bool pinned = w->options.clocks || w->options.small_disks;
+        const bool follows = !pinned && model_ledger_level(w->model) >= LEVEL_5 && deed.from == 0 &&
+                             deed.proposal <= COUNCIL_AFTER_MAX && what % 2 == 0;
+        deed.after = follows ? deed.proposal : 0;
     } else if (what == 8) {
         deed.what = COUNCIL_WITHDRAW;
     } else if (what != 9) {

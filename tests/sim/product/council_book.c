@@ -9,31 +9,11 @@
 #include "ledger/state/level.h"
 #include "ledger/state/settings.h"
 #include "tests/sim/product/council.h"
+#include "tests/sim/product/council_page.h"
 #include "tests/sim/product/deeds.h"
 #include "tests/sim/product/keyring.h"
 #include "tests/sim/product/roster.h"
 #include "tests/sim/product/swarm_book.h"
-
-struct motion { /* a proposal */
-    enum ledger_proposal_state state;
-    uint64_t number; /* of the request that has opened it, and says what it is about */
-    int64_t closes, from;
-    uint64_t order; /* of its date among those of one second */
-    enum ledger_ballot votes[SIM_INSTITUTIONS_MAX];
-    uint32_t needed; /* when it ended */
-    uint64_t ended;  /* height; 0: it has not */
-};
-
-/* How things stand after a block that has changed them. */
-struct page {
-    uint64_t height;
-    const char *values[COUNCIL_SETTINGS];
-    uint64_t changed[COUNCIL_SETTINGS]; /* height */
-    struct roster nodes;
-    struct motion motions[COUNCIL_PROPOSALS_MAX];
-    uint32_t count;
-    uint64_t order;
-};
 
 struct council_book {
     struct world *world;
@@ -42,6 +22,7 @@ struct council_book {
     size_t count, capacity;
     uint64_t height; /* of the block that is being written */
     int64_t now;     /* its seconds */
+    uint64_t now_ns;
 };
 
 struct council_book *book_new(struct world *w)
@@ -347,6 +328,12 @@ static void end(struct council_book *b, struct motion *p, enum ledger_proposal_s
     p->state = state;
     p->ended = b->height;
     p->needed = quorum_of(b, before(b), council_deed_of(p->number)).needed;
+    struct page *page = now(b);
+    struct motion *follower = follower_of(page, (uint32_t)(p - page->motions) + 1);
+    if (follower != NULL) {
+        follower->wakes_ns = b->now_ns + 1;
+        follower->order = page->order++;
+    }
     counts->executed += state == PROPOSAL_EXECUTED;
     counts->not_possible += state == PROPOSAL_FAILED;
     counts->voted_down += state == PROPOSAL_REFUSED;
@@ -367,9 +354,12 @@ static void settle(struct council_book *b, struct page *page, struct motion *p)
     const struct quorum q = quorum_of(b, before(b), asked);
     const uint32_t yes = votes_of(p, BALLOT_YES, q);
     const bool over = b->now >= p->closes;
-    const bool early = b->now < p->from || (asked.about == ABOUT_KEYS && !over);
+    const bool early =
+        b->now < p->from || (asked.about == ABOUT_KEYS && !over) || is_waiting(page, p, b->height);
     const bool hopeless = !over && yes + votes_of(p, BALLOT_NONE, q) < q.needed;
-    if (hopeless || is_objected(p, asked)) {
+    if (has_failed(page, p->after)) {
+        end(b, p, PROPOSAL_FAILED);
+    } else if (hopeless || is_objected(p, asked)) {
         end(b, p, PROPOSAL_REFUSED);
     } else if (yes >= q.needed && !early) {
         const bool possible = execute(b, page, asked) == NULL;
@@ -384,11 +374,14 @@ static void settle(struct council_book *b, struct page *page, struct motion *p)
 
 /* ---- blocks ---- */
 
-static int64_t date_of(const struct motion *p)
+/* In nanoseconds; UINT64_MAX: it has none. */
+static uint64_t date_of(const struct page *page, const struct motion *p)
 {
-    return p->state == PROPOSAL_OPEN     ? p->closes
-           : p->state == PROPOSAL_AGREED ? p->from
-                                         : INT64_MAX;
+    return p->ended != 0                     ? UINT64_MAX
+           : p->wakes_ns != 0                ? p->wakes_ns
+           : p->state == PROPOSAL_OPEN       ? (uint64_t)p->closes * NS_PER_S
+           : is_waiting(page, p, UINT64_MAX) ? UINT64_MAX
+                                             : (uint64_t)p->from * NS_PER_S;
 }
 
 /* The proposal whose date comes first; count: none. */
@@ -398,9 +391,9 @@ static uint32_t next_date(const struct page *page)
     for (uint32_t i = 0; i < page->count; i++) {
         const struct motion *p = &page->motions[i];
         const struct motion *first = next == page->count ? NULL : &page->motions[next];
-        const bool sooner = first == NULL || date_of(p) < date_of(first) ||
-                            (date_of(p) == date_of(first) && p->order < first->order);
-        next = date_of(p) != INT64_MAX && sooner ? i : next;
+        const bool sooner = first == NULL || date_of(page, p) < date_of(page, first) ||
+                            (date_of(page, p) == date_of(page, first) && p->order < first->order);
+        next = date_of(page, p) != UINT64_MAX && sooner ? i : next;
     }
     return next;
 }
@@ -409,13 +402,16 @@ void book_block(struct council_book *b, const struct ledger_head *head, uint64_t
 {
     b->height = head->height;
     b->now = (int64_t)(head->time_ns / NS_PER_S);
+    b->now_ns = head->time_ns;
     for (uint64_t i = 0; i < dates_max; i++) {
         const struct page *last = &b->pages[b->count - 1];
         const uint32_t next = next_date(last);
-        if (next == last->count || date_of(&last->motions[next]) > b->now) {
+        if (next == last->count || date_of(last, &last->motions[next]) > b->now_ns) {
             return;
         }
         struct page *page = now(b);
+        page->motions[next].wakes_ns = 0;
+        page->motions[next].order = page->order++;
         settle(b, page, &page->motions[next]);
     }
 }
@@ -440,6 +436,12 @@ static const char *propose(struct council_book *b, struct page *page, uint64_t n
     if (closes < least) {
         return "20.2";
     }
+    const bool follows =
+        deed.after != 0 && deed.after <= page->count && page->motions[deed.after - 1].ended == 0;
+    if (deed.after > page->count || has_failed(page, deed.after) ||
+        (follows && follower_of(page, deed.after) != NULL)) {
+        return "20.7";
+    }
     const char *clause = decision_clause(b, page, deed);
     if (clause != NULL) {
         return clause;
@@ -451,6 +453,7 @@ static const char *propose(struct council_book *b, struct page *page, uint64_t n
         .number = number,
         .closes = closes,
         .from = deed.from == 0 ? 0 : closes + deed.from - 1,
+        .after = follows ? deed.after : 0,
         .order = page->order++,
     };
     p->votes[deed.institution] = BALLOT_YES;
@@ -544,7 +547,10 @@ static void check_outcome(const struct council_book *b, uint64_t number,
 void book_record(struct council_book *b, uint64_t number, const struct ledger_outcome *outcome,
                  uint32_t level)
 {
-    const char *clause = level < LEVEL_2 ? clause_of_level_1(number) : decide(b, number);
+    const bool too_new = level < LEVEL_5 && council_deed_of(number).after != 0;
+    const char *clause = level < LEVEL_2 ? clause_of_level_1(number)
+                         : too_new       ? "0.1"
+                                         : decide(b, number);
     check_outcome(b, number, outcome, clause);
 }
 
@@ -624,8 +630,8 @@ static bool is_same(const struct council_book *b, const struct page *page, const
     const uint32_t members = keyring_members(&b->keys, p->ended == 0 ? page->height + 1 : p->ended);
     size_t count = 0;
     bool same = shown->state == p->state && shown->ended_height == p->ended &&
-                shown->closes == p->closes && shown->from == p->from && shown->needed == needed &&
-                shown->vote_count == (size_t)__builtin_popcount(members);
+                shown->closes == p->closes && shown->from == p->from && shown->after == p->after &&
+                shown->needed == needed && shown->vote_count == (size_t)__builtin_popcount(members);
     for (uint32_t i = 0; same && i < SIM_INSTITUTIONS_MAX; i++) {
         same = (members >> i & 1) == 0 || shown->votes[count++].ballot == p->votes[i];
     }

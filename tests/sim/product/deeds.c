@@ -125,6 +125,11 @@ static void subject_read(uint32_t subject, struct council_deed *ret)
 uint64_t council_number(struct council_deed deed)
 {
     const uint32_t subject = subject_of(deed);
+    if (deed.after != 0) {
+        require(deed.what == COUNCIL_PROPOSE && deed.from == 0 && deed.after <= COUNCIL_AFTER_MAX);
+        deed.ballot = 1 + deed.after / 16;
+        deed.from = deed.after % 16;
+    }
     const uint32_t ballot = deed.by_officer ? 1 : deed.ballot;
     require(deed.institution < 8 && subject < SUBJECTS && ballot < 4 && deed.week < 16);
     require(deed.closes < 1024 && deed.from < 16 && deed.serial < 64);
@@ -153,6 +158,10 @@ struct council_deed council_deed_of(uint64_t number)
                                 .from = number >> 6 & 15,
                                 .serial = number & 63};
     deed.by_officer = deed.what >= COUNCIL_KEY_ADD && deed.ballot != 0;
+    if (deed.what == COUNCIL_PROPOSE && deed.ballot != 0) {
+        deed.after = (deed.ballot - 1) * 16 + deed.from;
+        deed.ballot = deed.from = 0;
+    }
     subject_read(number >> 22 & 0xff, &deed);
     return deed;
 }
@@ -271,6 +280,9 @@ static void put_proposal(struct council_deed deed, struct bytes authority, struc
     rules_args_put_int(ret, "closes", council_seconds(deed.week, deed.closes));
     if (deed.from > 0) {
         rules_args_put_int(ret, "from", council_seconds(deed.week, deed.closes + deed.from - 1));
+    }
+    if (deed.after > 0) {
+        rules_args_put_int(ret, "after", deed.after);
     }
     buf_done(&decision);
 }

@@ -93,8 +93,10 @@ struct council_deed {
     uint32_t ballot;          /* VOTE: enum ledger_ballot; 0: a word that is none */
     uint32_t week, closes;    /* PROPOSE: weeks that have passed; seconds besides, below 1024 */
     uint32_t from;            /* PROPOSE: so many seconds after that, and one; 0: at once */
+    uint32_t after;           /* PROPOSE without `from`: its predecessor, or 0 */
     uint32_t serial;          /* tells apart what is asked for again, below 64 */
 };
+enum { COUNCIL_AFTER_MAX = 47 }; /* it takes the bits of `ballot` and `from` */
 #define COUNCIL_NUMBERS (UINT64_C(3) << 40)
 
 uint64_t council_number(struct council_deed deed);

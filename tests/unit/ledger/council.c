@@ -114,6 +114,9 @@ struct plan council_propose(struct world *w, uint32_t serial, const struct ask *
     if (ask->trial != NULL) {
         rules_args_put_text(&args, "trial", bytes_text(ask->trial));
     }
+    if (ask->after != 0) {
+        rules_args_put_int(&args, "after", ask->after);
+    }
     return plan_of(w, serial, "propose", &args);
 }
 

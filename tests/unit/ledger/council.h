@@ -23,6 +23,7 @@ struct ask {
     int64_t closes; /* seconds from now */
     int64_t from;   /* the same; 0: none */
     const char *note, *trial;
+    int64_t after; /* 0: none */
 };
 
 /* Requests; the caller sets signers and on_behalf. */

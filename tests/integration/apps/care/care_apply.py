@@ -2,6 +2,7 @@
 import datetime
 import json
 import os
+import re
 import stat
 import zoneinfo
 
@@ -211,8 +212,43 @@ def an_earlier_scheme_is_upgraded(bench):
     equal(steps(bench.json("care", "apply", old.file)), [], "and it is changed once")
 
 
+def one_round_creates_it(bench):
+    bench.raise_level("--draft")
+    scheme = care_scheme.Scheme(bench, name="voted")
+    ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
+    result = scheme.apply(profile=ours)
+    equal(len(steps(result, "proposed")), 5, "at level 5, all five contracts are proposed at once")
+    numbers = [str(proposal["number"]) for proposal in bench.lines("proposal", "list")]
+    check(any(f"proposal vote {' '.join(numbers)} yes" in line for line in result["next"]),
+          "it names one command for all votes")
+    equal(steps(scheme.apply(profile=ours), "proposed"), [], "a chain is not proposed twice")
+    check(f"(waits for {numbers[0]})" in bench.run("proposal", "list").stdout,
+          "the list says what a proposal waits for")
+    check(f"waits for proposal {numbers[3]}" in bench.run("proposal", "show", numbers[4]).stdout,
+          "and so does the proposal")
+    numbers.append(a_version_follows_a_proposed_one(bench, numbers[0], numbers[-1], ours))
+    bench.run("proposal", "vote", *reversed(numbers), "yes", profile=theirs)
+    harness.wait_for(lambda: bench.lines("proposal", "list"), "the chain ends",
+                     lambda proposals: not proposals, 60)
+    equal({bench.json("proposal", "show", number)["state"] for number in numbers}, {"executed"},
+          "one round of votes deploys all, even last to first")
+
+
+def a_version_follows_a_proposed_one(bench, first, last, profile):
+    text = bench.run("proposal", "show", first, "--text").stdout
+    path = os.path.join(bench.folder, "second.rules")
+    with open(path, "w", encoding="utf-8") as f:
+        f.write(re.sub(r"(?m)^(contract \S+) version 1 (effective \S+)",
+                       r"\1 version 2 \2 replaces 1", text))
+    number = str(bench.json("proposal", "new", "contract", path, "--after", last,
+                            profile=profile)["proposal"]["number"])
+    equal(len(bench.json("proposal", "show", number)["difference"]["parts"]), 1,
+          "a second version differs from its proposed predecessor in the heading only")
+    return number
+
+
 def main(bench, _args):
-    """A scheme from one file: one funder, changes, a second funder, and an upgrade."""
+    """A scheme from one file: one funder, changes, a second funder, an upgrade, and one vote."""
     bench.up()
     today = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Amsterdam")).date()
     scheme = care_scheme.Scheme(bench, funders=["north"], people=["staff.csv", "caseload.csv"])
@@ -223,6 +259,7 @@ def main(bench, _args):
     a_second_funder_joins(bench, scheme)
     nothing_changes_again(bench, scheme)
     an_earlier_scheme_is_upgraded(bench)
+    one_round_creates_it(bench)
 
 
 if __name__ == "__main__":

@@ -440,9 +440,201 @@ static void the_first_level_knows_no_proposals(void **state)
     world_close(w);
 }
 
+/* ---- predecessors ---- */
+
+static int up_at_level_5(void **state)
+{
+    up(state);
+    for (uint32_t level = 3; level <= 5; level++) {
+        council_raise(*state, level);
+    }
+    return 0;
+}
+
+static struct plan following(struct world *w, int64_t after, struct ask ask)
+{
+    ask.after = after;
+    return asking(w, ENERGIE, ask);
+}
+
+/* Versions 1 to 3 as proposals 1 to 3. */
+static void propose_chain(struct world *w)
+{
+    for (int64_t i = 0; i < 3; i++) {
+        accepted(w, following(w, i, deploy(w, (uint64_t)i + 1)));
+    }
+}
+
+/* The blocks that a leader makes for timers that are due at once. */
+static void fire_timers(struct world *w)
+{
+    while (ledger_timer_next_ns(w->ledger) <= w->time_ns + 1) {
+        later(w, 0);
+    }
+}
+
+static void a_chain_is_executed_in_any_order_of_votes(void **state)
+{
+    static const uint64_t ORDERS[][3] = {{1, 2, 3}, {1, 3, 2}, {2, 1, 3},
+                                         {2, 3, 1}, {3, 1, 2}, {3, 2, 1}};
+    for (size_t i = 0; i < 2 * 6; i++) {
+        up_at_level_5(state);
+        struct world *w = *state;
+        propose_chain(w);
+        for (size_t k = 0; k < 3; k++) {
+            vote(w, VILLE, ORDERS[i / 2][k], "yes");
+            world_restart(w);
+            if (i % 2 == 0) { /* else the next vote comes before the timer */
+                fire_timers(w);
+            }
+        }
+        fire_timers(w);
+        assert_int_equal(version_of(w), 3);
+        assert_int_equal(ledger_timer_next_ns(w->ledger), UINT64_MAX);
+        down(state);
+    }
+}
+
+static void a_block_executes_one_proposal_of_a_chain(void **state)
+{
+    struct world *w = *state;
+    struct bytes block[3];
+    propose_chain(w);
+    for (size_t i = 0; i < 3; i++) {
+        const struct plan plan = by(council_vote(w, serial++, i + 1, "yes"), VILLE);
+        block[i] = world_envelope(w, &plan);
+    }
+    assert_int_equal(world_apply(w, block, 3)->accepted, 3);
+    for (uint64_t version = 1; version <= 3; version++) {
+        assert_int_equal(version_of(w), version);
+        later(w, 0);
+    }
+}
+
+static void only_what_a_predecessor_can_cure_is_checked_later(void **state)
+{
+    struct world *w = *state;
+    static const char READER[] = "rules 1\ncontract test.reader version 1 effective 2026-07-01\n"
+                                 "party teller = \"teller\"\n"
+                                 "uses seen [who: party] { since: date } from test.tiny\n"
+                                 "on ask(who: party) signed by teller dated day(now, \"UTC\") {\n"
+                                 "  clause 1 \"Only who was seen\"\n"
+                                 "  require who in seen else \"unknown\"\n}\n";
+    const struct ask reader = {"contract_deploy", world_args_text(w, bytes_text(READER)), 3600};
+    const struct ask broken = {"contract_deploy", world_args_text(w, bytes_text("rules")), 3600};
+    accepted(w, following(w, 0, deploy(w, 1)));
+    rejected(w, following(w, 0, reader), "1.4", "'test.tiny' is not on the ledger");
+    rejected(w, following(w, 1, broken), "1.1", "1:");
+    accepted(w, following(w, 1, reader));
+    assert_non_null(strstr(world_text(w, last_record(w).effects_json), ",0,1],[\"vote\""));
+    vote(w, VILLE, 2, "yes");
+    vote(w, VILLE, 1, "yes");
+    rejected(w, following(w, 2, deploy(w, 1)), "1.3", "not above version 1");
+    accepted(w, following(w, 2, deploy(w, 3)));
+    vote(w, VILLE, 3, "yes");
+    fire_timers(w);
+    assert_int_equal(council_show(w, 2).state, PROPOSAL_EXECUTED);
+    assert_text(council_show(w, 3).clause, "1.3");
+}
+
+static void assert_chain_failed(struct world *w, const char *first_end)
+{
+    fire_timers(w);
+    assert_text(council_show(w, 2).why,
+                arena_printf(&w->arena,
+                             "it follows proposal 1, which has ended as %s; propose both again",
+                             first_end));
+    assert_int_equal(council_show(w, 3).state, PROPOSAL_FAILED);
+    assert_text(council_show(w, 3).clause, "20.7");
+    assert_int_equal(version_of(w), 0);
+    assert_int_equal(ledger_timer_next_ns(w->ledger), UINT64_MAX);
+}
+
+static void followers_of_a_refused_proposal_fail(void **state)
+{
+    struct world *w = *state;
+    propose_chain(w);
+    vote(w, VILLE, 2, "yes");
+    vote(w, VILLE, 1, "no");
+    vote(w, SOCIAL, 1, "no");
+    assert_chain_failed(w, "refused");
+}
+
+static void followers_of_an_expired_proposal_fail(void **state)
+{
+    struct world *w = *state;
+    propose_chain(w);
+    vote(w, VILLE, 2, "yes");
+    vote(w, VILLE, 3, "yes");
+    later(w, 4000); /* all three closing dates are due in this block */
+    assert_chain_failed(w, "expired");
+}
+
+static void followers_of_a_withdrawn_proposal_fail(void **state)
+{
+    struct world *w = *state;
+    propose_chain(w);
+    vote(w, VILLE, 2, "yes");
+    rejected(w, by(council_withdraw(w, serial++, 2), ENERGIE), "22.2", "waits for its predecessor");
+    accepted(w, by(council_withdraw(w, serial++, 1), ENERGIE));
+    assert_chain_failed(w, "withdrawn");
+}
+
+static void a_follower_keeps_its_own_dates(void **state)
+{
+    struct world *w = *state;
+    accepted(w, following(w, 0, deploy(w, 1)));
+    accepted(w, following(w, 1, (struct ask){"contract_deploy", council_contract(w, 2), 60}));
+    accepted(w, following(w, 2, (struct ask){"contract_deploy", council_contract(w, 3), 60, 900}));
+    accepted(w, following(w, 3, deploy(w, 4)));
+    vote(w, VILLE, 2, "yes");
+    vote(w, VILLE, 3, "yes");
+    later(w, 100);
+    assert_int_equal(council_show(w, 2).state, PROPOSAL_AGREED);
+    vote(w, VILLE, 1, "yes");
+    fire_timers(w);
+    assert_int_equal(version_of(w), 2);
+    later(w, 900);
+    fire_timers(w);
+    assert_int_equal(version_of(w), 3);
+    assert_int_equal(council_show(w, 4).state, PROPOSAL_OPEN);
+    later(w, 3600);
+    assert_int_equal(council_show(w, 4).state, PROPOSAL_EXPIRED);
+}
+
+static void a_predecessor_is_the_open_end_of_a_chain(void **state)
+{
+    struct world *w = *state;
+    propose_chain(w);
+    rejected(w, following(w, 4, deploy(w, 4)), "20.7", "there is no proposal 4");
+    rejected(w, following(w, -1, deploy(w, 4)), "20.7", "there is no proposal -1");
+    rejected(w, following(w, 2, deploy(w, 3)), "20.7", "proposal 3 already follows proposal 2");
+    rejected(w, following(w, 3, (struct ask){"node_update", council_address(w, 9000), 60}), "20.7",
+             "cannot wait");
+    accepted(w, by(council_withdraw(w, serial++, 3), ENERGIE));
+    rejected(w, following(w, 3, deploy(w, 4)), "20.7", "ended as withdrawn");
+    accepted(w, following(w, 2, deploy(w, 3)));
+    vote(w, VILLE, 1, "yes");
+    rejected(w, following(w, 1, deploy(w, 3)), "1.3", "replaces it");
+    accepted(w, following(w, 1, deploy(w, 2)));
+    assert_int_equal(council_show(w, 5).after, 0);
+}
+
+static void earlier_levels_know_no_predecessors(void **state)
+{
+    struct world *w = *state;
+    council_raise(w, 3);
+    council_raise(w, 4);
+    accepted(w, following(w, 0, deploy(w, 1)));
+    rejected(w, following(w, 1, deploy(w, 2)), "0.1", "args.after: not declared");
+    council_raise(w, 5);
+    accepted(w, following(w, 1, deploy(w, 2)));
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, up, down)
+#define T5(name) cmocka_unit_test_setup_teardown(name, up_at_level_5, down)
     const struct CMUnitTest tests[] = {
         T(the_vote_that_reaches_the_threshold_executes),
         T(enough_signatures_decide_at_once),
@@ -455,6 +647,15 @@ int main(void)
         T(what_is_not_possible_any_more_fails),
         T(a_leader_sees_what_a_vote_does_to_nodes),
         T(a_dry_run_decides_no_proposal),
+        cmocka_unit_test(a_chain_is_executed_in_any_order_of_votes),
+        T5(a_block_executes_one_proposal_of_a_chain),
+        T5(only_what_a_predecessor_can_cure_is_checked_later),
+        T5(followers_of_a_refused_proposal_fail),
+        T5(followers_of_an_expired_proposal_fail),
+        T5(followers_of_a_withdrawn_proposal_fail),
+        T5(a_follower_keeps_its_own_dates),
+        T5(a_predecessor_is_the_open_end_of_a_chain),
+        T(earlier_levels_know_no_predecessors),
         cmocka_unit_test(who_has_left_counts_no_more),
         cmocka_unit_test(the_first_level_knows_no_proposals),
     };

@@ -1,0 +1,63 @@
+#include "cli/governance/predecessors.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/governance/proposals.h"
+#include "ledger/state/level.h"
+
+err predecessor_option(struct session *s, uint64_t *ret)
+{
+    const char *text = given_value(s->given, "after");
+    uint32_t level = 0;
+    char *end = NULL;
+    *ret = text == NULL ? 0 : strtoull(text, &end, 10);
+    if (text == NULL) {
+        return err_ok();
+    }
+    if (text[0] < '1' || text[0] > '9' || *end != '\0' || strlen(text) > 18) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "--after: the number of a proposal is expected; see `concordat proposal "
+                        "list`");
+    }
+    TRY(session_level(s, &level));
+    if (level < LEVEL_5) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "--after needs feature level 5, and the ledger has level %u; propose this "
+                        "when proposal %s has been executed",
+                        level, text);
+    }
+    return err_ok();
+}
+
+err predecessors_fetch(struct session *s, uint64_t last, struct predecessor **ret)
+{
+    struct predecessor *first = NULL;
+    for (uint64_t number = last; number != 0;) {
+        struct list_proposals_reply *r = NULL;
+        TRY(proposals_ask(s, &(struct list_proposals_request){.number = number}, &r));
+        if (r->proposal_count != 1 || r->proposals[0].after >= number) {
+            return err_fail(&s->why, ERR_INVALID, "the node did not return the proposal");
+        }
+        const struct proposal_shown *p = &r->proposals[0];
+        if (p->ended_height == 0 && bytes_equal(p->action, bytes_text("contract_deploy"))) {
+            struct predecessor *added = arena_new(&s->arena, 1, sizeof *added);
+            const struct bytes text = proposal_argument(p, "text");
+            *added = (struct predecessor){proposal_contract(text), text,
+                                          proposal_argument(p, "policy"), p->args, first};
+            first = added;
+        }
+        number = p->waiting ? p->after : 0;
+    }
+    *ret = first;
+    return err_ok();
+}
+
+const struct predecessor *predecessors_find(const struct predecessor *first, struct bytes contract)
+{
+    const struct predecessor *found = NULL;
+    for (const struct predecessor *p = first; p != NULL; p = p->next) {
+        found = bytes_equal(p->contract, contract) ? p : found;
+    }
+    return found;
+}
