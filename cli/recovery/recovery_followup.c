@@ -98,6 +98,13 @@ static err block_apply(const struct recovery_followup *list, size_t count, struc
     return e;
 }
 
+/* A follower fails as soon as its predecessor is voted down. */
+static bool is_stopped(const struct ledger_proposal *p)
+{
+    return p->state == PROPOSAL_REFUSED ||
+           (p->state == PROPOSAL_FAILED && bytes_equal(p->clause, bytes_text("20.7")));
+}
+
 /* Looks at the state, and not at the outcome: a timer may have erased the request first. */
 static err effect_check(const struct recovery_followup *f, const struct ledger *l, struct arena *a,
                         struct errtext *reterr)
@@ -109,8 +116,7 @@ static err effect_check(const struct recovery_followup *f, const struct ledger *
     const err e = f->erases ? ledger_query_erasure(l, f->subject, &erasure, reterr)
                             : ledger_query_proposals(l, &query, a, &found, reterr);
     TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
-    if (!failed(e) &&
-        (f->erases || (found.count == 1 && found.list[0].state == PROPOSAL_REFUSED))) {
+    if (!failed(e) && (f->erases || (found.count == 1 && is_stopped(&found.list[0])))) {
         return err_ok();
     }
     return err_fail(reterr, ERR_DENIED,

@@ -192,6 +192,14 @@ test(
   suite: 'sim',
 )
 
+# A recovery votes down a proposal that another one follows.
+test(
+  'product_recovery_ends_follower',
+  sim_product,
+  args: ['--level', '5', '--seed', '150'],
+  suite: 'sim',
+)
+
 # A joining node forwards a request, and then waits over 30 s for its first checkpoint.
 test(
   'product_joiner_forwards',
