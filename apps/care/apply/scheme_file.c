@@ -228,6 +228,13 @@ static err read_contract(struct parser *p, const char *key, void *target)
     return read_value(p, key, FORM_PARTY, &p->file->contracts[i]);
 }
 
+static err read_title(struct parser *p, const char *key, void *target)
+{
+    size_t i = 0;
+    TRY(find_template(p, key, &i));
+    return read_value(p, key, FORM_TEXT, &p->file->titles[i]);
+}
+
 static err read_terms(struct parser *p, const char *key, void *target)
 {
     size_t i = 0;
@@ -390,8 +397,9 @@ static err read_key(struct parser *p, const char *key, void *target)
         const char *key;
         read_part *read;
     } MAPPINGS[] = {
-        {"contracts", read_contract}, {"terms", read_terms},      {"funders", read_funder},
-        {"rates", read_rates_of_law}, {"holidays", read_holiday}, {"parties", read_party},
+        {"contracts", read_contract}, {"titles", read_title},       {"terms", read_terms},
+        {"funders", read_funder},     {"rates", read_rates_of_law}, {"holidays", read_holiday},
+        {"parties", read_party},
     };
     struct scheme_file *f = p->file;
     const struct {

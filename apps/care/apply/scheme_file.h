@@ -74,6 +74,7 @@ struct scheme_file {
     const char *title, *upgrade_from, *exact_reads, *institution, *board, *checker;
     const char *roles[CARE_ROLES];         /* the payer is required */
     const char *contracts[CARE_CONTRACTS]; /* never NULL */
+    const char *titles[CARE_CONTRACTS];    /* NULL: it follows from `title` */
     struct template_settings terms[CARE_CONTRACTS];
     struct file_funder *funders; /* at least one */
     struct file_rate *rates;

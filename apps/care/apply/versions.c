@@ -50,15 +50,21 @@ static bool can_read_holds(const struct planner *p)
     return false;
 }
 
+static const char *stated_title(const struct scheme_file *f, enum care_contract contract)
+{
+    return f->titles[contract] == NULL && contract == CONTRACT_CARE ? f->title
+                                                                    : f->titles[contract];
+}
+
 /* What would change the decisions of a running scheme is a default only for a new one. */
 static err put_defaults_of_new(struct planner *p, enum care_contract contract)
 {
     const struct scheme_file *f = p->run->file;
     const char *title = f->title != NULL ? f->title : f->name;
-    TRY(put(p, SETTING_TITLE, "",
-            contract == CONTRACT_CARE
-                ? title
-                : RUN_TEXT(p->run, "%s (%s)", title, CARE_TEMPLATES[contract].suffix)));
+    if (contract != CONTRACT_CARE) {
+        title = RUN_TEXT(p->run, "%s (%s)", title, CARE_TEMPLATES[contract].suffix);
+    }
+    TRY(put(p, SETTING_TITLE, "", stated_title(f, contract) == NULL ? title : NULL));
     TRY(put(p, SETTING_EFFECTIVE, "", f->effective));
     TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_CARE].used_as, f->contracts[CONTRACT_CARE]));
     TRY(put(p, SETTING_USES, HOLDS_CONTRACT, can_read_holds(p) ? HOLDS_CONTRACT : NULL));
@@ -74,7 +80,7 @@ static err put_settings(struct planner *p, enum care_contract contract)
     const char *exact = r->level >= LEVEL_4 ? "true" : NULL;
     p->in.settings = f->terms[contract];
     TRY(put(p, SETTING_NAME, "", p->name));
-    TRY(put(p, SETTING_TITLE, "", contract == CONTRACT_CARE ? f->title : NULL));
+    TRY(put(p, SETTING_TITLE, "", stated_title(f, contract)));
     TRY(put(p, SETTING_ZONE, "", f->zone));
     TRY(put(p, SETTING_EXACT_READS, "", f->exact_reads != NULL ? f->exact_reads : exact));
     TRY(put(p, SETTING_TERM, "laws", f->laws));
