@@ -8,10 +8,11 @@ import base64
 import hashlib
 import json
 import secrets
+import shutil
 from datetime import date, timedelta
 from typing import Any
 
-from apps.common.demo import Failure, Story, main
+from apps.common.demo import Failure, Story, main, short_path
 from apps.common.public_checks import enable_checks
 
 CARE, MANDATES, RECOVERY = "rijnstad.pgb", "rijnstad.machtigingen", "rijnstad.terugvordering"
@@ -40,35 +41,24 @@ def month(story: Story, offset: int) -> date:
 
 
 def set_up_office(story: Story) -> None:
-    for template in ("mandates", "documents", "care-office", "care", "care-recovery"):
-        story.deploy(template)
-    story.step("Enter maximum rates and officers, and import the budgets")
-    for kind, rate in (("informal", "24.00 EUR/h"), ("formal", "60.00 EUR/h")):
-        story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind=kind, rate=rate,
-                     since=month(story, -12))
-    for institution, officer in ((OFFICE, OFFICER), (CITY, CITY_OFFICER)):
-        story.submit(institution, REGISTERS, "appoint", who=officer, until=story.today() + YEAR)
-    common = [f"since={month(story, -2)}", f"before={month(story, 10)}", "any_period=false",
-              "short=partial", "late=hold", "hours=cut"]
-    story.run("request", "import", story.files / "budgets.csv", "--contract", CARE, "--event",
-              "grant",
-              "--as", OFFICE, *(f"--arg={value}" for value in common), party=OFFICE)
-    for contract, owner in ((CARE, PAYER), (RECOVERY, PAYER), (DOCUMENTS, OFFICE)):
-        story.store_list(contract, owner, story.files / "people.csv")
-
-
-def entitle_city(story: Story) -> None:
-    story.submit([CITY, COURT], MANDATES, "entitle", type="parent", who=CITY, since=story.today(),
-                 until=story.today() + YEAR)
+    """The commands write beside their files, so they get copies."""
+    story.step(f"Create the scheme of {short_path(story.files / 'scheme.yaml')}")
+    settings = story.copy_settings("scheme.yaml")
+    shutil.copy(story.files / "people.csv", story.folder)
+    try:
+        story.run("care", "apply", settings)
+    except Failure:
+        story.run("care", "apply", settings)  # entitlements begin today; midnight may have passed
+    story.step("Import the budgets")
+    story.run("care", "import", "caseload", CARE,
+              shutil.copy(story.files / "budgets.csv", story.folder),
+              f"--arg=budget_first_day={month(story, -2)}",
+              f"--arg=budget_last_day={month(story, 10) - timedelta(days=1)}", party=OFFICE)
 
 
 def attest_parents(story: Story, mother: str = MOTHER) -> dict[str, str]:
     """Returns the ID of each parent's mandate."""
     story.step("Record, once, who Noor's parents are")
-    try:
-        entitle_city(story)
-    except Failure:
-        entitle_city(story)  # its first day must be today, and midnight may have passed
     mandates = {parent: secrets.token_hex(8) for parent in (mother, FATHER)}
     for parent, mandate in mandates.items():
         story.submit(CITY, MANDATES, "attest", id=mandate, type="parent", holder=NOOR,

@@ -57,7 +57,7 @@ def use_files(story: Story, application: str, replaced: str, only: Collection[st
     """Continues with a copy of another story's files, in which the resident replaces a party."""
     story.files = story.folder / "settings" / application
     story.files.mkdir(parents=True)
-    for source in (ROOT / "apps" / application / "demo").iterdir():
+    for source in (ROOT / "apps" / application / "demo").glob("*.*"):
         text = re.sub(rf"{re.escape(replaced)}\b", RESIDENT, source.read_text(encoding="utf-8"))
         for old, new in RENAMED.items():
             text = text.replace(old, new)

@@ -127,17 +127,22 @@ class Story:
             profile["parties"][party] = f"parties/{party}.key"
         self.write("profile.json", json.dumps(profile, indent=2))
 
-    def deploy(self, template: str, settings: str | Path | None = None,
-               effective: datetime.date | None = None) -> Path:
-        """Renders a delivered contract with a settings file, by default demo/TEMPLATE.yaml."""
-        source = self.files / (settings or f"{template}.yaml")
-        self.step(f"Deploy the template {template} with the settings in {short_path(source)}")
+    def copy_settings(self, name: str | Path, effective: datetime.date | None = None) -> Path:
+        """Copies a settings file into the lab, with the zone that --zone asks for."""
+        source = self.files / name
         text = source.read_text(encoding="utf-8")
         if self.zone_override:
             text = re.sub(r"(?m)^zone:.*", f"zone: {self._zone}", text)
         if effective:
             text += f"effective: {effective}\n"
-        source = self.write(source.name, text)
+        return self.write(source.name, text)
+
+    def deploy(self, template: str, settings: str | Path | None = None,
+               effective: datetime.date | None = None) -> Path:
+        """Renders a delivered contract with a settings file, by default demo/TEMPLATE.yaml."""
+        source = self.files / (settings or f"{template}.yaml")
+        self.step(f"Deploy the template {template} with the settings in {short_path(source)}")
+        source = self.copy_settings(source, effective)
         rendered = self.folder / f"{source.stem}.rules"
         self.run("contract", "new", ROOT / "contracts" / f"{template}.rules",
                  "--settings", source, "--out", rendered, "--strict")

@@ -8,10 +8,16 @@ NAME.board. Change `scheme.settings`, a dictionary like the file, and call `sett
 """
 import json
 import os
+from pathlib import Path
 from typing import Any, Iterable
 
 OFFICERS_UNTIL = "2099-12-31"
 DIFFERENCES = ("planned", "done", "proposed", "written", "waiting", "failed")
+
+
+def contract_settings(template: str) -> Path:
+    """The settings of one contract, to deploy the demo's scheme without `care apply`."""
+    return Path(__file__).parents[1] / "integration/apps/care/settings" / f"{template}.yaml"
 
 
 class Scheme:

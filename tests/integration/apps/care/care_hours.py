@@ -8,6 +8,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import harness
+from care_scheme import contract_settings
 from harness import check, equal
 
 from apps.care.story import (CARE, CITY, CITY_OFFICER, COURT, DOCUMENTS, MANDATES, OFFICE, OFFICER,
@@ -74,13 +75,13 @@ def set_up(story):
     story.found("Europe/Amsterdam")
     story.register(OFFICE, CITY, COURT, PAYER, "rijnstad.rekenkamer", OFFICER, CITY_OFFICER,
                    VILLAGE, VILLAGE_OFFICER, AGENCY, HOLDER)
-    settings = (story.files / "documents.yaml").read_text(encoding="utf-8")
+    settings = contract_settings("documents").read_text(encoding="utf-8")
     if "care.office" not in settings:
         settings = settings.replace("uses: {", f"uses: {{care.office: {REGISTERS}, ")
-    story.deploy("mandates")
-    story.deploy("care-office")
+    story.deploy("mandates", contract_settings("mandates"))
+    story.deploy("care-office", contract_settings("care-office"))
     story.deploy("documents", story.write("with-officers.yaml", settings))
-    story.deploy("care")
+    story.deploy("care", contract_settings("care"))
     o = Office(story)
     until = story.today() + YEAR
     story.submit([OFFICE, CITY], REGISTERS, "admit_funder", who=VILLAGE)

@@ -12,6 +12,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import harness
+from care_scheme import contract_settings
 from gateways import Gateway
 from harness import check, equal
 from invoice_office import sign_in
@@ -99,7 +100,7 @@ def set_up(story):
     story.register(OFFICE, CITY, COURT, PAYER, AUDITOR, OFFICER, COLLEAGUE, CITY_OFFICER, VILLAGE,
                    VILLAGE_OFFICER)
     for template in "mandates", "documents", "care-office", "care":
-        story.deploy(template)
+        story.deploy(template, contract_settings(template))
     o = Office(story)
     until = story.today() + YEAR
     for law, rate in ("Wlz", 20), ("Jw", 15):

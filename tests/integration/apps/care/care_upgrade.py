@@ -8,6 +8,7 @@ from pathlib import Path
 
 import harness
 import play_bank
+from care_scheme import contract_settings
 from harness import check, equal
 
 from apps.care import story as care
@@ -40,7 +41,7 @@ def refusal(story, *event, **arguments):
 def file_claims(story):
     """Returns a paid claim of 270.00 EUR with its lines, and one that a wrong rate has cut."""
     for template in TEMPLATES:
-        settings = (story.files / f"{template}.yaml").read_text(encoding="utf-8")
+        settings = contract_settings(template).read_text(encoding="utf-8")
         settings = re.sub(r"(?m)^(  care\.pgb|exact_reads): .*\n", "", settings)
         story.deploy(f"released/0.3/{template}", story.write(f"old-{template}.yaml", settings))
     since, before = care.month(story, -1), care.month(story, 0)
