@@ -84,10 +84,10 @@ def run(bench, page, replace=(), setup="", seconds=600):
     harness.check(shell.returncode == 0, f"every command of {page} succeeds")
 
 
-def run_in_checkout(bench, page):
+def run_in_checkout(bench, page, setup=""):
     """Runs a page in a folder that stands in for a built checkout."""
     for name in ("apps", "clients", "contracts", "deploy", "proto", "meson.build", "LICENSE"):
         Path(bench.folder, name).symlink_to(Path(harness.ROOT, name))
     Path(bench.folder, "build").symlink_to(os.path.abspath(bench.build))
     run(bench, page, [("deploy/lab up", r"\g<0> --base-port 0 --no-pages")],
-        "unset PYTHONPATH; export PIP_NO_INDEX=1")
+        f"unset PYTHONPATH; export PIP_NO_INDEX=1\n{setup}")

@@ -132,8 +132,13 @@ def main() -> None:
                         help="the day of the import; default: today")
     parser.add_argument("--clients", type=int, default=200)
     parser.add_argument("--law", choices=("Wlz", "Wmo", "Jw", "Zvw"), default="Wlz")
+    parser.add_argument("--died", metavar="NUMBER", help="a client who died on last month's 20th")
     args = parser.parse_args()
-    write(args.file, caseload(args.day, args.clients, args.law))
+    rows = caseload(args.day, args.clients, args.law)
+    for row in rows:
+        if row["Cliëntnummer"] == args.died:
+            row["Overlijdensdatum"] = month(args.day, -1).strftime("20-%m-%Y")
+    write(args.file, rows)
 
 
 if __name__ == "__main__":

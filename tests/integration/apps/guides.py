@@ -8,4 +8,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, page="how-to/use/care.md")
+    harness.main(main, page="tutorials/settle-a-month.md")

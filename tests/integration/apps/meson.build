@@ -1,5 +1,4 @@
 scripts += {
-  'guide_care': [files('guides.py'), ['--page', 'how-to/use/care.md']],
   'guide_france': [files('guides.py'), ['--page', 'how-to/use/france.md']],
   'tutorial_settle_a_month': [files('guides.py'), ['--page', 'tutorials/settle-a-month.md']],
 }

@@ -10,7 +10,7 @@ keys() {
     cp "$1/$1-founder.json" .
 }
 others_create_keys() {
-    keys dam "${PORTS[@]:2:2}" --party={gemeente.dam,rechtbank.midden,rekenkamer}
+    keys dam "${PORTS[@]:2:2}" --party gemeente.dam
     keys betaal "${PORTS[@]:4:2}" --party betaalkantoor
 }
 others_sign() {
@@ -21,9 +21,6 @@ others_start() {
         concordat found finish ./*.sig --dir $name --listen 127.0.0.1
         concordatd --config $name/node/node.yaml 2>$name.log &
     done
-}
-approve() {
-    concordat vote "$1" yes --profile dam/profile.json --json | grep -c '"executed"'
 }
 concordat-configure() {
     "$ROOT/deploy/concordat-configure" "$@"
@@ -45,7 +42,6 @@ def main(bench, _args):
         ("ledger.zorg.example", "127.0.0.1 --no-passphrase"),
         ("founding sign", "founding sign --yes"),
         ("founding finish", "founding finish --listen 127.0.0.1"),
-        ("/usr/share/concordat", '"$ROOT"'),
     ], setup=f"PORTS=({' '.join(ports)})\n{SETUP}")
 
 

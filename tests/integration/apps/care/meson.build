@@ -6,6 +6,7 @@ scripts += {
   'care_hours': [files('care_hours.py'), []],
   'care_upgrade': [files('care_upgrade.py'), []],
   'caseload_import': [files('caseload_import.py'), []],
+  'guide_care': [files('care_guide.py'), []],
   'guide_care_ledger': [files('care_ledger.py'), []],
   'issued_advices': [files('issued_advices.py'), []],
 }
