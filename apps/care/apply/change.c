@@ -165,6 +165,22 @@ static err send(struct run *r, const struct change *c, struct body *body,
     return err_ok();
 }
 
+static json_t *request_line(const struct run *r, const struct change *c, const json_t *args,
+                            const char *sender)
+{
+    uint8_t id[REQUEST_ID_SIZE];
+    char hex[2 * REQUEST_ID_SIZE + 1];
+    json_t *events = json_array();
+    for (size_t i = 0; i < json_array_size(args); i++) {
+        json_array_append_new(events,
+                              json_pack("{ss ss sO}", "contract", r->file->contracts[c->contract],
+                                        "action", c->action, "args", json_array_get(args, i)));
+    }
+    random_bytes(id, sizeof id);
+    hex_encode(bytes_of(id, sizeof id), hex);
+    return json_pack("{ss ss sb so}", "id", hex, "as", sender, "atomic", false, "events", events);
+}
+
 /* `request sign` signs all lines of a file, so each set of signers has its own. */
 static const char *keep_for_file(struct changes *all, const struct change *c, const json_t *args,
                                  const struct parties *parties)
@@ -172,8 +188,6 @@ static const char *keep_for_file(struct changes *all, const struct change *c, co
     struct run *r = all->run;
     const char *others = joined(r, parties->others, parties->other_count);
     const char *key = RUN_TEXT(r, "%s; %s", joined(r, parties->ours, parties->our_count), others);
-    uint8_t id[REQUEST_ID_SIZE];
-    char hex[2 * REQUEST_ID_SIZE + 1];
     if (json_object_get(all->unsent, key) == NULL) {
         json_t *ours = json_array();
         const char *path = run_request_path(r);
@@ -190,17 +204,8 @@ static const char *keep_for_file(struct changes *all, const struct change *c, co
         run_then(r, RUN_TEXT(r, "one of them runs `concordat submit %s`", path));
     }
     const json_t *file = json_object_get(all->unsent, key);
-    json_t *events = json_array();
-    for (size_t i = 0; i < json_array_size(args); i++) {
-        json_array_append_new(events,
-                              json_pack("{ss ss sO}", "contract", r->file->contracts[c->contract],
-                                        "action", c->action, "args", json_array_get(args, i)));
-    }
-    random_bytes(id, sizeof id);
-    hex_encode(bytes_of(id, sizeof id), hex);
     json_array_append_new(json_object_get(file, "lines"),
-                          json_pack("{ss ss sb so}", "id", hex, "as", parties->ours[0], "atomic",
-                                    false, "events", events));
+                          request_line(r, c, args, parties->ours[0]));
     return text_in(file, "path");
 }
 
@@ -237,8 +242,10 @@ static err make(struct changes *all, const struct change *c, const json_t *args)
     const char *obstacle = find_obstacle(r, law, c);
     const char *others = joined(r, signers.others, signers.other_count);
     if (obstacle != NULL || signers.our_count == 0) {
-        run_report(r, STEP_WAITING, c->what,
-                   obstacle != NULL ? obstacle : RUN_TEXT(r, "for %s", others));
+        /* The web UI translates by matching text, for which "for %s" is too little. */
+        const char *whose = r->signer != NULL ? RUN_TEXT(r, "it is for %s to sign", others)
+                                              : RUN_TEXT(r, "for %s", others);
+        run_report(r, STEP_WAITING, c->what, obstacle != NULL ? obstacle : whose);
         run_then_party(r, signers.our_count > 0 ? signers.ours[0] : signers.others[0]);
         return err_ok();
     }
@@ -254,6 +261,9 @@ static err make(struct changes *all, const struct change *c, const json_t *args)
     } else if (signers.other_count > 0) {
         run_report(r, r->is_dry ? STEP_PLANNED : STEP_WRITTEN, c->what,
                    RUN_TEXT(r, "in %s", keep_for_file(all, c, args, &signers)));
+    } else if (r->signer != NULL) {
+        json_array_append_new(all->for_signer, request_line(r, c, args, r->signer));
+        run_report(r, STEP_WRITTEN, c->what, NULL);
     } else if (r->is_dry) {
         run_report(r, STEP_PLANNED, c->what, NULL);
     } else {
@@ -290,6 +300,10 @@ static err write_file(struct session *s, const json_t *file)
 
 err changes_write(struct changes *all)
 {
+    if (all->run->signer != NULL) {
+        return request_list_write(all->run->session, all->for_signer,
+                                  given_value(all->run->given, "unsigned"));
+    }
     for (void *at = json_object_iter(all->unsent); at != NULL && !all->run->is_dry;
          at = json_object_iter_next(all->unsent, at)) {
         TRY(write_file(all->run->session, json_object_iter_value(at)));

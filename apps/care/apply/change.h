@@ -33,7 +33,8 @@ struct change {
 
 struct changes {
     struct run *run;
-    json_t *unsent; /* the lines of request files, by the signers who are still missing */
+    json_t *unsent;     /* the lines of request files, by the signers who are still missing */
+    json_t *for_signer; /* the lines of --unsigned */
 };
 
 /* Sends it, keeps it for a request file, or only reports it. */

@@ -14,6 +14,11 @@ static const struct option OPTIONS[] = {
      "write what others must sign to this request file, instead of\n"
      "proposing contracts one by one",
      false},
+    {"unsigned", "FILE",
+     "only write the steps that --signer can sign alone to this file;\nneeds no key, and uses no "
+     "path in the settings",
+     false},
+    {"signer", "PARTY", "the party of --unsigned", false},
     {"effective", "DATE", "first day of new contract versions; default: today", false},
     {"correct-rates", NULL, "also change rates of days that have passed", false},
     {"remove-missing", NULL, "end officers, funders and holidays that FILE no longer lists", false},
@@ -99,6 +104,12 @@ static err apply(struct run *r)
 static int run_apply(const struct given *g)
 {
     struct session s;
+    const bool is_unsigned = given_has(g, "unsigned");
+    if (is_unsigned != given_has(g, "signer") ||
+        (is_unsigned && (given_has(g, "out") || given_has(g, "dry-run")))) {
+        return complain(EXIT_USAGE,
+                        "--unsigned and --signer go together, and without --out or --dry-run");
+    }
     const int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
@@ -107,6 +118,7 @@ static int run_apply(const struct given *g)
                     .given = g,
                     .path = g->arguments[0],
                     .is_dry = given_has(g, "dry-run"),
+                    .signer = given_value(g, "signer"),
                     .steps = json_array(),
                     .warnings = json_array(),
                     .next = json_array()};

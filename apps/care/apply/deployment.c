@@ -316,7 +316,8 @@ err deployment_apply(struct run *r, const struct planned_version *first)
         return err_ok();
     }
     struct deployment d = {.run = r,
-                           .can_govern = govern_has_key(r->given, &r->session->profile),
+                           .can_govern =
+                               r->signer == NULL && govern_has_key(r->given, &r->session->profile),
                            .open = json_object(),
                            .votes = ""};
     const err e = send_all(&d, first);

@@ -149,6 +149,11 @@ err people_apply(struct run *r)
     if (r->file->people == NULL) {
         return err_ok();
     }
+    if (r->signer != NULL) {
+        run_report(r, STEP_UNCHECKED, "store the people lists",
+                   "their owners use `concordat directory store`");
+        return err_ok();
+    }
     TRY(apply_list(r, CONTRACT_DOCUMENTS, ROLE_OFFICE));
     TRY(apply_list(r, CONTRACT_CARE, ROLE_PAYER));
     return apply_list(r, CONTRACT_RECOVERY, ROLE_PAYER);

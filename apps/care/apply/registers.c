@@ -400,7 +400,7 @@ static err apply_all(struct registers *g)
 
 err registers_apply(struct run *r)
 {
-    struct registers g = {.run = r, .changes = {.run = r}};
+    struct registers g = {.run = r, .changes = {.run = r, .for_signer = json_array()}};
     json_t **const owned[] = {&g.changes.unsent, &g.rates,     &g.holidays, &g.funders,
                               &g.officers,       &g.attesters, &g.tasks,    &g.approvers};
     int32_t today = 0;
@@ -410,6 +410,7 @@ err registers_apply(struct run *r)
         *owned[i] = json_object();
     }
     const err e = apply_all(&g);
+    json_decref(g.changes.for_signer);
     for (size_t i = 0; i < sizeof owned / sizeof *owned; i++) {
         json_decref(*owned[i]);
     }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/require.h"
 #include "cli/common/show.h"
 #include "rules/host/lookup.h"
 
@@ -107,6 +108,7 @@ const char *run_role_holder(struct run *r, const struct rules_program *p, enum c
 
 const char *run_path(struct run *r, const char *path)
 {
+    require(r->signer == NULL);
     const char *slash = strrchr(r->path, '/');
     return slash == NULL || path[0] == '/'
                ? path
@@ -121,5 +123,6 @@ const char *run_request_path(struct run *r)
 
 bool run_has_key(const struct run *r, const char *party)
 {
-    return profile_key_path(&r->session->profile, party) != NULL;
+    return r->signer != NULL ? strcmp(party, r->signer) == 0
+                             : profile_key_path(&r->session->profile, party) != NULL;
 }

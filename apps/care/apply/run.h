@@ -33,6 +33,9 @@ struct run {
     const char *path;
     struct scheme_file *file;
     bool is_dry;
+    /* With --unsigned: the party whose steps are written for her to sign. The file may then be a
+     * stranger's, so no path in it is used. */
+    const char *signer;
     uint32_t level;
     const char *today; /* in the scheme's zone */
     struct version_list deployed;
@@ -77,6 +80,7 @@ const char *run_path(struct run *r, const char *path);
 /* The path for the next request file: that of --out, then with .2, .3 and so on. */
 const char *run_request_path(struct run *r);
 
+/* With --unsigned, whether it is the signer. */
 bool run_has_key(const struct run *r, const char *party);
 
 /* ---- the stages ---- */

@@ -208,6 +208,11 @@ static void add_party(json_t *parties, const char *party)
 
 err staff_register(struct run *r)
 {
+    if (r->signer != NULL) {
+        run_report(r, STEP_UNCHECKED, "register new funders and officers",
+                   "it needs an institution's officer");
+        return err_ok();
+    }
     if (find_registrar(r, NULL) == NULL) {
         return given_has(r->given, "as")
                    ? err_fail(&r->session->why, ERR_INVALID, "--as: the profile has no key of %s",
