@@ -28,7 +28,7 @@ struct job_queue_task {
     char *party, *profile, *session; /* owned */
     struct job_process work;         /* from here on the worker's, while it runs */
     struct job_signature signature;
-    bool needs_signature, forged;
+    bool needs_signature, forged, is_small_upload;
     struct buf answer;
     err outcome;
     struct errtext why;
@@ -65,11 +65,18 @@ static const char *objection(const struct job_queue *d, const struct job *job,
                                           strncmp(who.party, "ledger.", strlen("ledger.")) == 0)) {
         return "is not for institutions and officers; use the command";
     }
-    return (job->callers == JOB_MANAGERS || job_takes(job, JOB_FILE)) &&
-                   !managers_include(d->gateway, who.party)
+    return job->callers == JOB_MANAGERS && !managers_include(d->gateway, who.party)
                ? "is for the parties in this gateway's `managers`, and for this institution's "
                  "signers of a contract after GET /manager/CONTRACT"
                : NULL;
+}
+
+/* Parsing a file can take a job's whole time and memory, so these get only a share of the queue.
+ * party: NULL for a token. */
+static bool is_small_upload(const struct job_queue *d, const struct job *job, const char *party)
+{
+    return job->callers == JOB_ANYBODY && job_takes(job, JOB_FILE) && party != NULL &&
+           !managers_include(d->gateway, party);
 }
 
 bool job_queue_takes_files(const struct job_queue *d, const struct job *job,
@@ -79,9 +86,10 @@ bool job_queue_takes_files(const struct job_queue *d, const struct job *job,
     if (!job_queue_offers(d, job) || !job_takes(job, JOB_FILE)) {
         return false;
     }
-    return session == NULL ? token
-                           : rate_limit_know(&d->gateway->callers, *session, &who) &&
-                                 objection(d, job, who) == NULL;
+    return session == NULL
+               ? token
+               : rate_limit_know(&d->gateway->callers, *session, &who) &&
+                     objection(d, job, who) == NULL && !is_small_upload(d, job, who.party);
 }
 
 bool job_queue_admit(struct call *c, const struct job *job)
@@ -255,17 +263,39 @@ static void on_level(void *ctx, const struct grpc_result *result)
     }
 }
 
+struct load {
+    size_t all, small_uploads;
+};
+
+static struct load count_tasks(const struct job_queue *d, bool with_waiting)
+{
+    struct load load = {0};
+    for (const struct job_queue_task *t = TAILQ_FIRST(&d->tasks); t != NULL;
+         t = TAILQ_NEXT(t, link)) {
+        if (with_waiting || t->state != TASK_WAITING) {
+            load.all++;
+            load.small_uploads += t->is_small_upload;
+        }
+    }
+    return load;
+}
+
+static bool may_start(const struct job_queue_task *t)
+{
+    const struct load running = count_tasks(t->desk, false);
+    return t->state == TASK_WAITING && running.all < DESK_RUNNING_MAX &&
+           (!t->is_small_upload || running.small_uploads < DESK_SMALL_RUNNING_MAX);
+}
+
 /* A node that is behind has not heard of a key that was revoked, and the registrar signs at any
  * node. So a read that needs the majority comes first, and the session is judged after it. */
 static void advance(struct loop_task *task)
 {
     static const char FIRST_PAGE[] = "\x08\x01"; /* ListContractsRequest{page_size: 1} */
     const struct job_queue *d = task->ctx;
-    size_t place = 0;
-    for (struct job_queue_task *t = TAILQ_FIRST(&d->tasks), *next;
-         t != NULL && place++ < DESK_RUNNING_MAX; t = next) {
+    for (struct job_queue_task *t = TAILQ_FIRST(&d->tasks), *next; t != NULL; t = next) {
         next = TAILQ_NEXT(t, link);
-        if (t->state != TASK_WAITING) {
+        if (!may_start(t)) {
             continue;
         }
         t->state = TASK_ASKING;
@@ -279,22 +309,25 @@ static void advance(struct loop_task *task)
     }
 }
 
-static bool has_room(struct call *c, const char *party)
+static bool has_room(struct call *c, const char *party, bool is_small)
 {
-    size_t all = 0;
+    const struct load load = count_tasks(c->gateway->desk, true);
     size_t own = 0;
     for (const struct job_queue_task *t = TAILQ_FIRST(&c->gateway->desk->tasks); t != NULL;
          t = TAILQ_NEXT(t, link)) {
-        all++;
         own += party != NULL && t->party != NULL && strcmp(t->party, party) == 0;
     }
     if (own >= DESK_TASKS_OF_PARTY_MAX) {
         response_refuse(c, 0, REASON_BUSY, "a party may have %d jobs under way; wait for one",
                         DESK_TASKS_OF_PARTY_MAX);
-    } else if (all >= DESK_TASKS_MAX) {
+    } else if (load.all >= DESK_TASKS_MAX) {
         response_refuse(c, 0, REASON_BUSY,
                         "%d jobs are under way here; try later, or another gateway",
                         DESK_TASKS_MAX);
+    } else if (is_small && load.small_uploads >= DESK_SMALL_TASKS_MAX) {
+        response_refuse(c, 0, REASON_BUSY,
+                        "%d uploads are under way here; try later, or another gateway",
+                        DESK_SMALL_TASKS_MAX);
     }
     return !c->ended;
 }
@@ -323,11 +356,14 @@ void job_queue_start(struct call *c, const struct job *job)
     require(c->session == NULL || rate_limit_know(&g->callers, bytes_text(c->session), &who));
     const bool needs_signature = g->settings->signed_changes && job_needs_signature(job);
     struct job_signature signature = {.value = {0}};
-    if (!has_room(c, who.party) || (needs_signature && !take_signature(c, job, &who, &signature))) {
+    const bool is_small = is_small_upload(d, job, who.party);
+    if (!has_room(c, who.party, is_small) ||
+        (needs_signature && !take_signature(c, job, &who, &signature))) {
         return;
     }
     struct job_queue_task *t = mem_new(1, sizeof *t);
     t->needs_signature = needs_signature;
+    t->is_small_upload = is_small;
     t->signature = signature;
     t->session = c->session != NULL ? mem_text(c->session) : NULL;
     t->job = (struct pool_job){.run = run, .done = on_done};

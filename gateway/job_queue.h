@@ -18,8 +18,8 @@ void job_queue_free(struct job_queue *d);
 /* Accepts NULL for both. */
 bool job_queue_offers(const struct job_queue *d, const struct job *job);
 
-/* Whether a caller with that may hand files to the job, as far as the gateway knows. session: NULL
- * if there is none. */
+/* Whether a caller with that may send the job a large body, as far as the gateway knows.
+ * session: NULL if there is none. */
 bool job_queue_takes_files(const struct job_queue *d, const struct job *job,
                            const struct bytes *session, bool token);
 

@@ -459,8 +459,12 @@ static void serve_desk(struct call *c, const struct job *job, enum web_trouble t
                !job_queue_admit(c, job)) {
         return;
     } else if (trouble == WEB_LONG_BODY && job_takes(job, JOB_FILE)) {
-        response_refuse(c, 413, REASON_TOO_LARGE,
-                        "the body is over 64 MiB, which is 48 MiB of files; send fewer at once");
+        response_refuse(
+            c, 413, REASON_TOO_LARGE, "%s",
+            is_upload(c->gateway, c->exchange)
+                ? "the body is over 64 MiB, which is 48 MiB of files; send fewer at once"
+                : "the body is over 4 MiB, which is 3 MiB of files; split the file, or ask to be "
+                  "listed in this gateway's `managers`");
     } else if (is_whole(c, trouble)) {
         job_queue_start(c, job);
     }

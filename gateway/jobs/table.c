@@ -106,7 +106,7 @@ static const struct job JOBS[] = {
         {"arg", JOB_TEXT, JOB_MANY},
     }},
     {"blank-caseload", JOB_ANYBODY, "care import caseload --json --blank out/caseload.csv", {{0}}},
-    {"import-caseload", JOB_MANAGERS,
+    {"import-caseload", JOB_ANYBODY,
      "care import caseload --json --out out/requests.jsonl --people-out out/people.csv", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
@@ -137,7 +137,7 @@ static const struct job JOBS[] = {
         {"dates", JOB_WORD, 0},
         {"decimal", JOB_WORD, 0},
     }},
-    {"import-hours", JOB_MANAGERS, "care import hours --json --out out/requests.jsonl", {
+    {"import-hours", JOB_ANYBODY, "care import hours --json --out out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"as", JOB_PARTY, 0},
@@ -283,6 +283,12 @@ static const struct job JOBS[] = {
         {"distinct", JOB_TEXT, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},
+    }},
+    {"care-apply", JOB_ANYBODY, "care apply --json --unsigned out/requests.jsonl", {
+        {"settings", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
+        {"signer", JOB_PARTY, JOB_NEEDED},
+        {"correct-rates", JOB_FLAG, 0},
+        {"remove-missing", JOB_FLAG, 0},
     }},
     {"care-recalculate", JOB_ANYBODY, "care recalculate --json --csv out/claims.csv "
                                       "--out out/requests.jsonl", {

@@ -17,7 +17,7 @@ enum job_kind {
     JOB_TEXT,  /* any one line: only for what the command never takes for a path */
     JOB_KEY,   /* "ed25519:..." */
     JOB_FLAG,  /* "true" or "false" */
-    JOB_FILE,  /* the files of this role; such a job is never anybody's */
+    JOB_FILE,  /* the files of this role; in anybody's job, only managers' may be large */
     JOB_PARTY, /* the session's, and no part of the request */
     JOB_OWNER, /* a party: its stored list, if any, becomes --people. Only for a command that
                   prints no more of the list than the caller's own documents contain */

@@ -319,6 +319,18 @@ def crowd(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
         equal(sorted(c.result().status for c in calls), [200] * 6 + [429] * 2,
               "others wait, three of a party")
     os.remove(go)
+    hours = {"options": {"contract": "care", "reason": "ed25519:wait"},
+             "files": [{"name": "hours.csv", "role": "list", "content": ""}]}
+    with ThreadPoolExecutor(9) as threads:
+        calls = [threads.submit(post, gateway, "import-hours", who, hours)
+                 for who in [lea, tom, eva] * 3]
+        wait_for(lambda: any(c.done() for c in calls) and len(left_behind()) >= 2, "two uploads")
+        check(post(gateway, "party-export", gateway.bearer("staff"), {}).status == 200,
+              "uploads of people who are no managers keep no other job waiting")
+        check(len(left_behind()) == 2, "two of them run at once")
+        write(go, "")
+        equal(sorted(c.result().status for c in calls), [200] * 8 + [429], "and eight are taken")
+    os.remove(go)
 
 
 def endings(town: Town, stand_in: StandIn) -> None:
