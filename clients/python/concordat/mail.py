@@ -96,11 +96,13 @@ def check_contract(ledger: Ledger, config: Config, name: str) -> None:
             print(f"  task {task['name']}: this version has no table {task['table']}")
             continue
         count = sum(1 for _ in tasks.rows(task))
-        rows = ledger.rows(name, task["table"], page_size=1)
-        next(rows, None)
-        print(f"  task {task['name']}: {count} rows now" + (
-            f"; the profile reads only a part of {task['table']}, so grant it that table"
-            if rows.sifted else ""))
+        print(f"  task {task['name']}: {count} rows now", end="")
+        for table in tasks.tables(task):
+            rows = ledger.rows(name, table, page_size=1)
+            next(rows, None)
+            if rows.sifted:
+                print(f"; the profile reads only a part of {table}, so grant it that table", end="")
+        print()
 
 
 def open_outbox(config: Config) -> Outbox:

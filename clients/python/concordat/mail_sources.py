@@ -1,13 +1,15 @@
 """Turns rows of the ledger into items of the outbox. A source's first run adds none."""
+import logging
 import time
 from collections.abc import Callable, Iterator
 from datetime import date, datetime, timedelta, timezone
 from typing import Any
 
-from .errors import BadArgument
+from .errors import BadArgument, OthersData
 from .ledger import Ledger
 from .mail_config import Config
 from .mail_directory import ERASURE_MARK, Contract, PeopleList, Row, committed
+from .mail_funders import Funders
 from .mail_outbox import Item, Outbox, digest
 from .schema import TIMESTAMP
 from .values import day_of
@@ -15,6 +17,8 @@ from .wire import Message
 
 REQUESTS = "registry.requests"
 DECISION_DAYS = 30
+
+log = logging.getLogger("concordat.mail")
 
 
 def queue_documents(outbox: Outbox, config: Config, contract: Contract) -> None:
@@ -110,6 +114,10 @@ def filter_of(task: Row, table: Message, today: date) -> Row | None:
     return where
 
 
+class HiddenAddressee(Exception):
+    """The profile may not read this table, which says whom a row is for."""
+
+
 class Tasks:
     """The tasks of one contract."""
 
@@ -119,6 +127,7 @@ class Tasks:
         self._today: date = day_of(contract.schema.today)
         grace_end_s = contract.schema.contract.grace_end_s
         self._grace_end = datetime.fromtimestamp(grace_end_s, timezone.utc).date()
+        self._funders = Funders(ledger, contract)
 
     def rows(self, task: Row) -> Iterator[tuple[list[Any], Row]]:
         """Each with its keys."""
@@ -132,7 +141,16 @@ class Tasks:
             raise BadArgument(f"task {task['name']}", error.text,
                               "correct its presentation file") from None
 
+    def goes_to_funders(self, task: Row) -> bool:
+        return "funder_of" in task and bool(self._funders.admitted)
+
     def _addressee(self, task: Row, keys: list[Any], row: Row) -> str:
+        """Empty if the row is for nobody."""
+        if self.goes_to_funders(task):
+            funder = self._funders.of_budget(row.get(task["funder_of"], ""), row.get("holder"))
+            if funder is None:
+                raise HiddenAddressee("awarded")
+            return funder
         to = task["to"]
         name, _, field = to.partition(".")
         if not field:
@@ -141,8 +159,18 @@ class Tasks:
             return str(row.get(to, "") if is_field else self._contract.roles.get(to, ""))
         if (table := table_of(self._contract, name)) is None:
             return ""
-        found = self._ledger.rows(self._contract.name, name, *keys[:len(table.keys)])
-        return str(next(found, {}).get(field, ""))
+        try:
+            found = self._ledger.rows(self._contract.name, name, *keys[:len(table.keys)])
+            return str(next(found, {}).get(field, ""))
+        except OthersData:
+            raise HiddenAddressee(name) from None
+
+    def tables(self, task: Row) -> list[str]:
+        """Those that it reads."""
+        name, _, field = task["to"].partition(".")
+        lookup = ["awarded"] if self.goes_to_funders(task) else [name] if field else []
+        return [one for one in dict.fromkeys([task["table"], *lookup])
+                if table_of(self._contract, one) is not None]
 
     def _is_genuine(self, row: Row) -> bool:
         """Anybody can ask anybody to sign."""
@@ -181,11 +209,20 @@ class Tasks:
         current = {id_: (keys, row) for keys, row in rows
                    for id_ in self._ids(source, task, keys, row)}
         is_first = outbox.started(source) is None
+        hidden = set()
         for id_, (keys, row) in current.items():
             if id_ in known:
                 continue
-            if not is_first and (item := self._item(id_, task, keys, row)):
+            try:
+                item = None if is_first else self._item(id_, task, keys, row)
+            except HiddenAddressee as table:
+                hidden.add(str(table))  # the row stays new, so it is announced after a grant
+                continue
+            if item:
                 outbox.add(source, item)
             else:
                 outbox.skip(source, id_)
+        for name in hidden:
+            log.warning("%s: notices wait, since the profile cannot read whom they are for; "
+                        "grant it the table %s", source, name)
         outbox.remove(known - current.keys())

@@ -211,7 +211,7 @@ class Checker {
       [field ?? table],
       field ? fieldsOf(table) : [...fields, ...roles],
     );
-    this.#among(at, "field", [task.due, task.since], fields);
+    this.#among(at, "field", [task.due, task.since, task.funder_of], fields);
     this.#among(`${at}.section`, "section", [task.section], declaredIn(view));
     this.#filter(`${at}.match`, task.match, fields);
   }

@@ -11,6 +11,8 @@ export interface DeclaredTask {
   table: string;
   match?: Filter;
   to: string;
+  /** Only for the mail service. */
+  funder_of?: string;
   due?: string;
   since?: string;
   section?: string;

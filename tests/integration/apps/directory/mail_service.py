@@ -13,7 +13,7 @@ import sqlite3
 import ssl
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
@@ -164,9 +164,14 @@ def mail_profile(story: Story) -> None:
     story.write("mail.json", json.dumps(story.profile() | {
         "cert": "mailer/client.crt", "key": "mailer/client.key", "parties": {}, "governance": {},
         "officers": {}}))
+    grant(story, care.CARE, "timesheet")
+    grant(story, REQUESTS, "waiting")
+
+
+def grant(story: Story, contract: str, *tables: str) -> None:
     first, second = (f"--key={name}={story.folder}/{name}/keys/governance.key"
                      for name in ("ville", "energie"))
-    for contract, table in (care.CARE, "timesheet"), (REQUESTS, "waiting"):
+    for table in tables:
         proposal = story.query("proposal", "new", "action", "sight_grant", f"--arg=party={MAILER}",
                                f"--arg=contract={contract}", f"--arg=place={table}",
                                f"--arg=until={story.today() + timedelta(30)}", first)["proposal"]
@@ -337,6 +342,47 @@ def sensitive_document(mail: Mail) -> None:
           and notice["Subject"] == "Er staat iets voor u klaar", "a care document is not attached")
 
 
+def funders(mail: Mail) -> None:
+    """Each step has its own outbox, since an address gets one notice a day."""
+    story, village, officer = mail.story, "village", "village.officer"
+    until = story.today() + timedelta(30)
+    mailboxes = mail.settings["mailboxes"] | {village: "care@village.example"}
+
+    def after(state: str, action: Callable[[], object]) -> Callable[[], list[str]]:
+        def run() -> list[str]:
+            return recipients(mail.once(state=state, mailboxes=mailboxes, contracts=[care.CARE]))
+        run()
+        action()
+        return run
+
+    def enter(by: str, budget: str, label: str) -> None:
+        since = care.month(story, -1)
+        story.submit(by, care.CARE, "submit", budget_id=budget, no=1, attempt=1, since=since,
+                     agreement_id=care.agree(story, care.DAAN, care.DAAN, care.ELS, label),
+                     before=care.month(story, 0), handed_over=story.today(), received=story.today(),
+                     lines=[{"day": since, "minutes": 60, "rate": "22.50 EUR/h",
+                             "care": "guidance"}])
+
+    grant(story, care.CARE, "claim")
+    equal(after("old", lambda: enter(care.OFFICER, "B-1042", "Een"))(), ["care@ville.example"],
+          "a profile without the tables of paper claims still tells the office")
+    story.register(village, officer)
+    story.submit([care.OFFICE, care.CITY], care.REGISTERS, "admit_funder", who=village)
+    story.submit(village, care.REGISTERS, "appoint", who=officer, until=until)
+    story.submit(village, care.CARE, "grant", id="V-1", holder=care.DAAN, law="Wlz",
+                 amount="900 EUR", since=care.month(story, -2), before=care.month(story, 2),
+                 any_period=False, short="partial", late="hold", hours="cut")
+    run = after("village", lambda: enter(officer, "V-1", "Twee"))
+    equal(run(), [], "the office is not told of a claim whose funder the profile cannot read")
+    check("only a part of awarded" in mail.run("--check"), "--check names the missing table")
+    grant(story, care.CARE, "awarded")
+    equal(run(), ["care@village.example"], "after the grant, only the claim's funder is told")
+    grant(story, care.CARE, "filing", "paper")
+    equal(after("paper", lambda: enter(care.OFFICER, "B-1042", "Drie"))(),
+          ["care@ville.example", "holder@home.example"],
+          "a paper claim of the office's goes to it and to the client")
+
+
 def own_presentation(mail: Mail) -> None:
     task = {"name": "approve", "table": "timesheet", "to": "timesheet.caregiver",
             "match": {"claim": None, "of_a_later_version": None}}
@@ -448,6 +494,7 @@ def main(bench: Any, _args: Any) -> None:
         sensitive_document(mail)
         own_presentation(mail)
         retention(mail)
+        funders(mail)
 
 
 if __name__ == "__main__":
