@@ -20,6 +20,14 @@ struct transfer {
     int64_t cents, payout; /* no cents: all of it was set off */
 };
 
+struct credit {
+    struct credit *next;
+    const char *id, *holder;
+    int32_t from, before;
+    int64_t minutes, cents;
+    int64_t correction; /* its number, or 0 */
+};
+
 struct remittance {
     struct letters *letters;
     struct arena arena;
@@ -30,7 +38,7 @@ struct remittance {
     struct payout *unread;
     int64_t listed_cents;
     int64_t set_off_cents; /* below zero: an earlier set-off is given back */
-    bool listed_any;
+    struct credit *credits, **credits_end;
     int32_t day;
     bool stands; /* neither withdrawn nor returned */
 };
@@ -111,24 +119,65 @@ static void take_carried(void *ctx, struct table_row *row)
 static void take_credit(void *ctx, struct table_row *row)
 {
     struct remittance *r = ctx;
+    struct credit *c = arena_new(r->document->locale.arena, 1, sizeof *c);
+    *c = (struct credit){
+        .id = arena_text(r->document->locale.arena, bytes_text(field_text(row, "id"))),
+        .holder = arena_text(r->document->locale.arena, bytes_text(field_text(row, "holder"))),
+        .from = field_day(row, "from"),
+        .before = field_day(row, "before"),
+        .minutes = field_int(row, "minutes"),
+        .cents = field_money(row, "amount"),
+        .correction = field_has(row, "correction") ? field_int(row, "correction") : 0};
+    *r->credits_end = c;
+    r->credits_end = &c->next;
+}
+
+/* A claim's id is AGREEMENT/NUMBER/ATTEMPT. */
+static struct bytes without_last_part(struct bytes id)
+{
+    const uint8_t *slash = memrchr(id.data, '/', id.size);
+    return bytes_of(id.data, slash == NULL ? 0 : (size_t)(slash - id.data));
+}
+
+/* A period has several claims if two budgets pay it, or if hours were added later. */
+static const struct credit *find_other_part(const struct remittance *r, const struct credit *c)
+{
+    const struct bytes number = without_last_part(bytes_text(c->id));
+    for (const struct credit *other = r->credits; other != NULL; other = other->next) {
+        if (other->from >= c->before || c->from >= other->before ||
+            strcmp(other->holder, c->holder) != 0) {
+            continue;
+        }
+        const struct bytes its_number = without_last_part(bytes_text(other->id));
+        if (!bytes_equal(its_number, number) &&
+            bytes_equal(without_last_part(its_number), without_last_part(number))) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+static void put_credit(struct remittance *r, const struct credit *c)
+{
     struct document *d = r->document;
     const struct locale *locale = &d->locale;
     struct arena *a = locale->arena;
-    const char *holder = letters_name(r->letters, field_text(row, "holder"));
-    const int64_t cents = field_money(row, "amount");
-    const int64_t minutes = field_int(row, "minutes");
-    const char *client = arena_printf(a, "%s\n%s", holder, field_text(row, "id"));
-    if (field_has(row, "correction")) {
-        const char *no = locale_digits(a, field_int(row, "correction"), 0, 0);
+    const char *client = arena_printf(a, "%s\n%s", letters_name(r->letters, c->holder), c->id);
+    const struct credit *other = find_other_part(r, c);
+    if (c->correction != 0) {
+        const char *no = locale_digits(a, c->correction, 0, 0);
         client =
             arena_printf(a, "%s\n%s", client, PHRASE_WITH(d, PHRASE_REMITTANCE_CORRECTION, no));
     }
-    const char *period = arena_printf(a, "%s – %s", locale_date(locale, field_day(row, "from")),
-                                      locale_date(locale, field_day(row, "before") - 1));
-    const char *hours = arena_printf(a, "%d:%02d", (int)(minutes / 60), (int)(minutes % 60));
-    DOCUMENT_ROW(d, STYLE_NORMAL, client, period, hours, locale_money(locale, cents));
-    r->listed_cents += cents;
-    r->listed_any = true;
+    if (other != NULL) {
+        client =
+            arena_printf(a, "%s\n%s", client, PHRASE_WITH(d, PHRASE_REMITTANCE_PART, other->id));
+    }
+    const char *period = arena_printf(a, "%s – %s", locale_date(locale, c->from),
+                                      locale_date(locale, c->before - 1));
+    const char *hours = arena_printf(a, "%d:%02d", (int)(c->minutes / 60), (int)(c->minutes % 60));
+    DOCUMENT_ROW(d, STYLE_NORMAL, client, period, hours, locale_money(locale, c->cents));
+    r->listed_cents += c->cents;
 }
 
 static err read_payout(struct remittance *r, const char *table, int64_t no,
@@ -165,7 +214,8 @@ static err put_claims(struct remittance *r, const struct transfer *t)
                  document_phrase(d, PHRASE_REMITTANCE_HOURS),
                  document_phrase(d, PHRASE_REMITTANCE_AMOUNT));
     r->listed_cents = 0;
-    r->listed_any = false;
+    r->credits = NULL;
+    r->credits_end = &r->credits;
     struct payout *oldest = NULL; /* so that a correction follows the line that it corrects */
     add_payout(r, t->payout);
     while (r->unread != NULL) {
@@ -178,10 +228,13 @@ static err put_claims(struct remittance *r, const struct transfer *t)
     for (const struct payout *p = oldest; p != NULL; p = p->next) {
         TRY(read_payout(r, "credit", p->no, take_credit));
     }
+    for (const struct credit *c = r->credits; c != NULL; c = c->next) {
+        put_credit(r, c);
+    }
     r->set_off_cents = 0;
     TRY(has_deductions(r->letters) ? read_payout(r, "deduction", t->payout, take_deduction)
                                    : err_ok());
-    if (!r->listed_any && r->set_off_cents >= 0) {
+    if (r->credits == NULL && r->set_off_cents >= 0) {
         return fail_hidden(r->letters);
     }
     if (r->set_off_cents != 0) {

@@ -5,6 +5,7 @@ import csv
 import json
 import os
 import pty
+import re
 import secrets
 import subprocess
 from datetime import timedelta
@@ -298,6 +299,31 @@ def jobs(o, gateway):
     equal(listed["changes"] + listed["waiting"], [], "the requests of both jobs book the list")
 
 
+def uploads(o, gateway):
+    """Nobody is in this gateway's `managers`."""
+    session = sign_in(SimpleNamespace(home=o.story.folder / f"as-{OFFICE}"), gateway, OFFICE)
+
+    def upload(content):
+        file = {"name": "s.yaml", "role": "settings", "content": base64.b64encode(content).decode()}
+        return gateway.ask("POST", "/desk/care-apply",
+                           session | {"content-type": "application/json"},
+                           json.dumps({"files": [file]}))
+
+    settings = (o.story.files / "scheme.yaml").read_text().replace(
+        f"{OFFICER}: 2099-12-31", f"{OFFICER}: 2099-12-31, newcomer: 2099-12-31")
+    missing = o.story.folder / "missing"
+    settings = settings.replace("people.csv", f"{missing}.csv")
+    answer = upload(f"{settings}parties: {{newcomer: {{key: {missing}.pub}}}}\n".encode()).json()
+    equal([file["name"] for file in answer["files"]], ["requests.jsonl"],
+          "the job of a settings file writes requests, and no keys")
+    check("newcomer" in base64.b64decode(answer["files"][0]["content"]).decode(),
+          "they appoint the funder's new officer")
+    check(str(missing) not in answer["output"] + answer["messages"], "its paths are not used")
+    refused = upload(b"#" * (3 << 20))
+    check(refused.status == 413 and "over 4 MiB" in refused.json()["message"],
+          "a person who is no manager has the lower size limit")
+
+
 def advice(o):
     story = o.story
     story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(), whom=[LINDE])
@@ -312,6 +338,8 @@ def advice(o):
     equal([figures[f"moves/{no}/1"] for no in (1, 2, 3)],
           [["10:00", "200,00"], ["20:00", "400,00"], ["10:00", "200,00"]],
           "and each part of a moved one")
+    equal(re.findall(r"zie\s+ook\s+(moves/\d/1)", text), ["moves/3/1", "moves/1/1"],
+          "the two parts of one month refer to each other")
 
 
 def main(bench, _args):
@@ -323,6 +351,7 @@ def main(bench, _args):
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(o.story.folder / "directory")) as gateway:
         jobs(o, gateway)
+        uploads(o, gateway)
     advice(o)
 
 
