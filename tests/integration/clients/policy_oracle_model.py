@@ -317,6 +317,11 @@ def documents(w, t, h):
         document = t["document"][x.id, x.no]
         return document.issuer if document.type == "agreement" else None
 
+    def caregiver_on_paper(x):
+        agreement = t["agreement"][x.id, ]
+        is_shown = x.no == agreement.no == 1 and hasattr(t["document"][x.id, 1], "on_paper")
+        return agreement.caregiver if is_shown else None
+
     yield "table issuer successor", EVERYBODY
     yield "table agreement earlier correction", to(lambda x: x.holder, w.mandated)
     yield "table approval", to(lambda x: t["agreement"][x.id, ].holder, w.mandated)
@@ -324,6 +329,7 @@ def documents(w, t, h):
            anyone(lambda x, who: is_funder(who) and manages(who, x.id)))
     yield "table document act", anyone(approves)
     yield "table document act", to(issuer_of_agreement, w.mandated)
+    yield "table document", to(caregiver_on_paper)
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
     yield "table document act", to(lambda x: w.successor("documents", t["document"][x.id, x.no]))
     yield "emit changed expired", to(lambda x: x.issuer)
