@@ -1,5 +1,6 @@
 // The desk of a funder that works alone, under strict reads, each role with its own sign-in: paper
-// claims, an objection to one, a recalculation, files of clients and hours, and what the funder owes.
+// claims, an objection to one, a recalculation, files of clients, hours and settings, what the
+// funder owes, and a move. It and its staff are no `managers`. Last, a scheme of one funder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -17,7 +18,10 @@ const PEOPLE = { [ANNA]: "Anna de Wit", [PIET]: "Piet Visser", [SON]: "Tom de Wi
 const INSTITUTIONS = { [OFFICE]: "Zorgkantoor", [CITY]: "Gemeente Dam", [PAYER]: "Betaalkantoor", [NORTH]: "Gemeente Noord" };
 const ZONE = "Europe/Amsterdam";
 const VIEWPORT = { width: 1440, height: 900 };
+const POLICIES = { any_period: false, short: "partial", late: "hold", hours: "cut" };
+const TERMS = { kind: "informal", rate: "20.00 EUR/h", functions: ["guidance"], top_up: false };
 
+const hash = () => randomBytes(32).toString("hex");
 const today = () => new Intl.DateTimeFormat("sv", { timeZone: ZONE }).format(new Date());
 const TODAY = today();
 const [YEAR, MONTH] = TODAY.split("-").map(Number);
@@ -86,14 +90,11 @@ async function setUp() {
     const entitle = () => submit([CITY, COURT], contract, "entitle", { type, who: NORTH, since: today(), until });
     await entitle().catch(entitle); // midnight may have come between
   }
-  const hash = () => randomBytes(32).toString("hex");
   await submit(NORTH, MANDATES, "attest", { id: "M1", type: "guardian", holder: ANNA, agent: SON, scope: "approve", since: dayOf(-6), until, may_pass_on: false, evidence: hash() });
   for (const [no, holder] of [ANNA, PIET].entries()) {
-    const policies = { any_period: false, short: "partial", late: "hold", hours: "cut" };
-    await submit(NORTH, CARE, "grant", { id: `B${no}`, holder, law: "Wmo", amount: "6000 EUR", since: dayOf(-6), before: dayOf(6), ...policies });
+    await submit(NORTH, CARE, "grant", { id: `B${no}`, holder, law: "Wmo", amount: "6000 EUR", since: dayOf(-6), before: dayOf(6), ...POLICIES });
     await submit(NORTH, CARE, "set_opening", { id: `B${no}`, amount: "1200 EUR", paid_through: dayOf(-2, 0) });
-    const terms = { kind: "informal", rate: "20.00 EUR/h", functions: ["guidance"], top_up: false };
-    await submit(NORTH, DOCUMENTS, "enter_agreement", { id: `A${no}`, no: 1, holder, caregiver: ELS, since: dayOf(-6), seal: hash(), ...terms });
+    await submit(NORTH, DOCUMENTS, "enter_agreement", { id: `A${no}`, no: 1, holder, caregiver: ELS, since: dayOf(-6), seal: hash(), ...TERMS });
   }
   await submit(COURT, MANDATES, "note_death", { holder: PIET, died: dayOf(-1, 20) });
   const list = ["party,name,visible to", ...Object.entries(names).map(([party, name]) => `${party},${name},${party in PEOPLE ? "" : "everybody"}`)];
@@ -283,7 +284,7 @@ async function caseload(north, payer) {
   await north.press("care:event.caseload");
   const [headings] = readFileSync((await north.saved("care.caseload.blank")).path, "utf8").split("\r\n");
   const cells = {
-    "Client number": 7, "Client name": "Mia Bos", "Budget number": "B7", Law: "Wmo", "Budget amount (EUR)": 3000,
+    "Client number": 7, "Client name": "Mia Bos", "Budget number": "id:B7", Law: "Wmo", "Budget amount (EUR)": 3000,
     "Budget first day": dayOf(-6), "Budget last day": dayOf(6, 0), "Already spent (EUR)": 500, "Paid through": dayOf(-2, 0),
     "Agreement number": "Z7", "Caregiver number": 8, "Caregiver name": "Lot Dekker", "Caregiver IBAN": "NL93TEST0000005001",
     "Formal/informal": "informal", "Hourly rate (EUR)": 15, "Kinds of care": "guidance", "Agreement first day": dayOf(-6),
@@ -306,6 +307,15 @@ async function caseload(north, payer) {
   await expect(rowWith(north, north.t("care.caseload.name.amount"))).toContainText(euros(north, 3500));
   await expect(north.control("confirm")).toHaveCount(0); // until she gives a reason
   await look(north, "18-changes");
+  await north.press(north.getByRole("checkbox", { name: north.t("care.ask.only-new") }));
+  await expect(rowWith(north, north.t("care.caseload.held"))).toContainText("alleen wat nieuw is");
+  const renamed = readFileSync(fileOf("renamed.csv", cells), "utf8").replace("Client number", "Dossier");
+  await north.upload("care.caseload.file", stage.scratch("renamed.csv", renamed));
+  await north.choose("community.column.client", "Dossier");
+  await look(north, "18-columns");
+  await north.press("community.mapping.confirm");
+  await north.sees("care.caseload.nothing");
+  await look(north, "18-mapped");
 
   await payer.go("#/directory");
   await payer.choose("directory.mode", "true");
@@ -329,6 +339,121 @@ async function hoursFile(first, second) {
   await first.sees("community.recorded", { count: 1, all: 1 });
   await confirmList(second, "20-hours-list", 25);
   stage.ok("three visits of 100 minutes in all become a paper claim of 25.00");
+}
+
+async function rejectedCorrection(first, second) {
+  await workList(first);
+  await first.press("care:event.upload_hours");
+  await first.upload("care.upload.file", stage.scratch("less.csv", `Client number;Date;Minutes\n7;${dayOf(-1, 3)};60\n`));
+  await first.press(first.getByRole("checkbox", { name: first.t("care.ask.correct") }));
+  await first.enter("care:arg.correct_claim.grounds", "Misread");
+  await first.press("forms.check");
+  await first.sees("care.upload.correct", { before: euros(first, 25), after: euros(first, 15) });
+  await look(first, "22-correct");
+  await first.press("confirm");
+  await first.sees("community.recorded", { count: 1, all: 1 });
+  await workList(second);
+  await second.press("care:event.confirm_list");
+  await second.choose("care.list.action", "drop");
+  await second.sees("care.list.drop.effect");
+  await look(second, "23-reject");
+  await second.press("confirm");
+  await second.sees("community.recorded", { count: 1, all: 1 });
+  await second.press("care.list.reload");
+  await second.sees("care.list.none");
+  stage.ok("a file corrects a decided month, and the second officer rejects that list");
+}
+
+async function caregiver() {
+  const els = await open(ELS, "nl", "#/care");
+  await els.sees("care.todo.before", { day: written(els, today(), { dateStyle: "long" }) });
+  await expect(els.locator("main")).not.toContainText(els.t("care.todo.send").split("{")[0]);
+  await look(els, "24-caregiver");
+  stage.ok("a caregiver is not asked for months from before the import");
+  await els.press("care:event.upload_hours");
+  const [year, month] = dayOf(-1).split("-");
+  const day = month === "10" ? "11" : "10";
+  await els.upload("care.upload.file", stage.scratch("mine.csv", `Case;Date;Length\nA0;${day}/${month}/${year};90\n`));
+  await els.choose("community.column.agreement", "Case");
+  await els.choose("community.column.duration", "Length");
+  await look(els, "25-columns");
+  await els.press("community.mapping.confirm");
+  await els.choose("community.ask.dates", "dmy");
+  await els.choose("care.ask.unit", "minutes");
+  await expect(rowWith(els, PEOPLE[ANNA])).toContainText(euros(els, 30));
+  await look(els, "26-own-hours");
+  await els.press("confirm");
+  await els.sees("community.recorded", { count: 1, all: 1 });
+  await els.context().close();
+  stage.ok("she uploads hours, and chooses their columns, order of dates and unit");
+}
+
+async function signSettings(page, settings, count, shot) {
+  await page.upload("care.settings.file", stage.scratch(`${shot}.yaml`, JSON.stringify(settings)));
+  await page.control("confirm").waitFor();
+  await look(page, shot);
+  await page.press("confirm");
+  await page.sees("community.recorded", { count, all: count });
+  await page.press("care.settings.again");
+}
+
+async function settings(north) {
+  const officers = Object.fromEntries(Object.keys(OFFICERS).map((party) => [party, dayOf(12)]));
+  await workList(north);
+  await north.press("care:event.scheme_settings");
+  await signSettings(north, {
+    name: "regio", zone: ZONE, effective: dayOf(-12), laws: ["Wlz", "Wmo", "Jw", "Zvw"], office: OFFICE, city: CITY, payer: PAYER,
+    contracts: { care: CARE, "care-office": REGISTERS, documents: DOCUMENTS, mandates: MANDATES },
+    funders: {
+      [OFFICE]: { attests: [] }, [CITY]: { attests: [] },
+      [NORTH]: { attests: ["guardian"], officers: { ...officers, "north.o4": dayOf(24) } },
+    },
+    rates: { Wmo: { informal: [`17 EUR/h from ${dayOf(-12)}`, `25 EUR/h from ${dayOf(2)}`] } },
+  }, 1, "27-settings");
+  await north.sees("care.settings.none");
+  await north.sees(`te ondertekenen door ${OFFICE}`);
+  stage.ok("a funder signs its own step of a settings file, and sees whose the others are");
+}
+
+async function move(first) {
+  const holder = "north.c7";
+  await submit(NORTH, CARE, "amend", { id: "B7", amount: "3000 EUR", before: dayOf(-1, 4) });
+  await submit(CITY, CARE, "grant", { id: "C7", holder, law: "Wmo", amount: "900 EUR", since: dayOf(-1, 4), before: dayOf(6), ...POLICIES });
+  await propose(first);
+  const other = await open(CITY_OFFICER, "en");
+  await other.press("care:event.confirm_list");
+  await other.sees("care.list.moves", { amount: euros(other, 10), budget: "C7" });
+  await step(stage, other, "desk-28-move");
+  await other.press("confirm");
+  await other.sees("community.recorded", { count: 1, all: 1 });
+  assert.equal(`${await (await stage.ledger(CITY)).balance(CARE, "spent", "C7")}`, "10.00 EUR");
+  await other.context().close();
+  stage.ok("an officer of the receiving funder confirms that a paid day moves to it");
+}
+
+async function oneFunder() {
+  const [funder, one, two] = ["office", "o1", "o2"].map((name) => `solo.${name}`);
+  for (const party of [funder, one, two]) await stage.party(party);
+  const file = { name: "solo", zone: ZONE, effective: dayOf(-12), laws: ["Wlz", "Wmo"], payer: PAYER, funders: { [funder]: { officers: { [one]: dayOf(12) } } } };
+  const apply = () => stage.run("care", "apply", stage.scratch("solo.yaml", JSON.stringify(file)));
+  await apply().catch(apply); // entitlements begin today, and midnight may have come between
+  const office = await open(funder, "en", "#/care/in/solo.care/settings");
+  file.funders[funder].officers[two] = dayOf(12);
+  const rates = { Wmo: { informal: [`24 EUR/h from ${dayOf(-12)}`] } };
+  await signSettings(office, { ...file, rates }, 2, "29-one-funder");
+  await office.sees("care.settings.same");
+  await submit(funder, "solo.care", "grant", { id: "S", holder: ANNA, law: "Wmo", amount: "900 EUR", since: dayOf(-6), before: dayOf(6), ...POLICIES });
+  await submit(funder, "solo.agreements", "enter_agreement", { id: "S", no: 1, holder: ANNA, caregiver: ELS, since: dayOf(-6), seal: hash(), ...TERMS });
+  const first = await open(one, "en", "#/care/in/solo.care/upload");
+  await first.upload("care.upload.file", stage.scratch("solo.csv", `Agreement;Date;Minutes\nS;${dayOf(-1, 20)};60\n`));
+  await first.press("confirm");
+  await first.sees("community.recorded", { count: 1, all: 1 });
+  const second = await open(two, "en", "#/cases/solo.care");
+  await second.press("care:event.confirm_list");
+  await second.press("confirm");
+  await second.sees("community.recorded", { count: 1, all: 1 });
+  assert.equal(`${await ledger.balance("solo.care", "payable", ELS)}`, "20.00 EUR");
+  stage.ok("one funder in all roles sets a rate and an officer, and its two officers pay a claim");
 }
 
 async function report(payer, north) {
@@ -384,7 +509,16 @@ async function way(given) {
   await caseload(north, payer);
   await hoursFile(first, third);
   await report(payer, north);
+  await payer.context().close();
+  await rejectedCorrection(first, third);
+  await third.context().close();
+  await caregiver();
+  await settings(north);
+  await north.context().close();
   await strangers();
+  await move(first);
+  await first.context().close();
+  await oneFunder();
 }
 
-await play(way, { lab: ["--zone", ZONE, "--directory", ...[PAYER, NORTH, "north.o1"].map((party) => `--manager=${party}`)] });
+await play(way, { lab: ["--zone", ZONE, "--directory", ...[PAYER, CITY, "solo.office"].map((party) => `--manager=${party}`)] });

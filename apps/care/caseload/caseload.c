@@ -493,6 +493,7 @@ void caseload_read(const struct case_options *options, struct findings *f, struc
     if (list_read(options->path, f, &r.list) && case_layout_find(&r.list, options, &r.layout)) {
         read_rows(&r, options);
     }
+    ret->mapping = r.layout.mapping;
     map_done(&r.records);
     map_done(&r.people);
     list_done(&r.list);
@@ -500,6 +501,7 @@ void caseload_read(const struct case_options *options, struct findings *f, struc
 
 void caseload_done(struct caseload *c)
 {
+    json_decref(c->mapping);
     arena_done(&c->arena);
     *c = (struct caseload){0};
 }

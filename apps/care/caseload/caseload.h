@@ -8,6 +8,8 @@
 #ifndef APPS_CARE_CASELOAD_CASELOAD_H
 #define APPS_CARE_CASELOAD_CASELOAD_H
 
+#include <jansson.h>
+
 #include "apps/care/caseload/columns.h"
 #include "apps/care/caseload/fact.h"
 #include "apps/common/people/people.h"
@@ -37,6 +39,7 @@ struct caseload {
     struct case_record *clients; /* in the order of the file */
     struct case_person *people;  /* likewise */
     bool has[CASE_COLUMNS];      /* the file has this column, so an empty cell says something */
+    json_t *mapping;             /* owned; see apps/care/mapping.h. May be NULL */
     struct arena arena;
 };
 

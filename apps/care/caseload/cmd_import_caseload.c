@@ -5,6 +5,7 @@
 
 #include "apps/care/caseload/files.h"
 #include "apps/care/caseload/report.h"
+#include "apps/care/mapping_report.h"
 #include "apps/common/lists/list_import.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/profile_options.h"
@@ -213,8 +214,9 @@ static int run(const struct given *g)
         return code;
     }
     const err e = import(&m);
-    if (!failed(e) && m.report.plan != NULL && g->json) {
-        show_json_line(case_report_json(&m.report));
+    if (!failed(e) && g->json) {
+        mapping_report_print(m.report.plan != NULL ? case_report_json(&m.report) : NULL,
+                             m.file.mapping, g);
     } else if (!failed(e) && m.report.plan != NULL) {
         case_report_print(&m.report);
     }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "apps/care/caseload/headings.h"
+#include "apps/care/mapping.h"
 #include "apps/formats/table/number.h"
 
 enum { OPTION_NAME_SIZE = 64 };
@@ -365,6 +366,26 @@ static void find_units(const struct search *s)
     }
 }
 
+static void find_columns(struct search *s)
+{
+    char name[OPTION_NAME_SIZE];
+    struct case_layout *layout = s->layout;
+    s->is_read = arena_new(&s->list->arena, s->list->header.count, sizeof *s->is_read);
+    take_all_chosen(s);
+    take_columns(s);
+    layout->mapping = list_mapping_new(&s->list->header);
+    for (enum case_column c = 0; c < CASE_COLUMNS; c++) {
+        list_mapping_add(layout->mapping, CASE_COLUMN_FACTS[c].name, layout->columns[c]);
+    }
+    for (enum case_subject who = 0; who <= OF_CAREGIVER; who++) {
+        take_details(s, who);
+        for (size_t i = 0; i < DETAIL_COUNT; i++) {
+            list_mapping_add(layout->mapping, detail_name(who, DETAILS[i], name),
+                             layout->persons[who].columns[DETAILS[i]]);
+        }
+    }
+}
+
 bool case_layout_find(struct list *l, const struct case_options *options, struct case_layout *ret)
 {
     struct search s = {.list = l, .options = options, .layout = ret};
@@ -377,14 +398,14 @@ bool case_layout_find(struct list *l, const struct case_options *options, struct
                    "no row has the heading 'Client number'; add it, or give --column "
                    "client=HEADING. --blank FILE writes an example");
         findings_suggest(l->findings, "column", NULL);
+        const struct row *likely = list_likely_header(l);
+        if (likely != NULL) { /* for the mapping that is proposed */
+            l->header = *likely;
+            find_columns(&s);
+        }
         return false;
     }
-    s.is_read = arena_new(&l->arena, l->header.count, sizeof *s.is_read);
-    take_all_chosen(&s);
-    take_columns(&s);
-    for (enum case_subject who = 0; who <= OF_CAREGIVER; who++) {
-        take_details(&s, who);
-    }
+    find_columns(&s);
     list_take_unit_row(l, ret->columns[CASE_AMOUNT], bytes_text("EUR"));
     for (uint32_t i = 0; i < l->header.count; i++) {
         if (s.is_read[i]) {

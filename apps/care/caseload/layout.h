@@ -2,6 +2,8 @@
 #ifndef APPS_CARE_CASELOAD_LAYOUT_H
 #define APPS_CARE_CASELOAD_LAYOUT_H
 
+#include <jansson.h>
+
 #include "apps/care/caseload/columns.h"
 #include "apps/common/people/people_parts.h"
 #include "apps/formats/list/values.h"
@@ -14,6 +16,7 @@ struct case_layout {
         uint32_t columns[PEOPLE_COLUMNS];
         struct people_parts parts;
     } persons[CASE_PERSONS];
+    json_t *mapping; /* the caller's, also after an error; NULL for an empty file */
 };
 
 /* Finds the header, and how each column is written. Reports the columns that are not read. False

@@ -3,6 +3,7 @@
 
 #include "apps/care/hours/report.h"
 #include "apps/care/hours/requests.h"
+#include "apps/care/mapping_report.h"
 #include "apps/common/lists/list_import_options.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/option_values.h"
@@ -169,11 +170,14 @@ static int run(const struct given *g)
     arena_init(&m.arena, IMPORT_ARENA_MAX);
     const err e = import(&m);
     (void)findings_report(&m.findings);
-    if (m.has_report && g->json) {
-        show_json_line(hours_report_json(&m.cases, &m.plan, is_preview(g)));
+    if (g->json && !failed(e)) {
+        mapping_report_print(m.has_report ? hours_report_json(&m.cases, &m.plan, is_preview(g))
+                                          : NULL,
+                             m.visits.mapping, g);
     } else if (m.has_report) {
         hours_report_print(&m.cases, &m.plan, is_preview(g));
-    } else if (!failed(e)) {
+    }
+    if (!m.has_report && !failed(e)) {
         complain(m.code, "nothing was sent");
     }
     hours_plan_done(&m.plan);

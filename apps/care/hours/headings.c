@@ -1,5 +1,6 @@
 #include "apps/care/hours/headings.h"
 
+#include "apps/care/mapping.h"
 #include "apps/formats/list/values.h"
 
 #define HEADINGS_CLOCK "time|tijd|zeit|temps|hour|uur|stunde|heure"
@@ -199,4 +200,18 @@ bool hours_headings_find(struct list *l, const char *const *chosen, struct hours
                    "another column means the same; rename the one that is not meant");
     }
     return l->findings->fault_count == faults;
+}
+
+json_t *hours_headings_mapping(const struct list *l, const char *const *chosen)
+{
+    const struct row *header = l->header.count > 0 ? &l->header : list_likely_header(l);
+    if (header == NULL) {
+        return NULL;
+    }
+    const struct hours_columns c = map_columns(header, chosen);
+    json_t *mapping = list_mapping_new(header);
+    for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
+        list_mapping_add(mapping, COLUMNS[column].name, c.at[column]);
+    }
+    return mapping;
 }

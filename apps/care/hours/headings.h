@@ -2,6 +2,8 @@
 #ifndef APPS_CARE_HOURS_HEADINGS_H
 #define APPS_CARE_HOURS_HEADINGS_H
 
+#include <jansson.h>
+
 #include "apps/formats/list/list.h"
 
 /* The duration is last, since other headings contain its words: "Rate per hour". */
@@ -31,6 +33,9 @@ struct hours_columns {
 /* Takes the list's header. `chosen` has the values of --column and ends with NULL. False after an
  * error. */
 bool hours_headings_find(struct list *l, const char *const *chosen, struct hours_columns *ret);
+
+/* After hours_headings_find, even a failed one. NULL for an empty file; see apps/care/mapping.h. */
+json_t *hours_headings_mapping(const struct list *l, const char *const *chosen);
 
 /* "ct" of "Rate (ct)"; empty if the heading is only a name. */
 struct bytes hours_heading_unit(struct bytes heading, enum hours_column column);

@@ -358,7 +358,12 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
     *ret = (struct visits){.list = mem_new(1, sizeof *ret->list)};
     struct list *l = ret->list;
     struct reader r = {.list = l, .options = options};
-    if (!list_read(path, f, l) || !hours_headings_find(l, options->columns, &r.columns)) {
+    if (!list_read(path, f, l)) {
+        return false;
+    }
+    const bool has_columns = hours_headings_find(l, options->columns, &r.columns);
+    ret->mapping = hours_headings_mapping(l, options->columns);
+    if (!has_columns) {
         return false;
     }
     if (l->count > VISITS_MAX) {
@@ -387,6 +392,7 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
 
 void visits_done(struct visits *v)
 {
+    json_decref(v->mapping);
     if (v->list != NULL) {
         list_done(v->list);
     }

@@ -2,6 +2,8 @@
 #ifndef APPS_CARE_HOURS_VISITS_H
 #define APPS_CARE_HOURS_VISITS_H
 
+#include <jansson.h>
+
 #include "apps/formats/list/time_unit.h"
 #include "apps/formats/table/notation.h"
 #include "input/figures.h"
@@ -33,6 +35,7 @@ struct visits {
     struct visit *items; /* in the order of the file */
     size_t count;
     bool names_clients; /* it has a column of clients or agreements */
+    json_t *mapping;    /* owned; see apps/care/mapping.h. May be NULL */
 };
 
 /* False after an error; then no visit may be used. Call visits_done either way. */

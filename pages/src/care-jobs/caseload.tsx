@@ -16,9 +16,11 @@ import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
+import { translateText } from "../shell/messages";
 import { visit } from "../shell/visit";
 import { isWord, t, UserError } from "../shell/words";
 import { titleOf } from "../values/labels";
+import { ChosenColumns, useColumns } from "./columns";
 import { Findings, JobPage, runCareJob } from "./job";
 import { type Answers, Flag, ReasonForm } from "./questions";
 
@@ -91,7 +93,10 @@ function changeText({ fields, held_back }: Change): string {
   const parts = fields.map(
     (it) => `${named(it.field)}: ${valueText(it.old)} → ${valueText(it.new)}`,
   );
-  return parts.join("; ") + (held_back ? ` (${t("care.caseload.held")})` : "");
+  return (
+    parts.join("; ") +
+    (held_back ? ` (${t("care.caseload.held")}: ${translateText(held_back)})` : "")
+  );
 }
 
 function Moves({ moves }: { moves: Move[] }) {
@@ -189,13 +194,21 @@ function Sign({ job }: { job: Awaited<ReturnType<typeof importFile>> }) {
 
 function Import({ file }: { file: File }) {
   const [answers, setAnswers] = useState<Answers>({});
-  const load = useLoad(() => importFile(file, answers), [answers]);
+  const { state: columns, offer } = useColumns("caseload");
+  const load = useLoad(async () => {
+    const job = await importFile(file, { ...columns.options, ...answers });
+    await offer(job);
+    return job;
+  }, [answers, columns.confirmed]);
+  const chosen = <ChosenColumns state={columns} job={load.value} />;
+  if (columns.isOpen) return chosen;
   const { report, exit, findings } = load.value ?? {};
   const asked = { value: answers, onValue: setAnswers };
   // Without another cause, the command has stopped at names that are in use elsewhere.
   const isTaken = report !== undefined && exit !== 0 && !report.needs_reason;
   return (
     <>
+      {chosen}
       <Ambiguities {...asked} options={["dates", "decimal"]} findings={findings} />
       <Flag {...asked} option="unit" yes="EUR/h" label={t("care.ask.hourly")} findings={findings} />
       <Loaded load={load} waiting={t("community.reading")}>

@@ -17,14 +17,16 @@ import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { labelOf, titleOf } from "../values/labels";
+import { ChosenColumns, useColumns } from "./columns";
 import { Findings, JobPage, runCareJob } from "./job";
-import { type Answers, HoursQuestions } from "./questions";
+import { type Answers, Flag, HoursQuestions, ReasonForm } from "./questions";
 
-const EVENTS = ["hand_over", "submit", "withdraw"];
+const EVENTS = ["hand_over", "submit", "withdraw", "correct_claim"];
 
 interface Period {
   holder: string;
   agreement: string;
+  claim: string | null;
   since: string;
   before: string;
   minutes: number;
@@ -34,6 +36,7 @@ interface Period {
   reasons: string | null;
   paid: string | null;
   waiting: string | null;
+  corrected_to: string | null;
 }
 
 interface Report {
@@ -46,15 +49,18 @@ interface Report {
   waits_for: { second_officer: number; review: number };
 }
 
-type Args = { agreement_id?: string; since?: string; lines?: { minutes: number }[] };
+type Args = { id?: string; agreement_id?: string; since?: string; lines?: { minutes: number }[] };
 
 /** What she signs must have the hours that the preview shows. */
 function checkEvents(events: Event<Args>[], periods: Period[]): void {
   for (const { action, args } of events.filter(({ args }) => args.lines)) {
     const minutes = args.lines?.reduce((all, line) => all + Number(line.minutes), 0);
     const isShown = (it: Period) =>
-      it.agreement === args.agreement_id && it.since === args.since && it.minutes === minutes;
-    insist(periods.some(isShown), `${action} ${args.agreement_id} ${args.since}`);
+      it.minutes === minutes &&
+      (action === "correct_claim"
+        ? it.action === "correct" && it.claim === args.id
+        : it.agreement === args.agreement_id && it.since === args.since);
+    insist(periods.some(isShown), `${action} ${args.id ?? args.agreement_id} ${args.since}`);
   }
 }
 
@@ -64,6 +70,11 @@ const codesOf = ({ reasons }: Period) =>
 function resultOf(it: Period): string {
   if (it.action === "differs" || it.action === "refused" || it.action === "hand_over") {
     return t(`care.upload.${it.action}`);
+  }
+  if (it.action === "correct") {
+    return it.paid && it.corrected_to
+      ? t("care.upload.correct", { before: money(it.paid), after: money(it.corrected_to) })
+      : t("care.list.kind.correction");
   }
   const status = it.status ? t(`care.status.${it.status}`) : "";
   return codesOf(it).length > 0 ? `${status} (${codesOf(it).join(", ")})` : status;
@@ -119,21 +130,34 @@ function Preview({ report, isOfficer }: { report: Report; isOfficer: boolean }) 
 function Import(props: { file: File; received: string; isOfficer: boolean }) {
   const { file, received, isOfficer } = props;
   const [answers, setAnswers] = useState<Answers>({});
+  const { state: columns, offer } = useColumns("hours");
   const load = useLoad(async () => {
-    const order = { files: filesOf("list", [file]), options: { ...answers, received } };
+    // The command takes a correction only together with its reason.
+    const { correct, reason, ...others } = answers;
+    const correcting: Answers = correct && reason ? { correct, reason } : {};
+    const options = { ...columns.options, ...others, ...correcting, received };
+    const order = { files: filesOf("list", [file]), options };
     const job = await runCareJob<Report, Args>("import-hours", EVENTS, order);
     checkEvents(job.events, job.report?.periods ?? []);
+    await offer(job);
     return job;
-  }, [answers, received]);
+  }, [answers, received, columns.confirmed]);
+  const asked = { findings: load.value?.findings, value: answers, onValue: setAnswers };
+  const chosen = <ChosenColumns state={columns} job={load.value} />;
+  const needsReason = !!answers.correct && !answers.reason;
+  if (columns.isOpen) return chosen;
   return (
     <>
-      <HoursQuestions findings={load.value?.findings} value={answers} onValue={setAnswers} />
+      {chosen}
+      <HoursQuestions {...asked} />
+      <Flag {...asked} option="correct" label={t("care.ask.correct")} />
+      {answers.correct && <ReasonForm onReason={(reason) => setAnswers({ ...answers, reason })} />}
       <Loaded load={load} waiting={t("community.reading")}>
         {(job) => (
           <>
             <Findings job={job} />
             {job.report && <Preview report={job.report} isOfficer={isOfficer} />}
-            {job.requests.length > 0 && (
+            {job.requests.length > 0 && !needsReason && (
               <>
                 {isOfficer && <p>{t("care.upload.second")}</p>}
                 <Recording

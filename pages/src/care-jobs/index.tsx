@@ -5,6 +5,7 @@ import { ConfirmList } from "./confirming";
 import { HoursFile } from "./hours-file";
 import { Owed } from "./owed";
 import { Recalculation } from "./recalculating";
+import { SchemeSettings } from "./settings";
 
 const SCREENS: ScreensByName = new Map([
   ["recalculate", Recalculation],
@@ -12,6 +13,7 @@ const SCREENS: ScreensByName = new Map([
   ["upload", HoursFile],
   ["caseload", Caseload],
   ["owed", Owed],
+  ["settings", SchemeSettings],
 ]);
 
 export function CareWithJobs({ path }: { path: string[] }) {

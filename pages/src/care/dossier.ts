@@ -72,6 +72,7 @@ export async function loadDossier(today: string) {
     agreements: [...newest.values()],
     funds: await fundsOf(budgets.map(({ id }) => id)),
     sheets: sheets.filter((sheet) => isPending(sheet, claims)),
+    entered: papers.filter((it) => it.on_paper),
     papers: papers.filter((it) => it.type === "agreement" && it.no > (newest.get(it.id)?.no ?? 0n)),
   };
 }

@@ -4,7 +4,7 @@ import { t, UserError } from "../shell/words";
 import { addDays } from "../values/days";
 import { scheme } from "./contracts";
 import { isPaidBefore, overlap, type Period, periodsOf, type Span } from "./months";
-import type { Agreement, Budget, Claim, Entry, Line, Timesheet } from "./rows";
+import type { Agreement, Budget, Claim, Entry, Line, Paper, Timesheet } from "./rows";
 import {
   budgetsOf,
   claimsOf,
@@ -60,15 +60,25 @@ export async function timesheetsOf(...agreement: string[]): Promise<Timesheet[]>
   return (await rowsIfDeclared<SheetRow>(scheme().care, "timesheet", agreement)).map(asTimesheet);
 }
 
-/** The oldest period whose hours a caregiver can still send in time. */
+/** The day on which the funder entered an agreement that it had on paper. */
+export function enteredOn(id: string, papers: Paper[]): string | undefined {
+  return papers.find((it) => it.id === id && it.no === 1n && it.on_paper)?.recorded;
+}
+
+/**
+ * The oldest period whose hours a caregiver can still send in time. Those that ended before the day
+ * `entered` may have been paid elsewhere, which only the budget shows, so she is not asked for them.
+ */
 export function periodDue(
   terms: Agreement,
   standing: Standing,
   claims: Claim[],
   sheets: Timesheet[],
+  entered = "",
 ) {
   const sent = sheets.filter((sheet) => sheet.agreement === terms.id && !sheet.returned);
   return periodsOf([terms], standing.today)
+    .filter(({ before }) => before > entered)
     .filter((it) => !isClaimed(terms.id, it, claims) && !sent.some(({ from }) => from === it.from))
     .map((it) => ({
       ...it,

@@ -11,12 +11,20 @@ import { t } from "../shell/words";
 import { addDays } from "../values/days";
 import { taskRows } from "../view/tasks";
 import { period } from "./durations";
-import { asTimesheet, isClaimed, isPending, periodDue, type SheetRow } from "./engagement";
+import {
+  asTimesheet,
+  enteredOn,
+  isClaimed,
+  isPending,
+  periodDue,
+  type SheetRow,
+} from "./engagement";
 import type { Span } from "./months";
 import {
   type Agreement,
   type Claim,
   lastDay,
+  type Paper,
   rows,
   rowsIfDeclared,
   rowsWhere,
@@ -78,9 +86,10 @@ async function toSend(of: Ranked): Promise<Task[]> {
     visit().ledger.rows<Agreement>(scheme.documents, "agreement", [], { where }),
   );
   const ids = agreements.map(({ id }) => id);
-  const [claims, sheetRows] = await Promise.all([
+  const [claims, sheetRows, papers] = await Promise.all([
     rowsOfAgreements<Claim>(of, "claim", ids),
     rowsOfAgreements<SheetRow>(of, "timesheet", ids),
+    ids.length > 0 && standing.takesPaper ? rows<Paper>(scheme.documents, "document") : [],
   ]);
   const sheets = sheetRows.map(asTimesheet);
   async function taskOf(terms: Agreement, span: Span, title: "returned" | "hours"): Promise<Task> {
@@ -95,7 +104,7 @@ async function toSend(of: Ranked): Promise<Task[]> {
     const returned = sheets.filter(
       (it) => it.agreement === terms.id && it.returned && !isClaimed(terms.id, it, claims),
     );
-    const due = periodDue(terms, standing, claims, sheets);
+    const due = periodDue(terms, standing, claims, sheets, enteredOn(terms.id, papers));
     const isNew =
       due && due.before <= standing.today && !returned.some((it) => it.from === due.from);
     return [

@@ -147,6 +147,8 @@ export interface Paper {
   issuer: string;
   type: string;
   from: string;
+  recorded: string;
+  on_paper?: boolean;
 }
 
 export interface Attestation {

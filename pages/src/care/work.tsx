@@ -13,7 +13,7 @@ import { Claims } from "./claims";
 import { scheme } from "./contracts";
 import type { Dossier } from "./dossier";
 import { period } from "./durations";
-import { periodDue } from "./engagement";
+import { enteredOn, periodDue } from "./engagement";
 import { useNameOf } from "./names";
 import { Go, Live } from "./parts";
 import { type Deduction, deductionNote, deductions, progressOf } from "./payments";
@@ -24,7 +24,9 @@ type Props = { dossier: Dossier; standing: Standing };
 function Client({ terms, dossier, standing }: Props & { terms: Agreement }) {
   const { id } = terms;
   const holder = useNameOf()(terms.holder);
-  const due = periodDue(terms, standing, dossier.claims, dossier.sheets);
+  const entered = enteredOn(id, dossier.entered);
+  const due = periodDue(terms, standing, dossier.claims, dossier.sheets, entered);
+  const mayBePaid = periodDue(terms, standing, dossier.claims, dossier.sheets)?.from !== due?.from;
   return (
     <div class="care-item">
       <h3>{holder}</h3>
@@ -36,6 +38,9 @@ function Client({ terms, dossier, standing }: Props & { terms: Agreement }) {
             day: format.day(due.until),
           })}
         </p>
+      )}
+      {entered && mayBePaid && (
+        <p class="hint">{t("care.todo.before", { day: format.day(entered) })}</p>
       )}
       {standing.takesHours && (
         <Go

@@ -4,7 +4,7 @@ import { Action, Choice, Form } from "../shell/controls";
 import { type Finding, suggests } from "../shell/findings";
 import { Facts } from "../shell/layout";
 import { forget, keep, recall } from "../shell/store";
-import { t } from "../shell/words";
+import { isWord, t } from "../shell/words";
 import { Said } from "./parts";
 import { describeAnswer } from "./questions";
 
@@ -43,7 +43,26 @@ const FIELDS = {
     "balance",
     "charges",
   ],
+  hours: [
+    ...["client", "agreement", "caregiver", "day", "duration", "start", "end", "break"],
+    ...["care", "rate", "amount"],
+  ],
+  caseload: [
+    ...["client", "client_name", "died", "representative", "representative_name", "relation"],
+    ...["representative_first_day", "representative_last_day", "budget", "law", "amount"],
+    ...["budget_first_day", "budget_last_day", "spent", "paid_through", "agreement", "caregiver"],
+    ...["caregiver_name", "caregiver_iban", "kind", "rate", "care", "hours_per_month"],
+    ...["minutes_per_month", "agreement_first_day", "agreement_last_day"],
+  ],
 } as const;
+
+type Kind = keyof typeof FIELDS;
+
+function labelOf(kind: Kind, field: string): string {
+  const own = `community.column.${kind}.${field}`;
+  const word = isWord(own) ? own : `community.column.${field}`;
+  return isWord(word) ? t(word) : field;
+}
 
 /** Answers about the layout. Those about one file or meter must not carry over to the next. */
 const LASTING = ["unit", "stamped", "dates", "decimal", "zone", "step", "steps"];
@@ -79,10 +98,10 @@ async function layoutOf(files: File[]): Promise<Mapping> {
 const hasColumns = ({ columns }: Mapping) => Object.keys(columns).length > 0;
 
 /** With `files`, answers are also saved for layouts that need no mapping. */
-export function useMapping(kind: keyof typeof FIELDS, contract: string, files?: File[]) {
+export function useMapping(kind: Kind, contract: string, files?: File[]) {
   const [mapping, setMapping] = useState<Mapping>();
   const [doubts, setDoubts] = useState<Finding[]>([]);
-  const fields = FIELDS[kind];
+  const fields: readonly string[] = FIELDS[kind];
   const nameOf = ({ headings }: Mapping) => `mapping/${JSON.stringify([kind, contract, headings])}`;
   const confirmed = mapping?.confirmed ? mapping : undefined;
   const column = fields.map((field) => `${field}=${confirmed?.columns[field] ?? ""}`).join("\n");
@@ -125,13 +144,28 @@ export function useMapping(kind: keyof typeof FIELDS, contract: string, files?: 
     const answers = { ...known?.answers, ...Object.fromEntries(lasting) };
     if (known) await keep(nameOf(known), { ...known, answers, reused: {} });
   }
+  const isSaved = async (layout: Mapping) => (await recall(nameOf(layout))) !== undefined;
+  const propose = (found: Mapping) => setMapping({ ...found, confirmed: false });
   const isOpen = mapping?.confirmed === false;
-  return { mapping, doubts, fields, confirmed, isOpen, options, offer, change, saveAnswers };
+  return {
+    kind,
+    mapping,
+    doubts,
+    fields,
+    confirmed,
+    isOpen,
+    options,
+    offer,
+    change,
+    saveAnswers,
+    isSaved,
+    propose,
+  };
 }
 
 type State = ReturnType<typeof useMapping>;
 
-function Proposal({ mapping, doubts, fields, change }: State & { mapping: Mapping }) {
+function Proposal({ kind, mapping, doubts, fields, change }: State & { mapping: Mapping }) {
   const [columns, setColumns] = useState(mapping.columns);
   // An empty or repeated heading is addressed by its number.
   const choices = mapping.headings.map((heading, index, all) => {
@@ -151,7 +185,7 @@ function Proposal({ mapping, doubts, fields, change }: State & { mapping: Mappin
         {fields.map((field) => (
           <Choice
             key={field}
-            label={t(`community.column.${field}`)}
+            label={labelOf(kind, field)}
             options={[["", t("community.mapping.none")], ...choices]}
             value={columns[field] ?? ""}
             onValue={(heading) => setColumns({ ...columns, [field]: heading })}
@@ -163,13 +197,13 @@ function Proposal({ mapping, doubts, fields, change }: State & { mapping: Mappin
 }
 
 export function Columns({ state }: { state: State }) {
-  const { mapping, fields, change } = state;
+  const { kind, mapping, fields, change } = state;
   if (mapping === undefined) return null;
   if (!mapping.confirmed) return <Proposal {...state} mapping={mapping} />;
   const { headings, columns, reused = {} } = mapping;
   const used = fields
     .filter((field) => columns[field])
-    .map((field): [string, string] => [t(`community.column.${field}`), `${columns[field]}`]);
+    .map((field): [string, string] => [labelOf(kind, field), `${columns[field]}`]);
   return (
     <>
       <h3>{t("community.mapping.saved")}</h3>

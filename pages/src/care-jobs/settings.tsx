@@ -1,0 +1,180 @@
+/** The scheme's settings file: what differs from the ledger, and the steps that she signs herself. */
+import { useState } from "preact/hooks";
+import { scheme } from "../care/contracts";
+import { useNameOf } from "../care/names";
+import type { Screen } from "../care/parts";
+import { filesOf } from "../community/job";
+import { money, Said } from "../community/parts";
+import { Recording } from "../outbox/recording";
+import { type Event, insist, requestsOf } from "../outbox/requests";
+import { Files } from "../shell/controls";
+import { desk } from "../shell/desk";
+import * as format from "../shell/format";
+import { Card, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { loadMessages, translateText } from "../shell/messages";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { choiceOf, labelOf, titleOf } from "../values/labels";
+import { JobPage } from "./job";
+import { type Answers, Flag } from "./questions";
+
+const EVENTS = [
+  ...["set_cap", "correct_cap", "set_holiday", "drop_holiday", "admit_funder", "appoint"],
+  ...["entitle", "end_entitlement"],
+];
+
+interface Step {
+  state: "written" | "waiting" | "failed" | "kept" | "unchecked";
+  what: string;
+  /** Further lines list a contract's changed settings. */
+  detail?: string;
+}
+
+interface Report {
+  contract: string;
+  differences: number;
+  steps: Step[];
+}
+
+type Args = Record<string, string>;
+
+async function planOf(file: File, answers: Answers) {
+  const options = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
+  const order = { options, files: filesOf("settings", [file]) };
+  const [work] = await Promise.all([desk("care-apply", order), loadMessages()]);
+  const report: Report | undefined = work.output.trim() ? JSON.parse(work.output) : undefined;
+  const { care, office, mandates, documents } = scheme();
+  if (report && report.contract !== care) {
+    throw new UserError(t("care.settings.other", { named: report.contract, care }));
+  }
+  const requests = requestsOf<Args>(work);
+  for (const { contract, action } of requests.flatMap(({ events }) => events)) {
+    const isKnown = [office, mandates, documents].includes(contract) && EVENTS.includes(action);
+    insist(isKnown, `${contract} ${action}`);
+  }
+  return { report, requests, findings: work.findings };
+}
+
+/** From the event itself, and not from the job's description of it. */
+function OwnStep({ event: { contract, action, args } }: { event: Event<Args> }) {
+  const nameOf = useNameOf();
+  const where = { contract, event: action };
+  function textOf(name: string, value: string): string {
+    if (name === "who") return nameOf(value) === value ? value : `${nameOf(value)} (${value})`;
+    if (name === "rate") return money(value);
+    if (["since", "until", "free_day"].includes(name)) return format.day(value);
+    return ["kind", "type", "task"].includes(name) ? choiceOf(contract, name, value) : value;
+  }
+  const facts = Object.entries(args).map(
+    ([name, it]) => `${labelOf(where, name)}: ${textOf(name, it)}`,
+  );
+  return (
+    <div class="care-item">
+      <strong>{titleOf(where)}</strong>
+      <p class="care-grounds">{facts.join(" · ")}</p>
+    </div>
+  );
+}
+
+function OtherSteps({ title, steps }: { title: string; steps: Step[] }) {
+  if (steps.length === 0) return null;
+  return (
+    <Card title={title}>
+      {steps.map(({ what, detail = "" }) => {
+        const [cause = "", ...settings] = detail.split("\n");
+        return (
+          <div class="care-item" key={what}>
+            <p class="care-grounds care-step">{translateText(what)}</p>
+            <p class="hint care-step">{translateText(cause)}</p>
+            {settings.length > 0 && (
+              <details>
+                <summary>{t("care.settings.differences")}</summary>
+                <p class="care-lines" lang="en">
+                  {settings.join("\n")}
+                </p>
+              </details>
+            )}
+          </div>
+        );
+      })}
+    </Card>
+  );
+}
+
+function Steps(props: Awaited<ReturnType<typeof planOf>> & { onAgain(): void }) {
+  const { report, requests, findings } = props;
+  if (report === undefined)
+    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+  const inState = (...states: string[]) =>
+    report.steps.filter(({ state }) => states.includes(state));
+  const events = requests.flatMap((request) => request.events);
+  return (
+    <>
+      {findings.length > 0 && <Said tone="warn" title={t("care.job.notes")} lines={findings} />}
+      <OtherSteps title={t("care.settings.failed")} steps={inState("failed")} />
+      <Card title={t("care.settings.own")}>
+        {events.map((event) => (
+          <OwnStep key={JSON.stringify(event)} event={event} />
+        ))}
+        {requests.length === 0 ? (
+          <Notice tone="info" live="status">
+            {t(report.differences === 0 ? "care.settings.same" : "care.settings.none")}
+          </Notice>
+        ) : (
+          <Recording
+            as={visit()}
+            requests={requests}
+            label={t("care.settings.sign")}
+            isNeeded={() => true}
+          />
+        )}
+        <div class="buttons">
+          <button type="button" onClick={props.onAgain}>
+            {t("care.settings.again")}
+          </button>
+        </div>
+      </Card>
+      <OtherSteps title={t("care.settings.waiting")} steps={inState("waiting")} />
+      <OtherSteps title={t("care.settings.kept")} steps={inState("kept", "unchecked")} />
+    </>
+  );
+}
+
+function Plan({ file, answers }: { file: File; answers: Answers }) {
+  const [round, setRound] = useState(0);
+  const load = useLoad(() => planOf(file, answers), [answers, round]);
+  return (
+    <Loaded load={load} waiting={t("community.reading")}>
+      {(plan) => <Steps key={plan} {...plan} onAgain={() => setRound(round + 1)} />}
+    </Loaded>
+  );
+}
+
+export function SchemeSettings({ standing }: Screen) {
+  const [file, setFile] = useState<File>();
+  const [answers, setAnswers] = useState<Answers>({});
+  const title = titleOf({ contract: scheme().care, event: "scheme_settings" });
+  return (
+    <JobPage {...{ standing, title }} lead={t("care.settings.lead")}>
+      <Card>
+        <Files
+          label={t("care.settings.file")}
+          hint={t("care.settings.file.hint")}
+          onFiles={([one]) => setFile(one)}
+        />
+        {(["remove-missing", "correct-rates"] as const).map((option) => (
+          <Flag
+            key={option}
+            option={option}
+            label={t(`care.ask.${option}`)}
+            isAsked
+            value={answers}
+            onValue={setAnswers}
+          />
+        ))}
+      </Card>
+      {file && <Plan key={file} file={file} answers={answers} />}
+    </JobPage>
+  );
+}
