@@ -343,8 +343,6 @@ static void check_spending(const struct reader *r, struct case_record *budget)
     }
     if (spent == NULL || !has_paid_days) {
         budget->facts[CASE_PAID_THROUGH] = NULL;
-    } else if (paid->number > budget->facts[CASE_BUDGET_LAST]->number) {
-        budget->facts[CASE_PAID_THROUGH] = budget->facts[CASE_BUDGET_LAST];
     }
 }
 

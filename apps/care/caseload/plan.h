@@ -64,6 +64,10 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
 void case_plan_move(struct case_plan *p, const struct case_record *client);
 void case_plan_mandate(struct case_plan *p, const struct case_record *mandate);
 
+/* The last day that the budget paid before it came here, by the file or else by the ledger;
+ * CIVIL_DAY_MIN if there is none. It may lie after the budget's end. */
+int64_t case_plan_paid_through(const struct case_plan *p, const struct case_record *budget);
+
 /* Takes the reference to args. The result is valid until the next call. */
 struct planned_event *case_plan_add(struct case_plan *p, const struct case_record *record,
                                     enum scheme_part part, const char *action, json_t *args);

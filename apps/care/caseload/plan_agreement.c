@@ -313,6 +313,32 @@ static void share(struct case_plan *p, const struct case_record *agreement, cons
     }
 }
 
+static void refer(struct case_plan *p, const struct case_record *client, const char *funder)
+{
+    if (json_object_get(json_object_get(p->recorded->referred, client->key), funder) != NULL) {
+        return;
+    }
+    struct change change = {"client", client->key, json_array(), NULL, false};
+    case_plan_compare(change.fields, "referred to", "", funder);
+    if (case_plan_change(p, client, change)) {
+        case_plan_add(
+            p, client, SCHEME_CARE, "refer",
+            json_pack("{ss ss sb}", "holder", client->key, "to_funder", funder, "referred", true));
+    }
+}
+
+/* The last day that was paid before her budgets came here, if that is after last_day; else NULL. */
+static const char *paid_beyond(struct case_plan *p, const struct case_record *client,
+                               int64_t last_day)
+{
+    int64_t latest = last_day;
+    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
+        const int64_t paid = case_plan_paid_through(p, b);
+        latest = paid > latest ? paid : latest;
+    }
+    return latest > last_day ? case_day_text(&p->arena, latest) : NULL;
+}
+
 void case_plan_move(struct case_plan *p, const struct case_record *client)
 {
     const char *funder = client->facts[CASE_MOVES_TO]->text;
@@ -322,6 +348,7 @@ void case_plan_move(struct case_plan *p, const struct case_record *client)
                        ? b->facts[CASE_BUDGET_LAST]
                        : last_day;
     }
+    refer(p, client, funder);
     json_t *shared = json_array();
     for (const struct case_record *a = client->agreements; a != NULL; a = a->next) {
         const json_t *wordings =
@@ -336,7 +363,8 @@ void case_plan_move(struct case_plan *p, const struct case_record *client)
         json_array_append_new(shared, json_pack("{ss ss}", "id", a->key, "caregiver",
                                                 recorded_text(newest, "caregiver")));
     }
-    json_array_append_new(p->moves,
-                          json_pack("{ss ss ss so}", "client", client->key, "funder", funder,
-                                    "last_day", last_day->text, "agreements", shared));
+    json_array_append_new(p->moves, json_pack("{ss ss ss ss* so}", "client", client->key, "funder",
+                                              funder, "last_day", last_day->text, "paid_through",
+                                              paid_beyond(p, client, last_day->number),
+                                              "agreements", shared));
 }

@@ -1,6 +1,8 @@
 /* Budgets, and what they had spent before they came to the ledger. */
 #include "apps/care/caseload/plan.h"
 
+#include "rules/model/civil.h"
+
 /* What cannot change after the grant. The defaults pay nothing beyond budget and agreement, and
  * leave a late claim to the officers. */
 static const struct term {
@@ -26,12 +28,39 @@ static json_t *period_and_amount(struct case_plan *p, const struct case_record *
                      case_day_text(&p->arena, b->facts[CASE_BUDGET_LAST]->number + 1));
 }
 
+int64_t case_plan_paid_through(const struct case_plan *p, const struct case_record *budget)
+{
+    const json_t *was = json_object_get(p->recorded->budgets, budget->key);
+    const json_t *opening = json_object_get(was, "opening");
+    const int64_t recorded =
+        opening == NULL ? CIVIL_DAY_MIN : recorded_day(opening, "paid_through");
+    const struct fact *paid = budget->facts[CASE_PAID_THROUGH];
+    if (paid == NULL) {
+        return budget->facts[CASE_SPENT] == NULL ? recorded : CIVIL_DAY_MIN;
+    }
+    /* One day for all rows (--arg) does not say that a budget has paid beyond its end. */
+    const int64_t last = budget->facts[CASE_BUDGET_LAST]->number;
+    const int64_t most = recorded > last ? recorded : last;
+    return paid->line == 0 && paid->number > most ? most : paid->number;
+}
+
+/* NULL if no day is paid. */
+static const char *paid_through_text(struct case_plan *p, const struct case_record *b)
+{
+    const int64_t paid = case_plan_paid_through(p, b);
+    return paid == CIVIL_DAY_MIN ? NULL : case_day_text(&p->arena, paid);
+}
+
 static void set_opening(struct case_plan *p, const struct case_record *b)
 {
-    const struct fact *paid = b->facts[CASE_PAID_THROUGH];
+    if (case_plan_paid_through(p, b) > b->facts[CASE_BUDGET_LAST]->number) {
+        find_notice(p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                    "this budget is paid beyond its last day, so the one that follows it does not "
+                    "pay those days again");
+    }
     case_plan_add(p, b, SCHEME_CARE, "set_opening",
                   json_pack("{ss ss ss*}", "id", b->key, "amount", b->facts[CASE_SPENT]->text,
-                            "paid_through", paid == NULL ? NULL : paid->text));
+                            "paid_through", paid_through_text(p, b)));
 }
 
 static void grant(struct case_plan *p, const struct case_record *b)
@@ -106,7 +135,7 @@ static bool amends(struct case_plan *p, const struct case_record *b, const json_
 static bool changes_opening(struct case_plan *p, const struct case_record *b, const json_t *was)
 {
     const json_t *opening = json_object_get(was, "opening");
-    const struct fact *paid = b->facts[CASE_PAID_THROUGH];
+    const char *paid = paid_through_text(p, b);
     const int64_t before = recorded_cents(opening, "amount");
     const int64_t spent = json_integer_value(json_object_get(was, "spent"));
     if (b->facts[CASE_SPENT] == NULL) {
@@ -116,11 +145,11 @@ static bool changes_opening(struct case_plan *p, const struct case_record *b, co
     case_plan_compare(change.fields, "already spent", case_cents_text(&p->arena, before, "EUR"),
                       b->facts[CASE_SPENT]->text);
     case_plan_compare(change.fields, "paid through", recorded_text(opening, "paid_through"),
-                      paid == NULL ? "" : paid->text);
+                      paid == NULL ? "" : paid);
     if (spent > before && b->facts[CASE_SPENT]->number > before) {
         change.doubt = "the ledger has paid claims from this budget, which the amount may include";
     }
-    if (opening != NULL && (paid == NULL || paid->number < recorded_day(opening, "paid_through"))) {
+    if (opening != NULL && case_plan_paid_through(p, b) < recorded_day(opening, "paid_through")) {
         change.doubt = "days that are recorded as paid could be claimed again";
     }
     return case_plan_change(p, b, change);

@@ -76,6 +76,16 @@ static void keep_death(const struct table_reading *t, json_t *row)
     json_object_set(t->result->deaths, recorded_text(row, "holder"), row);
 }
 
+static void keep_referral(const struct table_reading *t, json_t *row)
+{
+    const char *holder = recorded_text(row, "holder");
+    if (json_object_get(t->result->referred, holder) == NULL) {
+        json_object_set_new(t->result->referred, holder, json_object());
+    }
+    json_object_set_new(json_object_get(t->result->referred, holder), recorded_text(row, "funder"),
+                        json_true());
+}
+
 static void on_row(void *ctx, struct table_row *row)
 {
     const struct table_reading *t = ctx;
@@ -149,12 +159,13 @@ static err read_balances(const struct law *care, const char *family, struct reco
 
 err recorded_read(struct scheme *scheme, struct recorded *ret)
 {
-    *ret = (struct recorded){json_object(), json_object(), json_object(), json_object(),
-                             json_object()};
+    *ret = (struct recorded){json_object(), json_object(), json_object(),
+                             json_object(), json_object(), json_object()};
     struct table_reading tables[] = {
         {SCHEME_CARE, "budget", keep_budget, NULL, ret},
         {SCHEME_CARE, "awarded", add_to_budget, "awarded", ret},
         {SCHEME_CARE, "opening", add_to_budget, "opening", ret},
+        {SCHEME_CARE, "referral", keep_referral, NULL, ret},
         {SCHEME_DOCUMENTS, "earlier", add_to_agreement, "wordings", ret},
         {SCHEME_DOCUMENTS, "agreement", add_to_agreement, "wordings", ret},
         {SCHEME_DOCUMENTS, "correction", add_to_agreement, "corrections", ret},
@@ -178,6 +189,7 @@ void recorded_done(struct recorded *r)
     json_decref(r->agreements);
     json_decref(r->mandates);
     json_decref(r->deaths);
+    json_decref(r->referred);
     json_decref(r->parties);
     *r = (struct recorded){0};
 }

@@ -42,6 +42,12 @@ static void print_move(const json_t *move)
         printf("  agreement " CASE_IN_FULL "%s, caregiver " CASE_IN_FULL "%s\n",
                recorded_text(one, "id"), recorded_text(one, "caregiver"));
     }
+    if (json_object_get(move, "paid_through") != NULL) {
+        printf("  Days through %s were paid before the import, and are not paid again.\n"
+               "  To hand their cost over, lower your 'Already spent' by it; %s enters it as its "
+               "own,\n  with that 'Paid through', and repays you outside the scheme.\n",
+               recorded_text(move, "paid_through"), recorded_text(move, "funder"));
+    }
 }
 
 static void print_end(const struct import_report *r)

@@ -25,7 +25,7 @@ import { Findings, JobPage, runCareJob } from "./job";
 import { type Answers, Flag, ReasonForm } from "./questions";
 
 const EVENTS = [
-  ...["grant", "amend", "set_opening", "attest", "prolong", "revoke", "note_death"],
+  ...["grant", "amend", "set_opening", "refer", "attest", "prolong", "revoke", "note_death"],
   ...["enter_agreement", "amend_agreement", "close_agreement", "share_agreement"],
 ];
 const COUNTED = ["budgets", "agreements", "representatives"] as const;

@@ -215,20 +215,40 @@ def care(w, t, h):
     def of_claim(x):
         return t["claim"][x.id, ].budget
 
-    yield ("table budget awarded timesheet credit, account deposit arrears, argument grant",
+    def handles_agreement(sheet, who):
+        managers = [h.office if hasattr(row, "is_office") else f.successor(key[1])
+                    for key, row in w.tables["documents"]["approval"].items()
+                    if key[0] == sheet.agreement]
+        return any(f.serves(who, manager) for manager in managers or [h.office])
+
+    def handles_days(sheet, who):
+        recent = sorted(key[1:] for key in t["recent_budget"] if key[0] == sheet.holder)
+        return f.serves_a_role(sheet, who) if not recent else any(
+            getattr(t["budget"][key], "from") < sheet.before
+            and sheet.since < t["budget"][key].before and f.serves(who, funder(*key))
+            for key in recent)
+
+    yield ("table budget awarded referral timesheet credit, account deposit arrears, "
+           "argument grant",
            to(lambda x: x.holder, w.mandated))
     yield "account granted avail held spent", *involved(lambda x: x.budget)
-    yield "table budget opening charged, argument set_opening", *involved(lambda x: x.id)
+    yield ("table budget opening paid_ahead charged, argument set_opening",
+           *involved(lambda x: x.id))
     yield ("table awarded, argument grant", further_funder(lambda x: x.id),
            anyone(lambda x, who: f.count() > 0 and f.serves(who, funder(x.id))))
+    yield ("table referral",
+           anyone(lambda x, who: f.succeeds(who, x.funder) or f.succeeds(who, x.by)))
     yield ("table claim filing flagged filed line reason objection review_note report correction "
-           "overpaid paper, emit decided overdue objected flagged overpaid reported declined "
-           "corrected entered_on_paper claim_split, argument propose confirm withdraw object "
-           "report_mistake decline_report confirm_correction confirm_split", *involved(of_claim))
+           "overpaid paper letter, emit decided overdue objected flagged overpaid reported "
+           "declined corrected entered_on_paper claim_split, argument propose confirm withdraw "
+           "object report_mistake decline_report confirm_correction confirm_split",
+           *involved(of_claim))
     yield ("argument submit", holder(lambda x: x.budget_id), anyone(f.serves_all),
            officers(lambda x: x.budget_id))
     yield ("table monthly timesheet",
            to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder, w.mandated))
+    yield ("table timesheet", anyone(f.serves_all),
+           anyone(lambda x, who: handles_agreement(x, who) and handles_days(x, who)))
     yield "table monthly week daily former_claims", anyone(f.serves_all)
     yield ("table draft draft_line split, emit recalculated, "
            "argument correct_claim split_claim recalculate", anyone(f.serves_all),

@@ -220,6 +220,7 @@ def estate(o):
 
 def move(o):
     """The client moves to the village on the 16th."""
+    o.story.submit(OFFICE, CARE, "refer", holder=f"{OFFICE}.c5", to_funder=VILLAGE, referred=True)
     o.send(VILLAGE, CARE, o.grant(5, id="v5", since=o.day(16)))
     rows = [("Client", "Date", "Hours"), (5, o.day(15), 1), (5, o.day(16), 2),
             (5, o.day(1, second=True), 3)]

@@ -201,6 +201,7 @@ def move(o):
     o.story.submit(OFFICE, CARE, "amend", **amend)
     check("wait for" in o.run(OFFICER, "recalculate", "--reason=Moved away").stdout,
           "a cut for days without a budget comes with a warning")
+    o.send(OFFICE, CARE, ("refer", dict(holder="moves", to_funder=VILLAGE, referred=True)))
     o.send(VILLAGE, CARE, o.grant("village", "moves", amount=100, since=o.middle))
     listed = o.recalculate("--reason=Moved")
     equal(column(listed["not_judged"], "obstacle"),

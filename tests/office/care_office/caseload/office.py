@@ -210,6 +210,8 @@ class Office:
         if new.funder != old.funder:
             self.ledger.tell(old.funder, DOCUMENTS, "share_agreement", id=client.agreement,
                              funder=new.funder, shared=True)
+            self.ledger.tell(old.funder, CARE, "refer", holder=client.party, to_funder=new.funder,
+                             referred=True)
         self.desk.grant(client, new)
         paid = self.world.paid_days(client)
         again = [entry for sheet in self.world.of(client, Hours) for entry in self.entries(sheet)

@@ -197,7 +197,7 @@ static void rows_are_joined(void **state)
          .expected = "!NL94TEST0000005001"},
         {.text = BUDGET "Amount;Spent" YEAR "100;20\n", .expected = "!needs the last day"},
         {.text = BUDGET "Amount;Spent" YEAR "100;20\n",
-         .expected = "paid_through=2027-12-31",
+         .expected = "paid_through=2028-03-31",
          .constant = "paid_through=2028-03-31"},
         {.text = BUDGET "Amount;Spent" YEAR "100;0\n",
          .expected = "spent=0.00 EUR of",
