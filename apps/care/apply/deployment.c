@@ -17,6 +17,7 @@ struct deployment {
     bool can_govern;
     bool has_sent_last; /* the previous version is deployed, or in the chain */
     struct rules_registry *registry;
+    json_t *told;      /* the set of kept roles that were warned of */
     json_t *open;      /* contract: the numbers of its open proposals */
     const char *votes; /* the numbers to vote on, each after a blank */
     /* From level 5 on, each proposal of a run follows the one before, so one round decides all. */
@@ -51,6 +52,52 @@ static struct event governance_event(const char *action, struct bytes args)
 {
     return (struct event){
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = args};
+}
+
+/* ---- warnings ---- */
+
+/* Whether the file leaves the party a part in the scheme, or sets the roles of that contract. */
+static bool is_kept_on_purpose(const struct run *r, const char *party, const char *contract)
+{
+    bool is_meant = scheme_file_funder(r->file, party) != NULL;
+    for (size_t i = 0; i < CARE_ROLES; i++) {
+        is_meant |= strcmp(r->roles[i], party) == 0;
+    }
+    for (size_t i = 0; i < CARE_CONTRACTS; i++) {
+        is_meant |= strcmp(r->file->contracts[i], contract) == 0;
+    }
+    return is_meant;
+}
+
+/* Takes the review. It sees one contract, and takes each changed role for a party that leaves. */
+static void warn(struct deployment *d, json_t *review)
+{
+    json_t *kept = json_object_get(review, "kept_roles");
+    for (size_t i = json_array_size(kept); i-- > 0;) {
+        const json_t *one = json_array_get(kept, i);
+        const char *party = json_string_value(json_object_get(one, "party"));
+        const char *contract = json_string_value(json_object_get(one, "contract"));
+        const char *key = RUN_TEXT(d->run, "%s %s", party, contract);
+        if (is_kept_on_purpose(d->run, party, contract) || json_object_get(d->told, key) != NULL) {
+            json_array_remove(kept, i);
+        }
+        json_object_set_new(d->told, key, json_true());
+    }
+    version_review_complain(review);
+    json_decref(review);
+}
+
+static void warn_of_file(struct deployment *d)
+{
+    struct bytes args[REQUEST_FILE_REQUESTS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < d->count; i++) {
+        args[count++] = arguments_of(d, d->versions[i]);
+        if (i + 1 == d->count || !d->versions[i + 1]->follows_planned) {
+            warn(d, version_review_json(d->run->session, args, count));
+            count = 0;
+        }
+    }
 }
 
 /* ---- proposals ---- */
@@ -123,7 +170,7 @@ static err propose(struct deployment *d, const struct planned_version *v)
     struct list_proposals_reply *shown = NULL;
     struct body body;
     struct buf args;
-    version_review_warn_after(s, d->chain_end, inner);
+    warn(d, version_review_json_after(s, d->chain_end, inner));
     buf_init_in(&args, &r->arena, BODY_BYTES_MAX);
     TRY(propose_put_args(s, "contract_deploy", inner, &args));
     if (d->chain_end != 0) {
@@ -212,8 +259,7 @@ static err save_requests(struct deployment *d, const char *path)
         govern_body(&s->profile, &event, d->signers.list[0].party, &body);
         TRY(request_file_add(file, &body, a, &s->why));
     }
-    const struct body all = request_file_body(file, a);
-    version_review_warn_request(s, &all);
+    warn_of_file(d);
     return request_file_sign(file, &d->signers, path, a, &s->why);
 }
 
@@ -318,11 +364,13 @@ err deployment_apply(struct run *r, const struct planned_version *first)
     struct deployment d = {.run = r,
                            .can_govern =
                                r->signer == NULL && govern_has_key(r->given, &r->session->profile),
+                           .told = json_object(),
                            .open = json_object(),
                            .votes = ""};
     const err e = send_all(&d, first);
     signers_done(&d.signers);
     rules_registry_free(d.registry);
     json_decref(d.open);
+    json_decref(d.told);
     return e;
 }

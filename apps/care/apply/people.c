@@ -1,4 +1,4 @@
-/* Stores and registers the people lists of the contracts whose owner runs the command. */
+/* Stores and registers the payer's people lists, if she runs the command. */
 #include "apps/care/apply/run.h"
 
 #include <unistd.h>
@@ -102,12 +102,27 @@ static const char *name_files(struct run *r, struct list_store_request *request)
     return missing;
 }
 
-static err apply_list(struct run *r, enum care_contract contract, enum care_role role)
+/* The only funder is the checker, and stays so when others join. */
+static void warn_of_checker(struct run *r, const struct registration *list, const char *contract)
+{
+    if (list->registered && r->file->funders->next != NULL &&
+        scheme_file_funder(r->file, list->checker) != NULL) {
+        run_warn(
+            r, RUN_TEXT(r,
+                        "the funder %s checks the new accounts of all funders' people, with "
+                        "their names; it hands that over with `concordat submit " REGISTRY_CONTRACT
+                        " appoint --arg owner=%s --arg list_of=%s --arg "
+                        "checker=PARTY`",
+                        list->checker, list->owner, contract));
+    }
+}
+
+static err apply_list(struct run *r, enum care_contract contract)
 {
     const char *name = r->file->contracts[contract];
     struct list l = {.run = r,
                      .what = RUN_TEXT(r, "store the people list of %s", name),
-                     .request = {.owner = r->roles[role],
+                     .request = {.owner = r->roles[ROLE_PAYER],
                                  .registers = true,
                                  .merge = true,
                                  .keeps_stored = !given_has(r->given, "update-people")}};
@@ -115,10 +130,11 @@ static err apply_list(struct run *r, enum care_contract contract, enum care_role
     const char *missing = name_files(r, &l.request);
     TRY(run_law(r, contract, &l.request.law));
     if (l.request.law != NULL) {
-        const char *holder = run_role_holder(r, law_today(l.request.law), role);
+        const char *holder = run_role_holder(r, law_today(l.request.law), ROLE_PAYER);
         l.request.owner = holder != NULL ? holder : l.request.owner;
         TRY(succession_find(l.request.law, l.request.owner, &line));
         TRY(registration_find(l.request.law, &line, &l.registration));
+        warn_of_checker(r, &l.registration, name);
     }
     const bool is_ours = run_has_key(r, l.request.owner);
     if (!is_ours && l.registration.registered) {
@@ -138,7 +154,7 @@ static err apply_list(struct run *r, enum care_contract contract, enum care_role
                              l.request.owner, r->path));
         return err_ok();
     }
-    if (role == ROLE_PAYER && !l.registration.registered) {
+    if (!l.registration.registered) {
         l.request.checker = checker_of(r, l.request.owner);
     }
     return store_if_different(&l);
@@ -154,7 +170,7 @@ err people_apply(struct run *r)
                    "their owners use `concordat directory store`");
         return err_ok();
     }
-    TRY(apply_list(r, CONTRACT_DOCUMENTS, ROLE_OFFICE));
-    TRY(apply_list(r, CONTRACT_CARE, ROLE_PAYER));
-    return apply_list(r, CONTRACT_RECOVERY, ROLE_PAYER);
+    /* The agreements get no list: their office may be a funder, and an owner sees all names. */
+    TRY(apply_list(r, CONTRACT_CARE));
+    return apply_list(r, CONTRACT_RECOVERY);
 }

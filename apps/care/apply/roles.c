@@ -108,5 +108,12 @@ err roles_resolve(struct run *r)
                              "of all funders' clients; name another party as `court`",
                              r->roles[ROLE_COURT]));
     }
+    if (r->file->funders->next != NULL &&
+        scheme_file_funder(r->file, r->roles[ROLE_PAYER]) != NULL) {
+        run_warn(r, RUN_TEXT(r,
+                             "the funder %s is the payer, who has the names and payments of all "
+                             "funders' clients; name another party as `payer`",
+                             r->roles[ROLE_PAYER]));
+    }
     return err_ok();
 }

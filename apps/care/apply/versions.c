@@ -12,12 +12,15 @@
 #define HOLDS_CONTRACT "registry.holds"
 #define CHILDHOOD_YEARS "18" /* a parent's mandate must be able to last that long */
 
+enum { HOLDS_CUSTODIANS_MAX = 7 };
+
 struct planner {
     struct run *run;
     struct template_input in; /* its settings are those that the file asks for */
     const char *name;
     const struct contract_versions *deployed; /* NULL: it is new */
     struct planned_version **end;
+    bool has_holds; /* the register is deployed, or planned */
 };
 
 /* The deployed version whose settings an upgrade continues. */
@@ -43,8 +46,7 @@ static bool can_read_holds(const struct planner *p)
     const struct contract_template *t = &p->in.from;
     for (size_t i = 0; i < t->optional.count; i++) {
         if (strcmp(t->optional.list[i].contract, HOLDS_CONTRACT) == 0) {
-            return version_list_find(&p->run->deployed, bytes_text(HOLDS_CONTRACT)) != NULL &&
-                   template_level_needed(t, (uint32_t)1 << i) <= p->run->level;
+            return p->has_holds && template_level_needed(t, (uint32_t)1 << i) <= p->run->level;
         }
     }
     return false;
@@ -210,18 +212,28 @@ static err read_header(struct planner *p, int64_t version, struct get_contract_r
     return err_ok();
 }
 
-/* Whether a version of an earlier template governs some day from this one on. */
-static err has_old_rules(struct planner *p, int32_t day, bool *ret)
+/* What the versions that govern some day from a given one on have in them. */
+struct survey {
+    bool has_old_rules; /* of an earlier template */
+    bool ignores_holds;
+};
+
+static err survey_versions(struct planner *p, int32_t day, struct survey *ret)
 {
     const struct version_history *h = &p->deployed->history;
     const char *identity = template_identity(&p->in.from.source, &p->in.arena);
-    for (*ret = false; day < INT32_MAX && !*ret; day = version_next_date(h, day)) {
+    for (*ret = (struct survey){0}; day < INT32_MAX; day = version_next_date(h, day)) {
         const struct deployed_version *v = version_in_force(h, h->count, day);
         struct get_contract_reply *reply = NULL;
         struct template_header header;
-        if (v != NULL) {
-            TRY(read_header(p, v->number, &reply, &header));
-            *ret = header.name[0] != '\0' && strcmp(header.hash, identity) != 0;
+        if (v == NULL) {
+            continue;
+        }
+        TRY(read_header(p, v->number, &reply, &header));
+        if (header.name[0] != '\0') {
+            ret->has_old_rules |= strcmp(header.hash, identity) != 0;
+            ret->ignores_holds |=
+                template_settings_find(&header.settings, SETTING_USES, HOLDS_CONTRACT) == NULL;
         }
     }
     return err_ok();
@@ -234,7 +246,7 @@ static err choose_first_day(struct planner *p, const char **ret)
     struct run *r = p->run;
     const struct version_history *h = &p->deployed->history;
     int32_t day = INT32_MIN;
-    bool is_old = false;
+    struct survey found;
     *ret = given_value(r->given, "effective");
     if (*ret != NULL) {
         return err_ok();
@@ -242,12 +254,12 @@ static err choose_first_day(struct planner *p, const char **ret)
     if (r->file->upgrade_from != NULL) {
         (void)rules_day_parse(bytes_text(r->file->upgrade_from), &day);
     }
-    TRY(has_old_rules(p, day, &is_old));
-    if (is_old && r->file->upgrade_from != NULL) {
+    TRY(survey_versions(p, day, &found));
+    if (found.has_old_rules && r->file->upgrade_from != NULL) {
         *ret = r->file->upgrade_from;
         return err_ok();
     }
-    if (is_old) {
+    if (found.has_old_rules) {
         run_warn(r, "earlier days keep the rules of an earlier release, also for open claims and "
                     "recalculations; set `upgrade_from` to the first day that needs the new ones");
     }
@@ -285,12 +297,53 @@ static err render_steps(struct planner *p, const struct upgrade_step *first, str
     return err_ok();
 }
 
+static err plan_changes(struct planner *p, const char *first_day, struct bytes latest)
+{
+    struct upgrade_plan plan;
+    TRY(put(p, SETTING_EFFECTIVE, "", first_day));
+    const struct upgrade_request request = {
+        .changes = &p->in.settings, .env = &p->in.env, .repair = true};
+    TRY(template_upgrade_plan(&p->in.from, &p->deployed->history, &request, &plan,
+                              &p->run->session->why));
+    return render_steps(p, plan.first, latest);
+}
+
+/* A hold must protect the rows of all days, so this change reaches back to the first one. It goes
+ * alone, because no other may. Days that keep the rules of an earlier release are left out. */
+static err connect_holds(struct planner *p, bool has_changes, struct bytes latest)
+{
+    struct run *r = p->run;
+    const struct version_history *h = &p->deployed->history;
+    int32_t day = version_next_date(h, INT32_MIN);
+    struct survey found;
+    TRY(survey_versions(p, day, &found));
+    if (found.ignores_holds && has_changes) {
+        run_then(r,
+                 RUN_TEXT(r,
+                          "once these versions are deployed, an institution runs `concordat care "
+                          "apply %s` again, to connect " HOLDS_CONTRACT,
+                          r->path));
+        return err_ok();
+    }
+    while (found.has_old_rules) {
+        day = version_next_date(h, day);
+        TRY(survey_versions(p, day, &found));
+    }
+    if (!found.ignores_holds) {
+        return err_ok();
+    }
+    p->in.settings.count = 0;
+    TRY(put(p, SETTING_NAME, "", p->name));
+    TRY(put(p, SETTING_USES, HOLDS_CONTRACT, HOLDS_CONTRACT));
+    return plan_changes(p, setting_day(day, &r->arena), latest);
+}
+
 static err plan_upgrade(struct planner *p)
 {
     struct run *r = p->run;
     struct get_contract_reply *latest = NULL;
     struct template_header header;
-    struct upgrade_plan plan;
+    struct planned_version **const end = p->end;
     const char *day = NULL;
     TRY(read_header(p, 0, &latest, &header));
     if (header.name[0] == '\0') {
@@ -304,12 +357,8 @@ static err plan_upgrade(struct planner *p)
                         p->in.from.source.name);
     }
     TRY(choose_first_day(p, &day));
-    TRY(put(p, SETTING_EFFECTIVE, "", day));
-    const struct upgrade_request request = {
-        .changes = &p->in.settings, .env = &p->in.env, .repair = true};
-    TRY(template_upgrade_plan(&p->in.from, &p->deployed->history, &request, &plan,
-                              &r->session->why));
-    return render_steps(p, plan.first, latest->text);
+    TRY(plan_changes(p, day, latest->text));
+    return can_read_holds(p) ? connect_holds(p, p->end != end, latest->text) : err_ok();
 }
 
 /* ---- all contracts ---- */
@@ -338,6 +387,36 @@ static err plan_directory(struct planner *p)
     return render(p, &p->in.settings, bytes_text(""), NULL);
 }
 
+/* Only with a new scheme, and if each funder can be a custodian. */
+static bool wants_holds(const struct run *r)
+{
+    size_t funders = 0;
+    for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
+        funders++;
+    }
+    for (size_t i = 0; i < CARE_CONTRACTS; i++) {
+        if (version_list_find(&r->deployed, bytes_text(r->file->contracts[i])) != NULL) {
+            return false;
+        }
+    }
+    return r->level >= LEVEL_5 && funders <= HOLDS_CUSTODIANS_MAX;
+}
+
+static err plan_holds(struct planner *p)
+{
+    struct run *r = p->run;
+    int number = 0;
+    TRY(open_template(p, "holds", HOLDS_CONTRACT));
+    TRY(put(p, SETTING_NAME, "", HOLDS_CONTRACT));
+    TRY(put(p, SETTING_EFFECTIVE, "", r->file->effective));
+    for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
+        TRY(put(p, SETTING_PARTY, RUN_TEXT(r, "custodian_%d", ++number), f->party));
+    }
+    TRY(put(p, SETTING_PARTY, "archivist_1", r->roles[ROLE_PAYER]));
+    p->has_holds = true;
+    return render(p, &p->in.settings, bytes_text(""), NULL);
+}
+
 static void warn_of_short_mandates(struct run *r)
 {
     const struct template_setting *years =
@@ -358,6 +437,11 @@ err versions_plan(struct run *r, struct planned_version **ret)
     if (r->level >= LEVEL_3 &&
         version_list_find(&r->deployed, bytes_text(REGISTRY_CONTRACT)) == NULL) {
         e = plan_directory(&p);
+        template_input_close(&p.in);
+    }
+    p.has_holds = version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL;
+    if (!failed(e) && !p.has_holds && wants_holds(r)) {
+        e = plan_holds(&p);
         template_input_close(&p.in);
     }
     for (enum care_contract contract = 0; contract < CARE_CONTRACTS && !failed(e); contract++) {

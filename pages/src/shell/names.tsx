@@ -5,6 +5,7 @@
 import { cache, cached } from "./cache";
 import { desk } from "./desk";
 import { useUpdates } from "./load";
+import { isKindOf } from "./presentation";
 import { site } from "./site";
 import { currentVisit, visit } from "./visit";
 import { locale, t, UserError } from "./words";
@@ -88,8 +89,20 @@ function lookUp(contract: string, party: string): Promise<unknown> {
   return batch.done;
 }
 
+/** Agreements without a list have the names of the care contract that reads them. */
+async function withNames(contract: string): Promise<string> {
+  if (!hasDirectory() || !currentVisit() || !isKindOf("documents", contract)) return contract;
+  const lists = await listsOf(contract).catch(() => undefined);
+  if (lists?.owners.length !== 0) return contract;
+  const reader = (await visit().schemas()).find(({ tables }) =>
+    tables.some(({ name, owner }) => name === "agreement" && owner === contract),
+  );
+  return reader?.contract?.name ?? contract;
+}
+
 /** Without a directory or an entry, the party's own name. */
-export async function partyName(contract: string, party: string): Promise<string> {
+export async function partyName(shownIn: string, party: string): Promise<string> {
+  const contract = await withNames(shownIn).catch(() => shownIn);
   const isParty = /^[a-z0-9._:-]{1,64}$/.test(party);
   const mayBeListed = hasDirectory() && contract !== "" && listsIn(contract)?.owners.length !== 0;
   if (isParty && mayBeListed && currentVisit() && !knownIn(contract).has(party)) {
@@ -123,7 +136,8 @@ export async function reloadNames(contract: string): Promise<void> {
 }
 
 /** Everybody whose name the visitor may see in this contract, sorted by name. */
-export async function knownPeople(contract: string): Promise<Person[]> {
+export async function knownPeople(shownIn: string): Promise<Person[]> {
+  const contract = await withNames(shownIn);
   const { names } = await cached(["people", contract], () => ask(contract, () => ({})), FRESH_MS);
   const { compare } = new Intl.Collator(locale());
   const people = [...names].map(([party, name]) => ({ party, name }));
@@ -131,7 +145,8 @@ export async function knownPeople(contract: string): Promise<Person[]> {
 }
 
 /** Those whose name has these words. `more`: the words fit too many. */
-export async function searchPeople(contract: string, search: string) {
+export async function searchPeople(shownIn: string, search: string) {
+  const contract = await withNames(shownIn);
   const read = () => ask(contract, () => ({ search }));
   const { names, more } = await cached(["people", contract, search], read, FRESH_MS);
   return { parties: [...names.keys()], more };

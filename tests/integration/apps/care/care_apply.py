@@ -85,7 +85,7 @@ def one_request_creates_it(bench, scheme):
 
     north = scheme.funders[0]
     result = scheme.apply(party=north)
-    equal(len(steps(result, "waiting")), 3, "the funder does all but the people lists")
+    equal(len(steps(result, "waiting")), 2, "the funder does all but the people lists")
     equal(rows(scheme, scheme.registers, "funder", north), {}, "one funder needs no row")
     equal(list(rows(scheme, scheme.registers, "officer", north)), scheme.officers(north),
           "its officers are appointed")
@@ -119,7 +119,7 @@ def changes_are_differences(bench, scheme, today):
     check(os.listdir(os.path.join(scheme.folder, "keys", "town.new")) == ["invitation.txt"],
           "an invited officer gets a code and no key")
     result = scheme.apply(party=north)
-    equal(len(steps(result, "done")), 4, "a rate, a holiday, an officer and the funder's list")
+    equal(len(steps(result, "done")), 3, "a rate, a holiday and an officer, and no people list")
     check(steps(result, "waiting")[0].startswith("correct the informal"), "a past rate waits")
     check("town.north.o4" in steps(result, "kept")[0], "an unlisted officer is only reported")
     result = scheme.apply("--correct-rates", "--remove-missing", party=north)
@@ -134,7 +134,10 @@ def a_second_funder_joins(bench, scheme):
     north, south = scheme.funders[0], scheme.add_funder("south")
     scheme.settings["court"] = "town.court"
     ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
-    equal(len(steps(scheme.apply(profile=ours), "proposed")), 2, "a court changes two contracts")
+    scheme.write()
+    done = bench.run("care", "apply", scheme.file, "--json", profile=ours)
+    equal(len(steps(json.loads(done.stdout), "proposed")), 2, "a court changes two contracts")
+    check("parties: {" not in done.stderr, "a funder that stays is not told to give up its roles")
     equal(steps(scheme.apply(profile=ours), "proposed"), [], "what is open is not proposed again")
     for proposal in bench.lines("proposal", "list"):
         bench.run("proposal", "vote", str(proposal["number"]), "yes", profile=theirs)
@@ -144,6 +147,8 @@ def a_second_funder_joins(bench, scheme):
     bench.run("request", "sign", request, "--as", "town.court", profile=court)
     bench.run("submit", request, profile=court)
     scheme.apply(party=south)
+    check(any(f"{north} checks" in text for text in scheme.apply(party=scheme.payer)["warnings"]),
+          "a funder that checks all funders' accounts is to be replaced")
     equal(list(rows(scheme, scheme.registers, "funder", north)), [north, south], "both work alone")
     equal(list(rows(scheme, scheme.registers, "officer", south)), scheme.officers(south),
           "the second funder has its officers")
@@ -217,7 +222,8 @@ def one_round_creates_it(bench):
     scheme = care_scheme.Scheme(bench, name="voted")
     ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
     result = scheme.apply(profile=ours)
-    equal(len(steps(result, "proposed")), 5, "at level 5, all five contracts are proposed at once")
+    equal(len(steps(result, "proposed")), 6,
+          "at level 5, the register of holds and all five contracts are proposed at once")
     numbers = [str(proposal["number"]) for proposal in bench.lines("proposal", "list")]
     check(any(f"proposal vote {' '.join(numbers)} yes" in line for line in result["next"]),
           "it names one command for all votes")
@@ -232,6 +238,17 @@ def one_round_creates_it(bench):
                      lambda proposals: not proposals, 60)
     equal({bench.json("proposal", "show", number)["state"] for number in numbers}, {"executed"},
           "one round of votes deploys all, even last to first")
+
+
+def a_later_register_is_connected(bench, scheme):
+    result = scheme.apply("--dry-run")
+    equal(["uses.registry.holds" in step["detail"] for step in result["steps"]
+           if step["what"].endswith(" from 2024-01-01")], [True] * 5,
+          "each contract is to read the new register of holds, from its first day")
+    scheme.apply()
+    harness.wait_for(lambda: bench.lines("proposal", "list"), "the chain ends",
+                     lambda proposals: not proposals, 60)
+    equal(steps(scheme.apply()), [], "and that is done once")
 
 
 def a_version_follows_a_proposed_one(bench, first, last, profile):
@@ -260,6 +277,7 @@ def main(bench, _args):
     nothing_changes_again(bench, scheme)
     an_earlier_scheme_is_upgraded(bench)
     one_round_creates_it(bench)
+    a_later_register_is_connected(bench, scheme)
 
 
 if __name__ == "__main__":
