@@ -108,9 +108,10 @@ static const struct job JOBS[] = {
     {"blank-caseload", JOB_ANYBODY, "care import caseload --json --blank out/caseload.csv", {{0}}},
     {"import-caseload", JOB_ANYBODY,
      "care import caseload --json --out out/requests.jsonl --people-out out/people.csv", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"as", JOB_PARTY, JOB_NEEDED},
+        {"funder", JOB_WORD, 0},
         {"reason", JOB_TEXT, 0},
         {"only-new", JOB_FLAG, 0},
         {"overwrite", JOB_FLAG, 0},
@@ -138,7 +139,7 @@ static const struct job JOBS[] = {
         {"decimal", JOB_WORD, 0},
     }},
     {"import-hours", JOB_ANYBODY, "care import hours --json --out out/requests.jsonl", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"as", JOB_PARTY, 0},
         {"received", JOB_WORD, 0},

@@ -241,9 +241,28 @@ static bool read_cells(struct reader *r)
     return is_valid;
 }
 
+/* Such a row would give one funder's client the caregiver of another's who has the same number. */
+static bool mixes_funders(const struct reader *r)
+{
+    const char *first = NULL;
+    for (enum case_column c = 0; c < CASE_COLUMNS; c++) {
+        const char *funder = r->facts[c] == NULL ? NULL : r->facts[c]->funder;
+        first = first == NULL ? funder : first;
+        if (funder != NULL && strcmp(funder, first) != 0) {
+            find_fault(r->findings, LIST_AT(&r->list, r->row), heading_of(r, c),
+                       "this row has numbers of both %s and %s; give --funder with the one whose "
+                       "file this is",
+                       first, funder);
+            findings_suggest(r->findings, "funder", NULL);
+            return true;
+        }
+    }
+    return false;
+}
+
 static void take_row(struct reader *r)
 {
-    if (!read_cells(r)) {
+    if (!read_cells(r) || mixes_funders(r)) {
         return;
     }
     if (take_subject(r, CASE_CLIENT)) {
@@ -480,7 +499,7 @@ static void read_rows(struct reader *r, const struct case_options *options)
 
 void caseload_read(const struct case_options *options, struct findings *f, struct caseload *ret)
 {
-    require(options->funder != NULL);
+    require(options->funder != NULL || options->numbering != NULL);
     *ret = (struct caseload){.path = options->path};
     arena_init(&ret->arena, CASELOAD_ARENA);
     struct reader r = {

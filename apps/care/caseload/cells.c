@@ -5,6 +5,8 @@
 #include <strings.h>
 
 #include "apps/care/caseload/names.h"
+#include "apps/care/caseload/numbering.h"
+#include "apps/care/caseload/recorded.h"
 #include "apps/formats/table/number.h"
 #include "base/name.h"
 
@@ -101,9 +103,39 @@ static void read_party(struct reading *r, const char *text)
     }
 }
 
+/* The name of a number; NULL if it is none. After a merger, an error says that it is unclear. */
+static const char *name_of_number(struct reading *r, enum case_subject subject, struct bytes number)
+{
+    const struct case_options *o = r->reader->options;
+    const struct list *l = r->reader->list;
+    struct arena *a = r->reader->arena;
+    const char *name =
+        case_name(a, o->funder != NULL ? o->funder : o->numbering->funders[0], subject, number);
+    if (name == NULL || o->numbering == NULL) {
+        return name;
+    }
+    struct number_search search = {subject, number, recorded_has, o->recorded, NULL, NULL};
+    const size_t count = numbering_find(o->numbering, &search, a);
+    if (o->funder == NULL && count == 1) {
+        r->fact.funder = search.funder;
+        return search.name;
+    }
+    if (o->funder == NULL) {
+        find_fault(l->findings, LIST_AT(l, r->row), number,
+                   "this number is new, or several of the merged funders have it; give --funder "
+                   "with the one whose file this is: %s",
+                   numbering_text(o->numbering, a));
+        findings_suggest(l->findings, "funder", NULL);
+    } else if (count > 0 && !recorded_has(o->recorded, subject, name)) {
+        find_notice(l->findings, LIST_AT(l, r->row), number,
+                    "this number is entered as a new one of %s, although %s has it too", o->funder,
+                    search.funder);
+    }
+    return name;
+}
+
 static void read_number(struct reading *r, const char *text)
 {
-    const struct cell_reader *reader = r->reader;
     const enum case_subject subject = CASE_COLUMN_FACTS[r->column].subject;
     const size_t id_max = subject == OF_BUDGET ? CASE_BUDGET_ID_MAX : CASE_AGREEMENT_ID_MAX;
     r->fact.number = is_in_full(bytes_text(text));
@@ -111,11 +143,7 @@ static void read_number(struct reading *r, const char *text)
         text += strlen(CASE_IN_FULL);
         text += strspn(text, " ");
     }
-    const char *name =
-        r->fact.number ? text
-        : subject <= OF_CAREGIVER
-            ? case_party(reader->arena, reader->options->funder, "crz"[subject], bytes_text(text))
-            : case_id(reader->arena, reader->options->funder, bytes_text(text), id_max);
+    const char *name = r->fact.number ? text : name_of_number(r, subject, bytes_text(text));
     if (name == NULL) {
         REFUSE(r, "expected a short number such as 1041 or B-17, which tells nothing about the "
                   "person; or id: and the name that the ledger has");

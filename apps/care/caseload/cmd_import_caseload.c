@@ -4,8 +4,10 @@
 #include <stdio.h>
 
 #include "apps/care/caseload/files.h"
+#include "apps/care/caseload/numbering.h"
 #include "apps/care/caseload/report.h"
 #include "apps/care/mapping_report.h"
+#include "apps/care/stored_names.h"
 #include "apps/common/lists/list_import.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/profile_options.h"
@@ -19,6 +21,7 @@ enum { REASON_BYTES_MAX = 200 }; /* of a correction in the contract */
 
 static const struct option OPTIONS[] = {
     {"as", "PARTY", "the funder; default: the profile's party, or the scheme's office", false},
+    {"funder", "PARTY", "after a merger or handover, the funder whose numbers the file has", false},
     {"reason", "TEXT", "also change what is recorded; corrected agreements keep this text", false},
     {"only-new", NULL, "add what is new, and only show other changes", false},
     {"overwrite", NULL, "also make the changes that seem to undo later ones", false},
@@ -29,10 +32,11 @@ static const struct option OPTIONS[] = {
     {"unit", "EUR/h", "confirm that rates are per hour, if the file does not say so", false},
     {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},
     {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
-    {"same-person", "NAME", "confirm that a name in use elsewhere is the same person, or '*'",
+    {"same-person", "NAME", "this party, or '*', is the same person despite another name or use",
      true},
     {"dry-run", NULL, "show what would be done without submitting or writing", false},
     UNSIGNED_OPTION("out"),
+    DIRECTORY_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -46,6 +50,7 @@ struct import {
     struct findings findings;
     struct caseload file;
     struct recorded recorded;
+    struct numbering numbering;
     struct case_plan plan;
     struct case_files files;
     struct import_report report; /* its plan is NULL until there is something to show */
@@ -69,13 +74,28 @@ static err choose_funder(struct import *m)
                : err_fail(&s->why, ERR_INVALID, "whose caseload is it? Give --as FUNDER");
 }
 
+static err choose_numbers(struct import *m, struct case_options *options)
+{
+    struct session *s = &m->session;
+    struct numbering *n = &m->numbering;
+    const char *chosen = given_value(m->given, "funder");
+    TRY(numbering_read(&m->scheme.parts[SCHEME_CARE], m->plan.funder, &s->profile.arena, n));
+    if (chosen != NULL && !numbering_has(n, chosen)) {
+        return err_fail(&s->why, ERR_INVALID, "--funder: %s has not taken over %s; name one of: %s",
+                        m->plan.funder, chosen, numbering_text(n, &s->profile.arena));
+    }
+    options->funder = n->count > 1 ? chosen : n->funders[0];
+    options->numbering = n->count > 1 ? n : NULL;
+    options->recorded = &m->recorded;
+    return recorded_read(&m->scheme, &m->recorded);
+}
+
 static err read_file(struct import *m)
 {
     struct errtext *why = &m->session.why;
     const struct bytes laws = rules_term_text(law_today(&m->scheme.parts[SCHEME_CARE]),
                                               bytes_text("laws"), m->plan.today);
     struct case_options options = {.path = m->given->arguments[1],
-                                   .funder = m->plan.funder,
                                    .laws = arena_text(&m->session.profile.arena, laws),
                                    .columns = m->options.columns.items,
                                    .constants = m->options.constants.items,
@@ -84,6 +104,7 @@ static err read_file(struct import *m)
     if (options.unit != NULL && strcmp(options.unit, "EUR/h") != 0) {
         return err_fail(why, ERR_INVALID, "--unit can only be EUR/h; convert other rates");
     }
+    TRY(choose_numbers(m, &options));
     caseload_read(&options, &m->findings, &m->file);
     if (m->findings.fault_count > 0) {
         return err_ok();
@@ -99,11 +120,18 @@ static err read_file(struct import *m)
 static err make_plan(struct import *m)
 {
     struct case_plan *p = &m->plan;
-    TRY(recorded_read(&m->scheme, &m->recorded));
+    /* Before the plan adds the file's agreements, which could name anybody. */
+    json_t *known = recorded_clients_and_caregivers(&m->recorded);
+    json_t *names = stored_names_find(&m->scheme.parts[SCHEME_CARE], p->funder, known);
+    p->stored_names = names;
+    p->same_people = &m->options.same_people;
     p->longest_years = rules_term_number(law_today(&m->scheme.parts[SCHEME_MANDATES]),
                                          bytes_text("longest_years"), p->today);
     case_plan_make(p);
     case_files_prepare(p, given_value(m->given, "people-out"), &m->files);
+    p->stored_names = NULL;
+    json_decref(names);
+    json_decref(known);
     return m->findings.fault_count > 0 ? err_ok() : case_send_check(p, &m->scheme);
 }
 

@@ -77,11 +77,14 @@ struct case_column_facts {
 extern const struct case_column_facts CASE_COLUMN_FACTS[CASE_COLUMNS];
 
 struct case_options {
-    const char *path, *funder;
-    const char *const *columns;   /* "NAME=HEADING"; NULL-terminated, or NULL */
-    const char *const *constants; /* "NAME=VALUE", for empty cells; likewise */
-    const char *laws;             /* of the scheme: "Wlz | Wmo"; or NULL */
-    const char *unit;             /* of the rates, or NULL */
+    const char *path;
+    const char *funder; /* whose numbers the file has; NULL: each is looked up in `numbering` */
+    const struct numbering *numbering; /* of a funder that has taken others over, or NULL */
+    const struct recorded *recorded;   /* needed with `numbering` */
+    const char *const *columns;        /* "NAME=HEADING"; NULL-terminated, or NULL */
+    const char *const *constants;      /* "NAME=VALUE", for empty cells; likewise */
+    const char *laws;                  /* of the scheme: "Wlz | Wmo"; or NULL */
+    const char *unit;                  /* of the rates, or NULL */
     enum meter_dates dates;
     enum meter_decimal decimal;
 };

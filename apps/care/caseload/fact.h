@@ -10,6 +10,7 @@ struct fact {
     int64_t
         number;    /* a day, cents, minutes, 1 for yes; 1 for a party or id that is given in full */
     uint64_t line; /* 0: it comes from --arg */
+    const char *funder; /* under whom a number was found, or NULL */
 };
 
 /* Of "12.50 EUR" or "12.50 EUR/h". False if it has more decimals, or is too large. */

@@ -97,22 +97,34 @@ static bool is_same_name(const char *a, const char *b)
     return name_words_match(&of_a, b) && name_words_match(&of_b, a);
 }
 
-/* A number that is used again would give one person another's budget, mandate or pay. */
+static bool is_confirmed(const struct case_plan *p, const char *party)
+{
+    return p->same_people->count > 0 &&
+           (option_selects(p->same_people, party) || option_selects(p->same_people, "*"));
+}
+
+/* A number that is used again would give one person another's budget, mandate or pay. `was` is her
+ * row in the earlier people file, or NULL. It goes first, since the payer stores it later. */
 static void compare_person(struct case_plan *p, const struct person *was, const struct person *is)
 {
     const struct case_record at = {.line = is->at.line};
     const char *party = is->cells[PEOPLE_PARTY];
-    const char *name_was = was->cells[PEOPLE_NAME];
+    const char *name_was = was != NULL && was->cells[PEOPLE_NAME][0] != '\0'
+                               ? was->cells[PEOPLE_NAME]
+                               : recorded_text(p->stored_names, party);
     const char *name = is->cells[PEOPLE_NAME];
+    const bool is_renamed = name_was[0] != '\0' && name[0] != '\0' && !is_same_name(name_was, name);
     struct change change = {"person", party, json_array(), NULL, true};
-    if (name_was[0] != '\0' && name[0] != '\0' && !is_same_name(name_was, name)) {
+    if (is_renamed && is_confirmed(p, party)) {
         case_plan_compare(change.fields, "name", name_was, name);
-        find_notice(p->findings, &is->at, bytes_text(party),
-                    "WARNING: this number had ANOTHER NAME before. If this is another person, give "
-                    "her a new number: she would get the case of the earlier one");
-        p->needs_reason |= p->reason == NULL;
+    } else if (is_renamed) {
+        find_fault(p->findings, &is->at, bytes_text(name),
+                   "this number has ANOTHER NAME, %s. Another person needs a new number, or she "
+                   "would get that case; for the same person, give --same-person %s",
+                   name_was, party);
+        findings_suggest(p->findings, "same-person", party);
     }
-    if (was->cells[PEOPLE_IBAN][0] != '\0' && is->cells[PEOPLE_IBAN][0] != '\0' &&
+    if (was != NULL && was->cells[PEOPLE_IBAN][0] != '\0' && is->cells[PEOPLE_IBAN][0] != '\0' &&
         !committed_value_equal(was, is, PEOPLE_IBAN)) {
         case_plan_compare(change.fields, "IBAN", was->cells[PEOPLE_IBAN], is->cells[PEOPLE_IBAN]);
     }
@@ -149,10 +161,7 @@ void case_files_prepare(struct case_plan *p, const char *path, struct case_files
     collect_people(p, &listed);
     contacts_check(&listed, p->findings);
     for (const struct person *is = listed.list; is < listed.list + listed.count; is++) {
-        const struct person *was = people_find(&earlier, is->cells[PEOPLE_PARTY]);
-        if (was != NULL) {
-            compare_person(p, was, is);
-        }
+        compare_person(p, people_find(&earlier, is->cells[PEOPLE_PARTY]), is);
     }
     people_merge(&earlier, &listed, &ret->people);
     report_gaps(p, &ret->people);

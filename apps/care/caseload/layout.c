@@ -338,6 +338,9 @@ static struct list_unit rate_unit(const struct search *s)
         list_unit_find(s->list, columns[CASE_RATE], hourly, s->suffixes[CASE_RATE]);
     const bool is_hourly = case_heading_is_hourly(u.heading) ||
                            columns[CASE_RATE_UNIT] != NO_COLUMN || s->options->unit != NULL;
+    if (is_hourly && u.column.per[0] == '\0') { /* so that "24.68 EUR" is a complete rate */
+        stated_unit_merge(&u.column, &(struct stated_unit){.per = "h"});
+    }
     u.must_be_stated = true;
     u.option = stated_unit_of(is_hourly ? hourly : bytes_text("EUR"));
     return u;

@@ -33,6 +33,15 @@ const char *case_id(struct arena *a, const char *funder, struct bytes number, si
     return arena_printf(a, "%s.%s", hash, plain);
 }
 
+const char *case_name(struct arena *a, const char *funder, enum case_subject subject,
+                      struct bytes number)
+{
+    return subject <= OF_CAREGIVER
+               ? case_party(a, funder, "crz"[subject], number)
+               : case_id(a, funder, number,
+                         subject == OF_BUDGET ? CASE_BUDGET_ID_MAX : CASE_AGREEMENT_ID_MAX);
+}
+
 const char *case_kind_of_care(struct bytes text)
 {
     static const char *const KINDS[][2] = {

@@ -3,6 +3,7 @@
 #ifndef APPS_CARE_CASELOAD_NAMES_H
 #define APPS_CARE_CASELOAD_NAMES_H
 
+#include "apps/care/caseload/columns.h"
 #include "base/arena.h"
 
 /* Before a cell's text: it is a party or id of the ledger, and not the office's number. */
@@ -16,6 +17,10 @@ const char *case_party(struct arena *a, const char *funder, char letter, struct 
 /* FUNDER.NUMBER; where that exceeds size_max, a hash of the funder's name stands for it. A number
  * has no dot, so two funders never get the same id. NULL if the text is no such number. */
 const char *case_id(struct arena *a, const char *funder, struct bytes number, size_t size_max);
+
+/* One of the two, by what the number is of. */
+const char *case_name(struct arena *a, const char *funder, enum case_subject subject,
+                      struct bytes number);
 
 /* "guidance" for "Begeleiding": the kinds of care that the pages translate. NULL for others. */
 const char *case_kind_of_care(struct bytes text);

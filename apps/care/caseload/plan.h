@@ -8,6 +8,7 @@
 
 #include "apps/care/caseload/caseload.h"
 #include "apps/care/caseload/recorded.h"
+#include "cli/common/option_values.h"
 
 struct planned_event {
     enum scheme_part part;
@@ -32,7 +33,9 @@ struct case_plan {
     struct recorded *recorded; /* planned wordings are added to it */
     struct findings *findings;
     const char *funder;
-    const char *reason; /* or NULL */
+    const char *reason;                      /* or NULL */
+    const json_t *stored_names;              /* by party: those that the funder may read */
+    const struct option_values *same_people; /* who may have another name, or "*" */
     bool only_new, overwrite;
     int32_t today;
     int64_t longest_years;

@@ -25,6 +25,36 @@ int64_t recorded_cents(const json_t *row, const char *field)
     return case_cents_parse(recorded_text(row, field), &cents) ? cents : 0;
 }
 
+bool recorded_has(const void *recorded, enum case_subject subject, const char *name)
+{
+    const struct recorded *r = recorded;
+    const json_t *known = subject == OF_BUDGET      ? r->budgets
+                          : subject == OF_AGREEMENT ? r->agreements
+                                                    : r->parties;
+    return json_object_get(known, name) != NULL;
+}
+
+json_t *recorded_clients_and_caregivers(const struct recorded *r)
+{
+    json_t *parties = json_object();
+    const char *id;
+    const json_t *one;
+    json_object_foreach(r->budgets, id, one)
+    {
+        json_object_set_new(parties, recorded_text(one, "holder"), json_true());
+    }
+    json_object_foreach(r->agreements, id, one)
+    {
+        const json_t *wordings = json_object_get(one, "wordings");
+        for (size_t i = 0; i < json_array_size(wordings); i++) {
+            const json_t *w = json_array_get(wordings, i);
+            json_object_set_new(parties, recorded_text(w, "holder"), json_true());
+            json_object_set_new(parties, recorded_text(w, "caregiver"), json_true());
+        }
+    }
+    return parties;
+}
+
 struct table_reading;
 typedef void row_keeper(const struct table_reading *t, json_t *row);
 

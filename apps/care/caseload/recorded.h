@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "apps/care/caseload/columns.h"
 #include "apps/care/scheme.h"
 
 struct recorded {
@@ -19,6 +20,12 @@ struct recorded {
 
 /* Free *ret either way. DENIED, TIMEOUT, INVALID. */
 err recorded_read(struct scheme *scheme, struct recorded *ret) ERR_MUST_USE;
+
+/* Whether it has this person, budget or agreement; `recorded` is a struct recorded. */
+bool recorded_has(const void *recorded, enum case_subject subject, const char *name);
+
+/* The set of those whom the budgets and agreements name, as a new object. */
+json_t *recorded_clients_and_caregivers(const struct recorded *r);
 
 /* "" if the object, which may be NULL, has no such text. */
 const char *recorded_text(const json_t *row, const char *field);

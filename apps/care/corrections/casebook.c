@@ -95,7 +95,8 @@ struct entry *casebook_entry(struct casebook *book, const struct care_claim *cla
 {
     struct entry *entry = arena_new(&book->arena, 1, sizeof *entry);
     const int64_t due = claim->paid + claim->own;
-    *entry = (struct entry){.claim = claim, .kind = kind, .before = due, .after = due};
+    *entry = (struct entry){
+        .claim = claim, .kind = kind, .before = due, .after = due, .own_after = claim->own};
     return entry;
 }
 
@@ -126,6 +127,7 @@ static void take_claim(void *ctx, struct table_row *row)
                              .caregiver = "",
                              .from = field_day(row, "from"),
                              .through = field_day(row, "before") - 1,
+                             .claimed = field_money(row, "claimed"),
                              .paid = field_money(row, "paid"),
                              .own = field_money(row, "own"),
                              .is_held = strcmp(status, "held") == 0};
@@ -177,6 +179,7 @@ static void take_filing(void *book, struct table_row *row)
     struct care_claim *c = claim_of(book, row);
     if (c != NULL) {
         c->caregiver = keep(book, row, "caregiver");
+        c->may_top_up = field_true(row, "top_up");
     }
 }
 

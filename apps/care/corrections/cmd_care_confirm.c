@@ -15,7 +15,7 @@
 static const struct option OPTIONS[] = {
     {"total", "AMOUNT",
      "go on without asking if this is the sum of all moves and\n"
-     "differences, each without its sign",
+     "all money that changes hands",
      false},
     {"checksum", "CODE",
      "and if the list has this checksum; needed unless the list only\n"
@@ -125,7 +125,7 @@ static bool only_pays(const struct entries *list)
 {
     for (size_t i = 0; i < list->count; i++) {
         const struct entry *e = list->items[i];
-        if ((e->kind != KIND_PAPER && e->kind != KIND_REVIEW) || e->after < e->before) {
+        if (!entry_is_review(e) || e->after < e->before) {
             return false;
         }
     }

@@ -6,11 +6,6 @@
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 
-static bool is_review(const struct entry *e)
-{
-    return e->kind == KIND_PAPER || e->kind == KIND_REVIEW;
-}
-
 static bool is_recalculated(const struct entry *e)
 {
     return e == e->claim->draft && e->kind != KIND_CORRECTION;
@@ -40,9 +35,9 @@ static void add_confirmation(struct tasks *tasks, struct task *task)
 {
     struct arena *a = &tasks->book->arena;
     const struct entry *e = task->entry;
-    if (is_review(e)) {
+    if (entry_is_review(e)) {
         task_add_step(tasks, task, "confirm",
-                      json_pack("{ss}", "pay", entry_money(a, e->after - e->before)));
+                      json_pack("{ss}", "pay", entry_money(a, entry_budget_difference(e))));
     } else if (e->is_split) {
         task_add_step(tasks, task, "confirm_split",
                       json_pack("{ss}", "amount", entry_money(a, e->moved)));
@@ -73,7 +68,8 @@ static err plan_tasks(struct confirmation *c, bool is_trial, struct tasks *tasks
             add_confirmation(tasks, task);
             break;
         case ACTION_DROP:
-            task_add_step(tasks, task, is_review(entry) ? "withdraw" : "drop_correction", NULL);
+            task_add_step(tasks, task, entry_is_review(entry) ? "withdraw" : "drop_correction",
+                          NULL);
             break;
         case ACTION_PROPOSE:
             e = add_proposal(c, tasks, task);
@@ -178,6 +174,21 @@ static void block(struct trial *t, struct entry *e, const char *rejection)
     }
 }
 
+/* No proposal states own money's part, since the confirmation settles it. */
+static void take_own_money(struct entry *e, const struct task_step *confirmed)
+{
+    size_t at = 0;
+    const json_t *decided = step_emitted(confirmed, "decided");
+    const json_t *correction = step_next_row(confirmed, "correction", &at);
+    if (e->is_split) {
+        entry_set_own(e, e->claim->own);
+    } else if (entry_is_review(e) && decided != NULL) {
+        entry_set_own(e, e->claim->own + step_money(decided, "own"));
+    } else if (!entry_is_review(e) && correction != NULL) {
+        entry_set_own(e, step_money(correction, "own"));
+    }
+}
+
 static void take_trial(void *ctx, const struct task *task)
 {
     struct trial *t = ctx;
@@ -192,13 +203,15 @@ static void take_trial(void *ctx, const struct task *task)
     e->overpaid = step_money(step_emitted(&task->steps[0], "overpaid"), "amount");
     if (c->action == ACTION_PROPOSE) {
         e->after = e->before + step_money(step_next_row(&task->steps[0], "claim", &at), "pay");
+    } else if (c->action == ACTION_CONFIRM) {
+        take_own_money(e, &task->steps[0]);
     }
     if (task->step_count == 1 || task->steps[1].rejection != NULL) {
         return;
     }
     const struct entry *next = task_recalculated(c->book, task, &task->steps[1]);
     const bool is_checked = is_recalculated(e) && casebook_handles(c->book, e->claim->budget);
-    if (next->after != next->before && !is_review(e) && !is_checked) {
+    if (next->after != next->before && !entry_is_review(e) && !is_checked) {
         e->obstacle = e->kind == KIND_CORRECTION ? OBSTACLE_STALE_CORRECTION : OBSTACLE_STALE;
         e->detail =
             arena_printf(&c->book->arena, "(%s)", entry_money(&c->book->arena, next->after));
@@ -252,7 +265,7 @@ static err find_follow_up(struct confirmation *c)
     for (size_t i = 0; i < c->ready.count; i++) {
         const struct entry *entry = c->ready.items[i];
         c->recalculation_due = c->recalculation_due || entry->to_budget != NULL;
-        if (entry->after < entry->before) {
+        if (entry_budget_difference(entry) < 0) {
             json_object_set_new(f.budgets, entry->claim->budget, json_true());
         }
     }
@@ -300,7 +313,7 @@ static err find_overpaid(struct confirmation *c)
     const err e = casebook_scan(c->book, "overpaid", NULL, take_overpaid, amounts);
     for (size_t i = 0; i < c->ready.count && !failed(e); i++) {
         struct entry *entry = c->ready.items[i];
-        if (!is_review(entry) && entry->after < entry->before) {
+        if (!entry_is_review(entry) && entry->after < entry->before) {
             entry->overpaid = json_integer_value(json_object_get(amounts, entry->claim->id));
         }
         if (entry->overpaid > 0) {

@@ -173,6 +173,36 @@ const char *entry_paying_budget(const struct entry *entry)
     return entry->to_budget != NULL ? entry->to_budget : entry->claim->budget;
 }
 
+int64_t entry_budget_difference(const struct entry *entry)
+{
+    return (entry->after - entry->own_after) - (entry->before - entry->claim->own);
+}
+
+bool entry_is_review(const struct entry *entry)
+{
+    return entry->kind == KIND_PAPER || entry->kind == KIND_REVIEW;
+}
+
+void entry_set_own(struct entry *entry, int64_t own_after)
+{
+    entry->after += entry_is_review(entry) ? own_after - entry->own_after : 0;
+    entry->own_after = own_after;
+    entry->knows_own = true;
+}
+
+bool entry_has_own(const struct entry *entry)
+{
+    return entry->knows_own && (entry->claim->own > 0 || entry->own_after > 0);
+}
+
+int64_t entry_own_at_most(const struct entry *entry)
+{
+    const struct care_claim *c = entry->claim;
+    return entry_is_review(entry) && !entry->knows_own && c->may_top_up && c->claimed > entry->after
+               ? c->claimed - entry->after
+               : 0;
+}
+
 bool entry_equals(const struct entry *one, const struct entry *other)
 {
     require(one->claim == other->claim);
@@ -191,6 +221,15 @@ bool entry_lacks_budget(const struct entry *entry)
 const char *entry_money(struct arena *a, int64_t cents)
 {
     return arena_printf(a, "%s EUR", locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS));
+}
+
+const char *entry_one_line(struct arena *a, const char *text)
+{
+    char *copy = arena_text(a, bytes_text(text));
+    for (char *c = strpbrk(copy, "\n\t"); c != NULL; c = strpbrk(c, "\n\t")) {
+        *c = ' ';
+    }
+    return copy;
 }
 
 bool entry_money_parse(const char *text, int64_t *ret_cents)
@@ -225,6 +264,14 @@ static int compare_entries(const void *left, const void *right)
     return order != 0 ? order : (int)one->kind - (int)other->kind;
 }
 
+/* Between budget, own money and caregiver, what one side gives is what the others get. */
+static int64_t changing_hands(const struct entry *entry)
+{
+    return (llabs(entry_budget_difference(entry)) + llabs(entry->own_after - entry->claim->own) +
+            llabs(entry->after - entry->before)) /
+           2;
+}
+
 struct list_totals entries_totals(const struct entries *list)
 {
     struct list_totals totals = {0};
@@ -243,11 +290,12 @@ struct list_totals entries_totals(const struct entries *list)
         totals.before += entry->before;
         totals.after += entry->after;
         totals.moved += entry->moved;
-        totals.control += llabs(entry->after - entry->before) + entry->moved;
+        totals.control += changing_hands(entry) + entry->moved;
         add_text(&hash, entry->claim->id);
         add_text(&hash, entry_paying_budget(entry));
         sha256_add_u64(&hash, (uint64_t)entry->before);
         sha256_add_u64(&hash, (uint64_t)entry->after);
+        sha256_add_u64(&hash, (uint64_t)entry->own_after);
         sha256_add_u64(&hash, (uint64_t)entry->moved);
     }
     sha256_end(&hash, digest);

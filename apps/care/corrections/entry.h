@@ -13,8 +13,9 @@ struct care_claim {
     const char *id, *agreement, *budget;
     const char *client, *caregiver; /* "" if the officer reads no row that names her */
     int32_t from, through;
-    int64_t paid, own;
-    bool is_open; /* held, or objected to */
+    int64_t claimed, paid, own;
+    bool may_top_up; /* from the client's own money */
+    bool is_open;    /* held, or objected to */
     bool is_held, is_paper;
     struct entry *review, *draft, *split; /* or NULL */
 };
@@ -59,7 +60,9 @@ struct entry {
     const struct care_claim *claim;
     enum entry_kind kind;
     int64_t before, after; /* what the caregiver is due for the claim */
-    int64_t moved;         /* what its budget gets back, because another one bears the days */
+    int64_t own_after; /* the part of `after` that is own money; that of `before` is the claim's */
+    bool knows_own;    /* a dry run has shown it; otherwise it is the claim's too */
+    int64_t moved;     /* what its budget gets back, because another one bears the days */
     const char *to_budget; /* NULL: no move */
     bool is_split;         /* only some of its days move */
     int64_t no;            /* of the correction */
@@ -100,6 +103,20 @@ const char *obstacle_remedy(enum obstacle obstacle);
 /* The budget that bears it afterwards, or its days that move. */
 const char *entry_paying_budget(const struct entry *entry);
 
+bool entry_is_review(const struct entry *entry);
+
+/* What budgets pay more for the claim, or less. */
+int64_t entry_budget_difference(const struct entry *entry);
+
+/* Records own money's part. A review proposes only the budget's, so its total follows. */
+void entry_set_own(struct entry *entry, int64_t own_after);
+
+/* Whether own money is known to take part. */
+bool entry_has_own(const struct entry *entry);
+
+/* What own money may add to a review for which that is not known yet. */
+int64_t entry_own_at_most(const struct entry *entry);
+
 /* Whether both would book the same. */
 bool entry_equals(const struct entry *one, const struct entry *other);
 
@@ -109,6 +126,9 @@ bool entry_lacks_budget(const struct entry *entry);
 /* "1234.50 EUR". */
 const char *entry_money(struct arena *a, int64_t cents);
 
+/* A copy without line feeds and tabs, so that somebody's text cannot begin a line of a list. */
+const char *entry_one_line(struct arena *a, const char *text);
+
 /* False if the text, which may be NULL, is no such amount. */
 bool entry_money_parse(const char *text, int64_t *ret_cents);
 
@@ -116,7 +136,7 @@ enum { LIST_CHECKSUM_SIZE = 13 };
 
 struct list_totals {
     int64_t before, after, moved;
-    int64_t control;                   /* every difference without its sign, and every move */
+    int64_t control;                   /* all money that changes hands, and every move */
     char checksum[LIST_CHECKSUM_SIZE]; /* of each claim with its amounts, in any order */
 };
 

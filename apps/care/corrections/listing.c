@@ -2,9 +2,8 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "apps/common/directory/list_in_force.h"
+#include "apps/care/stored_names.h"
 #include "apps/formats/text/csv.h"
 #include "cli/common/i18n.h"
 #include "cli/common/proofs.h"
@@ -14,48 +13,19 @@ enum { CSV_BYTES_MAX = 1 << 30 };
 
 /* ---- names ---- */
 
-static void find_name(struct listing *l, struct list_in_force *list, const char *party)
+static json_t *find_names(const struct listing *l)
 {
-    if (party[0] == '\0' || json_object_get(l->names, party) != NULL) {
-        return;
-    }
-    const struct index_row *row =
-        index_as_of(index_versions(list->stored.index, party), in_force_edition(list));
-    if (row != NULL && row->person.cells[PEOPLE_NAME][0] != '\0') {
-        json_object_set_new(l->names, party, show_text(bytes_text(row->person.cells[PEOPLE_NAME])));
-    }
-}
-
-/* The directory shows a name to whoever reads a row that names the party, as the officer does. */
-static err take_names(void *ctx, struct list_in_force *list)
-{
-    struct listing *l = ctx;
-    list->stored.quick = true;
-    TRY(stored_list_open(&list->stored));
-    TRY(list->registration.registered ? in_force_read_entries(list, list->stored.owner)
-                                      : stored_list_refresh(&list->stored));
+    json_t *parties = json_object();
     for (size_t section = 0; section < l->section_count; section++) {
         const struct entries *entries = l->sections[section].list;
         for (size_t i = 0; i < entries->count; i++) {
-            find_name(l, list, entries->items[i]->claim->client);
-            find_name(l, list, entries->items[i]->claim->caregiver);
+            json_object_set_new(parties, entries->items[i]->claim->client, json_true());
+            json_object_set_new(parties, entries->items[i]->claim->caregiver, json_true());
         }
     }
-    return stored_list_status(&list->stored);
-}
-
-static void find_names(struct listing *l)
-{
-    struct session *s = l->book->session;
-    struct folder folder = {0};
-    err e = folder_locate(given_value(s->given, "directory"), s, l->book->law->name, &folder);
-    if (!failed(e) && access(folder.path, X_OK) == 0) {
-        e = in_force_each(l->book->law, &folder, take_names, l);
-    }
-    if (failed(e)) {
-        complain(EXIT_DONE, "names are left out: %s", s->why.text);
-    }
-    folder_close(&folder);
+    json_t *names = stored_names_find(l->book->law, l->book->officer, parties);
+    json_decref(parties);
+    return names;
 }
 
 static const char *name_of(const struct listing *l, const char *party)
@@ -106,6 +76,16 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
                   "moved", entry_money(a, e->moved), "to_budget", e->to_budget, "proposed_by",
                   e->proposed_by, "reason", e->reason, "more_minutes", (json_int_t)e->more_minutes,
                   "overpaid", entry_money(a, e->overpaid), "lacks_budget", entry_lacks_budget(e));
+    if (entry_has_own(e)) {
+        json_object_set_new(
+            json, "parts",
+            json_pack("{ss ss ss ss}", "budget_before", entry_money(a, e->before - c->own),
+                      "budget_after", entry_money(a, e->after - e->own_after), "own_before",
+                      entry_money(a, c->own), "own_after", entry_money(a, e->own_after)));
+    }
+    if (entry_own_at_most(e) > 0) {
+        json_object_set_new(json, "own_at_most", json_string(entry_money(a, entry_own_at_most(e))));
+    }
     if (e->obstacle != OBSTACLE_NONE) {
         json_object_update_new(json,
                                json_pack("{ss ss* ss ss}", "obstacle", obstacle_code(e->obstacle),
@@ -156,6 +136,10 @@ static const struct sheet_column COLUMNS[] = {
     {HEADING("before"), SHEET_EUR},
     {HEADING("after"), SHEET_EUR},
     {HEADING("difference"), SHEET_EUR},
+    {HEADING("budget before"), SHEET_EUR},
+    {HEADING("budget after"), SHEET_EUR},
+    {HEADING("own money before"), SHEET_EUR},
+    {HEADING("own money after"), SHEET_EUR},
     {HEADING("moved"), SHEET_EUR},
     {HEADING("to budget"), SHEET_TEXT},
     {HEADING("more minutes"), SHEET_COUNT},
@@ -167,14 +151,16 @@ static void add_row(const struct listing *l, const struct locale *locale, struct
                     const char *key, const struct entry *e)
 {
     const struct care_claim *c = e->claim;
-    SHEET_ROW(locale, sheet, sheet_text(key), sheet_text(c->id),
-              sheet_text(entry_kind_name(e->kind)), sheet_text(c->client),
-              sheet_text(name_of(l, c->client)), sheet_text(c->caregiver),
-              sheet_text(name_of(l, c->caregiver)), sheet_number(c->from), sheet_number(c->through),
-              sheet_text(causes_text(locale->arena, e)), sheet_number(e->before),
-              sheet_number(e->after), sheet_number(e->after - e->before), sheet_number(e->moved),
-              sheet_text(e->to_budget), sheet_number(e->more_minutes),
-              sheet_text(obstacle_why(e, locale->arena)), sheet_text(obstacle_remedy(e->obstacle)));
+    SHEET_ROW(
+        locale, sheet, sheet_text(key), sheet_text(c->id), sheet_text(entry_kind_name(e->kind)),
+        sheet_text(c->client), sheet_text(name_of(l, c->client)), sheet_text(c->caregiver),
+        sheet_text(name_of(l, c->caregiver)), sheet_number(c->from), sheet_number(c->through),
+        sheet_text(causes_text(locale->arena, e)), sheet_number(e->before), sheet_number(e->after),
+        sheet_number(e->after - e->before), sheet_number(e->before - c->own),
+        sheet_number(e->knows_own ? e->after - e->own_after : FIGURE_UNKNOWN), sheet_number(c->own),
+        sheet_number(e->knows_own ? e->own_after : FIGURE_UNKNOWN), sheet_number(e->moved),
+        sheet_text(e->to_budget), sheet_number(e->more_minutes),
+        sheet_text(obstacle_why(e, locale->arena)), sheet_text(obstacle_remedy(e->obstacle)));
 }
 
 static err write_csv(const struct listing *l, const char *path)
@@ -205,8 +191,7 @@ err listing_prepare(struct listing *l)
 {
     const char *path = given_value(l->book->session->given, "csv");
     json_decref(l->names);
-    l->names = json_object();
-    find_names(l);
+    l->names = find_names(l);
     return path == NULL ? err_ok() : write_csv(l, path);
 }
 
@@ -257,21 +242,11 @@ static void print_rows(const struct text_row *rows, size_t count)
     }
 }
 
-/* A line feed in somebody's text must not begin a line of the list. */
-static const char *one_line(struct arena *a, const char *text)
-{
-    char *copy = arena_text(a, bytes_text(text));
-    for (char *c = strpbrk(copy, "\n\t"); c != NULL; c = strpbrk(c, "\n\t")) {
-        *c = ' ';
-    }
-    return copy;
-}
-
 static const char *person(const struct listing *l, const char *party)
 {
     struct arena *a = &l->book->arena;
     const char *name = name_of(l, party);
-    return name == NULL ? party : arena_printf(a, "%s (%s)", one_line(a, name), party);
+    return name == NULL ? party : arena_printf(a, "%s (%s)", entry_one_line(a, name), party);
 }
 
 static const char *period(struct arena *a, const struct care_claim *c)
@@ -285,6 +260,16 @@ static const char *note_of(struct arena *a, const struct entry *e)
     if (e->to_budget != NULL) {
         note = arena_printf(a, "; moves %s to budget %s", entry_money(a, e->moved), e->to_budget);
     }
+    if (entry_has_own(e)) {
+        note =
+            arena_printf(a, "%s; budget %s -> %s, own money %s -> %s", note,
+                         digits(a, e->before - e->claim->own), digits(a, e->after - e->own_after),
+                         digits(a, e->claim->own), digits(a, e->own_after));
+    }
+    if (entry_own_at_most(e) > 0) {
+        note = arena_printf(a, "%s; and up to %s of own money", note,
+                            entry_money(a, entry_own_at_most(e)));
+    }
     if (entry_lacks_budget(e)) {
         note = arena_printf(a, "%s; no budget (*)", note);
     }
@@ -295,7 +280,7 @@ static const char *note_of(struct arena *a, const struct entry *e)
         note = arena_printf(a, "%s; by %s%s%s", note, e->proposed_by, e->reason != NULL ? ": " : "",
                             e->reason != NULL ? e->reason : "");
     }
-    return one_line(a, note[0] == '\0' ? note : note + strlen("; "));
+    return entry_one_line(a, note[0] == '\0' ? note : note + strlen("; "));
 }
 
 static void print_amounts(const struct listing *l, const struct entries *list)
@@ -310,7 +295,7 @@ static void print_amounts(const struct listing *l, const struct entries *list)
         const struct entry *e = list->items[i];
         const struct care_claim *c = e->claim;
         rows[i + 1] = (struct text_row){
-            {one_line(a, c->id), person(l, c->client), person(l, c->caregiver), period(a, c),
+            {entry_one_line(a, c->id), person(l, c->client), person(l, c->caregiver), period(a, c),
              e->causes != 0 ? causes_text(a, e) : entry_kind_name(e->kind), digits(a, e->before),
              digits(a, e->after), digits(a, e->after - e->before), note_of(a, e)}};
         lacks_budget = lacks_budget || entry_lacks_budget(e);
@@ -330,8 +315,8 @@ static void print_amounts(const struct listing *l, const struct entries *list)
 static void print_claim(const struct listing *l, const struct entry *e, const char *text)
 {
     struct arena *a = &l->book->arena;
-    printf("  %s, %s, %s: %s\n", one_line(a, e->claim->id), person(l, e->claim->client),
-           period(a, e->claim), one_line(a, text));
+    printf("  %s, %s, %s: %s\n", entry_one_line(a, e->claim->id), person(l, e->claim->client),
+           period(a, e->claim), entry_one_line(a, text));
 }
 
 static void print_obstacles(const struct listing *l, const struct entries *list)

@@ -55,6 +55,13 @@ static int64_t due_of(const struct task_step *step)
     return (cent_minutes + (MINUTES_PER_HOUR / 2)) / MINUTES_PER_HOUR;
 }
 
+/* The rest of what is due comes from own money. */
+static void set_budget_part(struct finding *f, int64_t paid)
+{
+    struct entry *e = f->entry;
+    entry_set_own(e, e->is_split || e->causes == 0 ? e->claim->own : e->after - paid);
+}
+
 static void take_result(void *ctx, const struct task *task)
 {
     struct search *s = ctx;
@@ -71,6 +78,7 @@ static void take_result(void *ctx, const struct task *task)
     f->waits = earlier_proposal(c) != NULL && entry_equals(f->entry, earlier_proposal(c));
     /* The contract would move the whole claim and cut it, although its days were paid in full. */
     const int64_t borne = step_money(step_emitted(last, "recalculated"), "moved");
+    set_budget_part(f, f->entry->to_budget != NULL ? borne : f->due);
     if (f->entry->to_budget != NULL && !f->entry->is_split && borne < f->due && borne < c->paid) {
         f->entry->obstacle = OBSTACLE_BUDGET_SHORT;
     }
@@ -184,6 +192,9 @@ static void put_off_competing(struct finding *all, size_t count, const char *bud
     int64_t left = today;
     for (struct finding *f = all; f < all + count; f++) {
         const bool pays = is_change(f) && strcmp(entry_paying_budget(f->entry), budget) == 0;
+        if (pays && f->entry->to_budget == NULL) { /* the budget may not reach */
+            set_budget_part(f, f->entry->claim->paid + taken_of(f, today));
+        }
         if (pays && taken_of(f, left) != taken_of(f, today)) {
             require(previous != NULL);
             put_off(f, OBSTACLE_COMPETES, previous);
@@ -247,6 +258,9 @@ static void sort_finding(struct recalculation *r, const struct finding *f)
     r->judged += e->obstacle == OBSTACLE_NONE;
     if (e->more_minutes > 0) {
         entries_add(&r->more_minutes, e);
+    }
+    if (is_change(f) && f->waits) {
+        entry_set_own(earlier_proposal(e->claim), e->own_after);
     }
     if (is_change(f)) {
         entries_add(f->waits ? &r->waiting : &r->changes,

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/care/stored_names.h"
 #include "base/limits.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
@@ -82,8 +83,11 @@ struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,
 {
     struct case_agreement *a = add_agreement(c, id, holder);
     a->wordings = arena_new(c->arena, 1, sizeof *a->wordings);
-    *a->wordings = (struct case_wording){
-        .from = CIVIL_DAY_MIN, .until = CIVIL_DAY_MAX, .caregiver = "", .rate = FIGURE_UNKNOWN};
+    *a->wordings = (struct case_wording){.from = CIVIL_DAY_MIN,
+                                         .until = CIVIL_DAY_MAX,
+                                         .caregiver = "",
+                                         .rate = FIGURE_UNKNOWN,
+                                         .may_top_up = true};
     return a;
 }
 
@@ -101,7 +105,8 @@ static void on_wording(void *ctx, struct table_row *row)
                                .until = field_has(row, "until") ? field_day(row, "until")
                                                                 : CIVIL_DAY_MAX,
                                .caregiver = copy_text(c->arena, row, "caregiver"),
-                               .rate = field_hourly(row, "rate")};
+                               .rate = field_hourly(row, "rate"),
+                               .may_top_up = field_true(row, "top_up")};
     for (; w->kind_count < json_array_size(kinds) && w->kind_count < CARE_KINDS_MAX;
          w->kind_count++) {
         const char *kind = json_string_value(json_array_get(kinds, w->kind_count));
@@ -135,6 +140,29 @@ static void on_opening(void *ctx, struct table_row *row)
     }
 }
 
+static void find_names(struct cases *c)
+{
+    json_t *parties = json_object();
+    struct bytes party;
+    void *found = NULL;
+    for (size_t at = 0; map_next(&c->holders, &at, &party, &found);) {
+        const struct case_holder *holder = found;
+        json_object_set_new(parties, holder->party, json_true());
+        for (const struct case_agreement *a = holder->agreements; a != NULL; a = a->next) {
+            for (const struct case_wording *w = a->wordings; w != NULL; w = w->earlier) {
+                json_object_set_new(parties, w->caregiver, json_true());
+            }
+        }
+    }
+    c->names = stored_names_find(&c->scheme->parts[SCHEME_CARE], c->signer, parties);
+    json_decref(parties);
+}
+
+const char *cases_name_of(const struct cases *c, const char *party)
+{
+    return json_string_value(json_object_get(c->names, party));
+}
+
 err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struct cases *ret)
 {
     struct law *registers = NULL;
@@ -157,6 +185,8 @@ err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struc
     TRY(scan(documents, "earlier", NULL, ret, on_wording));
     TRY(scan(documents, "agreement", NULL, ret, on_wording));
     TRY(cases_scan(ret, "budget", NULL, ret, on_budget));
+    find_names(ret);
+    TRY(ret->funder != NULL ? numbering_read(care, ret->funder, a, &ret->numbering) : err_ok());
     return cases_scan(ret, "opening", NULL, ret, on_opening);
 }
 
@@ -237,7 +267,8 @@ void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *
     claim->from = field_day(row, "from");
     claim->before = field_day(row, "before");
     claim->claimed = field_money(row, "claimed");
-    claim->paid = field_money(row, "paid") + field_money(row, "own");
+    claim->own = field_money(row, "own");
+    claim->paid = field_money(row, "paid") + claim->own;
     claim->waiting = strcmp(claim->status, "held") == 0
                          ? field_money(row, "taken") - field_money(row, "paid")
                          : 0;
@@ -335,5 +366,6 @@ void cases_done(struct cases *c)
     map_done(&c->agreements);
     map_done(&c->budgets);
     json_decref(c->held);
+    json_decref(c->names);
     *c = (struct cases){0};
 }

@@ -3,6 +3,7 @@
 #ifndef APPS_CARE_HOURS_CASES_H
 #define APPS_CARE_HOURS_CASES_H
 
+#include "apps/care/caseload/numbering.h"
 #include "apps/care/scheme.h"
 #include "base/map.h"
 #include "clients/core/row_fields.h"
@@ -16,6 +17,7 @@ struct case_wording {
     int64_t rate; /* FIGURE_UNKNOWN if the agreement is not readable */
     const char *kinds[CARE_KINDS_MAX];
     size_t kind_count;
+    bool may_top_up; /* from the client's own money; also true if it is not readable */
 };
 
 struct case_budget {
@@ -47,6 +49,7 @@ struct case_claim {
     int32_t from, before;
     int64_t no, attempt;
     int64_t claimed, paid, waiting; /* paid: from the budget and own money */
+    int64_t own;                    /* the part of `paid` that is own money */
     bool is_reviewed, is_proposed;
     struct case_days days;
 };
@@ -78,7 +81,9 @@ struct cases {
     struct scheme *scheme;
     struct arena *arena;
     const char *signer;
-    const char *funder; /* whose serving officer the signer is, or NULL */
+    const char *funder;         /* whose serving officer the signer is, or NULL */
+    struct numbering numbering; /* of that funder; otherwise all zero */
+    json_t *names;              /* owned; of clients and caregivers, by party */
     int32_t today;
     struct map holders, agreements, budgets; /* by party or id */
     json_t *held;                            /* owned; keeps what the structs refer to */
@@ -87,6 +92,9 @@ struct cases {
 /* Loads holders, agreements and budgets. Call cases_done also after a failure. */
 err cases_load(struct scheme *scheme, const char *signer, struct arena *a,
                struct cases *ret) ERR_MUST_USE;
+
+/* Her name in the stored people list, or NULL. */
+const char *cases_name_of(const struct cases *c, const char *party);
 
 /* Adds an agreement that the signer cannot read. */
 struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,

@@ -4,6 +4,7 @@
 #include "apps/care/hours/report.h"
 #include "apps/care/hours/requests.h"
 #include "apps/care/mapping_report.h"
+#include "apps/common/directory/folder.h"
 #include "apps/common/lists/list_import_options.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/option_values.h"
@@ -31,6 +32,7 @@ static const struct option OPTIONS[] = {
     {"reason", "TEXT", "reason for the corrections, which client and caregiver read", false},
     {"dry-run", NULL, "show the decisions without submitting", false},
     UNSIGNED_OPTION("out"),
+    DIRECTORY_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},

@@ -1,8 +1,14 @@
 #include "apps/care/hours/headings.h"
 
+#include "apps/care/caseload/headings.h"
 #include "apps/care/mapping.h"
 #include "apps/formats/list/values.h"
 
+#define HEADINGS_CLIENT                                                                            \
+    "client|budget holder|usager|klant|budgethouder|klient|klientin|kunde|beneficiaire"
+#define HEADINGS_CAREGIVER                                                                         \
+    "caregiver|carer|provider|zorgverlener|zorgaanbieder|pflegeperson|"                            \
+    "pflegekraft|leistungserbringer|aidant|prestataire"
 #define HEADINGS_CLOCK "time|tijd|zeit|temps|hour|uur|stunde|heure"
 
 /* Folded. A `fallback` counts only without one of the `headings`: beside "Client number", "Client"
@@ -10,14 +16,13 @@
 static const struct {
     const char *name, *headings, *fallback;
 } COLUMNS[HOURS_COLUMNS] = {
-    [HOURS_CLIENT] =
-        {"client",
-         "client number|client no|client nr|client id|holder|clientnummer|clientnr|"
-         "klantnummer|budgethoudernummer|klientennummer|klientennr|klienten nr|"
-         "klient nr|kundennummer|numero client|numero de client|numero du client|"
-         "n client|no client|numero de beneficiaire|numero du beneficiaire|"
-         "n beneficiaire",
-         "client|budget holder|usager|klant|budgethouder|klient|klientin|kunde|beneficiaire"},
+    [HOURS_CLIENT] = {"client",
+                      "client number|client no|client nr|client id|holder|clientnummer|clientnr|"
+                      "klantnummer|budgethoudernummer|klientennummer|klientennr|klienten nr|"
+                      "klient nr|kundennummer|numero client|numero de client|numero du client|"
+                      "n client|no client|numero de beneficiaire|numero du beneficiaire|"
+                      "n beneficiaire",
+                      HEADINGS_CLIENT},
     [HOURS_AGREEMENT] =
         {"agreement",
          "agreement id|agreement number|agreement no|overeenkomstnummer|"
@@ -31,9 +36,9 @@ static const struct {
                          "pflegekraftnummer|pflegekraft nr|leistungserbringernummer|"
                          "numero d aidant|numero de l aidant|n aidant|numero de prestataire|"
                          "numero du prestataire",
-                         "caregiver|carer|provider|zorgverlener|zorgaanbieder|pflegeperson|"
-                         "pflegekraft|leistungserbringer|"
-                         "aidant|prestataire"},
+                         HEADINGS_CAREGIVER},
+    [HOURS_CLIENT_NAME] = {"client_name", "client name", HEADINGS_CLIENT},
+    [HOURS_CAREGIVER_NAME] = {"caregiver_name", "caregiver name", HEADINGS_CAREGIVER},
     [HOURS_BUDGET] = {"budget",
                       "budget id|budget number|budgetnummer|beschikkingsnummer|numero de budget|"
                       "numero du budget",
@@ -85,12 +90,22 @@ struct bytes hours_heading_unit(struct bytes heading, enum hours_column column)
     return column == HOURS_RATE && hourly.size > 0 ? hourly : list_heading_unit(heading, names);
 }
 
+static bool is_name_of(struct bytes heading, enum case_subject who)
+{
+    char rest[HEADING_MAX];
+    return case_heading_attribute(heading, who, rest) &&
+           list_text_is(bytes_text(rest), "name|naam|nom|last name|surname|achternaam|nachname");
+}
+
 static bool is_heading(struct bytes text, enum hours_column column)
 {
     const struct bytes suffix = hours_heading_unit(text, column);
     const enum time_unit unit = time_stated_in(text).unit;
     if (list_text_is(text, COLUMNS[column].headings)) {
         return true;
+    }
+    if (column == HOURS_CLIENT_NAME || column == HOURS_CAREGIVER_NAME) {
+        return is_name_of(text, column == HOURS_CLIENT_NAME ? OF_CLIENT : OF_CAREGIVER);
     }
     if (column == HOURS_DURATION) {
         return !hours_heading_may_be_clock(text) && (suffix.size > 0 || unit == TIME_MINUTES ||

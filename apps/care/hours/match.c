@@ -5,6 +5,7 @@
 #include "apps/care/caseload/names.h"
 #include "apps/care/corrections/entry.h"
 #include "apps/care/hours/names.h"
+#include "apps/common/people/name_words.h"
 #include "apps/formats/list/list.h"
 #include "base/require.h"
 
@@ -12,7 +13,7 @@ struct matcher {
     struct cases *cases;
     const struct match_options *options;
     struct findings *findings;
-    struct hours_names names;
+    struct numbering names;
     bool reads_agreements, names_clients;
 };
 
@@ -27,18 +28,22 @@ struct match {
 /* ---- the agreement ---- */
 
 /* NULL after an error. */
-static void *find_named(const struct matcher *m, const struct visit *v, enum hours_name kind,
+static void *find_named(const struct matcher *m, const struct visit *v, enum case_subject kind,
                         const char *text)
 {
     const struct cases *c = m->cases;
-    const struct map *known = kind == HOURS_NAME_CLIENT      ? &c->holders
-                              : kind == HOURS_NAME_AGREEMENT ? &c->agreements
-                                                             : &c->budgets;
+    const struct map *known = kind == OF_CLIENT      ? &c->holders
+                              : kind == OF_AGREEMENT ? &c->agreements
+                                                     : &c->budgets;
     void *found = NULL;
     const size_t count = hours_names_find(&m->names, kind, text, known, &found);
     if (count > 1) {
         find_fault(m->findings, &v->at, bytes_text(text),
                    "several funders have this number; write the full name, or give --funder");
+        findings_suggest(m->findings, "funder", NULL);
+    } else if (count == 0 && (strchr(text, '.') != NULL || hours_names_in_full(text) != text)) {
+        find_fault(m->findings, &v->at, bytes_text(text),
+                   "%s can read no client, agreement or budget of this name; check it", c->signer);
     } else if (count == 0) {
         find_fault(m->findings, &v->at, bytes_text(text),
                    "%s can read no client, agreement or budget with this number; check it, or give "
@@ -124,7 +129,7 @@ static struct case_agreement *find_agreement(const struct matcher *m, const stru
 {
     const bool names_client = v->client[0] != '\0';
     struct case_holder *holder =
-        names_client ? find_named(m, v, HOURS_NAME_CLIENT, v->client) : only_holder(m);
+        names_client ? find_named(m, v, OF_CLIENT, v->client) : only_holder(m);
     struct case_agreement *a = NULL;
     if (names_client && holder == NULL) {
         return NULL;
@@ -132,7 +137,7 @@ static struct case_agreement *find_agreement(const struct matcher *m, const stru
     if (!m->reads_agreements) {
         a = assume_agreement(m, v, holder);
     } else if (v->agreement[0] != '\0') {
-        a = find_named(m, v, HOURS_NAME_AGREEMENT, v->agreement);
+        a = find_named(m, v, OF_AGREEMENT, v->agreement);
     } else if (holder != NULL) {
         a = choose_agreement(m, v, holder);
     } else {
@@ -146,6 +151,41 @@ static struct case_agreement *find_agreement(const struct matcher *m, const stru
         return NULL;
     }
     return a;
+}
+
+/* An agency's file may have the clients of several funders, under their full names. */
+static bool is_for_other_funder(const struct cases *c, const struct visit *v)
+{
+    const bool names_client = v->client[0] != '\0';
+    const enum case_subject subject = names_client ? OF_CLIENT : OF_AGREEMENT;
+    const char *text = names_client ? v->client : v->agreement;
+    void *found = NULL;
+    return hours_names_find(&(struct numbering){0}, subject, text,
+                            names_client ? &c->holders : &c->agreements, &found) == 0 &&
+           hours_names_is_strange(c, subject, text);
+}
+
+/* Either may have only initials, or only the last name. */
+static bool names_agree(const char *one, const char *other)
+{
+    const struct name_words of_one = name_words_of_search(one);
+    const struct name_words of_other = name_words_of_search(other);
+    return name_words_match(&of_one, other) || name_words_match(&of_other, one);
+}
+
+/* A mistyped number, or another funder's, is usually somebody else's. */
+static void check_name(const struct matcher *m, const struct visit *v, const char *written,
+                       const char *party)
+{
+    const char *stored = cases_name_of(m->cases, party);
+    if (written[0] != '\0' && stored == NULL) {
+        find_notice(m->findings, &v->at, bytes_text(written),
+                    "this name is not checked, since no stored people list has the person");
+    } else if (written[0] != '\0' && !names_agree(written, stored)) {
+        find_fault(m->findings, &v->at, bytes_text(written),
+                   "this row is about %s, whose name is %s; correct the number or the name", party,
+                   stored);
+    }
 }
 
 /* ---- its terms ---- */
@@ -207,8 +247,12 @@ static bool match_visit(const struct matcher *m, const struct visit *v, struct m
         return false;
     }
     const struct case_wording *w = case_wording_on(ret->agreement, v->day);
+    check_name(m, v, v->client_name, ret->agreement->holder->party);
+    if (strcmp(w->caregiver, m->cases->signer) != 0) { /* an agency may name its employees */
+        check_name(m, v, v->caregiver_name, w->caregiver);
+    }
     if (v->budget[0] != '\0' && strcmp(w->caregiver, m->cases->signer) != 0) {
-        ret->budget = find_named(m, v, HOURS_NAME_BUDGET, v->budget);
+        ret->budget = find_named(m, v, OF_BUDGET, v->budget);
     }
     ret->kind = find_kind(m, v, w);
     ret->rate = v->rate != FIGURE_UNKNOWN ? v->rate : w->rate;
@@ -313,12 +357,21 @@ struct care_days match_visits(struct cases *c, const struct visits *visits,
                               .names_clients = visits->names_clients};
     struct match *all = arena_new(c->arena, visits->count + 1, sizeof *all);
     size_t count = 0;
-    for (size_t i = 0; i < visits->count; i++) {
-        count += match_visit(&m, &visits->items[i], &all[count]);
+    struct care_days days = {.strange_lines =
+                                 arena_new(c->arena, visits->count + 1, sizeof(uint64_t))};
+    for (const struct visit *v = visits->items; v < visits->items + visits->count; v++) {
+        if (is_for_other_funder(c, v)) {
+            days.strange_lines[days.strange_count++] = v->at.line;
+            find_notice(
+                f, &v->at, bytes_of(NULL, 0),
+                "this row is LEFT OUT, since it is another funder's; its officer enters it");
+        } else {
+            count += match_visit(&m, v, &all[count]);
+        }
     }
     qsort(all, count, sizeof *all, compare_matches);
     report_repeats(&m, all, count);
-    struct care_days days = {.items = arena_new(c->arena, count + 1, sizeof *days.items)};
+    days.items = arena_new(c->arena, count + 1, sizeof *days.items);
     for (const struct match *it = all; it < all + count; it++) {
         if (it == all || it[-1].agreement != it->agreement || it[-1].visit->day != it->visit->day) {
             days.items[days.count++] = (struct care_day){.at = it->visit->at,

@@ -23,6 +23,8 @@ struct care_day {
 struct care_days {
     struct care_day *items; /* in the arena of the cases; by holder, agreement and day */
     size_t count;
+    uint64_t *strange_lines; /* of the rows that are left to other funders' officers */
+    size_t strange_count;
 };
 
 struct match_options {

@@ -45,6 +45,8 @@ struct hours_plan {
     struct period *periods; /* owned; by holder and agreement */
     size_t count;
     size_t days_left_out;
+    const uint64_t *strange_lines; /* as in struct care_days */
+    size_t strange_count;
 };
 
 /* Errors in the file go to the findings. Call hours_plan_done also after a failure. */

@@ -15,8 +15,8 @@ struct totals {
     size_t sent, unchanged, differing, refused;
     int64_t minutes, claimed, paid, waiting; /* of those that are sent */
     size_t for_holder, for_second_officer, for_review;
-    int64_t proposed; /* what waits for the second officer */
-    bool has_drafts;
+    int64_t proposed;     /* what waits for the second officer */
+    bool has_other_total; /* corrections or own money will add to it */
 };
 
 static const char *date(struct arena *a, int32_t day)
@@ -54,6 +54,21 @@ static const struct case_claim *claim_of(const struct period *p)
     return p->recorded;
 }
 
+static const struct case_wording *wording_of(const struct period *p)
+{
+    return case_wording_on(p->agreement, p->days[0]->day);
+}
+
+/* What the client's own money may add to a held claim, once it is confirmed. Officers do not read
+ * how much she has. */
+static int64_t own_at_most(const struct period *p)
+{
+    const struct case_claim *claim = claim_of(p);
+    return claim != NULL && strcmp(claim->status, "held") == 0 && wording_of(p)->may_top_up
+               ? claim->claimed - claim->paid - claim->waiting
+               : 0;
+}
+
 static struct totals totals_of(const struct hours_plan *plan)
 {
     struct totals t = {0};
@@ -70,7 +85,7 @@ static struct totals totals_of(const struct hours_plan *plan)
         t.for_holder += p->role == ROLE_CAREGIVER && claim == NULL;
         t.for_second_officer += p->has_draft || (is_held && claim->is_proposed);
         t.proposed += is_held && claim->is_proposed ? claim->waiting : 0;
-        t.has_drafts = t.has_drafts || p->has_draft;
+        t.has_other_total = t.has_other_total || p->has_draft || own_at_most(p) > 0;
         t.for_review += is_held && !claim->is_proposed;
         if (period_is_sent(p)) {
             t.sent++;
@@ -107,9 +122,44 @@ static const char *outcome_text(struct arena *a, const struct period *p)
     if (claim->paid > 0) {
         text = arena_printf(a, "%s, %s paid", text, entry_money(a, claim->paid));
     }
-    return claim->waiting > 0
-               ? arena_printf(a, "%s, %s waiting", text, entry_money(a, claim->waiting))
-               : text;
+    if (claim->own > 0) {
+        text = arena_printf(a, "%s (%s of own money)", text, entry_money(a, claim->own));
+    }
+    if (claim->waiting > 0) {
+        text = arena_printf(a, "%s, %s waiting", text, entry_money(a, claim->waiting));
+    }
+    return own_at_most(p) > 0 ? arena_printf(a, "%s, and up to %s of own money", text,
+                                             entry_money(a, own_at_most(p)))
+                              : text;
+}
+
+static const char *people_text(const struct cases *c, const struct period *p)
+{
+    const char *client = cases_name_of(c, p->agreement->holder->party);
+    const char *caregiver = cases_name_of(c, wording_of(p)->caregiver);
+    if (client == NULL && caregiver == NULL) {
+        return "";
+    }
+    return entry_one_line(c->arena,
+                          arena_printf(c->arena, "; %s, care by %s",
+                                       client != NULL ? client : p->agreement->holder->party,
+                                       caregiver != NULL ? caregiver : wording_of(p)->caregiver));
+}
+
+static void print_strange_lines(const struct hours_plan *plan)
+{
+    if (plan->strange_count == 0) {
+        return;
+    }
+    printf("rows of other funders, left out: %zu; lines", plan->strange_count);
+    for (size_t i = 0; i < plan->strange_count; i++) {
+        const uint64_t *line = &plan->strange_lines[i];
+        const bool follows = i > 0 && line[-1] + 1 == *line;
+        if (!follows || i + 1 == plan->strange_count || line[1] != *line + 1) {
+            printf("%s%llu", follows ? "-" : i > 0 ? ", " : " ", (unsigned long long)*line);
+        }
+    }
+    putchar('\n');
 }
 
 static void print_waiting(const struct cases *c, const struct totals *t, bool is_preview)
@@ -123,10 +173,10 @@ static void print_waiting(const struct cases *c, const struct totals *t, bool is
                t->for_review);
     }
     if (t->for_second_officer > 0) {
-        /* A total alone does not name a list with corrections. */
-        const char *total = t->has_drafts ? ""
-                                          : arena_printf(c->arena, " --kind paper --total '%s'",
-                                                         entry_money(c->arena, t->proposed));
+        const char *total = t->has_other_total
+                                ? ""
+                                : arena_printf(c->arena, " --kind paper --total '%s'",
+                                               entry_money(c->arena, t->proposed));
         printf("%s for a second officer: %zu; she runs `concordat care confirm %s%s`\n", heading,
                t->for_second_officer, c->scheme->names[SCHEME_CARE], total);
     }
@@ -141,10 +191,10 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
         const struct period *p = &plan->periods[i];
         const char *id = period_claim_id(p, a);
         if (p->action != PERIOD_UNCHANGED) {
-            printf("%-28s %s to %s %4lld:%02lld h %13s  %s\n", id != NULL ? id : p->agreement->id,
+            printf("%-28s %s to %s %4lld:%02lld h %13s  %s%s\n", id != NULL ? id : p->agreement->id,
                    date(a, p->from), date(a, p->before - 1), (long long)(minutes_of(p) / 60),
                    (long long)(minutes_of(p) % 60), entry_money(a, claimed_of(p)),
-                   outcome_text(a, p));
+                   outcome_text(a, p), people_text(c, p));
         }
     }
     printf("%zu %s, %zu unchanged", t.sent, is_preview ? "would be sent" : "sent", t.unchanged);
@@ -153,6 +203,7 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
                plan->days_left_out);
     }
     putchar('\n');
+    print_strange_lines(plan);
     if (t.sent > 0) {
         printf("total: %lld:%02lld h, %s claimed, %s paid, %s waiting\n",
                (long long)(t.minutes / 60), (long long)(t.minutes % 60), entry_money(a, t.claimed),
@@ -161,12 +212,14 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
     print_waiting(c, &t, is_preview);
 }
 
-static json_t *period_json(struct arena *a, const struct period *p)
+static json_t *period_json(const struct cases *c, const struct period *p)
 {
+    struct arena *a = c->arena;
+    const char *caregiver = wording_of(p)->caregiver;
     const struct case_claim *claim = claim_of(p);
     const bool has_after = p->has_draft && p->draft_after != FIGURE_UNKNOWN;
     return json_pack(
-        "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss?}", "line",
+        "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss? ss? ss ss ss? ss?}", "line",
         (json_int_t)p->days[0]->at.line, "holder", p->agreement->holder->party, "agreement",
         p->agreement->id, "budget", p->budget ? p->budget->id : NULL, "claim",
         period_claim_id(p, a), "since", date(a, p->from), "before", date(a, p->before), "minutes",
@@ -174,7 +227,10 @@ static json_t *period_json(struct arena *a, const struct period *p)
         p->is_refused ? "refused" : ACTIONS[p->action], "status", claim ? claim->status : NULL,
         "reasons", p->reasons, "paid", claim ? entry_money(a, claim->paid) : NULL, "waiting",
         claim ? entry_money(a, claim->waiting) : NULL, "corrected_to",
-        has_after ? entry_money(a, p->draft_after) : NULL);
+        has_after ? entry_money(a, p->draft_after) : NULL, "own",
+        claim ? entry_money(a, claim->own) : NULL, "own_at_most", entry_money(a, own_at_most(p)),
+        "caregiver", caregiver, "client_name", cases_name_of(c, p->agreement->holder->party),
+        "caregiver_name", cases_name_of(c, caregiver));
 }
 
 json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, bool is_preview)
@@ -183,14 +239,18 @@ json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, 
     const struct totals t = totals_of(plan);
     json_t *periods = json_array();
     for (size_t i = 0; i < plan->count; i++) {
-        json_array_append_new(periods, period_json(a, &plan->periods[i]));
+        json_array_append_new(periods, period_json(c, &plan->periods[i]));
     }
-    return json_pack("{sb so sI sI sI sI sI sI ss ss ss s{sI sI sI}}", "preview", is_preview,
-                     "periods", periods, "sent", (json_int_t)t.sent, "unchanged",
-                     (json_int_t)t.unchanged, "differing", (json_int_t)t.differing, "refused",
-                     (json_int_t)t.refused, "days_left_out", (json_int_t)plan->days_left_out,
-                     "minutes", (json_int_t)t.minutes, "claimed", entry_money(a, t.claimed), "paid",
-                     entry_money(a, t.paid), "waiting", entry_money(a, t.waiting), "waits_for",
-                     "holder", (json_int_t)t.for_holder, "second_officer",
-                     (json_int_t)t.for_second_officer, "review", (json_int_t)t.for_review);
+    json_t *lines = json_array();
+    for (size_t i = 0; i < plan->strange_count; i++) {
+        json_array_append_new(lines, json_integer((json_int_t)plan->strange_lines[i]));
+    }
+    return json_pack(
+        "{sb so so sI sI sI sI sI sI ss ss ss s{sI sI sI}}", "preview", is_preview, "periods",
+        periods, "lines_of_other_funders", lines, "sent", (json_int_t)t.sent, "unchanged",
+        (json_int_t)t.unchanged, "differing", (json_int_t)t.differing, "refused",
+        (json_int_t)t.refused, "days_left_out", (json_int_t)plan->days_left_out, "minutes",
+        (json_int_t)t.minutes, "claimed", entry_money(a, t.claimed), "paid", entry_money(a, t.paid),
+        "waiting", entry_money(a, t.waiting), "waits_for", "holder", (json_int_t)t.for_holder,
+        "second_officer", (json_int_t)t.for_second_officer, "review", (json_int_t)t.for_review);
 }

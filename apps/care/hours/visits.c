@@ -268,6 +268,8 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
                           .client = read_text(r, row, HOURS_CLIENT),
                           .agreement = read_text(r, row, HOURS_AGREEMENT),
                           .caregiver = read_text(r, row, HOURS_CAREGIVER),
+                          .client_name = read_text(r, row, HOURS_CLIENT_NAME),
+                          .caregiver_name = read_text(r, row, HOURS_CAREGIVER_NAME),
                           .budget = read_text(r, row, HOURS_BUDGET),
                           .care = read_text(r, row, HOURS_CARE),
                           .day = read_day(r, row, HOURS_DAY),

@@ -15,6 +15,7 @@ enum { DAY_MINUTES = 1440, VISITS_MAX = 100000 };
 struct visit {
     struct place at;
     const char *client, *agreement, *caregiver, *budget, *care; /* as written; "" if blank */
+    const char *client_name, *caregiver_name;                   /* likewise */
     int32_t day;                                                /* on which it began */
     int32_t received, handed_over;                              /* or NO_DAY */
     int64_t minutes;                                            /* 1 to DAY_MINUTES */

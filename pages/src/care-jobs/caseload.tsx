@@ -22,7 +22,7 @@ import { isWord, t, UserError } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { ChosenColumns, useColumns } from "./columns";
 import { Findings, JobPage, runCareJob } from "./job";
-import { type Answers, Flag, ReasonForm } from "./questions";
+import { type Answers, Flag, FunderForm, ReasonForm } from "./questions";
 
 const EVENTS = [
   ...["grant", "amend", "set_opening", "refer", "attest", "prolong", "revoke", "note_death"],
@@ -222,6 +222,7 @@ function Import({ file }: { file: File }) {
           </>
         )}
       </Loaded>
+      <FunderForm {...asked} findings={findings} />
       <Flag {...asked} option="only-new" label={t("care.ask.only-new")} findings={findings} />
       <Flag
         {...asked}
@@ -235,6 +236,7 @@ function Import({ file }: { file: File }) {
         yes="*"
         label={t("cases.same_people")}
         isAsked={isTaken}
+        findings={findings}
       />
       {load.value && exit === 0 && <Sign key={load.value} job={load.value} />}
     </>

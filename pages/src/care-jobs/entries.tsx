@@ -30,6 +30,9 @@ export interface Entry {
   difference: string;
   moved: string;
   overpaid: string;
+  /** Where own money takes part. */
+  parts?: Record<`${"budget" | "own"}_${"before" | "after"}`, string>;
+  own_at_most?: string;
   to_budget?: string;
   proposed_by?: string;
   reason?: string;
@@ -42,13 +45,20 @@ export interface Entry {
 
 export type Args = Partial<Record<"id" | "grounds" | "pay" | "after" | "amount", string>>;
 
+/** A review's event names only what the budget pays. */
+function budgetDifference({ parts, difference }: Entry): string {
+  return parts
+    ? `${new Amount(parts.budget_after).subtract(new Amount(parts.budget_before))}`
+    : difference;
+}
+
 /** What she signs must be what the list shows. */
 export function checkEvents(events: Event<Args>[], shown: Entry[]): void {
   const entries = new Map(shown.map((entry) => [entry.id, entry]));
   for (const { action, args } of events) {
     const entry = entries.get(args.id ?? "");
     const pairs = [
-      [args.pay, entry?.difference],
+      [args.pay, entry && budgetDifference(entry)],
       [args.after, entry?.after],
       [args.amount, entry?.moved],
     ];
@@ -81,6 +91,15 @@ function useClaimColumns(): ListColumn<Entry>[] {
 function causeOf({ kind, causes, to_budget, moved }: Entry): string {
   if (to_budget) return t("care.list.moves", { amount: money(moved), budget: to_budget });
   return causes.length > 0 ? causesText(causes) : t(`care.list.kind.${kind}`);
+}
+
+function partsOf({ parts, own_at_most }: Entry): string {
+  if (own_at_most) return t("care.list.own_at_most", { amount: money(own_at_most) });
+  if (!parts) return "";
+  return t("care.list.parts", {
+    budget: `${money(parts.budget_before)} → ${money(parts.budget_after)}`,
+    own: `${money(parts.own_before)} → ${money(parts.own_after)}`,
+  });
 }
 
 const signed = (amount: Amount) => format.amount(amount, { signed: amount.count !== 0n });
@@ -141,7 +160,10 @@ export function Amounts({ name, title, entries }: ListProps) {
   });
   const columns = [
     ...useClaimColumns(),
-    { head: t("care.list.cause"), text: causeOf },
+    {
+      head: t("care.list.cause"),
+      text: (it: Entry) => [causeOf(it), partsOf(it)].filter(Boolean).join("; "),
+    },
     ...(["before", "after", "difference"] as const).map(figures),
   ];
   return (

@@ -37,6 +37,7 @@ interface Period {
   paid: string | null;
   waiting: string | null;
   corrected_to: string | null;
+  own_at_most: string;
 }
 
 interface Report {
@@ -76,7 +77,10 @@ function resultOf(it: Period): string {
       ? t("care.upload.correct", { before: money(it.paid), after: money(it.corrected_to) })
       : t("care.list.kind.correction");
   }
-  const status = it.status ? t(`care.status.${it.status}`) : "";
+  const own = t("care.list.own_at_most", { amount: money(it.own_at_most) });
+  const status = [it.status && t(`care.status.${it.status}`), parseFloat(it.own_at_most) > 0 && own]
+    .filter(Boolean)
+    .join(", ");
   return codesOf(it).length > 0 ? `${status} (${codesOf(it).join(", ")})` : status;
 }
 

@@ -63,6 +63,17 @@ export function ReasonForm({ onReason }: { onReason(reason: string): void }) {
   );
 }
 
+/** After a merger. The finding names the funders. */
+export function FunderForm({ findings = [], value, onValue }: Asking) {
+  const [text, setText] = useState("");
+  if (!("funder" in value || suggests(findings, "funder"))) return null;
+  return (
+    <Form label={t("forms.check")} run={async () => onValue({ ...value, funder: text.trim() })}>
+      <Field label={t("care.ask.funder")} autocomplete="off" value={text} onValue={setText} />
+    </Form>
+  );
+}
+
 export function HoursQuestions(props: Asking) {
   const { findings = [], value } = props;
   return (
@@ -79,6 +90,7 @@ export function HoursQuestions(props: Asking) {
           onValue={(unit) => props.onValue({ ...value, unit })}
         />
       )}
+      <FunderForm {...props} />
       {FLAGS.map((flag) => (
         <Flag key={flag} {...props} option={flag} label={t(`care.ask.${flag}`)} />
       ))}

@@ -279,6 +279,32 @@ def manual_correction(o):
     o.confirm_seen("--drop")
 
 
+def own_money(o):
+    o.send(OFFICE, CARE, o.grant("rich", "rich", "Zvw", 100))
+    o.send(OFFICE, DOCUMENTS, o.agreement("rich", "rich", caregiver="rich.carer", top_up=True))
+    o.story.submit(PAYER, CARE, "bank_received", ref="own", who="rich", amount="500 EUR",
+                   booked=o.story.today())
+    o.send(OFFICER, CARE, o.claim("rich", 0))
+
+    def parts(entries):
+        return [amount.removesuffix(".00 EUR") for amount in entries[0]["parts"].values()]
+
+    listed = o.confirm("--client=rich", "--total=400 EUR")
+    equal(parts(listed["entries"]), ["0", "100", "0", "300"],
+          "the total of a paper claim includes own money, whose part is shown")
+    o.story.submit(OFFICE, CARE, "amend", id="rich", amount="200 EUR")
+    path = o.story.folder / "own.csv"
+    listed = o.recalculate("--client=rich", "--reason=A higher budget", "--csv", path)
+    equal(parts(listed["changes"]), ["100", "200", "300", "200"], "so is a shift to the budget")
+    equal(listed["total"], "100.00 EUR", "which the total counts")
+    with path.open(encoding="utf-8-sig") as file:
+        equal(next(csv.DictReader(file))["own money after (EUR)"], "200.00",
+              "the CSV has the parts")
+    check("budget 100.00 -> 200.00, own money 300.00 -> 200.00" in o.run(
+        CITY_OFFICER, "confirm", "--total=100 EUR", "--checksum", listed["checksum"]).stdout,
+          "the second officer sees and books the same")
+
+
 def jobs(o, gateway):
     def run_and_sign(officer, job, **options):
         session = sign_in(SimpleNamespace(home=o.story.folder / f"as-{officer}"), gateway, officer)
@@ -349,6 +375,7 @@ def main(bench, _args):
     for scenario in paper_claims, lowered_rate, move, agreement_and_death, competing_claims:
         scenario(o)
     manual_correction(o)
+    own_money(o)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(o.story.folder / "directory")) as gateway:
         jobs(o, gateway)

@@ -155,8 +155,8 @@ def changes(north):
           "another law is refused with the remedy")
     refusal = north.run(rows=[rows[0] | {"Cliëntnummer": "77"}], code=2).stderr
     check("holder cannot change" in refusal, "so is another holder")
-    check("ANOTHER NAME" in north.run(rows=[rows[0] | {"Naam cliënt": "Piet Post"}], code=1).stderr,
-          "another name for a number stops the import")
+    refusal = north.run(*REASON, rows=[rows[0] | {"Naam cliënt": "Piet Post"}], code=2).stderr
+    check("ANOTHER NAME" in refusal, "another name for a number stops the import, despite a reason")
 
 
 def move(north, south):
@@ -235,6 +235,71 @@ def people(north, south):
     equal(set(names(caregiver)), {client, caregiver}, "a caregiver sees her client")
 
 
+def stored_names(north, south):
+    options = ("--dry-run", "--directory", os.path.join(north.bench.folder, "directory"),
+               "--people-out", os.path.join(north.bench.folder, "none.csv"))
+    renamed = [south.rows[0] | {"Naam cliënt": "Piet Post"}]
+    check("ANOTHER NAME, Marit Hendriks" in south.run(*options, rows=renamed, code=2).stderr,
+          "without an earlier people file, the stored list reveals a number that is used again")
+    client = f"{south.party}.c1001"
+    equal(changed(south.load(*options, "--same-person", client, rows=renamed)),
+          {(client, "name"): ("Marit Hendriks", "Piet Post")}, "--same-person confirms it")
+    stranger = [{"Cliëntnummer": f"id:{north.party}.c1001", "Naam cliënt": "Piet Post"}]
+    check("Hendriks" not in south.run(*options, rows=stranger).stderr,
+          "naming another funder's client does not reveal her name")
+
+
+def hours(north, rows, *options, code=0):
+    """A dry run of the first funder's officer."""
+    path = os.path.join(north.bench.folder, "hours.csv")
+    with open(path, "w", encoding="utf-8") as f:
+        f.write("Cliëntnummer;Naam cliënt;Naam zorgverlener;Datum;Uren;Zorgsoort\n")
+        f.writelines(f"{row};{month(-1)};1;{north.agreement('z1001-1')['functions'][0]}\n"
+                     for row in rows)
+    return north.bench.run("care", "import", "hours", north.scheme.care, path, "--dry-run",
+                           "--directory", os.path.join(north.bench.folder, "directory"),
+                           *options, code=code,
+                           profile=north.scheme.profile(north.scheme.officers(north.party)[0]))
+
+
+def names_in_hours(north, south):
+    output = hours(north, ["1001;M. Hendriks;Amrani"]).stdout
+    check("Marit Hendriks, care by Joost Amrani" in output,
+          "the first officer sees whose hours she enters")
+    for row, name in ("1001;Cornelissen;", "Marit Hendriks"), ("1001;;Carla Claes", "Joost Amrani"):
+        check(f"whose name is {name}" in hours(north, [row], code=2).stderr,
+              f"a row with another name than {name} is refused")
+    ours, theirs = f"{north.party}.c1001;;", f"{south.party}.c1001;;"
+    output = hours(north, [theirs, ours, theirs, theirs]).stdout
+    check("1 would be sent" in output, "of an agency's file, she enters her own funder's rows")
+    check("left out: 3; lines 2, 4-5" in output, "and the others are named")
+    refusal = hours(north, [f"{north.party}.c9999;;"], code=2).stderr
+    check("of this name" in refusal, "a mistyped name of her own funder is still refused")
+
+
+def merger(north, south):
+    bench, scheme = north.bench, north.scheme
+    board = scheme.settings["board"]
+    bench.run("submit", scheme.registers, "merge_funders", f"--arg=who={south.party}",
+              f"--arg=followed_by={north.party}", "--as", board, profile=scheme.profile(board))
+    bench.run("submit", scheme.agreements, "end_entitlement", "--arg=type=approval of agreements",
+              f"--arg=who={south.party}", f"--arg=since={day(0)}",
+              f"--arg=followed_by={north.party}", "--as", board, profile=scheme.profile(board))
+    check("several funders" in hours(north, ["1001;;"], code=2).stderr,
+          "after a merger, hours under a number that both have are refused")
+    theirs = f"--funder={south.party}"
+    check(f"{south.party}.z1001-1/" in hours(north, ["1001;;"], theirs).stdout,
+          "--funder says whose they are")
+    check("give --funder" in north.run("--dry-run", rows=south.rows, code=2).stderr,
+          "the former funder's caseload does not change the successor's clients")
+    equal(north.load("--dry-run", theirs, rows=south.rows)["changes"], [],
+          "with --funder, it is as recorded")
+    row = row_with(north.rows, "Cliëntnummer", "1012")
+    equal(north.load("--dry-run", rows=[row])["events"], 0, "unique numbers need no option")
+    check("give --funder" in north.run(rows=[row | {"Budgetnummer": "B99"}], code=2).stderr,
+          "but a new one does")
+
+
 def main(bench, args):
     """A caseload is imported, changed, imported again, and passed to another funder."""
     bench.up(options=["--zone", "Europe/Amsterdam"])
@@ -245,6 +310,9 @@ def main(bench, args):
     changes(north)
     move(north, south)
     people(north, south)
+    stored_names(north, south)
+    names_in_hours(north, south)
+    merger(north, south)
 
 
 if __name__ == "__main__":

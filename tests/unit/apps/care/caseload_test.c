@@ -133,6 +133,9 @@ static void units_are_never_guessed(void **state)
     static const struct example EXAMPLES[] = {
         {.text = AGREEMENT "Tarief (€/uur)" TERMS "20,-\n", .expected = "rate=20.00 EUR/h"},
         {.text = AGREEMENT "Tarief per uur" TERMS "€ 20,50\n", .expected = "rate=20.50 EUR/h"},
+        {.text = AGREEMENT "Hourly rate" TERMS "24.68 EUR\n", .expected = "rate=24.68 EUR/h"},
+        {.text = AGREEMENT "Uurtarief" TERMS "€ 24,68\n", .expected = "rate=24.68 EUR/h"},
+        {.text = AGREEMENT "Tarief" TERMS "€ 24,68\n", .expected = "!unit"},
         {.text = AGREEMENT "Tarief;Eenheid" TERMS "20;uur\n", .expected = "rate=20.00 EUR/h"},
         {.text = AGREEMENT "Tarief;Eenheid" TERMS "60;dagdeel\n",
          .expected = "!only a rate for one hour"},
