@@ -315,7 +315,7 @@ async function caseload(north, payer) {
   await look(north, "18-columns");
   await north.press("community.mapping.confirm");
   await north.sees("care.caseload.nothing");
-  await look(north, "18-mapped");
+  await step(stage, north, "desk-18-mapped", { allow: headings.split(";") });
 
   await payer.go("#/directory");
   await payer.choose("directory.mode", "true");
@@ -344,11 +344,11 @@ async function hoursFile(first, second) {
 async function rejectedCorrection(first, second) {
   await workList(first);
   await first.press("care:event.upload_hours");
-  await first.upload("care.upload.file", stage.scratch("less.csv", `Client number;Date;Minutes\n7;${dayOf(-1, 3)};60\n`));
+  await first.upload("care.upload.file", stage.scratch("less.csv", `Client number;Date;Minutes\n7;${dayOf(-1, 3)};60\n7;${dayOf(-1, 4)};20\n`));
   await first.press(first.getByRole("checkbox", { name: first.t("care.ask.correct") }));
   await first.enter("care:arg.correct_claim.grounds", "Misread");
   await first.press("forms.check");
-  await first.sees("care.upload.correct", { before: euros(first, 25), after: euros(first, 15) });
+  await first.sees("care.upload.correct", { before: euros(first, 25), after: euros(first, 20) });
   await look(first, "22-correct");
   await first.press("confirm");
   await first.sees("community.recorded", { count: 1, all: 1 });
@@ -391,7 +391,7 @@ async function caregiver() {
 async function signSettings(page, settings, count, shot) {
   await page.upload("care.settings.file", stage.scratch(`${shot}.yaml`, JSON.stringify(settings)));
   await page.control("confirm").waitFor();
-  await look(page, shot);
+  await step(stage, page, `desk-${shot}`); // it shows parties beside their names
   await page.press("confirm");
   await page.sees("community.recorded", { count, all: count });
   await page.press("care.settings.again");
@@ -416,7 +416,7 @@ async function settings(north) {
 }
 
 async function move(first) {
-  const holder = "north.c7";
+  const holder = `${NORTH}.c7`;
   await submit(NORTH, CARE, "amend", { id: "B7", amount: "3000 EUR", before: dayOf(-1, 4) });
   await submit(CITY, CARE, "grant", { id: "C7", holder, law: "Wmo", amount: "900 EUR", since: dayOf(-1, 4), before: dayOf(6), ...POLICIES });
   await propose(first);
@@ -434,6 +434,7 @@ async function move(first) {
 async function oneFunder() {
   const [funder, one, two] = ["office", "o1", "o2"].map((name) => `solo.${name}`);
   for (const party of [funder, one, two]) await stage.party(party);
+  ledger = await stage.ledger(PAYER); // with their keys
   const file = { name: "solo", zone: ZONE, effective: dayOf(-12), laws: ["Wlz", "Wmo"], payer: PAYER, funders: { [funder]: { officers: { [one]: dayOf(12) } } } };
   const apply = () => stage.run("care", "apply", stage.scratch("solo.yaml", JSON.stringify(file)));
   await apply().catch(apply); // entitlements begin today, and midnight may have come between

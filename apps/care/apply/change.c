@@ -112,8 +112,9 @@ err change_is_ours(struct run *r, const struct change *c, bool *ret)
 static const char *joined(struct run *r, const char *const *parties, size_t count)
 {
     const char *text = "";
+    const char *between = r->signer != NULL ? ", " : " and "; /* the web UI has other languages */
     for (size_t i = 0; i < count; i++) {
-        text = RUN_TEXT(r, "%s%s%s", text, i == 0 ? "" : " and ", parties[i]);
+        text = RUN_TEXT(r, "%s%s%s", text, i == 0 ? "" : between, parties[i]);
     }
     return text;
 }

@@ -25,7 +25,8 @@ export function ChosenColumns(props: {
 }) {
   const { state, job } = props;
   const found = job?.mapping;
-  if (state.mapping !== undefined || found === undefined) return <Columns state={state} />;
+  if (state.mapping !== undefined) return <Columns state={state} Heading="h2" />;
+  if (found === undefined) return null;
   return (
     <div class="buttons">
       <Action label={t("care.ask.columns")} run={async () => state.propose(found)} />

@@ -85,8 +85,8 @@ function OtherSteps({ title, steps }: { title: string; steps: Step[] }) {
         const [cause = "", ...settings] = detail.split("\n");
         return (
           <div class="care-item" key={what}>
-            <p class="care-grounds care-step">{translateText(what)}</p>
-            <p class="hint care-step">{translateText(cause)}</p>
+            <p class="care-grounds">{translateText(what)}</p>
+            <p class="hint care-grounds">{translateText(cause)}</p>
             {settings.length > 0 && (
               <details>
                 <summary>{t("care.settings.differences")}</summary>

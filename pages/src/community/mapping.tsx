@@ -196,7 +196,8 @@ function Proposal({ kind, mapping, doubts, fields, change }: State & { mapping: 
   );
 }
 
-export function Columns({ state }: { state: State }) {
+/** `Heading`: h2 in a card that has no title. */
+export function Columns({ state, Heading = "h3" }: { state: State; Heading?: "h2" | "h3" }) {
   const { kind, mapping, fields, change } = state;
   if (mapping === undefined) return null;
   if (!mapping.confirmed) return <Proposal {...state} mapping={mapping} />;
@@ -206,7 +207,7 @@ export function Columns({ state }: { state: State }) {
     .map((field): [string, string] => [labelOf(kind, field), `${columns[field]}`]);
   return (
     <>
-      <h3>{t("community.mapping.saved")}</h3>
+      <Heading>{t("community.mapping.saved")}</Heading>
       <Facts items={[...used, ...Object.entries(reused).map(describeAnswer)]} />
       <div class="buttons">
         <Action
