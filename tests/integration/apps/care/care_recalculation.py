@@ -284,7 +284,12 @@ def own_money(o):
     o.send(OFFICE, DOCUMENTS, o.agreement("rich", "rich", caregiver="rich.carer", top_up=True))
     o.story.submit(PAYER, CARE, "bank_received", ref="own", who="rich", amount="500 EUR",
                    booked=o.story.today())
-    o.send(OFFICER, CARE, o.claim("rich", 0))
+    rows = "".join(f"rich;rich;{o.months[0] + timedelta(day)};10;20;care\n" for day in DAYS)
+    path = o.story.write("rich.csv", "Client;Agreement;Date;Hours;Rate;Care\n" + rows)
+    entered = o.story.run("care", "import", "hours", CARE, path, f"--received={o.months[1]}",
+                          party=OFFICER)
+    check("100.00 EUR waiting, and up to 300.00 EUR of own money" in entered,
+          "the first officer is told what own money may add")
 
     def parts(entries):
         return [amount.removesuffix(".00 EUR") for amount in entries[0]["parts"].values()]
