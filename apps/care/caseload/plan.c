@@ -58,6 +58,28 @@ bool case_plan_change(struct case_plan *p, const struct case_record *record, str
     return held_back == NULL;
 }
 
+struct plan_mark case_plan_mark(const struct case_plan *p)
+{
+    return (struct plan_mark){p->count, json_array_size(p->changes), p->needs_reason,
+                              p->affects_claims};
+}
+
+void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char *why)
+{
+    while (p->count > mark.events) {
+        json_decref(p->events[--p->count].args);
+    }
+    for (size_t i = mark.changes; i < json_array_size(p->changes); i++) {
+        json_t *change = json_array_get(p->changes, i);
+        if (json_object_get(change, "held_back") == NULL) {
+            json_object_set_new(change, "held_back", json_string(why));
+            p->held_back++;
+        }
+    }
+    p->needs_reason = mark.needs_reason;
+    p->affects_claims = mark.affects_claims;
+}
+
 const char *case_plan_commit(struct case_plan *p, const char *id)
 {
     uint8_t salt[SALT_SIZE];

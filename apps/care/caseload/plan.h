@@ -88,6 +88,17 @@ struct change {
 /* Reports a change, if it has any field. Returns whether its events are to be added. */
 bool case_plan_change(struct case_plan *p, const struct case_record *record, struct change change);
 
+/* How far the plan has come. */
+struct plan_mark {
+    size_t events, changes;
+    bool needs_reason, affects_claims;
+};
+
+struct plan_mark case_plan_mark(const struct case_plan *p);
+
+/* Drops the events since the mark, and shows their changes as held back. */
+void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char *why);
+
 /* A new salted commitment to the file, in hexadecimal, for that agreement or mandate. */
 const char *case_plan_commit(struct case_plan *p, const char *id);
 

@@ -2,6 +2,8 @@
  * the fields of its row, which are also the arguments of its events. */
 #include "apps/care/caseload/plan.h"
 
+static const char UNLISTED[] = "the ledger has a wording that the file lacks";
+
 static const char *const TERMS[][2] = {
     {"caregiver", "caregiver"},
     {"kind", "kind"},
@@ -135,6 +137,44 @@ static bool file_has_wording(const struct comparison *c, int32_t since)
     return w != NULL;
 }
 
+/* The row of the file that speaks of the day, or NULL. Between two rows, that is the earlier. */
+static const struct case_record *row_on(const struct comparison *c, int32_t day)
+{
+    const struct case_record *row = c->agreement->wordings;
+    while (row->next != NULL && row->next->facts[CASE_AGREEMENT_FIRST]->number <= day) {
+        row = row->next;
+    }
+    const struct fact *last = row->facts[CASE_AGREEMENT_LAST];
+    const bool is_after = row->next == NULL && last != NULL && last->number < day;
+    return is_after || day < row->facts[CASE_AGREEMENT_FIRST]->number ? NULL : row;
+}
+
+/* Whether a recorded wording begins within the file's days, on one on which no row does. */
+static bool is_unlisted(const struct comparison *c, size_t index)
+{
+    const int32_t since = recorded_day(json_array_get(c->wordings, index), "since");
+    return index < json_array_size(c->wordings) && row_on(c, since) != NULL &&
+           !file_has_wording(c, since);
+}
+
+/* Whether the row, whose first day is not recorded, corrects that wording. It does not if the
+ * wording has a document of its own, or if the row is what an earlier correction has replaced. */
+static bool is_replaced_by_row(const struct comparison *c, size_t index)
+{
+    if (!is_unlisted(c, index)) {
+        return false;
+    }
+    const json_t *corrections = json_object_get(c->recorded, "corrections");
+    bool is_doubtful =
+        index > 0 && !json_equal(json_object_get(json_array_get(c->wordings, index), "no"),
+                                 json_object_get(json_array_get(c->wordings, index - 1), "no"));
+    for (size_t i = 0; i < json_array_size(corrections); i++) {
+        is_doubtful |= recorded_day(json_array_get(corrections, i), "since") ==
+                       c->row->facts[CASE_AGREEMENT_FIRST]->number;
+    }
+    return !is_doubtful || c->plan->overwrite;
+}
+
 static const char *doubt_about(const struct comparison *c, bool ends_otherwise)
 {
     const json_t *corrections = json_object_get(c->recorded, "corrections");
@@ -201,15 +241,27 @@ static void correct_wording(struct comparison *c)
 }
 
 /* The same terms from another day correct the first day, unless they renew an agreement that has
- * ended. Other terms are a further wording. */
+ * ended. */
+static bool repeats_wording(const struct comparison *c)
+{
+    json_t *fields = compare_terms(c);
+    const bool has_same_terms = json_array_size(fields) == 0;
+    json_decref(fields);
+    return has_same_terms && recorded_day(c->is, "since") <= recorded_day(c->was, "until") &&
+           !file_has_wording(c, recorded_day(c->was, "since"));
+}
+
+/* A row that neither repeats nor replaces a wording is a further one. */
 static void add_or_move_wording(struct comparison *c)
 {
     const int32_t since_was = recorded_day(c->was, "since");
     const int32_t since = recorded_day(c->is, "since");
     struct change change = {"agreement", c->agreement->key, compare_terms(c), NULL, c->is_new};
-    const bool repeats = json_array_size(change.fields) == 0 &&
-                         since <= recorded_day(c->was, "until") && !file_has_wording(c, since_was);
-    if (repeats && is_shared(c)) { /* each funder's file has its own first day */
+    const bool repeats = repeats_wording(c);
+    const bool replaces = is_replaced_by_row(c, c->index);
+    const bool moves = repeats || replaces;
+    /* Each funder's file has its own first day. */
+    if (repeats && is_shared(c) && (c->index == 0 || !replaces)) {
         json_object_set(c->is, "since", json_object_get(c->was, "since"));
         json_decref(change.fields);
         correct_wording(c);
@@ -217,35 +269,91 @@ static void add_or_move_wording(struct comparison *c)
     }
     const bool ends_otherwise = case_plan_compare(
         change.fields, "last day", recorded_text(c->was, "until"), recorded_text(c->is, "until"));
-    case_plan_compare(change.fields, repeats ? "first day" : "new wording from",
-                      repeats ? recorded_text(c->was, "since") : "", recorded_text(c->is, "since"));
+    case_plan_compare(change.fields, moves ? "first day" : "new wording from",
+                      moves ? recorded_text(c->was, "since") : "", recorded_text(c->is, "since"));
     change.doubt =
         c->is_new || file_has_wording(c, since_was) ? NULL : doubt_about(c, ends_otherwise);
     if (!case_plan_change(c->plan, c->row, change)) {
         return;
     }
-    amend(c, repeats ? recorded_text(c->was, "since") : NULL);
-    if (repeats) {
+    amend(c, moves ? recorded_text(c->was, "since") : NULL);
+    if (moves) {
         json_array_set(c->wordings, c->index, c->is);
     } else {
         json_array_insert(c->wordings, c->index + (since > since_was), c->is);
     }
 }
 
+static void compare_with(struct comparison *c, size_t index)
+{
+    json_decref(c->is);
+    c->index = index;
+    c->was = json_array_get(c->wordings, index);
+    c->is = wording_of(c->plan, c->row, c->was);
+}
+
 static void plan_wording(struct comparison *c)
 {
     const int64_t since = c->row->facts[CASE_AGREEMENT_FIRST]->number;
-    c->index = 0;
-    while (recorded_day(json_array_get(c->wordings, c->index + 1), "since") <= since) {
-        c->index++;
+    size_t index = 0;
+    while (recorded_day(json_array_get(c->wordings, index + 1), "since") <= since) {
+        index++;
     }
-    c->was = json_array_get(c->wordings, c->index);
-    c->is = wording_of(c->plan, c->row, c->was);
+    compare_with(c, index);
     if (recorded_day(c->was, "since") == since) {
         correct_wording(c);
-    } else {
-        add_or_move_wording(c);
+        return;
     }
+    if (!repeats_wording(c) && !is_replaced_by_row(c, index) && is_replaced_by_row(c, index + 1)) {
+        compare_with(c, index + 1);
+    }
+    add_or_move_wording(c);
+}
+
+/* Returns false if the wording goes on contradicting the file. The contract cannot remove the
+ * newest one, so that takes the row's terms. */
+static bool overrule_wording(struct comparison *c, size_t index)
+{
+    const int32_t since = recorded_day(json_array_get(c->wordings, index), "since");
+    const char *day = case_day_text(&c->plan->arena, since);
+    c->row = row_on(c, since);
+    compare_with(c, index);
+    struct change change = {"agreement", c->agreement->key, compare_terms(c), UNLISTED, false};
+    case_plan_compare(change.fields, "last day", effective_end(c, c->was), effective_end(c, c->is));
+    const bool differs = json_array_size(change.fields) > 0;
+    case_plan_compare(change.fields, "wording from", differs ? day : "", "");
+    if (!case_plan_change(c->plan, c->row, change)) {
+        return !differs;
+    }
+    if (index + 1 == json_array_size(c->wordings)) {
+        json_object_set_new(c->is, "since", json_string(day));
+        amend(c, NULL);
+        json_array_set(c->wordings, index, c->is);
+    } else {
+        amend(c, day);
+        json_array_remove(c->wordings, index);
+    }
+    return true;
+}
+
+/* A part of the changes could leave days at a rate that neither the file nor the ledger had. */
+static void plan_wordings(struct comparison *c)
+{
+    const struct plan_mark mark = case_plan_mark(c->plan);
+    json_t *before = json_copy(c->wordings);
+    bool agrees = true;
+    for (c->row = c->agreement->wordings; c->row != NULL; c->row = c->row->next) {
+        plan_wording(c);
+    }
+    for (size_t i = json_array_size(c->wordings); i > 0; i--) {
+        agrees &= !is_unlisted(c, i - 1) || overrule_wording(c, i - 1);
+    }
+    if (!agrees) {
+        case_plan_hold_back(c->plan, mark, UNLISTED);
+        json_array_clear(c->wordings);
+        json_array_extend(c->wordings, before);
+    }
+    json_decref(before);
     json_decref(c->is);
 }
 
@@ -281,14 +389,12 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
                    "give the new agreement a number of its own");
         return;
     }
-    const struct case_record *last = agreement->wordings;
-    for (c.row = agreement->wordings; c.row != NULL; c.row = c.row->next) {
-        plan_wording(&c);
-        last = c.row;
-    }
+    plan_wordings(&c);
     const json_t *newest = json_array_get(c.wordings, json_array_size(c.wordings) - 1);
-    if (recorded_day(newest, "since") > last->facts[CASE_AGREEMENT_FIRST]->number) {
-        find_notice(p->findings, PLAN_AT(p, last), bytes_text(agreement->key),
+    const int32_t since = recorded_day(newest, "since");
+    if (since > agreement->wordings->facts[CASE_AGREEMENT_FIRST]->number &&
+        row_on(&c, since) == NULL) {
+        find_notice(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
                     "the ledger has a later wording of this agreement, which stays");
     }
 }

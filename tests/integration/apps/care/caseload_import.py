@@ -145,8 +145,8 @@ def changes(north):
 
     stale = north.load("--dry-run", *REASON, rows=old)
     equal({c["id"].split()[0] for c in stale["changes"] if "held_back" in c},
-          {f"{party}.{name}" for name in ("b1001", "z1001-1", "z1002-1", "r3009")},
-          "an older file does not undo an amendment, a correction, an end or a revocation")
+          {f"{party}.{name}" for name in ("b1001", "z1001-1", "z1002-1", "z1003-2", "r3009")},
+          "an older file does not undo an amendment, a correction, an end, a raise or a revocation")
     north.run("--overwrite", *REASON, rows=old[1:2])
     check("until" not in north.agreement("z1002-1"), "--overwrite opens an agreement again")
     rows[1] = old[1]
@@ -157,6 +157,42 @@ def changes(north):
     check("holder cannot change" in refusal, "so is another holder")
     refusal = north.run(*REASON, rows=[rows[0] | {"Naam cliënt": "Piet Post"}], code=2).stderr
     check("ANOTHER NAME" in refusal, "another name for a number stops the import, despite a reason")
+
+
+def corrected_raises(north):
+    base = row_with(north.rows, "Overeenkomstnummer", "Z1006-1") | {"Uurtarief (€)": "20,00"}
+    name = f"{north.party}.z1006-1"
+
+    def load(*raises, options=()):
+        rows = [base, *(base | {"Ingangsdatum overeenkomst": day(since), "Uurtarief (€)": rate}
+                        for since, rate in raises)]
+        return north.load(*REASON, *options, rows=rows)
+
+    def recorded():
+        rates = {key[1]: row["rate"] for key, row
+                 in north.table(north.scheme.agreements, "earlier").items() if key[0] == name}
+        newest = north.agreement("z1006-1")
+        return [(since, rate[:2]) for since, rate in sorted(rates.items())][1:] + [
+            (newest["from"], newest["rate"][:2])]
+
+    load((-16, "21,00"))
+    load((-24, "22,00"))
+    equal(recorded(), [(day(-24), "22")], "a raise gets another rate and an earlier day")
+    load((-8, "23,00"))
+    equal(recorded(), [(day(-8), "23")], "or a later one")
+    stale = load((-24, "22,00"))
+    equal(stale["events"], 0, "an older file sends nothing for the agreement")
+    equal(changed(stale)[name, "wording from"], (day(-8), None), "and names the recorded wording")
+    north.bench.run("submit", north.scheme.agreements, "enter_agreement", "--as", north.party, *(
+        f"--arg={key}={value}" for key, value in dict(
+            id=name, no=2, holder=f"{north.party}.c1006", caregiver="other", kind="formal",
+            rate="30 EUR/h", functions='["guidance"]', top_up="false", since=day(-4),
+            seal="ab" * 32).items()), profile=north.profile)
+    equal(load((-8, "23,00"), (-2, "24,00"))["events"], 0,
+          "no row replaces a wording that has its own document")
+    load(options=["--overwrite"])
+    equal(recorded(), [(day(-4), "20")], "--overwrite gives all days the file's terms")
+    equal(load()["changes"], [], "and nothing differs then")
 
 
 def move(north, south):
@@ -308,6 +344,7 @@ def main(bench, args):
     south = Funder(bench, scheme, scheme.funders[1], 2)
     first_import(north)
     changes(north)
+    corrected_raises(north)
     move(north, south)
     people(north, south)
     stored_names(north, south)
