@@ -176,9 +176,25 @@ void findings_write_message(const struct message *m)
     free(line);
 }
 
+struct writer {
+    struct buf line;
+    const struct findings *marked; /* whose faults are marked as errors, or NULL */
+};
+
+static bool is_marked(const struct writer *w, const struct finding *f)
+{
+    for (size_t i = 0; w->marked != NULL && i < w->marked->fault_count; i++) {
+        if (f == &w->marked->faults[i]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void write_finding(void *context, const struct finding *f)
 {
-    struct buf *line = context;
+    struct writer *w = context;
+    struct buf *line = &w->line;
     buf_clear(line);
     finding_print(f, line);
     if (kept != NULL) {
@@ -188,16 +204,28 @@ static void write_finding(void *context, const struct finding *f)
         write_record(finding_record(f, buf_bytes(line)));
     } else {
         const size_t size = utf8_make_plain((char *)line->data, line->size); /* it quotes a file */
-        fprintf(stderr, "concordat: %.*s\n", (int)size, (const char *)line->data);
+        fprintf(stderr, "concordat: %s%.*s\n", is_marked(w, f) ? "error: " : "", (int)size,
+                (const char *)line->data);
     }
+}
+
+static void write_findings(const struct findings *f, bool marks_faults)
+{
+    struct writer w = {.marked = marks_faults ? f : NULL};
+    buf_init(&w.line, LINE_BYTES_MAX);
+    findings_each(f, &w, write_finding);
+    buf_done(&w.line);
 }
 
 void findings_write(const struct findings *f)
 {
-    struct buf line;
-    buf_init(&line, LINE_BYTES_MAX);
-    findings_each(f, &line, write_finding);
-    buf_done(&line);
+    write_findings(f, false);
+}
+
+void findings_report_marked(struct findings *f)
+{
+    write_findings(f, true);
+    findings_done(f);
 }
 
 bool findings_report(struct findings *f)

@@ -28,4 +28,7 @@ void findings_write(const struct findings *f);
 /* Writes and frees all findings. Returns true if there was no fault. */
 bool findings_report(struct findings *f);
 
+/* The same with "error: " before each fault, for files that usually get notices too. */
+void findings_report_marked(struct findings *f);
+
 #endif

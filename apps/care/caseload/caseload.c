@@ -473,10 +473,8 @@ static bool check_size(const struct reader *r)
     } else if (l->count == 0) {
         find_fault(r->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
                    "no row follows the header");
-    } else if (list_ends_short(l)) {
-        find_fault(r->findings, LIST_AT(l, &l->rows[l->count - 1]), bytes_of(NULL, 0),
-                   "the file seems to be cut off in this row, which has fewer cells than the "
-                   "others; save it again");
+    } else {
+        list_check_not_cut_off(l);
     }
     return r->findings->fault_count == 0;
 }

@@ -14,7 +14,8 @@ enum {
     YEAR_MIN = 1950, /* a number that is taken for a spreadsheet's day lies before it */
     YEAR_MAX = 2199,
     RATE_CENTS_MAX = 100000,
-    MONTH_MINUTES_MAX = 31 * 24 * 60,
+    DAY_MINUTES = 24 * 60,
+    MONTH_MINUTES_MAX = 31 * DAY_MINUTES,
     KINDS_OF_CARE_MAX = 8,
     BSN_DIGITS = 9,
 };
@@ -293,10 +294,21 @@ static bool read_clock(struct bytes text, int64_t *ret_minutes)
     return true;
 }
 
+/* A workbook stores what it shows as 30:00 in days. */
+static bool read_sheet_clock(const struct cell *cell, int64_t *ret_minutes)
+{
+    struct decimal days;
+    bool is_rounded = false;
+    return cell->number && cell->format != NULL && cell->format->time &&
+           decimal_parse(cell->text, &days) && !days.negative &&
+           decimal_to_mwh(decimal_of_sheet(days), DAY_MINUTES, ret_minutes, &is_rounded);
+}
+
 static void read_duration(struct reading *r)
 {
     int64_t minutes = 0;
-    if (r->column != CASE_HOURS || !read_clock(r->cell->text, &minutes)) {
+    if (r->column != CASE_HOURS ||
+        !(read_sheet_clock(r->cell, &minutes) || read_clock(r->cell->text, &minutes))) {
         const char *amount = converted(r, r->cell, CELL_AMOUNT);
         if (amount == NULL) {
             return;

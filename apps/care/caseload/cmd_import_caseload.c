@@ -249,7 +249,10 @@ static int run(const struct given *g)
         case_report_print(&m.report);
     }
     (void)fflush(stdout); /* the findings come last, where people look first */
-    (void)findings_report(&m.findings);
+    findings_report_marked(&m.findings);
+    if (!failed(e) && !g->json && m.report.plan == NULL) {
+        complain(m.code, "nothing was sent");
+    }
     case_files_done(&m.files);
     case_plan_done(&m.plan);
     recorded_done(&m.recorded);

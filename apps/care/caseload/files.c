@@ -141,7 +141,7 @@ static void report_gaps(struct case_plan *p, const struct people *all)
         }
         if (listed != NULL && one->is[OF_CAREGIVER] && listed->cells[PEOPLE_IBAN][0] == '\0') {
             find_notice(p->findings, &one->person.at, bytes_text(party),
-                        "this caregiver has no IBAN, and cannot be paid until the payer has one");
+                        "the file gives this caregiver no IBAN; check that the payer has one");
         }
     }
 }

@@ -373,11 +373,7 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
                    "the list is too large; split it before this row");
         return false;
     }
-    if (list_ends_short(l)) {
-        find_fault(f, LIST_AT(l, &l->rows[l->count - 1]), bytes_of(NULL, 0),
-                   "the file seems to be cut off in this row, which has fewer cells than the "
-                   "others; save it again");
-    }
+    list_check_not_cut_off(l);
     find_notations(&r);
     report_unused_columns(&r);
     ret->names_clients =

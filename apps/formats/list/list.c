@@ -1,6 +1,7 @@
 #include "apps/formats/list/list.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "apps/formats/table/table_file.h"
@@ -191,6 +192,29 @@ bool list_ends_short(const struct list *l)
         full++;
     }
     return !l->workbook && full + 1 == l->count;
+}
+
+/* In UTF-16, a zero byte may follow it. */
+static bool ends_with_line_break(const char *path)
+{
+    char end[2] = {0};
+    FILE *file = fopen(path, "rbe");
+    if (file == NULL) {
+        return false;
+    }
+    const bool is_read = fseek(file, -2, SEEK_END) == 0 && fread(end, sizeof end, 1, file) == 1;
+    (void)fclose(file);
+    const char last = end[end[1] != '\0'];
+    return is_read && (last == '\n' || last == '\r');
+}
+
+void list_check_not_cut_off(const struct list *l)
+{
+    if (list_ends_short(l) && !ends_with_line_break(l->path)) {
+        find_fault(l->findings, LIST_AT(l, &l->rows[l->count - 1]), bytes_of(NULL, 0),
+                   "the file seems to be cut off in this row; save it again, or, if it is "
+                   "complete, end it with a line break");
+    }
 }
 
 void list_done(struct list *l)

@@ -44,6 +44,9 @@ void list_check_nul(const struct list *l, uint32_t column);
 /* Whether the last row, and no other, has fewer cells than the header, as in a file that is cut. */
 bool list_ends_short(const struct list *l);
 
+/* Reports such a row, unless a line break ends it. */
+void list_check_not_cut_off(const struct list *l);
+
 /* Empty for NO_COLUMN. */
 struct bytes list_text(const struct row *row, uint32_t column);
 

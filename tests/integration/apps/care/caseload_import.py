@@ -74,8 +74,10 @@ def first_import(north):
     tried = north.load("--dry-run")
     check(not os.path.exists(north.people), "a dry run writes no file")
     faulty = [north.rows[0] | {"Betaald tot en met": day(3)}, *north.rows[1:]]
-    check(".csv:2:" in north.run(rows=faulty, code=2).stderr,
-          "a row that the contract would reject is named")
+    *_, error, closing = north.run(rows=faulty, code=2).stderr.splitlines()
+    check(error.startswith(f"concordat: error: {north.path}:2:"),
+          "a row that the contract would reject is named as an error")
+    equal(closing, "concordat: nothing was sent", "the last line says what that means")
     equal(bench.size(), size, "neither has sent anything")
 
     requests = os.path.join(bench.folder, "requests.jsonl")
@@ -151,7 +153,7 @@ def changes(north):
     check("until" not in north.agreement("z1002-1"), "--overwrite opens an agreement again")
     rows[1] = old[1]
 
-    check("number" in north.run(rows=[rows[0] | {"Wet": "Wmo"}], code=2).stderr.splitlines()[-1],
+    check("number" in north.run(rows=[rows[0] | {"Wet": "Wmo"}], code=2).stderr.splitlines()[-2],
           "another law is refused with the remedy")
     refusal = north.run(rows=[rows[0] | {"Cliëntnummer": "77"}], code=2).stderr
     check("holder cannot change" in refusal, "so is another holder")

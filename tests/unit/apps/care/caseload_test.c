@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "apps/care/caseload/caseload.h"
+#include "apps/care/caseload/cells.h"
 #include "apps/care/caseload/names.h"
 #include "tests/unit/apps/energy/meter/try.h"
 
@@ -189,6 +190,7 @@ static void rows_are_joined(void **state)
         {.text = BUDGET "Amount\n;B1;Wlz;2027-01-01;2027-12-31;5\n",
          .expected = "!nor one above it"},
         {.text = BUDGET "Amount" YEAR "100\n2;B2;Wlz", .expected = "!cut off"},
+        {.text = "Client number;Name\n1;Ann\n2\r\n", .expected = "of f.c2"},
         {.text = BUDGET "Amount" YEAR "100;50\n", .expected = "!more cells than the header"},
         {.text = AGREEMENT
          "Uurtarief\n1;Z1;5;informeel;Verpleging / begeleiding;01-03-2027;21" TERMS "20\n",
@@ -251,6 +253,24 @@ static void ids_keep_their_spelling(void **state)
     arena_done(&a);
 }
 
+static void a_workbook_shows_hours_that_it_stores_as_days(void **state)
+{
+    struct arena a;
+    struct findings f = {0};
+    const struct cell cell = {.text = bytes_text("1.25"),
+                              .number = true,
+                              .format = &(struct number_format){.time = true}};
+    static const struct case_layout layout;
+    const struct cell_reader reader = {
+        .list = &(struct list){.path = "a.xlsx", .findings = &f}, .layout = &layout, .arena = &a};
+    arena_init(&a, CASELOAD_BYTES_MAX);
+    const struct fact *fact = case_cell_read(&reader, CASE_HOURS, &(struct row){0}, &cell);
+    assert_non_null(fact);
+    assert_string_equal(fact->text, "1800 min");
+    findings_done(&f);
+    arena_done(&a);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -259,6 +279,7 @@ int main(void)
         cmocka_unit_test(rows_are_joined),
         cmocka_unit_test(numbers_reveal_nobody),
         cmocka_unit_test(ids_keep_their_spelling),
+        cmocka_unit_test(a_workbook_shows_hours_that_it_stores_as_days),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
