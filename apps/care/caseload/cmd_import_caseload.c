@@ -47,6 +47,7 @@ struct import {
     struct list_import_options options;
     struct session session;
     struct scheme scheme;
+    const char *office;
     struct findings findings;
     struct caseload file;
     struct recorded recorded;
@@ -68,6 +69,7 @@ static err choose_funder(struct import *m)
     if (funder == NULL && profile_key_path(&s->profile, office) != NULL) {
         funder = office;
     }
+    m->office = office;
     m->plan.funder = funder;
     return funder != NULL
                ? err_ok()
@@ -247,6 +249,8 @@ static int run(const struct given *g)
                              m.file.mapping, g);
     } else if (!failed(e) && m.report.plan != NULL) {
         case_report_print(&m.report);
+    } else if (!failed(e)) {
+        case_report_print_unmanaged(&m.plan, m.scheme.names[SCHEME_DOCUMENTS], m.office);
     }
     (void)fflush(stdout); /* the findings come last, where people look first */
     findings_report_marked(&m.findings);

@@ -180,6 +180,7 @@ void case_plan_make(struct case_plan *p)
     buf_init(&p->salts, CASELOAD_BYTES_MAX);
     p->changes = json_array();
     p->moves = json_array();
+    p->unmanaged = json_array();
     report_second_agreements(p);
     for (const struct case_record *client = p->file->clients; client != NULL;
          client = client->next) {
@@ -195,6 +196,7 @@ void case_plan_done(struct case_plan *p)
     free(p->events);
     json_decref(p->changes);
     json_decref(p->moves);
+    json_decref(p->unmanaged);
     buf_done(&p->salts);
     arena_done(&p->arena);
     *p = (struct case_plan){0};

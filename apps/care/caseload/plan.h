@@ -44,8 +44,9 @@ struct case_plan {
     struct planned_event *events; /* owned */
     size_t count;
     struct plan_totals totals;
-    json_t *changes; /* [{line, what, id, fields: [{field, old, new}], held_back?: why}] */
-    json_t *moves;   /* [{client, funder, last_day, agreements: [{id, caregiver}]}] */
+    json_t *changes;   /* [{line, what, id, fields: [{field, old, new}], held_back?: why}] */
+    json_t *moves;     /* [{client, funder, last_day, agreements: [{id, caregiver}]}] */
+    json_t *unmanaged; /* ids in full of agreements that the funder does not read */
     size_t held_back;
     bool needs_reason, affects_claims;
     struct buf salts; /* CSV rows that open the commitments of the events */

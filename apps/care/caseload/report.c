@@ -101,6 +101,28 @@ void case_report_print(const struct import_report *r)
     print_end(r);
 }
 
+void case_report_print_unmanaged(const struct case_plan *p, const char *documents,
+                                 const char *office)
+{
+    if (json_array_size(p->unmanaged) == 0) {
+        return;
+    }
+    show_plain_output();
+    printf("If these agreements exist, the funder that manages them must share them with you.\n"
+           "After an upgrade from release 0.4, that is the office. It saves the lines after this\n"
+           "command as share.csv, and runs it under its own name:\n"
+           "  concordat request import %s share.csv --event share_agreement --arg shared=true "
+           "--as %s\nid;funder\n",
+           documents, office);
+    for (size_t i = 0; i < json_array_size(p->unmanaged); i++) {
+        putchar('"');
+        for (const char *c = json_string_value(json_array_get(p->unmanaged, i)); *c != '\0'; c++) {
+            printf("%s%c", *c == '"' ? "\"" : "", *c);
+        }
+        printf("\";%s\n", p->funder);
+    }
+}
+
 json_t *case_report_json(const struct import_report *r)
 {
     struct case_plan *p = r->plan;

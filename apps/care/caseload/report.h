@@ -18,4 +18,8 @@ void case_report_print(const struct import_report *r);
 /* A new object; see docs/reference/caseload.md. */
 json_t *case_report_json(const struct import_report *r);
 
+/* After a refusal: how another funder shares the agreements that this one does not manage. */
+void case_report_print_unmanaged(const struct case_plan *p, const char *documents,
+                                 const char *office);
+
 #endif

@@ -166,6 +166,19 @@ def reconcile(story, new_cost):
           "the payer's report reconciles with her bank account")
 
 
+def city_imports_its_case(bench, story):
+    path = story.write("city.csv", (
+        "Client number;Agreement number;Caregiver number;Formal/informal;Hourly rate;Kinds of care;"
+        f"Agreement first day\nid:{DAAN};id:held;id:z.held;formal;20;care;{month(story, -2)}\n"))
+    command = "care", "import", "caseload", CARE, path, "--dry-run"
+    refused = bench.run(*command, code=2, profile=story.folder / f"as-{CITY}/profile.json")
+    advice, lines = refused.stdout.partition("  concordat ")[2].split("\n", 1)
+    share = story.write("share.csv", lines)
+    story.run(*(share if word == "share.csv" else word for word in advice.split()), party=OFFICE)
+    equal(story.query(*command, party=CITY)["new"]["agreements"], 0,
+          "once the office has run the printed command, the city imports an old agreement")
+
+
 def main(bench, _args):
     current, bench.build = bench.build, releases.released(RELEASE_0_4)
     bench.cli = harness.lab_module.binary(bench.build, "concordat")
@@ -186,6 +199,7 @@ def main(bench, _args):
     new_cost = new_funder_pays(story)
     recalculate(story)
     reconcile(story, new_cost)
+    city_imports_its_case(bench, story)
     bench.wait_level()
     bench.kill(bench.nodes[0], 15)
     check(bench.json("ledger", "audit", bench.lab.path(bench.nodes[0], "data"))["size"] > 0,
