@@ -137,6 +137,7 @@ export const PAID_BEFORE = "R05 days of this period were paid before the budget 
 const SELF_EXPLAINING = [
   PAID_BEFORE,
   "R01 received before it was handed over, or on a day to come",
+  "R01 received before the last day of care",
   "R15 not an officer of this budget's funder",
   "EXCLUDED_PERSON an officer of another funder",
   "EXCLUDED_PERSON has entered this claim",
