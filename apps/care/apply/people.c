@@ -1,11 +1,15 @@
 /* Stores and registers the payer's people lists, if she runs the command. */
 #include "apps/care/apply/run.h"
 
+#include <stdlib.h>
 #include <unistd.h>
 
+#include "apps/care/apply/change.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/list_store.h"
 #include "cli/common/findings_report.h"
+
+enum { KEPT_VALUES_SHOWN_MAX = 100 };
 
 struct list {
     struct run *run;
@@ -67,6 +71,62 @@ static err store(struct list *l, bool only_checks, bool *ret_differs)
     return e;
 }
 
+/* Quoted and on one line, so that a cell cannot imitate the plan. */
+static const char *quoted(struct run *r, const json_t *object, const char *key)
+{
+    char *json = json_dumps(json_object_get(object, key), JSON_ENCODE_ANY);
+    const char *text = arena_text(&r->arena, session_text(json));
+    free(json);
+    return text;
+}
+
+/* A line for each stored value that the files contradict. Empty cells and further readers are taken
+ * without an option. */
+static const char *kept_values(struct run *r, const json_t *people)
+{
+    const char *lines = "";
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(people); i++) {
+        const json_t *person = json_array_get(people, i);
+        const json_t *fields = json_object_get(person, "fields");
+        for (size_t k = 0; k < json_array_size(fields); k++) {
+            const json_t *field = json_array_get(fields, k);
+            const char *name = text_in(field, "field");
+            if (text_in(field, "old")[0] != '\0' &&
+                strcmp(name, people_column_name(PEOPLE_VISIBLE)) != 0 &&
+                count++ < KEPT_VALUES_SHOWN_MAX) {
+                lines = RUN_TEXT(r, "%s\n%s %s: %s %s -> %s", lines, text_in(person, "party"),
+                                 quoted(r, person, "name"), name, quoted(r, field, "old"),
+                                 quoted(r, field, "new"));
+            }
+        }
+    }
+    return count <= KEPT_VALUES_SHOWN_MAX
+               ? lines
+               : RUN_TEXT(r, "%s\nand %zu more", lines, count - KEPT_VALUES_SHOWN_MAX);
+}
+
+/* Unnoticed, a changed account would leave the payments going to the old one. A list that cannot be
+ * compared at all has been reported by `store`. */
+static err report_kept_values(const struct list *l)
+{
+    struct run *r = l->run;
+    struct list_store_request request = l->request;
+    struct list_store store;
+    request.check = true;
+    request.keeps_stored = false;
+    const err e = list_store_prepare(&request, &store);
+    const char *lines = failed(e) ? "" : kept_values(r, store.changes.items);
+    list_store_done(&store);
+    if (lines[0] != '\0') {
+        run_report(r, STEP_WAITING, RUN_TEXT(r, "update the people of %s", request.law->name),
+                   RUN_TEXT(r, "the stored values stay in use without --update-people%s", lines));
+        run_then(r, "if the people files are right, repeat this command with --update-people "
+                    "before the next bank file; otherwise correct them");
+    }
+    return err_is(e, ERR_TIMEOUT) ? e : err_ok();
+}
+
 static err store_if_different(struct list *l)
 {
     struct run *r = l->run;
@@ -77,6 +137,9 @@ static err store_if_different(struct list *l)
     err e = store(l, true, &differs);
     if (!failed(e) && differs && !r->is_dry) {
         e = store(l, false, &differs);
+    }
+    if (!failed(e) && l->request.keeps_stored) {
+        e = report_kept_values(l);
     }
     l->request.folder = NULL;
     folder_close(&folder);

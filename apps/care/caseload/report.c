@@ -68,9 +68,10 @@ static void print_end(const struct import_report *r)
         printf("These changes need --reason TEXT.\n");
     }
     if (r->end >= IMPORT_WRITTEN) {
-        printf("For the payer: concordat directory store %s %s --merge\n"
-               "If she has no list yet, she runs `concordat care apply` instead.\n",
-               r->contract, r->people_path);
+        printf(
+            "For the payer: concordat care apply SETTINGS --update-people\n"
+            "It updates her lists for care and recoveries. SETTINGS must name %s under `people`.\n",
+            r->people_path);
     }
     if (r->end != IMPORT_STOPPED && p->affects_claims) {
         printf("This can affect paid claims. List them with: concordat care recalculate %s\n",

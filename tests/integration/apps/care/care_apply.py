@@ -105,6 +105,12 @@ def people_are_stored_once_complete(bench, scheme):
               profile=scheme.profile(scheme.payer))
     equal(steps(scheme.apply(party=scheme.payer), "done"), [],
           "a run undoes neither an addition nor a change that was made by other means")
+    [waiting] = [step for step in scheme.apply(party=scheme.payer)["steps"]
+                 if step["state"] == "waiting"]
+    check('iban "NL85TEST0000000004" -> ' in waiting["detail"],
+          "but it names an account that differs from the files")
+    equal(len(steps(scheme.apply("--update-people", party=scheme.payer), "done")), 1,
+          "which an option takes")
 
 
 def changes_are_differences(bench, scheme, today):
