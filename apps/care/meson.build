@@ -33,6 +33,7 @@ care_app_dep = declare_dependency(
       'apply/scheme_file.c', 'apply/staff.c', 'apply/versions.c',
       'hours/cases.c', 'hours/cmd_import_hours.c', 'hours/headings.c', 'hours/match.c',
       'hours/names.c', 'hours/plan.c', 'hours/report.c', 'hours/requests.c', 'hours/visits.c',
+      'hours/waiting.c',
       'remittance.c',
       'mapping.c', 'mapping_report.c',
       'scheme.c',

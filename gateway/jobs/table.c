@@ -143,7 +143,7 @@ static const struct job JOBS[] = {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"as", JOB_PARTY, 0},
         {"received", JOB_WORD, 0},
-        {"handed-over", JOB_WORD, 0},
+        {"handed-over-on", JOB_WORD, 0},
         {"funder", JOB_WORD, 0},
         {"unit", JOB_WORD, 0},
         {"column", JOB_TEXT, JOB_MANY},

@@ -252,6 +252,14 @@ static err apply_funder(struct registers *g, const struct file_funder *f)
         run_report(r, STEP_KEPT, f->party,
                    TEXT(g, "it was merged into %s; move its officers there, and remove it",
                         text_in(row, "followed_by")));
+        if (version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL) {
+            run_warn(r,
+                     TEXT(g,
+                          "legal holds in " HOLDS_CONTRACT " do not follow a merger; if %s has a "
+                          "custodian there, hand that role over to the custodian of %s "
+                          "(docs/how-to/govern/hand-over-a-role.md)",
+                          f->party, text_in(row, "followed_by")));
+        }
         return err_ok();
     }
     if (row == NULL ? roles_need_admission(r, f)

@@ -9,7 +9,6 @@
 #include "cli/template/review.h"
 #include "ledger/state/level.h"
 
-#define HOLDS_CONTRACT "registry.holds"
 #define CHILDHOOD_YEARS "18" /* a parent's mandate must be able to last that long */
 
 enum { HOLDS_CUSTODIANS_MAX = 7 };

@@ -131,12 +131,14 @@ static void on_budget(void *ctx, struct table_row *row)
     map_put(&c->budgets, bytes_text(b->id), b);
 }
 
-static void on_opening(void *ctx, struct table_row *row)
+/* A row of `opening` or `paid_ahead`. */
+static void on_paid_days(void *ctx, struct table_row *row)
 {
     const struct cases *c = ctx;
     struct case_budget *b = map_get(&c->budgets, bytes_text(field_text(row, "id")));
-    if (b != NULL) {
-        b->paid_through = field_day(row, "paid_through");
+    const int32_t day = field_day(row, field_has(row, "through") ? "through" : "paid_through");
+    if (b != NULL && day > b->paid_through) {
+        b->paid_through = day;
     }
 }
 
@@ -187,7 +189,8 @@ err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struc
     TRY(cases_scan(ret, "budget", NULL, ret, on_budget));
     find_names(ret);
     TRY(ret->funder != NULL ? numbering_read(care, ret->funder, a, &ret->numbering) : err_ok());
-    return cases_scan(ret, "opening", NULL, ret, on_opening);
+    TRY(cases_scan(ret, "opening", NULL, ret, on_paid_days));
+    return cases_scan(ret, "paid_ahead", NULL, ret, on_paid_days);
 }
 
 const struct case_wording *case_wording_on(const struct case_agreement *a, int32_t day)
@@ -212,7 +215,7 @@ const struct case_day *case_day_find(const struct case_days *days, int32_t day)
 }
 
 /* A line's minutes include those of its other kinds of care. */
-static const json_t *kinds_on(struct cases *c, struct table_row *line, const json_t *parts)
+static json_t *kinds_on(struct cases *c, struct table_row *line, const json_t *parts)
 {
     json_t *kinds = json_object();
     json_int_t rest = field_int(line, "minutes");
@@ -239,11 +242,16 @@ static void on_sheet(void *ctx, struct table_row *row)
     }
     const json_t *lines = json_object_get(row->fields, "lines");
     struct case_sheet *s = arena_new(c->arena, 1, sizeof *s);
-    *s = (struct case_sheet){.next = a->sheets,
-                             .from = field_day(row, "since"),
-                             .before = field_day(row, "before"),
-                             .is_returned = field_has(row, "returned"),
-                             .days.count = json_array_size(lines)};
+    *s = (struct case_sheet){
+        .next = a->sheets,
+        .from = field_day(row, "since"),
+        .before = field_day(row, "before"),
+        .caregiver = copy_text(c->arena, row, "caregiver"),
+        .last_handover = field_day(row, field_has(row, "again") ? "again" : "handed_over"),
+        .revision = field_has(row, "revision") ? field_int(row, "revision") : 0,
+        .is_returned = field_has(row, "returned"),
+        .is_claimed = field_has(row, "claim"),
+        .days.count = json_array_size(lines)};
     s->days.items = arena_new(c->arena, s->days.count + 1, sizeof *s->days.items);
     for (size_t i = 0; i < s->days.count; i++) {
         struct table_row line = {.json = row->json, .fields = json_array_get(lines, i)};

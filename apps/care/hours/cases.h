@@ -24,7 +24,7 @@ struct case_budget {
     struct case_budget *next; /* of the same holder */
     const char *id, *holder;
     int32_t from, before;
-    int32_t paid_through; /* before it came here, or NO_DAY */
+    int32_t paid_through; /* before it, or the one that it follows, came here; or NO_DAY */
     bool reviews_hours;   /* instead of cutting those above the agreement */
 };
 
@@ -35,7 +35,7 @@ struct case_day {
     bool despite_fault;           /* a code other than R11 and R19 was known when it was decided */
     bool despite_hours;           /* R11 was */
     bool has_limit;               /* officers have limited its minutes */
-    const json_t *kinds;          /* of a timesheet: minutes by kind of care */
+    json_t *kinds;                /* of a timesheet: minutes by kind of care */
 };
 
 struct case_days {
@@ -55,9 +55,12 @@ struct case_claim {
 };
 
 struct case_sheet {
-    struct case_sheet *next; /* of the same agreement */
+    struct case_sheet *next; /* the one before it, of the same agreement */
     int32_t from, before;
-    bool is_returned;
+    const char *caregiver;
+    int32_t last_handover;
+    int64_t revision;
+    bool is_returned, is_claimed;
     struct case_days days;
 };
 

@@ -3,6 +3,7 @@
 
 #include "apps/care/hours/report.h"
 #include "apps/care/hours/requests.h"
+#include "apps/care/hours/waiting.h"
 #include "apps/care/mapping_report.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/lists/list_import_options.h"
@@ -13,12 +14,12 @@
 #include "cli/common/unsigned.h"
 #include "rules/tools/contract_zone.h"
 
-enum { IMPORT_ARENA_MAX = 1 << 30 };
+enum { IMPORT_ARENA_MAX = 1 << 30, WAIT_DAYS = 7, WAIT_DAYS_MAX = 3660 };
 
 static const struct option OPTIONS[] = {
     {"as", "PARTY", "caregiver, holder, representative or officer; default: the profile's", false},
     {"received", "DATE", "day on which the office received the papers; default: today", false},
-    {"handed-over", "DATE", "day on which the caregiver handed them over; default: the same",
+    {"handed-over-on", "DATE", "day on which the caregiver handed them over; default: the same",
      false},
     {"funder", "PARTY", "funder whose numbers the file has; default: an officer's own", false},
     {"unit", "UNIT", "minutes, hours, decimal-hours or h.mm, if the heading lacks it", false},
@@ -30,6 +31,12 @@ static const struct option OPTIONS[] = {
     {"replace", NULL, "send changed months again if nothing of them is paid", false},
     {"correct", NULL, "propose corrections of decided claims that differ; officers only", false},
     {"reason", "TEXT", "reason for the corrections, which client and caregiver read", false},
+    {"handed-over", NULL, "enter the timesheets that wait, instead of a file; officers only",
+     false},
+    {"older-than", "DAYS", "only timesheets that have waited so long; default: 7", false},
+    {"client", "NUMBER", "only the timesheets of this client", false},
+    {"caregiver", "NUMBER", "only the timesheets of this caregiver", false},
+    {"budget", "NUMBER", "only the days of timesheets that this budget covers", false},
     {"dry-run", NULL, "show the decisions without submitting", false},
     UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
@@ -46,6 +53,7 @@ struct import {
     struct visits visits;
     struct cases cases;
     struct hours_plan plan;
+    uint64_t least_age;
     int code;
     bool has_report;
 };
@@ -90,32 +98,55 @@ static err load_cases(struct import *m)
                         "the profile has several parties; name the signer with --as PARTY");
     }
     TRY(cases_load(&m->scheme, signer, &m->arena, &m->cases));
-    if (m->cases.funder == NULL && given_has(s->given, "correct")) {
-        return err_fail(&s->why, ERR_INVALID, "--correct is for a serving officer, and %s is none",
-                        signer);
+    const char *restricted = given_has(s->given, "correct") ? "correct" : "handed-over";
+    if (m->cases.funder == NULL && given_has(s->given, restricted)) {
+        return err_fail(&s->why, ERR_INVALID, "--%s is for a serving officer, and %s is none",
+                        restricted, signer);
     }
     return err_ok();
 }
 
 /* ---- steps ---- */
 
-static err make_plan(struct import *m)
+static err plan_file(struct import *m)
 {
     const struct given *g = m->session.given;
     const struct match_options matching = {.funder = given_value(g, "funder"),
                                            .allows_overlaps = given_has(g, "allow-overlaps")};
     const struct plan_options planning = {.replaces = given_has(g, "replace"),
                                           .corrects = given_has(g, "correct")};
-    TRY(scheme_load(&m->session, g->arguments[0], &m->scheme));
     TRY(read_file(m));
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
     TRY(load_cases(m));
     const struct care_days days = match_visits(&m->cases, &m->visits, &matching, &m->findings);
-    return m->findings.fault_count > 0
-               ? err_ok()
-               : hours_plan_make(&m->cases, days, &planning, &m->findings, &m->plan);
+    if (m->findings.fault_count > 0) {
+        return err_ok();
+    }
+    TRY(cases_load_claims(&m->cases));
+    return hours_plan_make(&m->cases, days, &planning, &m->findings, &m->plan);
+}
+
+static err plan_timesheets(struct import *m)
+{
+    const struct given *g = m->session.given;
+    const struct waiting_options options = {.funder = given_value(g, "funder"),
+                                            .client = given_value(g, "client"),
+                                            .caregiver = given_value(g, "caregiver"),
+                                            .budget = given_value(g, "budget"),
+                                            .least_age = (int32_t)m->least_age,
+                                            .replaces = given_has(g, "replace")};
+    /* No live claim has any of these days, so nothing is withdrawn. */
+    const struct plan_options planning = {.replaces = true};
+    struct waiting waiting;
+    TRY(scheme_require_event(&m->scheme, SCHEME_CARE, "refer")); /* its officers read timesheets */
+    TRY(load_cases(m));
+    TRY(cases_load_claims(&m->cases));
+    TRY(waiting_find(&m->cases, &options, &m->findings, &waiting));
+    TRY(hours_plan_make(&m->cases, waiting.days, &planning, &m->findings, &m->plan));
+    m->plan.sheets_too_recent = waiting.too_recent;
+    return err_ok();
 }
 
 static bool is_preview(const struct given *g)
@@ -133,13 +164,17 @@ static err import(struct import *m)
                                       .allows_after_death = given_has(g, "allow-after-death")};
     m->code = EXIT_USAGE;
     TRY(read_date(&m->session, "received", &requests.received));
-    TRY(read_date(&m->session, "handed-over", &requests.handed_over));
-    TRY(make_plan(m));
-    if (m->findings.fault_count > 0) {
+    TRY(read_date(&m->session, "handed-over-on", &requests.handed_over));
+    TRY(scheme_load(&m->session, g->arguments[0], &m->scheme));
+    /* A file is sent whole or not at all. An officer cannot correct a timesheet, so a wrong one
+     * must not hold up the others. */
+    const bool has_file = !given_has(g, "handed-over");
+    TRY(has_file ? plan_file(m) : plan_timesheets(m));
+    if (has_file && m->findings.fault_count > 0) {
         return err_ok();
     }
     TRY(hours_requests_try(&requests));
-    if (m->findings.fault_count > 0) {
+    if (has_file && m->findings.fault_count > 0) {
         m->code = EXIT_REFUSED;
         return err_ok();
     }
@@ -159,9 +194,34 @@ static err import(struct import *m)
     return err_ok();
 }
 
+/* Complains of an option that belongs to the other source of hours. */
+static bool has_one_source(const struct given *g)
+{
+    static const char *const OF_FILE[] = {"received",       "handed-over-on", "unit",
+                                          "column",         "dates",          "decimal",
+                                          "allow-overlaps", "correct",        NULL};
+    static const char *const OF_TIMESHEETS[] = {"older-than", "client", "caregiver", "budget",
+                                                NULL};
+    const bool has_file = g->argument_count == 2;
+    if (has_file == given_has(g, "handed-over")) {
+        complain(EXIT_USAGE, "give either a FILE or --handed-over");
+        return false;
+    }
+    for (const char *const *name = has_file ? OF_TIMESHEETS : OF_FILE; *name != NULL; name++) {
+        if (given_has(g, *name)) {
+            complain(EXIT_USAGE, "--%s needs %s", *name, has_file ? "--handed-over" : "a FILE");
+            return false;
+        }
+    }
+    return true;
+}
+
 static int run(const struct given *g)
 {
-    struct import m = {0};
+    struct import m = {.least_age = WAIT_DAYS};
+    if (!has_one_source(g) || !given_number(g, "older-than", 0, WAIT_DAYS_MAX, &m.least_age)) {
+        return EXIT_USAGE;
+    }
     if (given_has(g, "correct") != (session_text(given_value(g, "reason")).size > 0)) {
         return complain(EXIT_USAGE, "--correct and --reason TEXT go together");
     }
@@ -192,8 +252,8 @@ static int run(const struct given *g)
 
 const struct command CARE_IMPORT_HOURS = {
     "care import hours",
-    "CONTRACT FILE",
-    2,
+    "CONTRACT [FILE]",
+    1,
     2,
     "Hand over hours, file claims or enter paper claims from a list of visits\n\n"
     "FILE is CSV or a workbook with a row for each visit: `Client number` or\n"
@@ -204,10 +264,14 @@ const struct command CARE_IMPORT_HOURS = {
     "`concordat care confirm`.\n\n"
     "Every claim is tried first, and nothing is sent if a row is wrong (exit code 2) or\n"
     "the contract refuses a period (1). Importing the file again changes nothing. A\n"
-    "month that differs from the ledger is named (1), and needs --replace or --correct.",
+    "month that differs from the ledger is named (1), and needs --replace or --correct.\n\n"
+    "With --handed-over, an officer enters the timesheets that their clients have not\n"
+    "filed. They count as received when they were handed over. A refused one is named\n"
+    "(1), and the others are sent.",
     OPTIONS,
     "  concordat care import hours rijnstad.pgb february.xlsx --dry-run\n"
     "  concordat care import hours rijnstad.pgb papers.csv --received 2027-03-02\n"
+    "  concordat care import hours rijnstad.pgb --handed-over --older-than 14\n"
     "  concordat care import hours rijnstad.pgb visits.csv --unit minutes\n"
     "  concordat care import hours rijnstad.pgb papers.csv --correct --reason 'Misread'\n",
     run};

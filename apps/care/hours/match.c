@@ -321,6 +321,11 @@ static int compare_parts(const void *left, const void *right)
                                     : strcmp(a->kind, b->kind);
 }
 
+void care_day_sort_parts(struct care_day *d)
+{
+    qsort(d->parts, d->part_count, sizeof *d->parts, compare_parts);
+}
+
 static void add_visit(const struct matcher *m, const struct match *it, struct care_day *d)
 {
     const struct visit *v = it->visit;
@@ -343,7 +348,7 @@ static void add_visit(const struct matcher *m, const struct match *it, struct ca
     d->states_rate |= v->rate != FIGURE_UNKNOWN;
     d->received = v->received > d->received ? v->received : d->received;
     d->handed_over = v->handed_over > d->handed_over ? v->handed_over : d->handed_over;
-    qsort(d->parts, d->part_count, sizeof *d->parts, compare_parts);
+    care_day_sort_parts(d);
 }
 
 struct care_days match_visits(struct cases *c, const struct visits *visits,

@@ -8,6 +8,7 @@
 struct care_day {
     struct place at; /* of its first visit */
     struct case_agreement *agreement;
+    const struct case_sheet *sheet;   /* from which it is taken, or NULL */
     const struct case_budget *budget; /* that the file names, or NULL */
     int32_t day;
     int32_t received, handed_over; /* the latest that the file states, or NO_DAY */
@@ -26,6 +27,8 @@ struct care_days {
     uint64_t *strange_lines; /* of the rows that are left to other funders' officers */
     size_t strange_count;
 };
+
+void care_day_sort_parts(struct care_day *d);
 
 struct match_options {
     const char *funder; /* whose numbers the file has, or NULL */

@@ -439,7 +439,6 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
     struct planner p = {.cases = c, .options = options, .findings = f, .plan = ret};
     *ret = (struct hours_plan){.strange_lines = days.strange_lines,
                                .strange_count = days.strange_count};
-    TRY(cases_load_claims(c));
     for (size_t i = 0; i < days.count; i++) {
         TRY(place_day(&p, &days.items[i]));
     }

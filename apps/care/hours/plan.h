@@ -47,9 +47,11 @@ struct hours_plan {
     size_t days_left_out;
     const uint64_t *strange_lines; /* as in struct care_days */
     size_t strange_count;
+    size_t sheets_too_recent; /* for the report; see waiting.h */
 };
 
-/* Errors in the file go to the findings. Call hours_plan_done also after a failure. */
+/* After cases_load_claims. Errors in the file go to the findings. Call hours_plan_done also after a
+ * failure. */
 err hours_plan_make(struct cases *c, struct care_days days, const struct plan_options *options,
                     struct findings *f, struct hours_plan *ret) ERR_MUST_USE;
 

@@ -210,6 +210,11 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
                entry_money(a, t.paid), entry_money(a, t.waiting));
     }
     print_waiting(c, &t, is_preview);
+    if (plan->sheets_too_recent > 0) {
+        printf("recent timesheets that are left to their clients: %zu; --older-than 0 takes them "
+               "too\n",
+               plan->sheets_too_recent);
+    }
 }
 
 static json_t *period_json(const struct cases *c, const struct period *p)
@@ -245,12 +250,13 @@ json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, 
     for (size_t i = 0; i < plan->strange_count; i++) {
         json_array_append_new(lines, json_integer((json_int_t)plan->strange_lines[i]));
     }
-    return json_pack(
-        "{sb so so sI sI sI sI sI sI ss ss ss s{sI sI sI}}", "preview", is_preview, "periods",
-        periods, "lines_of_other_funders", lines, "sent", (json_int_t)t.sent, "unchanged",
-        (json_int_t)t.unchanged, "differing", (json_int_t)t.differing, "refused",
-        (json_int_t)t.refused, "days_left_out", (json_int_t)plan->days_left_out, "minutes",
-        (json_int_t)t.minutes, "claimed", entry_money(a, t.claimed), "paid", entry_money(a, t.paid),
-        "waiting", entry_money(a, t.waiting), "waits_for", "holder", (json_int_t)t.for_holder,
-        "second_officer", (json_int_t)t.for_second_officer, "review", (json_int_t)t.for_review);
+    return json_pack("{sb so so sI sI sI sI sI sI ss ss ss s{sI sI sI} sI}", "preview", is_preview,
+                     "periods", periods, "lines_of_other_funders", lines, "sent",
+                     (json_int_t)t.sent, "unchanged", (json_int_t)t.unchanged, "differing",
+                     (json_int_t)t.differing, "refused", (json_int_t)t.refused, "days_left_out",
+                     (json_int_t)plan->days_left_out, "minutes", (json_int_t)t.minutes, "claimed",
+                     entry_money(a, t.claimed), "paid", entry_money(a, t.paid), "waiting",
+                     entry_money(a, t.waiting), "waits_for", "holder", (json_int_t)t.for_holder,
+                     "second_officer", (json_int_t)t.for_second_officer, "review",
+                     (json_int_t)t.for_review, "too_recent", (json_int_t)plan->sheets_too_recent);
 }

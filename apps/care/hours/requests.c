@@ -106,13 +106,16 @@ static json_t *claim_json(const struct hours_requests *r, const struct period *p
     }
     received = first_known(received, r->received, r->cases->today);
     handed_over = first_known(handed_over, r->handed_over, received);
+    const struct case_sheet *sheet = p->days[0]->sheet;
+    const bool is_checked = sheet != NULL && sheet->from == p->from;
     return json_pack(
-        "{so ss sI sI so so so so so* so*}", "agreement_id",
+        "{so ss sI sI so so so so so* so* so*}", "agreement_id",
         show_text(bytes_text(p->agreement->id)), "budget_id",
         p->budget != NULL ? p->budget->id : p->recorded->budget, "no", (json_int_t)p->no, "attempt",
         (json_int_t)p->attempt, "since", day_json(p->from), "before", day_json(p->before),
         "handed_over", day_json(handed_over), "lines", lines_json(p), "other_care",
-        other_care_json(p), "received", p->role == ROLE_OFFICER ? day_json(received) : NULL);
+        other_care_json(p), "received", p->role == ROLE_OFFICER ? day_json(received) : NULL,
+        "seen_revision", is_checked ? json_integer(sheet->revision) : NULL);
 }
 
 /* ---- events ---- */
@@ -401,7 +404,7 @@ static bool is_doubtful(const struct period *p)
 
 /* Officers cannot read the day of death, nor the days of a claim that is only tried. So the last
  * days are tried one by one, until the contract no longer doubts one. */
-static err report_days_after_death(const struct hours_requests *r, const struct period *p,
+static err report_days_after_death(const struct hours_requests *r, struct period *p,
                                    struct arena *scratch)
 {
     size_t first = p->day_count;
@@ -420,6 +423,7 @@ static err report_days_after_death(const struct hours_requests *r, const struct 
             break;
         }
     }
+    p->is_refused |= first < p->day_count;
     for (size_t i = first; i < p->day_count; i++) {
         find_fault(r->findings, &p->days[i]->at, bytes_text(p->agreement->holder->party),
                    "this day is after the client's recorded death, or in a doubtful period up to "
@@ -438,7 +442,7 @@ err hours_requests_try(struct hours_requests *r)
     arena_init(&scratch, SCRATCH_BYTES_MAX);
     err e = try_all(r, &scratch);
     for (size_t i = 0; i < r->plan->count && !failed(e) && !r->allows_after_death; i++) {
-        const struct period *p = &r->plan->periods[i];
+        struct period *p = &r->plan->periods[i];
         e = p->is_estate && is_doubtful(p) ? report_days_after_death(r, p, &scratch) : e;
     }
     arena_done(&scratch);
@@ -491,11 +495,11 @@ static err add_requests(struct sending *s)
     const struct hours_plan *plan = s->requests->plan;
     struct arena scratch;
     err e = err_ok();
-    require(s->requests->findings->fault_count == 0);
     arena_init(&scratch, SCRATCH_BYTES_MAX);
     for (size_t i = 0; i < plan->count && !failed(e); i++) {
         arena_reset(&scratch);
-        e = period_is_sent(&plan->periods[i]) ? add_request(s, &plan->periods[i], &scratch) : e;
+        struct period *p = &plan->periods[i];
+        e = period_is_sent(p) && !p->is_refused ? add_request(s, p, &scratch) : e;
     }
     arena_done(&scratch);
     return e;

@@ -14,7 +14,7 @@ struct hours_requests {
 };
 
 /* Notes each period's decision by dry runs, and moves on from claim numbers that are taken. What
- * the contract refuses goes to the findings, and then nothing may be sent. */
+ * the contract refuses goes to the findings, and those periods are not sent. */
 err hours_requests_try(struct hours_requests *r) ERR_MUST_USE;
 
 /* Writes the file of --out. */

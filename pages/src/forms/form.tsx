@@ -24,7 +24,7 @@ import {
 } from "./draft";
 import { Members } from "./fields";
 import { Review, type Telling } from "./review";
-import type { Act } from "./trial";
+import type { Act, OtherEvent } from "./trial";
 
 /** Fields that differ from the event's arguments, and the events that they make. */
 interface Plan {
@@ -51,6 +51,8 @@ export interface FormProps extends Tailoring, Telling {
   carry?: readonly string[];
   /** Makes the arguments of what was typed; may throw UserError. */
   complete?(args: Values): Values | Promise<Values>;
+  /** Events that are sent with it, which the page must mention. */
+  preceding?(args: Values): OtherEvent[];
   /** Shown below the fields. */
   children?: ComponentChildren;
   legalDate?: string;
@@ -144,7 +146,8 @@ function Steps(props: Known) {
   const { all, typed } = shapesOf(props, askLegal);
   const isFixed = typed.fields.length === 0 && !props.complete;
   const actOf = (args: Values, legalDate = props.legalDate, batch = props.plan?.batch): Act => {
-    return { contract, event, signer, legalDate, batch, args: { ...batch?.[0], ...args } };
+    const preceding = props.preceding?.(args);
+    return { contract, event, signer, legalDate, batch, preceding, args: { ...batch?.[0], ...args } };
   };
   const { saved, draft, setDraft } = useFields(props, typed);
   const [faults, setFaults] = useState<Faults>(new Map());

@@ -8,12 +8,16 @@ import { dateOf } from "../values/days";
 import type { Values } from "./draft";
 import { type Told, toldOf } from "./told";
 
+export type OtherEvent = Pick<Act, "contract" | "event" | "args">;
+
 export interface Act {
   contract: string;
   event: string;
   args: Values;
   /** The arguments of the events of one atomic request; `args` is then only shown. */
   batch?: Values[];
+  /** Other events that come first in its atomic request. */
+  preceding?: OtherEvent[];
   signer: Signer;
   /** Default: what the contract says. */
   legalDate?: string;
@@ -22,7 +26,8 @@ export interface Act {
 export function prepare(act: Act, others: Signer[] = [], notAfter?: Time) {
   const { contract, event, args, signer, legalDate } = act;
   const options = { as: signer.party, signers: [signer, ...others], legalDate, notAfter };
-  const events = (act.batch ?? [args]).map((one) => ({ contract, event, args: one }));
+  const own = (act.batch ?? [args]).map((one) => ({ contract, event, args: one }));
+  const events = [...(act.preceding ?? []), ...own];
   return visit().ledger.prepareMany(events, { ...options, atomic: events.length > 1 });
 }
 

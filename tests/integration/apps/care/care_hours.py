@@ -51,10 +51,12 @@ class Office:
         return self.story.folder / f"as-{party}/profile.json"
 
     def run(self, party, rows, *options, code=0):
+        """Without rows, it takes the timesheets that wait."""
         text = "".join(";".join(map(str, row)) + "\n" for row in rows)
+        source = self.story.write("hours.csv", text) if rows else "--handed-over"
         done = subprocess.run(
-            [self.story.cli, "care", "import", "hours", CARE, self.story.write("hours.csv", text),
-             *options, "--profile", self.profile(party)],
+            [self.story.cli, "care", "import", "hours", CARE, source, *options, "--profile",
+             self.profile(party)],
             capture_output=True, text=True, check=False)
         assert done.returncode == code, f"exit {done.returncode}: {done.stdout}{done.stderr}"
         return done
@@ -241,10 +243,52 @@ def move(o):
           "the new funder's numbers follow those that it cannot read")
 
 
+def handed_over(o):
+    """Client 6 moves in the second month, and client 7 has two budgets. Client 8 has moved on the
+    16th, and the former system has paid through the 20th."""
+    holder = f"{OFFICE}.c6"
+    o.send(OFFICE, CARE, o.grant(6, before=o.day(16, second=True)), o.grant(7),
+           o.grant(7, id="j7", law="Jw"), o.grant(8, before=o.day(16)),
+           ("set_opening", dict(id="b8", amount="100 EUR", paid_through=o.day(20))),
+           *(("refer", dict(holder=f"{OFFICE}.c{number}", to_funder=VILLAGE, referred=True))
+             for number in (6, 8)))
+    o.send(OFFICE, DOCUMENTS, o.agreement(6, functions=["personal_care", "guidance"]),
+           o.agreement(7), o.agreement(8),
+           *(("share_agreement", dict(id=name, funder=VILLAGE, shared=True))
+             for name in ("a6", "a8")))
+    o.send(VILLAGE, CARE, o.grant(6, id="v6", since=o.day(16, second=True)),
+           o.grant(8, id="v8", since=o.day(16)))
+    head = ("Agreement", "Date", "Hours", "Care")
+    done = o.run(VILLAGE_OFFICER, [head, ("a8", o.day(20), 1, ""), ("a8", o.day(21), 1, "")])
+    check(re.search(r"hours.csv:2: .*paid before", done.stderr),
+          "a day that was paid before a move is named to the new funder")
+    o.run(AGENCY, [head, ("a6", o.day(3), 1, "guidance"), ("a6", o.day(3), 2, "personal_care"),
+                   ("a6", o.day(3, second=True), 1, "guidance"),
+                   ("a6", o.day(20, second=True), 2, "guidance"), ("a7", o.day(3), 1, "")])
+    equal(set(o.rows(VILLAGE_OFFICER, "timesheet")),
+          {("a6", str(o.second))}, "officers read only the timesheets of their funder's days")
+    check("serving officer" in o.refusal(AGENCY, []), "only an officer enters timesheets")
+    check("left to their clients: 3" in o.run(OFFICER, []).stdout, "recent ones are left alone")
+    now, fields = "--older-than=0", ("claim", "budget", "minutes")
+    equal(o.periods(OFFICER, [], now, "--caregiver=2"), [], "--caregiver selects timesheets")
+    equal(o.periods(OFFICER, [], now, f"--client={holder}", "--dry-run", fields=fields),
+          [("a6/1/1", "b6", 180), ("a6/2/1", "b6", 60)], "so does --client")
+    check("--budget" in o.refusal(OFFICER, [], now, code=1), "one of two budgets is not guessed")
+    equal({key[0] for key, row in o.rows(OFFICER, "paper").items() if row["holder"] == holder},
+          {"a6/1/1", "a6/2/1"}, "the other timesheets are entered all the same")
+    equal(o.periods(OFFICER, [], now, "--budget=j7", fields=fields), [("a7/1/1", "j7", 60)],
+          "--budget names it")
+    equal(o.periods(VILLAGE_OFFICER, [], now, fields=fields), [("a6/3/1", "v6", 120)],
+          "the new funder enters the rest of a month that has a claim")
+    for officer in OFFICER, VILLAGE_OFFICER:
+        equal(o.periods(officer, [], now), [], "a second run finds nothing")
+
+
 def main(bench, _args):
     o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                      Path(bench.build).resolve(), ["--no-pages"]))
-    for scenario in agency_and_holder, general_import, paper_claims, correction, estate, move:
+    for scenario in (agency_and_holder, general_import, paper_claims, correction, estate, move,
+                     handed_over):
         scenario(o)
 
 

@@ -203,7 +203,12 @@ def move(north, south):
     row = row_with(north.rows, "Cliëntnummer", "1005")
     last = DEMO["last_day"](TODAY, -1)
     leaves = row | {"Einddatum budget": last, "Verhuist naar": south.party}
+    typo = {"Cliëntnummer": f"id:{north.party}.c1005", "Budgetnummer": "B9", "Wet": row["Wet"],
+            "Ingangsdatum budget": month(0), "Einddatum budget": month(6), "Budgetbedrag (€)": "1"}
+    check("check the client's id" in south.run(rows=[typo], code=1).stderr,
+          "another funder's client gets no budget without a referral")
     done = north.load(*REASON, rows=[leaves])
+    equal(north.load(rows=[leaves])["requests"], 0, "a move is sent once")
     [moved] = done["moves"]
     [agreement] = moved["agreements"]
     unknown = ("Naam", "Adres", "Postcode", "Woonplaats", "IBAN", "Al besteed", "Betaald")
@@ -217,6 +222,17 @@ def move(north, south):
     equal(south.load(rows=[theirs])["accepted"], 1,
           "the new funder grants a budget, and keeps the agreement and the mandate")
     equal(south.load(rows=[theirs])["requests"], 0, "its import can be repeated too")
+
+
+def move_within_paid_days(north, south):
+    row = row_with(north.rows, "Cliëntnummer", "1006")
+    paid = row["Betaald tot en met"]
+    last = datetime.datetime.strptime(paid, "%d-%m-%Y").date() - datetime.timedelta(10)
+    leaves = row | {"Einddatum budget": last, "Verhuist naar": south.party}
+    done = north.load(*REASON, rows=[leaves])
+    equal(done["held_back"], 0, "a budget can end before the last day that it has paid")
+    equal(done["moves"][0]["paid_through"], str(last + datetime.timedelta(10)),
+          "the handover names that day")
 
 
 def people(north, south):
@@ -349,6 +365,7 @@ def main(bench, args):
     corrected_raises(north)
     move(north, south)
     people(north, south)
+    move_within_paid_days(north, south)
     stored_names(north, south)
     names_in_hours(north, south)
     merger(north, south)

@@ -77,6 +77,12 @@ def wording(client: Client, since: date, rate: int) -> Row:
             "rate": euros(rate, "EUR/h"), "functions": [CARE_KIND], "top_up": False, "since": since}
 
 
+def grant_arguments(client: Client, budget: Budget) -> Row:
+    return {"id": budget.id, "holder": client.party, "law": budget.law, "since": budget.since,
+            "before": budget.before, "amount": euros(budget.cents), "any_period": False,
+            "short": "partial", "late": "hold", "hours": "cut"}
+
+
 class Desk:
     def __init__(self, place: Ledger, setting: Setting) -> None:
         self.ledger, self.setting, self.teams = place, setting, teams_of(setting)
@@ -123,10 +129,7 @@ class Desk:
                          since=cap.day, rate=euros(cap.rate, "EUR/h"))
 
     def grant(self, client: Client, budget: Budget) -> None:
-        self.ledger.tell(budget.funder, CARE, "grant", id=budget.id, holder=client.party,
-                         law=budget.law, since=budget.since, before=budget.before,
-                         amount=euros(budget.cents), any_period=False, short="partial", late="hold",
-                         hours="cut")
+        self.ledger.tell(budget.funder, CARE, "grant", **grant_arguments(client, budget))
 
     def import_caseload(self) -> None:
         tell = self.ledger.tell

@@ -6,9 +6,9 @@ from typing import Any
 
 from care_office.caseload import checks, facts
 from care_office.caseload.checks import Claim
-from care_office.caseload.desk import Desk, Entry, Listed, Team, wording, written
+from care_office.caseload.desk import Desk, Entry, Listed, Team, grant_arguments, wording, written
 from care_office.caseload.facts import IMPORT_DAY, Client, Hours
-from care_office.caseload.model import World
+from care_office.caseload.model import Budget, World
 from care_office.caseload.money import Money
 from care_office.facts import START, days, months_after
 from care_office.ledger import CARE, DOCUMENTS, MANDATES, Row, cents_of, euros
@@ -27,7 +27,8 @@ COUNTED = (*(f"stories with funders: {name}" for name in facts.ARRANGEMENTS),
            "claims lowered", "claims raised", "claims split",
            "claims corrected by hand", "refused: an officer of another funder",
            "refused: days paid before the import", "refused: days paid by the former funder",
-           "recoveries")
+           "refused: days paid before the import and a move", "refused: a grant without a referral",
+           "objections by letter", "recoveries")
 
 
 class Office:
@@ -173,12 +174,18 @@ class Office:
         return next((claim for claim in self.claims([client]) if day in claim.lines), None)
 
     def object_to(self, claim: Claim) -> bool:
-        """False if nobody can object, or nothing was paid."""
+        """False if the client has died, or nothing was paid. Without a key, she writes a letter."""
         signer = self.signer(claim.client)
-        if not signer or not cents_of(claim.row["paid"]):
+        if self.world.death(claim.client) < date.max or not cents_of(claim.row["paid"]):
             return False
         third, fourth = claim.team.officers[2:]
-        self.ledger.tell(signer, CARE, "object", id=claim.id, disowns=True)
+        objection: Row = {"id": claim.id, "disowns": True}
+        if not signer:
+            objection["received"] = max(self.ledger.today - days(3),
+                                        date.fromisoformat(claim.row["decided"]))
+            self.try_as_stranger(claim.team, "object", objection)
+            self.counts["objections by letter"] += 1
+        self.ledger.tell(signer or claim.team.officers[0], CARE, "object", **objection)
         [claim] = [one for one in self.claims([claim.client]) if one.id == claim.id]
         self.review(claim, third)
         pay = self.desk.claims(claim.team)[claim.id]["pay"]
@@ -200,6 +207,13 @@ class Office:
         if last < date.max:
             self.ledger.tell(funder, DOCUMENTS, "close_agreement", id=client.agreement, until=last)
 
+    def refer(self, client: Client, old: Budget, new: Budget) -> None:
+        refusal = self.ledger.attempt(new.funder, CARE, "grant", **grant_arguments(client, new))
+        self.ledger.expect("a grant needs a referral", "not referred" in refusal, True, new)
+        self.counts["refused: a grant without a referral"] += 1
+        self.ledger.tell(self.signer(client) or old.funder, CARE, "refer", holder=client.party,
+                         to_funder=new.funder, referred=True)
+
     def move(self, client: Client, is_known: bool) -> None:
         old, new = self.world.budgets(client)
         for budget in [old, new] if is_known else [old]:
@@ -210,9 +224,12 @@ class Office:
         if new.funder != old.funder:
             self.ledger.tell(old.funder, DOCUMENTS, "share_agreement", id=client.agreement,
                              funder=new.funder, shared=True)
-            self.ledger.tell(old.funder, CARE, "refer", holder=client.party, to_funder=new.funder,
-                             referred=True)
+        if self.desk.team_of(new.funder) != self.desk.team_of(old.funder):
+            self.refer(client, old, new)
         self.desk.grant(client, new)
+        if new.since <= client.paid_through:
+            [entry] = self.entries(Hours(client.party, START, ((new.since.day, 60),), True))
+            self.try_again(entry, "before the import and a move")
         paid = self.world.paid_days(client)
         again = [entry for sheet in self.world.of(client, Hours) for entry in self.entries(sheet)
                  if entry.budget == new and entry.lines[0][0] in paid]
