@@ -9,17 +9,17 @@ struct finder {
     struct cases *cases;
     const struct waiting_options *options;
     struct findings *findings;
-    struct hours_names names;
+    struct numbering names;
     const struct case_holder *holder; /* NULL: any */
     const struct case_budget *budget; /* likewise */
     struct waiting *result;
 };
 
-static err find_named(const struct finder *f, enum hours_name kind, const char *text,
+static err find_named(const struct finder *f, enum case_subject subject, const char *text,
                       const struct map *known, void **ret)
 {
     *ret = NULL;
-    if (text == NULL || hours_names_find(&f->names, kind, text, known, ret) == 1) {
+    if (text == NULL || hours_names_find(&f->names, subject, text, known, ret) == 1) {
         return err_ok();
     }
     return err_fail(&f->cases->scheme->parts[SCHEME_CARE].session->why, ERR_INVALID,
@@ -174,9 +174,9 @@ err waiting_find(struct cases *c, const struct waiting_options *options, struct 
                         "that lets officers read them",
                         c->signer, c->scheme->names[SCHEME_DOCUMENTS]);
     }
-    TRY(find_named(&f, HOURS_NAME_CLIENT, options->client, &c->holders, &found));
+    TRY(find_named(&f, OF_CLIENT, options->client, &c->holders, &found));
     f.holder = found;
-    TRY(find_named(&f, HOURS_NAME_BUDGET, options->budget, &c->budgets, &found));
+    TRY(find_named(&f, OF_BUDGET, options->budget, &c->budgets, &found));
     f.budget = found;
     ret->days.items = arena_new(c->arena, count_days(&f) + 1, sizeof *ret->days.items);
     for (size_t at = 0; map_next(&c->agreements, &at, &id, &found);) {

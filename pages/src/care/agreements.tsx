@@ -13,7 +13,7 @@ import { titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import type { Dossier } from "./dossier";
 import { hoursCodec, spelled } from "./durations";
-import { approversFor, isApprovingOffice } from "./funders";
+import { approversFor, isApprovingOffice, otherApprovers } from "./funders";
 import { About, peopleExcept, useNameOf } from "./names";
 import { Asked, careName, Doing, Go, hourlyRate, type Screen } from "./parts";
 import { type Agreement, one, type Paper, rows } from "./rows";
@@ -181,4 +181,39 @@ export function Reword({ path: [id = ""] }: Screen) {
     };
   }
   return <AsFunder events={["correct_agreement", "amend_agreement"]} ask={ask} />;
+}
+
+/** Without the referral, the next funder could grant the client no budget. */
+export function Share({ path: [id = ""], standing }: Screen) {
+  async function ask() {
+    const agreement = await one<Agreement>(scheme().documents, "agreement", [id]);
+    const funders = await otherApprovers();
+    const refers = standing.schema.events.some(({ name }) => name === "refer");
+    const referral = (to_funder: unknown) => ({
+      contract: scheme().care,
+      event: "refer",
+      args: { holder: agreement.holder, to_funder, referred: true },
+    });
+    const option = async (value: string) => ({
+      value,
+      label: await partyName(scheme().care, value),
+    });
+    return {
+      above: <About {...agreement} />,
+      fixed: { id },
+      hidden: ["id"],
+      given: { shared: true },
+      options: { funder: await Promise.all(funders.map(option)) },
+      preceding: ({ funder, shared }: Values) => (refers && shared ? [referral(funder)] : []),
+    };
+  }
+  return (
+    <Doing
+      contract={scheme().documents}
+      event="share_agreement"
+      lead="care.share.lead"
+      back={["fund"]}
+      ask={ask}
+    />
+  );
 }

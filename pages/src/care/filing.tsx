@@ -86,8 +86,10 @@ function OnClaim(props: {
   id: string;
   /** The objection is to what an officer has entered, and not to what was refused. */
   disowns?: boolean;
+  /** An officer enters the client's letter, by default as received on this day. */
+  received?: string;
 }) {
-  const { event, id, disowns } = props;
+  const { event, id, disowns, received } = props;
   async function ask() {
     const claim = await one<Claim>(scheme().care, "claim", [id]);
     const above = (
@@ -96,8 +98,12 @@ function OnClaim(props: {
         <Amounts decision={claim} />
       </Card>
     );
-    const without = ["disowns", ...(disowns ? ["ground"] : [])];
-    const form = { above, fixed: { id, disowns }, hidden: ["id", "disowns"], without };
+    if (received) {
+      const legalDate = event === "object" ? claim.from : undefined;
+      return { above, fixed: { id }, given: { received }, hidden: ["id"], legalDate };
+    }
+    const without = ["disowns", "received", ...(disowns ? ["ground"] : [])];
+    const form = { above, fixed: { id, disowns }, hidden: ["id", "disowns", "received"], without };
     if (event !== "report_mistake") return { ...form, legalDate: claim.from };
     const next = (told: Told) =>
       told.end === "accepted" ? <p>{t("care.report.next")}</p> : tell(told);
@@ -107,7 +113,7 @@ function OnClaim(props: {
     <Doing
       contract={scheme().care}
       event={event}
-      lead={disowns ? "care.disown.lead" : `care.${event}.lead`}
+      lead={received ? "care.by_letter.lead" : disowns ? "care.disown.lead" : `care.${event}.lead`}
       back={["claim", id]}
       ask={ask}
     />
@@ -117,6 +123,12 @@ function OnClaim(props: {
 export const Objection = ({ path: [id = ""] }: Screen) => <OnClaim event="object" id={id} />;
 export const Disowning = ({ path: [id = ""] }: Screen) => (
   <OnClaim event="object" id={id} disowns />
+);
+export const ObjectionByLetter = ({ path: [id = ""], standing }: Screen) => (
+  <OnClaim event="object" id={id} received={standing.today} />
+);
+export const MistakeByLetter = ({ path: [id = ""], standing }: Screen) => (
+  <OnClaim event="report_mistake" id={id} received={standing.today} />
 );
 export const Withdrawal = ({ path: [id = ""] }: Screen) => <OnClaim event="withdraw" id={id} />;
 export const Mistake = ({ path: [id = ""] }: Screen) => <OnClaim event="report_mistake" id={id} />;

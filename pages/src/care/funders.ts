@@ -26,6 +26,18 @@ export async function isApprovingOffice(): Promise<boolean> {
   return !!agree?.signers?.parties.includes(visit().party);
 }
 
+/** The funders with which the visitor can share an agreement. */
+export async function otherApprovers(): Promise<string[]> {
+  const documents = await documentsSchema();
+  if (documents === undefined) return [];
+  const [issuers, { office = "" }] = await Promise.all([
+    rows<{ who: string }>(scheme().documents, "issuer", [APPROVALS]),
+    headerParties(documents),
+  ]);
+  const all = new Set([office, ...issuers.map(({ who }) => who)]);
+  return [...all].filter((who) => who !== visit().party);
+}
+
 /** Who would approve a new agreement of this holder. Empty if her registration cannot name one. */
 export async function approversFor(holder: string, standing: Standing): Promise<string[]> {
   const documents = await documentsSchema();

@@ -7,13 +7,23 @@ import { Choice } from "../shell/controls";
 import { Nowhere, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { Agree, Register, Reword } from "./agreements";
+import { Agree, Register, Reword, Share } from "./agreements";
 import { Approval, SendBack } from "./approval";
 import { Client } from "./client";
 import { rememberScheme, scheme } from "./contracts";
 import { ConfirmCorrection, Correct, Decline, Drop } from "./correcting";
 import { Confirm, Excuse, Propose, Waiting } from "./deciding";
-import { Again, AnyPeriod, Disowning, Mistake, Objection, Refund, Withdrawal } from "./filing";
+import {
+  Again,
+  AnyPeriod,
+  Disowning,
+  Mistake,
+  MistakeByLetter,
+  Objection,
+  ObjectionByLetter,
+  Refund,
+  Withdrawal,
+} from "./filing";
 import { Hours, PaperClaim } from "./hours";
 import { Letter } from "./letter";
 import { End, Give, Mandates } from "./mandates";
@@ -55,6 +65,9 @@ const SCREENS: ScreensByName = new Map([
   ["client", Client],
   ["paper", PaperClaim],
   ["disown", Disowning],
+  ["enter_objection", ObjectionByLetter],
+  ["enter_report", MistakeByLetter],
+  ["share", Share],
 ]);
 
 /** Staff work in the case view. */

@@ -45,13 +45,15 @@ export interface Case {
   lines: Line[];
   /** Of the objection. */
   ground?: string;
+  /** Of the objection or report, if an officer has entered it. */
+  letters: { kind: "objection" | "report"; by: string; received: string }[];
   /** The officers' reason for their latest proposal or decision. */
   note?: string;
   history: History;
 }
 
 export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined> {
-  const [[claim], reasons, lines, [filing], [objection], [note], [paper], history] =
+  const [[claim], reasons, lines, [filing], [objection], [note], [paper], letters, history] =
     await Promise.all([
       rows<Claim>(scheme().care, "claim", [id], by),
       rows<Reason>(scheme().care, "reason", [id], by),
@@ -60,12 +62,13 @@ export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined>
       rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id], by),
       rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id], by),
       rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id], by),
+      rowsIfDeclared<Case["letters"][number]>(scheme().care, "letter", [id], by),
       historyOf(id, by),
     ]);
   if (claim === undefined) return undefined;
   return {
     claim: { ...claim, caregiver: filing?.caregiver, filed: filing?.day, paper },
-    ...{ reasons, lines, history },
+    ...{ reasons, lines, letters, history },
     ground: objection?.ground,
     note: note?.reason,
   };
@@ -164,6 +167,11 @@ export function Decided(props: Case & { cure?: boolean }) {
           {choiceOf(scheme().care, "ground", ground)}
         </p>
       )}
+      {props.letters.map(({ kind, by, received }) => (
+        <p key={kind}>
+          {t(`care.by_letter.${kind}`, { who: nameOf(by), day: format.day(received) })}
+        </p>
+      ))}
       <Corrections corrections={history.corrections} />
       {(reasons.length > 0 || byLine) && (
         <h2>{t(isFirst ? "care.letter.why" : "care.letter.why_first")}</h2>

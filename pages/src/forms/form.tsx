@@ -147,7 +147,15 @@ function Steps(props: Known) {
   const isFixed = typed.fields.length === 0 && !props.complete;
   const actOf = (args: Values, legalDate = props.legalDate, batch = props.plan?.batch): Act => {
     const preceding = props.preceding?.(args);
-    return { contract, event, signer, legalDate, batch, preceding, args: { ...batch?.[0], ...args } };
+    return {
+      contract,
+      event,
+      signer,
+      legalDate,
+      batch,
+      preceding,
+      args: { ...batch?.[0], ...args },
+    };
   };
   const { saved, draft, setDraft } = useFields(props, typed);
   const [faults, setFaults] = useState<Faults>(new Map());

@@ -10,6 +10,7 @@ import time
 import care_scheme
 import harness
 from care_setup import ZONE
+from contract_versions import deploy
 from harness import check, equal
 
 DEMO = runpy.run_path(os.path.join(harness.ROOT, "apps", "care", "demo", "caseload.py"))
@@ -204,8 +205,9 @@ def move(north, south):
     last = DEMO["last_day"](TODAY, -1)
     leaves = row | {"Einddatum budget": last, "Verhuist naar": south.party}
     typo = {"Cliëntnummer": f"id:{north.party}.c1005", "Budgetnummer": "B9", "Wet": row["Wet"],
-            "Ingangsdatum budget": month(0), "Einddatum budget": month(6), "Budgetbedrag (€)": "1"}
-    check("check the client's id" in south.run(rows=[typo], code=1).stderr,
+            "Ingangsdatum budget": month(0), "Einddatum budget": row["Einddatum budget"],
+            "Budgetbedrag (€)": "1"}
+    check("check the client's id" in south.run(rows=[typo], code=2).stderr,
           "another funder's client gets no budget without a referral")
     done = north.load(*REASON, rows=[leaves])
     equal(north.load(rows=[leaves])["requests"], 0, "a move is sent once")
@@ -352,6 +354,11 @@ def merger(north, south):
     equal(north.load("--dry-run", rows=[row])["events"], 0, "unique numbers need no option")
     check("give --funder" in north.run(rows=[row | {"Budgetnummer": "B99"}], code=2).stderr,
           "but a new one does")
+    check("as the successor" in south.run(code=2).stderr, "a merged funder is told who imports now")
+    bench.raise_level("--draft")
+    deploy(bench, "holds", name="registry.holds", parties={"custodian_1": south.party})
+    check(any("do not follow a merger" in text for text in scheme.apply("--dry-run")["warnings"]),
+          "`care apply` names the step for the register of holds")
 
 
 def main(bench, args):
@@ -365,9 +372,9 @@ def main(bench, args):
     corrected_raises(north)
     move(north, south)
     people(north, south)
-    move_within_paid_days(north, south)
     stored_names(north, south)
     names_in_hours(north, south)
+    move_within_paid_days(north, south)
     merger(north, south)
 
 

@@ -225,7 +225,7 @@ class Inventor:
         law = self.draw.choice([law for law in LAWS if others or law != client.law])
         fact = Move(client.party, self.day(), self.draw.choice(others or self.funders), law,
                     self.budget())
-        if fact.cents % 3 == 0:  # into the days that were paid before the import
+        if fact.cents // self.months % 4 == 0:  # into the days that were paid before the import
             fact = replace(fact, day=START.replace(day=min(fact.day.day, client.paid_through.day)))
         return self.tell(fact, fact.day, *(replace(fact, day=fact.day + days(shift))
                                            for shift in (-7, 6, 30)))
