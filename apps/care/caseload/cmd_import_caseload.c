@@ -82,6 +82,12 @@ static err choose_numbers(struct import *m, struct case_options *options)
     struct numbering *n = &m->numbering;
     const char *chosen = given_value(m->given, "funder");
     TRY(numbering_read(&m->scheme.parts[SCHEME_CARE], m->plan.funder, &s->profile.arena, n));
+    if (n->successor != NULL) {
+        return err_fail(
+            &s->why, ERR_INVALID,
+            "%s was taken over by %s; import the file as the successor, with --funder %s",
+            m->plan.funder, n->successor, m->plan.funder);
+    }
     if (chosen != NULL && !numbering_has(n, chosen)) {
         return err_fail(&s->why, ERR_INVALID, "--funder: %s has not taken over %s; name one of: %s",
                         m->plan.funder, chosen, numbering_text(n, &s->profile.arena));

@@ -26,6 +26,8 @@ err numbering_read(const struct law *care, const char *funder, struct arena *a,
     }
     if (today == NULL) {
         ret->funders[ret->count++] = funder;
+    } else if (strcmp(today, funder) != 0) {
+        ret->successor = arena_text(a, bytes_text(today));
     }
     funders_done(&all);
     return e;

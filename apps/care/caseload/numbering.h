@@ -14,6 +14,7 @@ struct numbering {
     size_t count;
     const char **strangers; /* the scheme's other funders */
     size_t stranger_count;
+    const char *successor; /* who has taken this funder over, or NULL */
 };
 
 /* The funder that `funder` is today, and all that it has taken over. The result is in the arena.

@@ -58,8 +58,6 @@ static const char *remedy_for(struct bytes why)
     static const char *const REMEDIES[][2] = {
         {"neither the office nor the city, or already granted",
          "; sign as a funder that takes new clients (--as), with its own profile"},
-        {"this funder has a successor, which acts for it",
-         "; import the file as the successor, with id: and the full id as each number"},
         {"another funder's client, who is not referred to this one",
          "; check the client's id. If it is right, her funder first fills in 'Moves to', or she or "
          "her funder sends `refer`"},

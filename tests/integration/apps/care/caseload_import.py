@@ -354,7 +354,8 @@ def merger(north, south):
     equal(north.load("--dry-run", rows=[row])["events"], 0, "unique numbers need no option")
     check("give --funder" in north.run(rows=[row | {"Budgetnummer": "B99"}], code=2).stderr,
           "but a new one does")
-    check("as the successor" in south.run(code=2).stderr, "a merged funder is told who imports now")
+    refusal = south.run(code=2).stderr
+    check("as the successor" in refusal, "a merged funder is told who imports now")
     bench.raise_level("--draft")
     deploy(bench, "holds", name="registry.holds", parties={"custodian_1": south.party})
     check(any("do not follow a merger" in text for text in scheme.apply("--dry-run")["warnings"]),
