@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "apps/care/corrections/tasks.h"
+#include "apps/care/corrections/timesheets.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 
@@ -290,6 +291,7 @@ err confirmation_find(struct confirmation *c)
 {
     confirmation_done(c);
     TRY(casebook_read(c->book));
+    TRY(timesheets_compare(c->book));
     for (size_t i = 0; i < c->book->count; i++) {
         list_claim(c, c->book->claims[i]);
     }

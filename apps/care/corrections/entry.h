@@ -8,6 +8,12 @@
 
 #include "base/arena.h"
 
+/* Minutes on those days of a claim that a timesheet covers. */
+struct sheet_difference {
+    const char *first_day; /* NULL: no day differs */
+    int64_t claimed, handed_over;
+};
+
 /* The rows of `claim`, `filing` and `paper`, with the proposals that wait. */
 struct care_claim {
     const char *id, *agreement, *budget;
@@ -17,6 +23,7 @@ struct care_claim {
     bool may_top_up; /* from the client's own money */
     bool is_open;    /* held, or objected to */
     bool is_held, is_paper;
+    struct sheet_difference sheet_difference;
     struct entry *review, *draft, *split; /* or NULL */
 };
 

@@ -86,6 +86,13 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
     if (entry_own_at_most(e) > 0) {
         json_object_set_new(json, "own_at_most", json_string(entry_money(a, entry_own_at_most(e))));
     }
+    if (c->sheet_difference.first_day != NULL) {
+        const struct sheet_difference *d = &c->sheet_difference;
+        json_object_set_new(json, "timesheet_differs",
+                            json_pack("{ss sI sI}", "first_day", d->first_day, "claimed",
+                                      (json_int_t)d->claimed, "handed_over",
+                                      (json_int_t)d->handed_over));
+    }
     if (e->obstacle != OBSTACLE_NONE) {
         json_object_update_new(json,
                                json_pack("{ss ss* ss ss}", "obstacle", obstacle_code(e->obstacle),
@@ -345,6 +352,22 @@ static void print_minutes(const struct listing *l, const struct entries *list)
     }
 }
 
+static void print_sheet_differences(const struct listing *l, const struct entries *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        const struct sheet_difference *d = &list->items[i]->claim->sheet_difference;
+        if (d->first_day != NULL) {
+            print_claim(
+                l, list->items[i],
+                arena_printf(&l->book->arena,
+                             "DIFFERS from the caregiver's timesheet, first on %s: %d:%02d h "
+                             "claimed, %d:%02d h handed over",
+                             d->first_day, (int)(d->claimed / 60), (int)(d->claimed % 60),
+                             (int)(d->handed_over / 60), (int)(d->handed_over % 60)));
+        }
+    }
+}
+
 void listing_print(const struct listing *l)
 {
     for (const struct listing_section *s = l->sections; s < l->sections + l->section_count; s++) {
@@ -363,6 +386,7 @@ void listing_print(const struct listing *l)
             print_minutes(l, s->list);
             break;
         }
+        print_sheet_differences(l, s->list);
         putchar('\n');
     }
 }

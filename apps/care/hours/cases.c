@@ -307,11 +307,27 @@ static void on_claim(void *ctx, struct table_row *row)
     claim->attempt = claim->attempt < FIGURE_MAX ? claim->attempt : 0;
     a->highest_no = claim->no > a->highest_no && claim->no < FIGURE_MAX ? claim->no : a->highest_no;
     a->claims = claim;
+    claim->is_paper = json_object_get(c->papers, claim->id) != NULL;
+    if (claim->is_paper && claim->is_proposed && strcmp(claim->status, "held") == 0) {
+        c->proposed_on_paper += claim->waiting;
+        c->awaits_own_money |= case_wording_on(a, claim->from)->may_top_up &&
+                               claim->claimed > claim->paid + claim->waiting;
+    }
+}
+
+static void on_paper(void *papers, struct table_row *row)
+{
+    json_object_set_new(papers, field_text(row, "id"), json_true());
 }
 
 err cases_load_claims(struct cases *c)
 {
     TRY(cases_scan(c, "timesheet", NULL, c, on_sheet));
+    if (c->funder != NULL) {
+        c->papers = json_object();
+        json_array_append_new(c->held, c->papers);
+        TRY(cases_scan(c, "paper", NULL, c->papers, on_paper));
+    }
     return cases_scan(c, "claim", NULL, c, on_claim);
 }
 

@@ -51,6 +51,7 @@ struct case_claim {
     int64_t claimed, paid, waiting; /* paid: from the budget and own money */
     int64_t own;                    /* the part of `paid` that is own money */
     bool is_reviewed, is_proposed;
+    bool is_paper; /* known only to officers, and only of recorded claims */
     struct case_days days;
 };
 
@@ -89,7 +90,10 @@ struct cases {
     json_t *names;              /* owned; of clients and caregivers, by party */
     int32_t today;
     struct map holders, agreements, budgets; /* by party or id */
-    json_t *held;                            /* owned; keeps what the structs refer to */
+    int64_t proposed_on_paper; /* what waits for a second officer before the import, */
+    bool awaits_own_money;     /* and whether own money may add to it */
+    json_t *papers;            /* in `held`: the ids of paper claims */
+    json_t *held;              /* owned; keeps what the structs refer to */
 };
 
 /* Loads holders, agreements and budgets. Call cases_done also after a failure. */

@@ -1,6 +1,7 @@
 /* concordat care import hours: a file of visits as timesheets, claims or corrections. */
 #include "apps/care/commands.h"
 
+#include "apps/care/hours/lateness.h"
 #include "apps/care/hours/report.h"
 #include "apps/care/hours/requests.h"
 #include "apps/care/hours/waiting.h"
@@ -28,7 +29,7 @@ static const struct option OPTIONS[] = {
     {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
     {"allow-overlaps", NULL, "count visits that overlap, as of two carers at once", false},
     {"allow-after-death", NULL, "enter days after the client's death, for a review", false},
-    {"replace", NULL, "send changed months again if nothing of them is paid", false},
+    {"replace", NULL, "send changed or late months again if nothing of them is paid", false},
     {"correct", NULL, "propose corrections of decided claims that differ; officers only", false},
     {"reason", "TEXT", "reason for the corrections, which client and caregiver read", false},
     {"handed-over", NULL, "enter the timesheets that wait, instead of a file; officers only",
@@ -174,6 +175,7 @@ static err import(struct import *m)
         return err_ok();
     }
     TRY(hours_requests_try(&requests));
+    lateness_check(&requests);
     if (has_file && m->findings.fault_count > 0) {
         m->code = EXIT_REFUSED;
         return err_ok();
@@ -231,7 +233,7 @@ static int run(const struct given *g)
     }
     arena_init(&m.arena, IMPORT_ARENA_MAX);
     const err e = import(&m);
-    (void)findings_report(&m.findings);
+    findings_report_marked(&m.findings);
     if (g->json && !failed(e)) {
         mapping_report_print(m.has_report ? hours_report_json(&m.cases, &m.plan, is_preview(g))
                                           : NULL,

@@ -237,13 +237,35 @@ static bool is_same_claim(const struct period *p)
     return has_days(p, days);
 }
 
-static const struct case_sheet *sheet_of(const struct period *p)
+static bool is_handed_over_otherwise(const struct period *p, const struct case_sheet *sheet,
+                                     int32_t day)
 {
-    const struct case_sheet *s = p->agreement->sheets;
-    while (s != NULL && (s->from >= p->before || s->before <= p->from)) {
-        s = s->next;
+    const struct case_day *handed = case_day_find(&sheet->days, day);
+    for (size_t i = 0; i < p->day_count; i++) {
+        if (p->days[i]->day == day) {
+            return !is_same_day(p->days[i], handed);
+        }
     }
-    return s;
+    return handed != NULL && (p->budget == NULL || day > p->budget->paid_through);
+}
+
+static void compare_with_sheet(const struct planner *pl, const struct period *p,
+                               const struct case_sheet *sheet)
+{
+    const int32_t from = p->from > sheet->from ? p->from : sheet->from;
+    const int32_t before = p->before < sheet->before ? p->before : sheet->before;
+    for (int32_t day = from; day < before; day++) {
+        if (is_handed_over_otherwise(p, sheet, day)) {
+            const struct case_day *handed = case_day_find(&sheet->days, day);
+            const long long minutes = handed == NULL ? 0 : handed->filed;
+            char date[CIVIL_DATE_TEXT_MAX];
+            civil_day_print(day, date);
+            find_notice(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                        "the caregiver's timesheet DIFFERS, first on %s, where it has %s h", date,
+                        arena_printf(pl->cases->arena, "%lld:%02lld", minutes / 60, minutes % 60));
+            return;
+        }
+    }
 }
 
 static void note_decided(const struct planner *pl, const struct period *p, const char *id)
@@ -381,6 +403,32 @@ static void file_again(struct period *p, enum period_action action)
     p->attempt = p->recorded->attempt + 1;
 }
 
+static void on_reason(void *is_late, struct table_row *row)
+{
+    *(bool *)is_late |= words_have("R03 R04", field_text(row, "code"));
+}
+
+/* The same hours may come with the right dates. What officers have decided stands. */
+static err decide_same_hours(const struct planner *pl, struct period *p)
+{
+    const struct case_claim *old = p->recorded;
+    const bool is_held = strcmp(old->status, "held") == 0;
+    const bool may_repeat = is_held ? pl->options->replaces : !case_claim_is_alive(old);
+    bool is_late = false;
+    if (may_repeat && old->paid == 0 && !old->is_reviewed && !has_other_months(p)) {
+        TRY(cases_scan(pl->cases, "reason", old->id, &is_late, on_reason));
+    }
+    if (is_late && pl->options->replaces) {
+        file_again(p, is_held ? PERIOD_REPLACE : PERIOD_FILE);
+        p->changes_only_dates = true;
+    } else if (is_late) {
+        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                    "this claim was rejected as late; if its dates were wrong, give the right ones "
+                    "and --replace");
+    }
+    return err_ok();
+}
+
 static err decide_claim(const struct planner *pl, struct period *p)
 {
     const struct case_claim *old = p->recorded;
@@ -395,7 +443,7 @@ static err decide_claim(const struct planner *pl, struct period *p)
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim was withdrawn; give --replace to file the same hours again");
     } else if (is_unchanged) {
-        return err_ok();
+        return decide_same_hours(pl, p);
     } else if (has_other_months(p)) {
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim has other hours, and days in further months; to change it, put all "
@@ -422,14 +470,9 @@ static err decide(const struct planner *pl, struct period *p)
     if (p->recorded != NULL) {
         return decide_claim(pl, p);
     }
-    const struct case_sheet *sheet = sheet_of(p);
     p->action = PERIOD_FILE;
     p->no = ++p->agreement->highest_no;
     p->attempt = 1;
-    if (sheet != NULL && !has_days(p, &sheet->days)) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
-                    "the caregiver has handed over other hours for this period");
-    }
     return err_ok();
 }
 
@@ -443,8 +486,14 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
         TRY(place_day(&p, &days.items[i]));
     }
     for (size_t i = 0; i < ret->count; i++) {
-        require(ret->periods[i].day_count > 0);
-        TRY(decide(&p, &ret->periods[i]));
+        struct period *one = &ret->periods[i];
+        require(one->day_count > 0);
+        TRY(decide(&p, one));
+        const bool claims = period_is_filed(one) || one->action == PERIOD_CORRECT;
+        for (const struct case_sheet *s = one->agreement->sheets; s != NULL && claims;
+             s = s->next) {
+            compare_with_sheet(&p, one, s);
+        }
     }
     return err_ok();
 }

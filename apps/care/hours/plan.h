@@ -27,7 +27,8 @@ struct period {
     const struct care_day *days[CLAIM_DAYS_MAX];
     size_t day_count;
     enum period_action action;
-    int64_t no, attempt; /* of the new claim; for a correction, `no` is its own */
+    bool changes_only_dates; /* of a claim that was late */
+    int64_t no, attempt;     /* of the new claim; for a correction, `no` is its own */
 
     /* From the dry run, and then from the ledger. */
     struct case_claim decision; /* its status is NULL if there is none, or it is not readable */

@@ -15,7 +15,8 @@ struct totals {
     size_t sent, unchanged, differing, refused;
     int64_t minutes, claimed, paid, waiting; /* of those that are sent */
     size_t for_holder, for_second_officer, for_review;
-    int64_t proposed;     /* what waits for the second officer */
+    int64_t proposed;     /* what waits for the second officer, */
+    int64_t recorded;     /* and what did so before, of the same periods */
     bool has_other_total; /* corrections or own money will add to it */
 };
 
@@ -84,7 +85,12 @@ static struct totals totals_of(const struct hours_plan *plan)
         }
         t.for_holder += p->role == ROLE_CAREGIVER && claim == NULL;
         t.for_second_officer += p->has_draft || (is_held && claim->is_proposed);
-        t.proposed += is_held && claim->is_proposed ? claim->waiting : 0;
+        t.proposed += is_held && claim->is_proposed && (period_is_filed(p) || claim->is_paper)
+                          ? claim->waiting
+                          : 0;
+        if (p->recorded != NULL && p->recorded->is_paper && p->recorded->is_proposed) {
+            t.recorded += p->recorded->waiting;
+        }
         t.has_other_total = t.has_other_total || p->has_draft || own_at_most(p) > 0;
         t.for_review += is_held && !claim->is_proposed;
         if (period_is_sent(p)) {
@@ -173,12 +179,35 @@ static void print_waiting(const struct cases *c, const struct totals *t, bool is
                t->for_review);
     }
     if (t->for_second_officer > 0) {
-        const char *total = t->has_other_total
+        const int64_t others = c->proposed_on_paper - t->recorded;
+        const char *total = t->has_other_total || c->awaits_own_money
                                 ? ""
                                 : arena_printf(c->arena, " --kind paper --total '%s'",
-                                               entry_money(c->arena, t->proposed));
+                                               entry_money(c->arena, t->proposed + others));
+        if (others > 0) {
+            printf("other paper claims that wait for a second officer: %s\n",
+                   entry_money(c->arena, others));
+        }
         printf("%s for a second officer: %zu; she runs `concordat care confirm %s%s`\n", heading,
                t->for_second_officer, c->scheme->names[SCHEME_CARE], total);
+    }
+}
+
+/* Last, since one such line among hundreds is overlooked. */
+static void print_unpaid(const struct cases *c, const struct hours_plan *plan)
+{
+    struct arena *a = c->arena;
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct period *p = &plan->periods[i];
+        const struct case_claim *claim = period_is_filed(p) && !p->is_refused ? claim_of(p) : NULL;
+        const int64_t unpaid =
+            claim == NULL ? 0 : claim->claimed - claim->paid - claim->waiting - own_at_most(p);
+        if (unpaid > 0) {
+            printf("%s: %s of %s is not paid%s%s%s\n",
+                   case_claim_is_alive(claim) ? "CUT" : "REJECTED", entry_money(a, unpaid),
+                   period_claim_id(p, a), p->reasons == NULL ? "" : ", ",
+                   p->reasons == NULL ? "" : p->reasons, people_text(c, p));
+        }
     }
 }
 
@@ -215,6 +244,7 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
                "too\n",
                plan->sheets_too_recent);
     }
+    print_unpaid(c, plan);
 }
 
 static json_t *period_json(const struct cases *c, const struct period *p)

@@ -2,7 +2,7 @@
 import { Amount } from "concordat";
 import { scheme } from "../care/contracts";
 import { causesText } from "../care/correcting";
-import { period } from "../care/durations";
+import { hours, period } from "../care/durations";
 import { useNameOf } from "../care/names";
 import { sum } from "../care/rows";
 import { money } from "../community/parts";
@@ -33,6 +33,8 @@ export interface Entry {
   /** Where own money takes part. */
   parts?: Record<`${"budget" | "own"}_${"before" | "after"}`, string>;
   own_at_most?: string;
+  /** In minutes. */
+  timesheet_differs?: { first_day: string; claimed: number; handed_over: number };
   to_budget?: string;
   proposed_by?: string;
   reason?: string;
@@ -102,6 +104,15 @@ function partsOf({ parts, own_at_most }: Entry): string {
   });
 }
 
+function sheetOf({ timesheet_differs: it }: Entry): string {
+  if (!it) return "";
+  return t("care.list.timesheet", {
+    day: format.day(it.first_day),
+    claimed: hours(BigInt(it.claimed)),
+    handed: hours(BigInt(it.handed_over)),
+  });
+}
+
 const signed = (amount: Amount) => format.amount(amount, { signed: amount.count !== 0n });
 
 function Totals({ entries }: { entries: Entry[] }) {
@@ -162,7 +173,7 @@ export function Amounts({ name, title, entries }: ListProps) {
     ...useClaimColumns(),
     {
       head: t("care.list.cause"),
-      text: (it: Entry) => [causeOf(it), partsOf(it)].filter(Boolean).join("; "),
+      text: (it: Entry) => [causeOf(it), partsOf(it), sheetOf(it)].filter(Boolean).join("; "),
     },
     ...(["before", "after", "difference"] as const).map(figures),
   ];

@@ -18,6 +18,7 @@ from apps.common.demo import Story
 VILLAGE, VILLAGE_OFFICER = "dorp", "dorp.m1"
 SECOND = f"{OFFICE}.7"  # the second agreement of client 2, as a caseload names it
 AGENCY, HOLDER = f"{OFFICE}.z1", f"{OFFICE}.c1"
+CARER_WEEKS = 10  # as in the settings
 
 
 class Office:
@@ -284,11 +285,53 @@ def handed_over(o):
         equal(o.periods(officer, [], now), [], "a second run finds nothing")
 
 
+def typed_otherwise(o):
+    """Each month is claimed by an officer, after the agency has handed it over."""
+    o.send(OFFICE, CARE, o.grant(20))
+    o.send(OFFICE, DOCUMENTS, o.agreement(20))
+    head = ("Agreement", "Date", "Hours")
+    o.run(AGENCY, [head, ("a20", o.day(3), "8:50")])
+    done = o.run(OFFICER, [head, ("a20", o.day(3), "9:50")])
+    check(f"DIFFERS, first on {o.day(3)}, where it has 8:50 h" in done.stderr,
+          "the import names a difference from the timesheet")
+    listed = o.story.run("care", "confirm", CARE, "--claim=a20/1/1", "--dry-run",
+                         party=CITY_OFFICER)
+    check("9:50 h claimed, 8:50 h handed over" in listed, "so does the second officer's list")
+    done = o.run(OFFICER, [head, ("a20", o.day(3, second=True), 1)])
+    total = o.story.query("care", "confirm", CARE, "--kind=paper", "--dry-run",
+                          party=CITY_OFFICER)["total"]
+    check(f"--total '{total}'" in done.stdout, "the printed total covers earlier files too")
+
+
+def late_claims(o):
+    """The rate rises on the 16th of a month whose term has long been over."""
+    since = month(o.story, -6)
+    o.send(OFFICE, CARE, o.grant(21, since=since, late="reject"))
+    o.send(OFFICE, DOCUMENTS, o.agreement(21, since=since),
+           ("amend_agreement", dict(id="a21", no=1, document_no=1, caregiver=AGENCY, kind="formal",
+                                    rate="21 EUR/h", functions=["personal_care"], top_up=False,
+                                    since=since + timedelta(15), reason="A raise")))
+    rows = [("Agreement", "Date", "Hours"), ("a21", since + timedelta(9), 1)]
+    check("last day of care" in o.refusal(OFFICER, rows, f"--received={since}", code=1),
+          "a paper does not arrive before its care")
+    check("today stands in" in o.refusal(OFFICER, rows, code=1),
+          "no claim is rejected for a date that nobody gave")
+    today = f"--received={o.story.today()}"
+    equal(o.run(OFFICER, rows, today).stdout.splitlines()[-1],
+          "REJECTED: 20.00 EUR of a21/1/1 is not paid, R03", "a rejection ends the output")
+    equal(o.periods(OFFICER, rows, today, "--replace"), [("a21/1/1", "unchanged")],
+          "a claim that is still late is not filed again")
+    last_day = month(o.story, -5) + timedelta(weeks=CARER_WEEKS, days=-1)
+    equal(o.periods(OFFICER, rows, f"--received={last_day}", "--replace",
+                    fields=("claim", "reasons")),
+          [("a21/1/2", "R21")], "with the right date it is, and its term runs from the month's end")
+
+
 def main(bench, _args):
     o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                      Path(bench.build).resolve(), ["--no-pages"]))
     for scenario in (agency_and_holder, general_import, paper_claims, correction, estate, move,
-                     handed_over):
+                     handed_over, typed_otherwise, late_claims):
         scenario(o)
 
 
