@@ -71,7 +71,7 @@ static const char *remedy_for(struct bytes why)
          "; council and court must appoint the funder to the task `identify`, with the event "
          "`appoint`, or the court sends `note_death`"},
         {"the id is in use, or this is not the next version",
-         "; after a move, the former funder must first share the agreement"},
+         "; if the agreement exists, the funder that manages it must first share it"},
     };
     for (size_t i = 0; i < sizeof REMEDIES / sizeof *REMEDIES; i++) {
         if (bytes_equal(why, bytes_text(REMEDIES[i][0]))) {

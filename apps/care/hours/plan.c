@@ -425,6 +425,7 @@ static err decide_same_hours(const struct planner *pl, struct period *p)
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim was rejected as late; if its dates were wrong, give the right ones "
                     "and --replace");
+        findings_suggest(pl->findings, "replace", NULL);
     }
     return err_ok();
 }
