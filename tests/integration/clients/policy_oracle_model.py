@@ -222,7 +222,8 @@ def care(w, t, h):
         return any(f.serves(who, manager) for manager in managers or [h.office])
 
     def handles_days(sheet, who):
-        recent = sorted(key[1:] for key in t["recent_budget"] if key[0] == sheet.holder)
+        client = sheet.holder  # a deletion has none
+        recent = sorted(key[1:] for key in t["recent_budget"] if key[0] == client)
         return f.serves_a_role(sheet, who) if not recent else any(
             getattr(t["budget"][key], "from") < sheet.before
             and sheet.since < t["budget"][key].before and f.serves(who, funder(*key))
@@ -236,8 +237,8 @@ def care(w, t, h):
            *involved(lambda x: x.id))
     yield ("table awarded, argument grant", further_funder(lambda x: x.id),
            anyone(lambda x, who: f.count() > 0 and f.serves(who, funder(x.id))))
-    yield ("table referral",
-           anyone(lambda x, who: f.succeeds(who, x.funder) or f.succeeds(who, x.by)))
+    yield ("table referral", anyone(lambda x, who: f.succeeds(who, x.funder)),
+           anyone(lambda x, who: f.succeeds(who, x.by)))
     yield ("table claim filing flagged filed line reason objection review_note report correction "
            "overpaid paper letter, emit decided overdue objected flagged overpaid reported "
            "declined corrected entered_on_paper claim_split, argument propose confirm withdraw "
