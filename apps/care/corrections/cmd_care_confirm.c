@@ -286,7 +286,7 @@ const struct command CARE_CONFIRM = {
     "CONTRACT",
     1,
     1,
-    "Confirm paper claims, reviews, corrections and moves as the second officer\n\n"
+    "Confirm claims, corrections and moves as the second officer\n\n"
     "It lists what waits for this officer, and what she may not confirm and why. On a\n"
     "terminal it then asks. Otherwise --total and --checksum name the list, as an\n"
     "earlier run or the first officer's command has printed them. If the list differs,\n"

@@ -138,7 +138,7 @@ const struct command CARE_RECALCULATE = {
     "CONTRACT",
     1,
     1,
-    "List the decided claims that changed facts affect, and propose them\n\n"
+    "List and propose corrections for changed facts\n\n"
     "An officer runs it after a rate, an agreement or a budget was changed for the\n"
     "past, or a death was recorded. Each claim that she reads is judged again in a dry\n"
     "run. Officers' decisions stand, and no day gets more minutes.\n\n"

@@ -257,7 +257,7 @@ const struct command CARE_IMPORT_HOURS = {
     "CONTRACT [FILE]",
     1,
     2,
-    "Hand over hours, file claims or enter paper claims from a list of visits\n\n"
+    "Import visits as timesheets, claims or paper claims\n\n"
     "FILE is CSV or a workbook with a row for each visit: `Client number` or\n"
     "`Agreement`, `Date`, and `Hours`, `Minutes`, or `Start` and `End`. A unit is never\n"
     "guessed. Visits of a day are added up; the rate comes from the agreement.\n\n"
