@@ -125,6 +125,16 @@ static err read_file(struct import *m)
     return e;
 }
 
+static bool serves_city(struct import *m)
+{
+    const struct rules_program *care = law_today(&m->scheme.parts[SCHEME_CARE]);
+    const char *city =
+        arena_text(&m->session.profile.arena, rules_party_in_role(care, bytes_text("city")));
+    return strcmp(m->plan.funder, m->office) == 0 && strcmp(city, m->office) != 0 &&
+           json_object_get(m->recorded.admitted, m->office) == NULL &&
+           json_object_get(m->recorded.admitted, city) == NULL;
+}
+
 static err make_plan(struct import *m)
 {
     struct case_plan *p = &m->plan;
@@ -132,6 +142,7 @@ static err make_plan(struct import *m)
     json_t *known = recorded_clients_and_caregivers(&m->recorded);
     json_t *names = stored_names_find(&m->scheme.parts[SCHEME_CARE], p->funder, known);
     p->stored_names = names;
+    p->serves_city = serves_city(m);
     p->same_people = &m->options.same_people;
     p->longest_years = rules_term_number(law_today(&m->scheme.parts[SCHEME_MANDATES]),
                                          bytes_text("longest_years"), p->today);

@@ -116,6 +116,56 @@ static void plan_death(struct case_plan *p, const struct case_record *client)
     }
 }
 
+/* The set of those who have a budget of this funder, as a new object. As for `grant`, one that is
+ * amended to zero does not count. */
+static json_t *own_clients(const struct recorded *r)
+{
+    json_t *clients = json_object();
+    const char *id;
+    const json_t *budget;
+    json_object_foreach(r->budgets, id, budget)
+    {
+        if (json_integer_value(json_object_get(budget, "granted")) != 0) {
+            json_object_set_new(clients, recorded_text(budget, "holder"), json_true());
+        }
+    }
+    return clients;
+}
+
+/* The office approves agreements for the city's clients, but does not read their budgets. It can
+ * only rule out the names of funders that work alone. */
+static bool may_be_of_city(const struct case_plan *p, const char *party)
+{
+    const char *dot = strrchr(party, '.');
+    return p->serves_city && (dot == NULL || json_object_getn(p->recorded->admitted, party,
+                                                              (size_t)(dot - party)) == NULL);
+}
+
+/* Whether an event from this one on needs no earlier record of its client. */
+static bool enters_something(const struct case_plan *p, size_t first)
+{
+    for (size_t i = first; i < p->count; i++) {
+        const char *action = p->events[i].action;
+        if (strcmp(action, "enter_agreement") == 0 || strcmp(action, "attest") == 0 ||
+            strcmp(action, "note_death") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `grant` rejects another funder's client, but the other contracts do not know the budgets. */
+static void check_client(struct case_plan *p, const struct case_record *client, const json_t *own)
+{
+    const bool is_in_full = client->facts[CASE_CLIENT]->number != 0;
+    if (is_in_full && client->budgets == NULL && json_object_get(own, client->key) == NULL &&
+        !may_be_of_city(p, client->key)) {
+        find_fault(p->findings, PLAN_AT(p, client), bytes_text(client->key),
+                   "you have no budget for this client, so you cannot enter her agreement, "
+                   "representative or death; check the client's id, or add her budget to the file");
+    }
+}
+
 static void plan_client(struct case_plan *p, const struct case_record *client)
 {
     p->totals.clients++;
@@ -182,10 +232,16 @@ void case_plan_make(struct case_plan *p)
     p->moves = json_array();
     p->unmanaged = json_array();
     report_second_agreements(p);
+    json_t *own = own_clients(p->recorded);
     for (const struct case_record *client = p->file->clients; client != NULL;
          client = client->next) {
+        const size_t first = p->count;
         plan_client(p, client);
+        if (enters_something(p, first)) {
+            check_client(p, client, own);
+        }
     }
+    json_decref(own);
 }
 
 void case_plan_done(struct case_plan *p)

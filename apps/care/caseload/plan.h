@@ -33,8 +33,9 @@ struct case_plan {
     struct recorded *recorded; /* planned wordings are added to it */
     struct findings *findings;
     const char *funder;
-    const char *reason;                      /* or NULL */
-    const json_t *stored_names;              /* by party: those that the funder may read */
+    bool serves_city;           /* it is an office that reviews jointly with another party */
+    const char *reason;         /* or NULL */
+    const json_t *stored_names; /* by party: those that the funder may read */
     const struct option_values *same_people; /* who may have another name, or "*" */
     bool only_new, overwrite;
     int32_t today;

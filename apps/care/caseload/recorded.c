@@ -116,6 +116,11 @@ static void keep_referral(const struct table_reading *t, json_t *row)
                         json_true());
 }
 
+static void keep_funder(const struct table_reading *t, json_t *row)
+{
+    json_object_set_new(t->result->admitted, recorded_text(row, "who"), json_true());
+}
+
 static void on_row(void *ctx, struct table_row *row)
 {
     const struct table_reading *t = ctx;
@@ -189,7 +194,7 @@ static err read_balances(const struct law *care, const char *family, struct reco
 
 err recorded_read(struct scheme *scheme, struct recorded *ret)
 {
-    *ret = (struct recorded){json_object(), json_object(), json_object(),
+    *ret = (struct recorded){json_object(), json_object(), json_object(), json_object(),
                              json_object(), json_object(), json_object()};
     struct table_reading tables[] = {
         {SCHEME_CARE, "budget", keep_budget, NULL, ret},
@@ -202,6 +207,7 @@ err recorded_read(struct scheme *scheme, struct recorded *ret)
         {SCHEME_DOCUMENTS, "approval", add_to_agreement, "approvals", ret},
         {SCHEME_MANDATES, "attestation", keep_mandate, NULL, ret},
         {SCHEME_MANDATES, "death", keep_death, NULL, ret},
+        {SCHEME_REGISTERS, "funder", keep_funder, NULL, ret},
     };
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         TRY(read_table(scheme, &tables[i]));
@@ -220,6 +226,7 @@ void recorded_done(struct recorded *r)
     json_decref(r->mandates);
     json_decref(r->deaths);
     json_decref(r->referred);
+    json_decref(r->admitted);
     json_decref(r->parties);
     *r = (struct recorded){0};
 }

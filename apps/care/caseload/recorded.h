@@ -15,6 +15,7 @@ struct recorded {
     json_t *mandates; /* by holder: an array of attestations */
     json_t *deaths;   /* by holder: the row, if this funder has noted it */
     json_t *referred; /* by holder: the set of funders to which she is referred */
+    json_t *admitted; /* the set of funders that work alone, also former ones */
     json_t *parties;  /* the set of all people in these rows */
 };
 

@@ -46,6 +46,9 @@ def set_up_office(story):
         story.submit(funder, CARE, "grant", id=funder, holder=DAAN, law="Wlz", since=since,
                      before=since + YEAR, amount=f"{4000 + len(review)} EUR", any_period=False,
                      short="partial", late="hold", hours="hold", **review)
+    story.submit(CITY, CARE, "grant", id="eva", holder="eva", law="Wmo", since=since,
+                 before=since + YEAR, amount="100 EUR", any_period=False, short="partial",
+                 late="hold", hours="hold")
 
 
 def file_claims(story):
@@ -177,6 +180,13 @@ def city_imports_its_case(bench, story):
     story.run(*(share if word == "share.csv" else word for word in advice.split()), party=OFFICE)
     equal(story.query(*command, party=CITY)["new"]["agreements"], 0,
           "once the office has run the printed command, the city imports an old agreement")
+    text = Path(path).read_text(encoding="utf-8")
+    story.write("city.csv", text.replace(f"id:{DAAN};id:held", "id:eva;7"))
+    equal(story.query(*command, party=OFFICE)["new"]["agreements"], 1,
+          "the office enters an agreement for the city's client, whose budget it does not read")
+    story.write("city.csv", text.replace(f"id:{DAAN};id:held", f"id:{VILLAGE}.c1001;7"))
+    refused = bench.run(*command, code=2, profile=story.folder / f"as-{OFFICE}/profile.json")
+    check("no budget for this client" in refused.stderr, "but none for the new funder's client")
 
 
 def main(bench, _args):

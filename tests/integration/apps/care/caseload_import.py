@@ -226,6 +226,31 @@ def move(north, south):
     equal(south.load(rows=[theirs])["requests"], 0, "its import can be repeated too")
 
 
+def clients_without_budget(north, south):
+    entries = {
+        "agreement": {"Overeenkomstnummer": "T2", "Zorgverlenernummer": "5001",
+                      "Formal/informal": "informal", "Uurtarief (€)": "20",
+                      "Kinds of care": "guidance", "Ingangsdatum overeenkomst": month(0)},
+        "representative": {"Nummer vertegenwoordiger": "77", "Relation": "parent",
+                           "Vertegenwoordiger tot en met": month(12)},
+        "death": {"Overlijdensdatum": day(-1)}}
+
+    def run(number, cells, code):
+        path = os.path.join(south.bench.folder, "entry.csv")
+        row = {"Cliëntnummer": f"id:{north.party}.c{number}"} | cells
+        with open(path, "w", encoding="utf-8") as f:
+            f.writelines(";".join(line) + "\n" for line in (row, row.values()))
+        return south.bench.run("care", "import", "caseload", south.scheme.care, path, "--dry-run",
+                               "--json", *REASON, code=code, profile=south.profile)
+
+    for what, cells in entries.items():
+        refused = run(1004, cells, 2)
+        check("no budget for this client" in refused.stdout + refused.stderr,
+              f"another funder's client gets no {what}")
+        equal(json.loads(run(1005, cells, 0).stdout)["events"], 1,
+              f"one who has moved here gets her {what}, and no other event")
+
+
 def move_within_paid_days(north, south):
     row = row_with(north.rows, "Cliëntnummer", "1006")
     paid = row["Betaald tot en met"]
@@ -372,6 +397,7 @@ def main(bench, args):
     changes(north)
     corrected_raises(north)
     move(north, south)
+    clients_without_budget(north, south)
     people(north, south)
     stored_names(north, south)
     names_in_hours(north, south)
