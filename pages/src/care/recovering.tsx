@@ -8,7 +8,15 @@ import { period } from "./durations";
 import { About, useNameOf } from "./names";
 import { Asked, Doing, type Screen } from "./parts";
 import type { Recovery } from "./recoveries";
-import { asReviewer, type Claim, declares, rows, sum } from "./rows";
+import {
+  asReviewer,
+  type Claim,
+  declares,
+  type PaperEntry,
+  rows,
+  rowsIfDeclared,
+  sum,
+} from "./rows";
 import { newId } from "./sealing";
 
 interface Overpayment {
@@ -22,18 +30,21 @@ interface Overpayment {
   isTied: boolean;
 }
 
+/** The officer who has entered a paper claim is not its filer. */
 const debtorsOf = ({ caregiver, holder, claim }: Omit<Overpayment, "recoveries" | "isTied">) => [
-  ...new Set([caregiver, holder, claim.actor]),
+  ...new Set([caregiver, holder, ...(claim.paper ? [] : [claim.actor])]),
 ];
 
 async function overpaymentOf(id: string): Promise<Overpayment> {
-  const [[row], [claim]] = await asReviewer((ledger) =>
+  const [[row], [filed], [paper]] = await asReviewer((ledger) =>
     Promise.all([
       rows<Overpayment>(scheme().care, "overpaid", [id], ledger),
       rows<Claim>(scheme().care, "claim", [id], ledger),
+      rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id], ledger),
     ]),
   );
-  if (!row || !claim || scheme().recovery === "") throw new UserError(t("care.unknown"));
+  if (!row || !filed || scheme().recovery === "") throw new UserError(t("care.unknown"));
+  const claim = { ...filed, paper };
   const asked = await Promise.all(
     debtorsOf({ ...row, claim }).map((debtor) =>
       rows<{ ref: string; matter: string }>(scheme().recovery, "asked", [debtor]),
