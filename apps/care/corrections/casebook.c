@@ -190,6 +190,7 @@ static void take_paper(void *book, struct table_row *row)
         return;
     }
     c->is_paper = true;
+    c->is_estate = field_true(row, "estate");
     if (c->is_held && c->review != NULL) {
         c->review->kind = KIND_PAPER;
     }

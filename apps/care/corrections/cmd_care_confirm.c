@@ -201,6 +201,13 @@ static void print_consequences(struct confirm_command *c)
         puts("To ask that back, an officer sends `propose` to the recovery contract, with the "
              "claim as `matter`.");
     }
+    for (size_t i = 0; i < x->ready.count; i++) {
+        const struct entry *e = x->ready.items[i];
+        if (entry_needs_recalculation(e)) {
+            printf("not booked yet: %s less for claim %s; a recalculation must follow\n",
+                   entry_money(a, -entry_budget_difference(e)), entry_one_line(a, e->claim->id));
+        }
+    }
     if (x->action == ACTION_PROPOSE && x->ready.count > 0) {
         printf("A second officer confirms with `concordat care confirm %s --kind paper`.\n",
                c->book.law->name);

@@ -201,7 +201,9 @@ static void take_trial(void *ctx, const struct task *task)
         return;
     }
     t->previous = e;
-    e->overpaid = step_money(step_emitted(&task->steps[0], "overpaid"), "amount");
+    if (!entry_is_review(e)) { /* a review only announces it, and nothing can be recovered yet */
+        e->overpaid = step_money(step_emitted(&task->steps[0], "overpaid"), "amount");
+    }
     if (c->action == ACTION_PROPOSE) {
         e->after = e->before + step_money(step_next_row(&task->steps[0], "claim", &at), "pay");
     } else if (c->action == ACTION_CONFIRM) {
@@ -265,7 +267,8 @@ static err find_follow_up(struct confirmation *c)
     err e = err_ok();
     for (size_t i = 0; i < c->ready.count; i++) {
         const struct entry *entry = c->ready.items[i];
-        c->recalculation_due = c->recalculation_due || entry->to_budget != NULL;
+        c->recalculation_due =
+            c->recalculation_due || entry->to_budget != NULL || entry_needs_recalculation(entry);
         if (entry_budget_difference(entry) < 0) {
             json_object_set_new(f.budgets, entry->claim->budget, json_true());
         }

@@ -183,6 +183,11 @@ bool entry_is_review(const struct entry *entry)
     return entry->kind == KIND_PAPER || entry->kind == KIND_REVIEW;
 }
 
+bool entry_needs_recalculation(const struct entry *entry)
+{
+    return entry_is_review(entry) && entry_budget_difference(entry) < 0;
+}
+
 void entry_set_own(struct entry *entry, int64_t own_after)
 {
     entry->after += entry_is_review(entry) ? own_after - entry->own_after : 0;

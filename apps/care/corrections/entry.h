@@ -22,7 +22,8 @@ struct care_claim {
     int64_t claimed, paid, own;
     bool may_top_up; /* from the client's own money */
     bool is_open;    /* held, or objected to */
-    bool is_held, is_paper;
+    bool is_held, is_paper, is_estate;
+    int64_t paper_minutes; /* as entered, of a held paper claim that was compared; otherwise 0 */
     struct sheet_difference sheet_difference;
     struct entry *review, *draft, *split; /* or NULL */
 };
@@ -111,6 +112,9 @@ const char *obstacle_remedy(enum obstacle obstacle);
 const char *entry_paying_budget(const struct entry *entry);
 
 bool entry_is_review(const struct entry *entry);
+
+/* A review that finds less due, after an objection to an entry or a flag, only records that. */
+bool entry_needs_recalculation(const struct entry *entry);
 
 /* What budgets pay more for the claim, or less. */
 int64_t entry_budget_difference(const struct entry *entry);

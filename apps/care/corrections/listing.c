@@ -59,6 +59,11 @@ static const char *digits(struct arena *a, int64_t cents)
     return locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS);
 }
 
+static const char *hours_text(struct arena *a, int64_t minutes)
+{
+    return arena_printf(a, "%d:%02d", (int)(minutes / 60), (int)(minutes % 60));
+}
+
 /* ---- JSON ---- */
 
 static json_t *entry_json(const struct listing *l, const struct entry *e)
@@ -85,6 +90,15 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
     }
     if (entry_own_at_most(e) > 0) {
         json_object_set_new(json, "own_at_most", json_string(entry_money(a, entry_own_at_most(e))));
+    }
+    if (c->paper_minutes > 0) {
+        json_object_set_new(json, "paper",
+                            json_pack("{sI ss sb}", "minutes", (json_int_t)c->paper_minutes,
+                                      "claimed", entry_money(a, c->claimed), "estate",
+                                      c->is_estate));
+    }
+    if (entry_needs_recalculation(e)) {
+        json_object_set_new(json, "needs_recalculation", json_true());
     }
     if (c->sheet_difference.first_day != NULL) {
         const struct sheet_difference *d = &c->sheet_difference;
@@ -152,6 +166,10 @@ static const struct sheet_column COLUMNS[] = {
     {HEADING("more minutes"), SHEET_COUNT},
     {HEADING("why"), SHEET_TEXT},
     {HEADING("remedy"), SHEET_TEXT},
+    {HEADING("hours"), SHEET_TEXT},
+    {HEADING("claimed"), SHEET_EUR},
+    {HEADING("estate"), SHEET_TEXT},
+    {HEADING("needs recalculation"), SHEET_TEXT},
 };
 
 static void add_row(const struct listing *l, const struct locale *locale, struct sheet *sheet,
@@ -167,7 +185,10 @@ static void add_row(const struct listing *l, const struct locale *locale, struct
         sheet_number(e->knows_own ? e->after - e->own_after : FIGURE_UNKNOWN), sheet_number(c->own),
         sheet_number(e->knows_own ? e->own_after : FIGURE_UNKNOWN), sheet_number(e->moved),
         sheet_text(e->to_budget), sheet_number(e->more_minutes),
-        sheet_text(obstacle_why(e, locale->arena)), sheet_text(obstacle_remedy(e->obstacle)));
+        sheet_text(obstacle_why(e, locale->arena)), sheet_text(obstacle_remedy(e->obstacle)),
+        sheet_text(c->paper_minutes > 0 ? hours_text(locale->arena, c->paper_minutes) : NULL),
+        sheet_number(c->claimed), sheet_text(c->is_estate ? "yes" : NULL),
+        sheet_text(entry_needs_recalculation(e) ? "yes" : NULL));
 }
 
 static err write_csv(const struct listing *l, const char *path)
@@ -261,11 +282,28 @@ static const char *period(struct arena *a, const struct care_claim *c)
     return arena_printf(a, "%s..%s", day_text(a, c->from), day_text(a, c->through));
 }
 
+/* What the second officer compares with the paper. */
+static const char *paper_note(struct arena *a, const struct entry *e)
+{
+    const struct care_claim *c = e->claim;
+    if (c->paper_minutes == 0) {
+        return "";
+    }
+    return arena_printf(
+        a, "; %s h%s%s", hours_text(a, c->paper_minutes),
+        c->claimed == e->after ? "" : arena_printf(a, ", %s claimed", entry_money(a, c->claimed)),
+        c->is_estate ? ", estate" : "");
+}
+
 static const char *note_of(struct arena *a, const struct entry *e)
 {
-    const char *note = "";
+    const char *note = paper_note(a, e);
+    if (entry_needs_recalculation(e)) {
+        note = arena_printf(a, "%s; NOT BOOKED by confirming: a recalculation must follow", note);
+    }
     if (e->to_budget != NULL) {
-        note = arena_printf(a, "; moves %s to budget %s", entry_money(a, e->moved), e->to_budget);
+        note = arena_printf(a, "%s; moves %s to budget %s", note, entry_money(a, e->moved),
+                            e->to_budget);
     }
     if (entry_has_own(e)) {
         note =

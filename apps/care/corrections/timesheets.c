@@ -4,7 +4,7 @@
 
 /* Minutes by day, whose ISO text is the key. */
 struct comparison {
-    const struct care_claim *claim;
+    struct care_claim *claim;
     json_t *claimed; /* by the claim */
     json_t *handed;  /* for each day of the claim's period that a timesheet covers */
 };
@@ -33,6 +33,7 @@ static void take_line(void *ctx, struct table_row *row)
 {
     const struct comparison *c = ctx;
     json_object_set_new(c->claimed, field_text(row, "day"), json_integer(field_int(row, "filed")));
+    c->claim->paper_minutes += field_int(row, "filed");
 }
 
 static struct sheet_difference difference_of(const struct comparison *c, struct arena *a)
@@ -56,7 +57,7 @@ static err compare(struct casebook *book, struct care_claim *claim)
 {
     struct comparison c = {claim, json_object(), json_object()};
     err e = casebook_scan(book, "timesheet", claim->agreement, take_sheet, &c);
-    if (!failed(e) && json_object_size(c.handed) > 0) {
+    if (!failed(e)) {
         e = casebook_scan(book, "line", claim->id, take_line, &c);
         claim->sheet_difference = difference_of(&c, &book->arena);
     }

@@ -220,10 +220,11 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
         const struct period *p = &plan->periods[i];
         const char *id = period_claim_id(p, a);
         if (p->action != PERIOD_UNCHANGED) {
-            printf("%-28s %s to %s %4lld:%02lld h %13s  %s%s\n", id != NULL ? id : p->agreement->id,
-                   date(a, p->from), date(a, p->before - 1), (long long)(minutes_of(p) / 60),
-                   (long long)(minutes_of(p) % 60), entry_money(a, claimed_of(p)),
-                   outcome_text(a, p), people_text(c, p));
+            printf("%-28s %s to %s %4lld:%02lld h %13s  %s%s%s\n",
+                   id != NULL ? id : p->agreement->id, date(a, p->from), date(a, p->before - 1),
+                   (long long)(minutes_of(p) / 60), (long long)(minutes_of(p) % 60),
+                   entry_money(a, claimed_of(p)), outcome_text(a, p),
+                   p->is_estate ? ", estate" : "", people_text(c, p));
         }
     }
     printf("%zu %s, %zu unchanged", t.sent, is_preview ? "would be sent" : "sent", t.unchanged);
@@ -254,7 +255,7 @@ static json_t *period_json(const struct cases *c, const struct period *p)
     const struct case_claim *claim = claim_of(p);
     const bool has_after = p->has_draft && p->draft_after != FIGURE_UNKNOWN;
     return json_pack(
-        "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss? ss? ss ss ss? ss?}", "line",
+        "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss? ss? ss ss ss? ss? sb}", "line",
         (json_int_t)p->days[0]->at.line, "holder", p->agreement->holder->party, "agreement",
         p->agreement->id, "budget", p->budget ? p->budget->id : NULL, "claim",
         period_claim_id(p, a), "since", date(a, p->from), "before", date(a, p->before), "minutes",
@@ -265,7 +266,7 @@ static json_t *period_json(const struct cases *c, const struct period *p)
         has_after ? entry_money(a, p->draft_after) : NULL, "own",
         claim ? entry_money(a, claim->own) : NULL, "own_at_most", entry_money(a, own_at_most(p)),
         "caregiver", caregiver, "client_name", cases_name_of(c, p->agreement->holder->party),
-        "caregiver_name", cases_name_of(c, caregiver));
+        "caregiver_name", cases_name_of(c, caregiver), "estate", p->is_estate);
 }
 
 json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, bool is_preview)

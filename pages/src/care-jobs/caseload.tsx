@@ -164,6 +164,9 @@ function Sign({ job }: { job: Awaited<ReturnType<typeof importFile>> }) {
   return (
     <>
       <p>{t("care.caseload.files")}</p>
+      {job.files.some(({ name }) => name.endsWith("salts.csv")) && (
+        <p>{t("care.caseload.salts")}</p>
+      )}
       <div class="buttons">
         {job.files.map(({ name, content }) => (
           <Action

@@ -2,7 +2,7 @@
 import { Amount } from "concordat";
 import { scheme } from "../care/contracts";
 import { causesText } from "../care/correcting";
-import { hours, period } from "../care/durations";
+import { hours, period, spelled } from "../care/durations";
 import { useNameOf } from "../care/names";
 import { sum } from "../care/rows";
 import { money } from "../community/parts";
@@ -33,6 +33,10 @@ export interface Entry {
   /** Where own money takes part. */
   parts?: Record<`${"budget" | "own"}_${"before" | "after"}`, string>;
   own_at_most?: string;
+  /** Of a held paper claim. */
+  paper?: { minutes: number; claimed: string; estate: boolean };
+  /** A review finds less due, which confirming it does not book. */
+  needs_recalculation?: boolean;
   /** In minutes. */
   timesheet_differs?: { first_day: string; claimed: number; handed_over: number };
   to_budget?: string;
@@ -104,6 +108,17 @@ function partsOf({ parts, own_at_most }: Entry): string {
   });
 }
 
+/** What the second officer compares with the paper. */
+function paperOf({ paper, after }: Entry): string {
+  if (!paper) return "";
+  const claimed =
+    paper.claimed !== after && t("care.list.claimed", { amount: money(paper.claimed) });
+  const estate = paper.estate && t("care.list.estate");
+  return [spelled(BigInt(paper.minutes)), claimed, estate].filter(Boolean).join(", ");
+}
+
+const bookingOf = (it: Entry) => (it.needs_recalculation ? t("care.list.unbooked") : "");
+
 function sheetOf({ timesheet_differs: it }: Entry): string {
   if (!it) return "";
   return t("care.list.timesheet", {
@@ -173,7 +188,10 @@ export function Amounts({ name, title, entries }: ListProps) {
     ...useClaimColumns(),
     {
       head: t("care.list.cause"),
-      text: (it: Entry) => [causeOf(it), partsOf(it), sheetOf(it)].filter(Boolean).join("; "),
+      text: (it: Entry) =>
+        [causeOf(it), paperOf(it), bookingOf(it), partsOf(it), sheetOf(it)]
+          .filter(Boolean)
+          .join("; "),
     },
     ...(["before", "after", "difference"] as const).map(figures),
   ];
@@ -182,6 +200,9 @@ export function Amounts({ name, title, entries }: ListProps) {
       <LoadedList {...{ name, title, columns }} rows={entries} />
       <Totals entries={entries} />
       <Proposers entries={entries} />
+      {entries.some((it) => it.needs_recalculation) && (
+        <Notice tone="warn">{t("care.list.unbooked.next")}</Notice>
+      )}
       {entries.some((it) => it.lacks_budget) && (
         <Notice tone="warn">{t("care.list.lacks_budget")}</Notice>
       )}

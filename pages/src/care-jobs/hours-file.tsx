@@ -38,6 +38,7 @@ interface Period {
   waiting: string | null;
   corrected_to: string | null;
   own_at_most: string;
+  estate: boolean;
 }
 
 interface Report {
@@ -78,7 +79,12 @@ function resultOf(it: Period): string {
       : t("care.list.kind.correction");
   }
   const own = t("care.list.own_at_most", { amount: money(it.own_at_most) });
-  const status = [it.status && t(`care.status.${it.status}`), parseFloat(it.own_at_most) > 0 && own]
+  const estate = it.estate && t("care.list.estate");
+  const status = [
+    it.status && t(`care.status.${it.status}`),
+    parseFloat(it.own_at_most) > 0 && own,
+    estate,
+  ]
     .filter(Boolean)
     .join(", ");
   return codesOf(it).length > 0 ? `${status} (${codesOf(it).join(", ")})` : status;

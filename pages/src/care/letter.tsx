@@ -309,6 +309,11 @@ async function letterOf(standing: Standing, id: string) {
           />
         </div>
       )}
+      {standing.officerOf && !mayAct && claim.status === "objected" && (
+        <div class="buttons">
+          <Go to={["decide"]} text={t("care.decide.waits")} />
+        </div>
+      )}
       {standing.officerOf && !mayAct && claim.paper && isWithdrawable(claim) && (
         <div class="buttons">
           <WithdrawLink id={id} />

@@ -21,7 +21,8 @@ export function number(value: number | bigint | string, options: Intl.NumberForm
 
 /** All its digits, unless `decimals` rounds it for the eye. */
 export function amount(value: Amount, shown: { decimals?: number; signed?: boolean } = {}): string {
-  const decimals = shown.decimals ?? value.decimals;
+  // A settings file may give an hourly rate as 22.1.
+  const decimals = shown.decimals ?? Math.max(value.decimals, value.unit === "EUR/h" ? 2 : 0);
   const [digits = ""] = `${value}`.split(" ");
   const options: Intl.NumberFormatOptions = {
     minimumFractionDigits: decimals,

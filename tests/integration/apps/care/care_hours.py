@@ -217,7 +217,7 @@ def estate(o):
     check(re.search(r"hours.csv:3: .*recorded death", refusal), "a day after the death is named")
     equal(o.periods(OFFICER, rows, "--allow-after-death", "--dry-run", fields=("reasons",)),
           [("R19 R21",)], "an option leaves it to a review")
-    o.run(OFFICER, rows[:2])
+    check(", estate" in o.run(OFFICER, rows[:2]).stdout, "an estate's claim is marked")
     check(o.rows(OFFICER, "paper")["a4/1/1",]["estate"], "the last month is the estate's")
 
 

@@ -22,7 +22,7 @@ from apps.care.story import (CARE, CITY, CITY_OFFICER, COURT, DAAN, DOCUMENTS, E
                              NOOR, OFFICE, OFFICER, PAYER, REGISTERS, YEAR, month)
 from apps.common.demo import Story
 
-AUDITOR, COLLEAGUE = "rijnstad.rekenkamer", "rijnstad.m15"
+AUDITOR, COLLEAGUE, CITY_COLLEAGUE = "rijnstad.rekenkamer", "rijnstad.m15", "rijnstad.m28"
 VILLAGE, VILLAGE_OFFICER = "dorp.gemeente", "dorp.m1"
 DAYS = (4, 19)  # of each month, counted from 0; ten hours each
 
@@ -99,7 +99,7 @@ def column(entries, *fields):
 def set_up(story):
     story.found("Europe/Amsterdam")
     story.register(OFFICE, CITY, COURT, PAYER, AUDITOR, OFFICER, COLLEAGUE, CITY_OFFICER, VILLAGE,
-                   VILLAGE_OFFICER)
+                   VILLAGE_OFFICER, CITY_COLLEAGUE)
     for template in "mandates", "documents", "care-office", "care":
         story.deploy(template, contract_settings(template))
     o = Office(story)
@@ -137,6 +137,10 @@ def paper_claims(o):
     listed = o.confirm(code=1)
     equal((len(listed["entries"]), listed["total"], listed["dry_run"]), (10, "3800.00 EUR", True),
           "without a terminal or a total, the list is only shown")
+    equal(column(listed["entries"], "paper")["tight/1/1"],
+          {"minutes": 1200, "claimed": "400.00 EUR", "estate": False}, "with what the paper says")
+    check("20:00 h, 400.00 EUR claimed" in o.run(CITY_OFFICER, "confirm", "--dry-run").stdout,
+          "also in the text")
     equal(column(listed["unproposed"], "obstacle"), {"doubtful/1/1": "no_proposal"},
           "a paper claim with a further reason to wait is listed apart")
     check("another total" in o.run(CITY_OFFICER, "confirm", "--total=3799 EUR", code=1).stderr,
@@ -310,6 +314,26 @@ def own_money(o):
           "the second officer sees and books the same")
 
 
+def disowned_entry(o):
+    claim = "denies/1/1"
+    o.story.submit(CITY, REGISTERS, "appoint", who=CITY_COLLEAGUE, until=o.story.today() + YEAR)
+    o.send(OFFICE, CARE, o.grant("denies", "denies"))
+    o.send(OFFICE, DOCUMENTS, o.agreement("denies", "denies", caregiver="denies.carer"))
+    o.send(OFFICER, CARE, o.claim("denies", 0))
+    o.confirm("--claim", claim, "--total=400 EUR")
+    allow = [{"day": o.months[0] + timedelta(DAYS[0]), "minutes": 600}]
+    o.send(COLLEAGUE, CARE, ("object", dict(id=claim, received=o.story.today())),
+           ("propose", dict(id=claim, allow=allow)))
+    seen = o.confirm("--claim", claim, "--dry-run", officer=CITY_COLLEAGUE)
+    equal(column(seen["entries"], "needs_recalculation", "overpaid"), {claim: (True, "0.00 EUR")},
+          "a review that finds less due leaves nothing to ask back yet")
+    said = o.run(CITY_COLLEAGUE, "confirm", "--claim", claim, "--checksum", seen["checksum"]).stdout
+    check("NOT BOOKED by confirming" in said, "the list says so")
+    check(f"not booked yet: 200.00 EUR less for claim {claim}" in said, "as do the closing lines")
+    equal(column(o.recalculate("--claim", claim, "--dry-run", officer=COLLEAGUE)["changes"],
+                 "difference"), {claim: "-200.00 EUR"}, "a recalculation finds that amount")
+
+
 def jobs(o, gateway):
     def run_and_sign(officer, job, **options):
         session = sign_in(SimpleNamespace(home=o.story.folder / f"as-{officer}"), gateway, officer)
@@ -381,6 +405,7 @@ def main(bench, _args):
         scenario(o)
     manual_correction(o)
     own_money(o)
+    disowned_entry(o)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(o.story.folder / "directory")) as gateway:
         jobs(o, gateway)
