@@ -418,6 +418,7 @@ async function settings(north) {
 async function move(first) {
   const holder = `${NORTH}.c7`;
   await submit(NORTH, CARE, "amend", { id: "B7", amount: "3000 EUR", before: dayOf(-1, 4) });
+  await submit(NORTH, CARE, "refer", { holder, to_funder: CITY, referred: true });
   await submit(CITY, CARE, "grant", { id: "C7", holder, law: "Wmo", amount: "900 EUR", since: dayOf(-1, 4), before: dayOf(6), ...POLICIES });
   await propose(first);
   const other = await open(CITY_OFFICER, "en");

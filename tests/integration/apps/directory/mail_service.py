@@ -369,6 +369,8 @@ def funders(mail: Mail) -> None:
     story.register(village, officer)
     story.submit([care.OFFICE, care.CITY], care.REGISTERS, "admit_funder", who=village)
     story.submit(village, care.REGISTERS, "appoint", who=officer, until=until)
+    story.submit(care.OFFICE, care.CARE, "refer", holder=care.DAAN, to_funder=village,
+                 referred=True)
     story.submit(village, care.CARE, "grant", id="V-1", holder=care.DAAN, law="Wlz",
                  amount="900 EUR", since=care.month(story, -2), before=care.month(story, 2),
                  any_period=False, short="partial", late="hold", hours="cut")
