@@ -43,7 +43,7 @@ const STRUCTURES: Record<string, Record<string, string>> = {
   },
   task: {
     ...{ name: "string!", table: "string!", to: "string!", match: "object" },
-    ...{ due: "string", since: "string", section: "string", mail: "boolean" },
+    ...{ due: "string", since: "string", section: "string", mail: "boolean", funder_of: "string" },
   },
   payment: { name: "string!", iban: "string!", amount: "string!", reference: "string!" },
   plot: { x: "string!", y: "string[]!", lines: "string[]" },

@@ -1,7 +1,7 @@
 """A monthly visit: the funders enter each late fact and recalculate, and then the new claims."""
 import collections
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 from typing import Any
 
 from care_office.caseload import checks, facts
@@ -217,8 +217,10 @@ class Office:
     def move(self, client: Client, is_known: bool) -> None:
         old, new = self.world.budgets(client)
         for budget in [old, new] if is_known else [old]:
+            # After a move on its first day, it keeps the day before, as the manual says.
+            since = min(budget.since, budget.before - timedelta(1))
             self.ledger.tell(budget.funder, CARE, "amend", id=budget.id, amount=euros(budget.cents),
-                             since=budget.since, before=budget.before)
+                             since=since, before=budget.before)
         if is_known:
             return
         if new.funder != old.funder:
