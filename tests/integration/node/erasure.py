@@ -24,7 +24,7 @@ class Case:
 
     def __init__(self, bench, seed):
         self.bench, self.random, self.care = bench, random.Random(seed), care_setup.Care(bench)
-        self.claims = 0
+        self.claims, self.height = 0, 0
         self.backups, self.key, self.proof = map(self.path, ("backups", "backup.key", "proof"))
         with open(self.key, "w", encoding="utf-8") as f:
             f.write(self.random.randbytes(32).hex() + "\r\n")
@@ -44,6 +44,7 @@ class Case:
                                 agreement_id=agreement or word, budget_id="A", no=self.claims,
                                 attempt=1, since=care_setup.day(40), before=care_setup.day(0),
                                 handed_over=care_setup.day(0), lines=lines)
+        self.height = done["height"]
         return str(done["outcomes"][0]["position"]), word
 
     def governor(self, name):
@@ -64,10 +65,16 @@ class Case:
         return found
 
 
+def has_checkpoint(log, height):
+    """An agreed one, at that height or later. Large contracts cause one before the claims."""
+    heights = re.findall(r"(?s)checkpoint at height (\d+):(?=.*is agreed upon)", log)
+    return any(int(found) >= height for found in heights)
+
+
 def before(case, words):
     bench = case.bench
     for number in range(60):
-        if all("is agreed upon" in bench.log(name) for name in bench.nodes):
+        if all(has_checkpoint(bench.log(name), case.height) for name in bench.nodes):
             break
         snapshot_load.end_load(snapshot_load.start_load(bench, bench.nodes, 1, f"before{number}"))
     found = case.stopped("energie", *words)
