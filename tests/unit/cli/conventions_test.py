@@ -18,7 +18,8 @@ RETIRED_OPTIONS = {"--check", "--save", "--trial", "--no-trial", "--authority"}
 # No preview and not the command's own output: a test ledger, a verdict, and requests beside files.
 EXCEPTIONS = {("contract fmt", "--check"), ("contract expand", "--check"),
               ("founding keygen", "--trial"), ("invoice write", "--unsigned"),
-              ("letter write", "--unsigned"), ("bank export", "--unsigned")}
+              ("letter write", "--unsigned"), ("bank export", "--unsigned"),
+              ("care apply", "--unsigned")}  # its --out has the institutions' deployments
 PRIVATE_WORDS = re.compile(r"books (are )?closed|\bpace\b|(?<!\")\bsifted\b|\bsight\b|\bmend")
 
 
