@@ -104,6 +104,8 @@ class Office:
 
     def enter_and_withdraw(self, team: Team, entry: Entry) -> None:
         """The holder's side takes the wrong entry back, or else the officer does."""
+        if entry.lines[0][0] > self.world.last_day(entry.client):
+            return  # it would be rejected at once, and leave nothing to withdraw
         wrong = replace(entry, lines=tuple((day, minutes + facts.SLIP, rate)
                                            for day, minutes, rate in entry.lines))
         self.desk.enter(team, [wrong])
