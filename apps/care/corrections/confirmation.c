@@ -259,7 +259,7 @@ static void take_claim_budget(void *ctx, struct table_row *row)
                             json_object_get(f->budgets, field_text(row, "budget")) != NULL);
 }
 
-/* After a split, each part is judged anew. Money that a budget gets back may be due to a claim
+/* After a split, each part is judged again. Money that a budget gets back may be due to a claim
  * that it has cut, also to one that is not selected. */
 static err find_follow_up(struct confirmation *c)
 {

@@ -26,7 +26,7 @@ struct confirmation {
     struct entries overpaid;
 };
 
-/* Reads the claims and fills the lists, also anew. */
+/* Reads or rereads the claims, and fills the lists. */
 err confirmation_find(struct confirmation *c) ERR_MUST_USE;
 
 /* Applies the action to `ready`. */
