@@ -60,12 +60,16 @@ static err check(json_t *file, struct errtext *reterr)
     json_t *phrases = NULL;
     json_t *view = NULL;
     json_t *tasks = NULL;
+    json_t *person = NULL;
+    const char *staff = NULL;
     json_error_t error;
-    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o s?o}", "match", "events",
-                       &events, "contracts", &contracts, "labels", &labels, "phrases", &phrases,
-                       "view", &view, "tasks", &tasks) != 0) {
+    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o s?o s?o s?s}", "match",
+                       "events", &events, "contracts", &contracts, "labels", &labels, "phrases",
+                       &phrases, "view", &view, "tasks", &tasks, "person", &person, "staff",
+                       &staff) != 0) {
         return err_fail(reterr, ERR_INVALID,
-                        "%s; the keys are match, labels, phrases, view and tasks", error.text);
+                        "%s; the keys are match, labels, phrases, view, tasks, person and staff",
+                        error.text);
     }
     if ((events != NULL && contracts != NULL) ||
         !is_name_list(events != NULL ? events : contracts)) {
@@ -74,6 +78,9 @@ static err check(json_t *file, struct errtext *reterr)
     /* The web UI checks the sections, because that needs the contract's schema. */
     if (view != NULL && !json_is_array(view)) {
         return err_fail(reterr, ERR_INVALID, "view: expected a list of sections");
+    }
+    if (person != NULL && !json_is_array(person)) {
+        return err_fail(reterr, ERR_INVALID, "person: expected a list of sections");
     }
     if (tasks != NULL && !json_is_array(tasks)) {
         return err_fail(reterr, ERR_INVALID, "tasks: expected a list");

@@ -1,6 +1,7 @@
 /** Starts the pages. app/areas.ts lists what they offer. */
 import "./style.css";
 import "./app/app.css";
+import "./app/office.css";
 import { render } from "preact";
 import { App, start } from "./app/app";
 import { guardVisits } from "./entry/guard";

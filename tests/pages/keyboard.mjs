@@ -8,10 +8,7 @@ import { expect } from "./expect.mjs";
 import { ROOT } from "./lab.mjs";
 
 const TABS_MAX = 400;
-const IN_ACCOUNT_MENU = [
-  ...["shell.sign_out", "keys.title", "accounts.title", "looks.title", "directory.title"],
-  ...["invite.title", "cosign.title", "forms.title"],
-];
+const IN_ACCOUNT_MENU = ["shell.sign_out", "keys.title", "accounts.title", "looks.title", "forms.title"];
 const [HEADING, ...ROWS] = readFileSync(join(ROOT, "pages/words.tsv"), "utf8")
   .split("\n")
   .filter((line) => line !== "" && !line.startsWith("#"))
@@ -94,7 +91,7 @@ const person = {
 
   /** From the home page to the first service of the menu. */
   async openService() {
-    const service = this.locator(".menu a").nth(1);
+    const service = this.locator(".menu a[data-place=services]").first();
     await service.or(this.getByText(this.t("home.no_services"))).waitFor();
     if (await service.count()) await this.go(await service.getAttribute("href"));
   },

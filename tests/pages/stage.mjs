@@ -10,8 +10,9 @@ import { chromium } from "playwright";
 import { withKeyboard } from "./keyboard.mjs";
 import { Lab, PATIENCE_MS } from "./lab.mjs";
 
-const DESKTOP = { width: 1280, height: 800 };
+const DESKTOP = { width: 1440, height: 900 };
 export const PHONE = { width: 360, height: 740 };
+const USUAL_PHONE = { width: 390, height: 844 }; // of screenshots; PHONE is the narrowest
 const LOCALES = { en: "en-GB", fr: "fr-FR", nl: "nl-NL", de: "de-DE" };
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
 // The whole browser draws its own window for each page, which takes a third more CPU time.
@@ -148,7 +149,12 @@ class Stage extends Lab {
     const found = await page.evaluate(violations, RULES);
     await page.setViewportSize(PHONE);
     const wide = await page.evaluate(tooWide);
-    await this.#shoot(page, `${name}-${page.lang}-phone`);
+    if (this.options.shots !== undefined) {
+      await page.setViewportSize(USUAL_PHONE);
+      await page.evaluate(tooWide);
+      await this.#shoot(page, `${name}-${page.lang}-phone`);
+      found.push(...(await page.evaluate(violations, RULES)));
+    }
     await page.setViewportSize(viewport);
     assert.ok(found.length === 0, `${name}: axe-core finds\n${found.join("\n")}`);
     assert.ok(wide.length === 0, `${name} scrolls sideways on a phone:\n${wide.join("\n")}`);

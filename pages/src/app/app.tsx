@@ -16,10 +16,9 @@ import { useNamesUnavailable } from "../shell/names";
 import { loadPresentations } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { institution, loadSite, site } from "../shell/site";
-import type { Service } from "../shell/task";
 import { currentVisit, resume, type Visit } from "../shell/visit";
 import { chooseLanguage, type Language, language, loadWords, t, UserError } from "../shell/words";
-import { AREAS, type Area, admits, servicesAt } from "./areas";
+import { AREAS, type Area, admits, type Menu, menuOf, NO_MENU, servicesAt } from "./areas";
 import { Header, Links } from "./header";
 import { Home } from "./home";
 import { PausedServices } from "./paused";
@@ -69,7 +68,7 @@ function AreaScreen({ name, path }: { name: Area["name"]; path: string[] }) {
   return <View path={path} />;
 }
 
-function Screen({ services }: { services: Load<Service[]> }) {
+function Screen({ menu }: { menu: Load<Menu> }) {
   const [failure, reset] = useErrorBoundary();
   const visitor = currentVisit();
   const [first = "", ...path] = currentPath();
@@ -81,7 +80,7 @@ function Screen({ services }: { services: Load<Service[]> }) {
   const isOpen =
     area?.for === "anybody" || (first === "keys" && ["leave", "paper"].includes(`${path}`));
   if (lacksPasskey(visitor) && !isOpen) return <PasskeyRequired />;
-  if (isStart && visitor?.signer) return <Home services={services} />;
+  if (isStart && visitor?.signer) return <Home menu={menu} />;
   if (area && admits(area, visitor)) return <AreaScreen name={area.name} path={path} />;
   if (visitor) return <Nowhere />;
   const isForStaff = first === "staff" || (!isStart && area?.for === "both");
@@ -132,10 +131,10 @@ export function App({ started }: { started: Promise<void> }) {
   const start = useLoad(() => started, []);
   const visitor = currentVisit();
   const isAdmitted = !!visitor && !lacksPasskey(visitor);
-  const services = useLoad(async () => (isAdmitted ? servicesAt("menu", visitor) : []), [visitor]);
+  const menu = useLoad(async () => (isAdmitted ? menuOf(visitor) : NO_MENU), [visitor]);
   // A first bill or mandate may have come since.
   useEffect(() => {
-    if (services.value && currentPath().length === 0) services.again();
+    if (menu.value && currentPath().length === 0) menu.again();
   }, [currentPath().length === 0]);
   async function translate(tag: Language): Promise<void> {
     await Promise.all([loadWords(tag), loadPresentations(tag)]).then(
@@ -147,7 +146,7 @@ export function App({ started }: { started: Promise<void> }) {
   document.documentElement.lang = language();
   return (
     <>
-      <Header visitor={visitor} services={services.value ?? NONE} onLanguage={translate} />
+      <Header visitor={visitor} menu={menu.value ?? NO_MENU} onLanguage={translate} />
       <main key={visitor}>
         <Loaded load={{ ...start, again: () => location.reload() }}>
           {() => (
@@ -156,10 +155,8 @@ export function App({ started }: { started: Promise<void> }) {
               {visitor && <Conditions />}
               {visitor && <Outbox />}
               {visitor?.signer && isAdmitted && <AccountAlert />}
-              {visitor?.signer && isAdmitted && (
-                <PausedServices services={services.value ?? NONE} />
-              )}
-              <Screen services={services} />
+              {visitor?.signer && isAdmitted && <PausedServices menu={menu.value ?? NO_MENU} />}
+              <Screen menu={menu} />
             </>
           )}
         </Loaded>
@@ -168,5 +165,3 @@ export function App({ started }: { started: Promise<void> }) {
     </>
   );
 }
-
-const NONE: Service[] = [];

@@ -2,7 +2,7 @@
 
 import { holdsCards, isIdentifier } from "../card/access";
 import { careServices, careTasks } from "../care/home";
-import { communityServices, communityTasks } from "../community/home";
+import { communityServices } from "../community/home";
 import { supervisedCurrencies, tills } from "../currency/access";
 import { hasRegistry } from "../directory/registry";
 import { loadEntitlements } from "../documents/entitlements";
@@ -17,6 +17,7 @@ import { type Visit, visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
 import { signatureTasks } from "../signing/queue";
 import { allCases, caseServices } from "../view/cases";
+import { offices, officesWithBank, officesWithPeople } from "../view/offices";
 import { tasksIn } from "../view/tasks";
 import type { SCREENS } from "./screens";
 
@@ -24,8 +25,8 @@ export interface Area {
   name: keyof typeof SCREENS;
   /** This only tidies the pages up: the nodes decide who sees what. */
   for: "party" | "staff" | "both" | "anybody";
-  /** Where its links are. */
-  place: "menu" | "account" | "footer";
+  /** Where its links are. The main menu has `records`, `services` and `tools`, in this order. */
+  place: "records" | "services" | "tools" | "account" | "footer";
   title: Word;
   /** The kinds of contract that its screens need, beside the `contracts` of its services. */
   uses?: string[];
@@ -54,19 +55,22 @@ function offeredIf(area: Area, concerns: () => Promise<boolean | string[]> | boo
   return { ...area, services };
 }
 
-const inMenu = { for: "party", place: "menu" } as const;
+const inRecords = { for: "party", place: "records" } as const;
+const inMenu = { for: "party", place: "services" } as const;
+const inTools = { for: "party", place: "tools" } as const;
 const inAccount = { for: "party", place: "account" } as const;
 const isStaff = () => visit().signer === undefined;
 const signsForContract = async () => (await contractsSignedByVisitor()).length > 0;
 
 export const AREAS: Area[] = [
-  {
-    ...inMenu,
-    name: "community",
-    title: "community.title",
-    services: communityServices,
-    tasks: communityTasks,
-  },
+  offeredIf({ ...inRecords, name: "people", title: "people.title" }, async () =>
+    (await officesWithPeople()).map(({ contract }) => contract),
+  ),
+  offeredIf({ ...inRecords, name: "person", title: "people.title" }, () => false),
+  offeredIf({ ...inRecords, name: "bank", title: "bank.title" }, async () =>
+    (await officesWithBank()).map(({ contract }) => contract),
+  ),
+  { ...inMenu, name: "community", title: "community.title", services: communityServices },
   offeredIf({ ...inMenu, name: "till", title: "till.title" }, async () =>
     (await tills()).map(({ schema }) => nameOf(schema)),
   ),
@@ -103,16 +107,16 @@ export const AREAS: Area[] = [
   offeredIf({ ...inAccount, name: "accounts", title: "accounts.title" }, hasRegistry),
   { ...inAccount, name: "looks", title: "looks.title" },
   offeredIf(
-    { ...inAccount, name: "directory", title: "directory.title" },
+    { ...inTools, name: "directory", title: "directory.title" },
     async () => hasDirectory() && signsForContract(),
   ),
   offeredIf(
-    { ...inAccount, for: "both", name: "invitations", title: "invite.title" },
+    { ...inTools, for: "both", name: "invitations", title: "invite.title" },
     async () => site().desk.includes("invitation-letters") && (isStaff() || signsForContract()),
   ),
   offeredIf(
     {
-      ...inAccount,
+      ...inTools,
       name: "sign",
       title: "cosign.title",
       uses: ["requests"],
@@ -139,4 +143,22 @@ export async function servicesAt(place: Area["place"], visitor: Visit | undefine
   const areas = AREAS.filter((area) => area.place === place && admits(area, visitor));
   const all = areas.map((area) => area.services?.().catch(() => [linkTo(area)]) ?? [linkTo(area)]);
   return (await Promise.all(all)).flat();
+}
+
+export interface Menu extends Record<"records" | "services" | "tools", Service[]> {
+  /** She works for an institution, and gets the desktop layout. */
+  isOffice: boolean;
+}
+
+export const NO_MENU: Menu = { isOffice: false, records: [], services: [], tools: [] };
+
+export async function menuOf(visitor: Visit): Promise<Menu> {
+  const [served, records, services, tools] = await Promise.all([
+    offices().catch(() => []),
+    servicesAt("records", visitor),
+    servicesAt("services", visitor),
+    servicesAt("tools", visitor),
+  ]);
+  const isOffice = isStaff() || served.length > 0;
+  return isOffice ? { isOffice, records, services, tools } : { ...NO_MENU, services };
 }

@@ -11,16 +11,18 @@ import { site } from "../shell/site";
 import type { Service } from "../shell/task";
 import type { Visit } from "../shell/visit";
 import { type Language, language, languageNames, t } from "../shell/words";
-import { servicesAt } from "./areas";
+import { type Menu, servicesAt } from "./areas";
+import { SearchBox } from "./search-box";
 
-export function Links({ services }: { services: Service[] }) {
-  const here = `${location.hash.replace(/\?.*/, "")}/`;
+export function Links({ services, place }: { services: Service[]; place?: string }) {
+  // A person's page belongs to the menu's entry for people.
+  const here = `${location.hash.replace(/\?.*/, "").replace(/^#\/person\b/, href("people"))}/`;
   const isCurrent = (address: string) =>
     address === href() ? /^#?\/*$/.test(here) : here.startsWith(`${address}/`);
   return (
     <>
       {services.map(({ href, title }) => (
-        <a key={href} href={href} aria-current={isCurrent(href) && "page"}>
+        <a key={href} href={href} data-place={place} aria-current={isCurrent(href) && "page"}>
           {title()}
         </a>
       ))}
@@ -76,18 +78,20 @@ function AccountMenu({ visitor, services }: { visitor: Visit; services: Service[
 
 export function Header(props: {
   visitor: Visit | undefined;
-  services: Service[];
+  menu: Menu;
   onLanguage(tag: Language): void;
 }) {
-  const { visitor, services } = props;
+  const { visitor, menu } = props;
+  const { isOffice, records, services, tools } = menu;
   const home = visitor?.signer ? [{ href: href(), title: () => t("home.title") }] : [];
   return (
-    <header>
+    <header class={isOffice ? "office" : undefined}>
       <div class="bar">
         <button type="button" class="skip" onClick={() => document.querySelector("h1")?.focus()}>
           {t("shell.skip")}
         </button>
         <Brand />
+        {records.some((one) => one.href === href("people")) && <SearchBox />}
         <select
           aria-label={t("shell.language")}
           value={language()}
@@ -101,9 +105,11 @@ export function Header(props: {
         </select>
         {visitor && <AccountMenu key={visitor} visitor={visitor} services={services} />}
       </div>
-      {services.length > 0 && (
+      {(isOffice || services.length > 0) && (
         <ScrollingNav class="menu" label={t("shell.menu")}>
-          <Links services={[...home, ...services]} />
+          <Links services={[...home, ...records]} place="records" />
+          <Links services={services} place="services" />
+          <Links services={tools} place="tools" />
         </ScrollingNav>
       )}
     </header>

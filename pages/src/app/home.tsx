@@ -1,16 +1,25 @@
 /** The home page: what waits for the visitor in all services, and what was decided. */
 import * as format from "../shell/format";
-import { Badge, Card, Page } from "../shell/layout";
+import { Badge, Card, Columns, Page } from "../shell/layout";
 import { ledgerNow } from "../shell/live";
 import { type Load, Loaded, useLive } from "../shell/load";
 import { Problem } from "../shell/problem";
 import { deadlineOf, type Service, type Task } from "../shell/task";
 import { language, t } from "../shell/words";
-import { AREAS } from "./areas";
+import { offices } from "../view/offices";
+import { AREAS, type Menu } from "./areas";
+
+async function officeTasks(): Promise<Promise<Task[]>[]> {
+  if ((await offices()).length === 0) return [];
+  const { OFFICE_TASKS } = await import("./screens");
+  return (await Promise.all(OFFICE_TASKS.map((tasks) => tasks()))).flat();
+}
 
 async function loadTasks() {
   const parts = await Promise.all(
-    AREAS.map((area) => area.tasks?.() ?? []).map(async (some) => Promise.allSettled(await some)),
+    [officeTasks(), ...AREAS.map((area) => area.tasks?.() ?? [])].map(async (some) =>
+      Promise.allSettled(await some),
+    ),
   );
   const all = parts.flat().flatMap((part) => (part.status === "fulfilled" ? part.value : []));
   const keyOf = ({ href, title, subject, row }: Task) =>
@@ -80,14 +89,15 @@ function Services({ services }: { services: Service[] }) {
   );
 }
 
-export function Home({ services }: { services: Load<Service[]> }) {
+export function Home({ menu }: { menu: Load<Menu> }) {
   const load = useLive(loadTasks, [language()]);
+  const isOffice = menu.value?.isOffice;
   return (
-    <div class="narrow">
+    <div class={isOffice ? undefined : "narrow"}>
       <Page title={t("home.title")}>
         <Loaded load={load}>
           {({ waiting, decided, failures }) => (
-            <>
+            <Columns>
               <Card title={t("home.waiting")}>
                 {failures.length > 0 && (
                   <Problem error={failures[0]}>
@@ -97,13 +107,15 @@ export function Home({ services }: { services: Load<Service[]> }) {
                 {waiting.length + failures.length === 0 && <p>{t("home.nothing")}</p>}
                 {waiting.length > 0 && <Tasks tasks={waiting} />}
               </Card>
-              {decided.length > 0 && (
-                <Card title={t("home.decided")}>
-                  <Tasks tasks={decided} />
-                </Card>
-              )}
-              <Loaded load={services}>{(all) => <Services services={all} />}</Loaded>
-            </>
+              <div>
+                {decided.length > 0 && (
+                  <Card title={t("home.decided")}>
+                    <Tasks tasks={decided} />
+                  </Card>
+                )}
+                <Loaded load={menu}>{({ services }) => <Services services={services} />}</Loaded>
+              </div>
+            </Columns>
           )}
         </Loaded>
       </Page>

@@ -7,10 +7,10 @@ import { contractLabel, contractTitle, isKindOf } from "../shell/presentation";
 import { contractsSignedByVisitor } from "../shell/roles";
 import type { Service } from "../shell/task";
 import { visit } from "../shell/visit";
-import { AREAS } from "./areas";
+import { AREAS, type Menu } from "./areas";
 
 /** Their screens lead to all of the visitor's services. */
-const OVERVIEWS = ["", "forms", "sign"];
+const OVERVIEWS = ["", "forms", "sign", "person"];
 
 async function loadPaused() {
   const pauses = await loadPauses();
@@ -36,7 +36,8 @@ function isOnScreen(contract: string, isSigner: boolean, services: Service[]): b
   return (isOverview && isSigner) || AREAS.some(usesIt) || services.some(offersIt);
 }
 
-export function PausedServices({ services }: { services: Service[] }) {
+export function PausedServices({ menu }: { menu: Menu }) {
+  const services = [...menu.records, ...menu.services];
   const paused = useLive(loadPaused, []).value ?? [];
   return (
     <>

@@ -1,12 +1,15 @@
 /** The screen of each area. They are a file of their own, which the home page does not wait for. */
 import { Accounts } from "../accounts";
 import { Vote } from "../ballot";
+import { BankPage } from "../bank";
+import { bankTasks } from "../bank/tasks";
 import { Cards } from "../card";
 import { Identify } from "../card/identify";
 import { CareWithJobs } from "../care-jobs";
 import { Cases } from "../cases";
 import { Check } from "../check";
 import { CommunityPage } from "../community";
+import { communityTasks } from "../community/tasks";
 import { Sign } from "../cosign";
 import { Council } from "../council";
 import { ReportPage, TillPage } from "../currency";
@@ -18,10 +21,13 @@ import { Invitations } from "../invitations";
 import { AccessLog } from "../looks";
 import { My } from "../my";
 import { OperatorPage } from "../operator";
+import { PeoplePage } from "../people";
+import { PersonPage } from "../people/person";
 import { Setup } from "../setup";
 
 export const SCREENS = {
   accounts: Accounts,
+  bank: BankPage,
   card: Cards,
   care: CareWithJobs,
   cases: Cases,
@@ -38,8 +44,13 @@ export const SCREENS = {
   looks: AccessLog,
   my: My,
   operator: OperatorPage,
+  people: PeoplePage,
+  person: PersonPage,
   setup: Setup,
   sign: Sign,
   till: TillPage,
   vote: Vote,
 };
+
+/** Only staff have these, so a resident's first load does without them. */
+export const OFFICE_TASKS = [communityTasks, bankTasks];

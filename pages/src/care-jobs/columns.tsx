@@ -1,7 +1,7 @@
 /** The choice of columns for a file of care: asked if a heading is unclear, and else on request. */
 import { scheme } from "../care/contracts";
-import type { Job } from "../community/job";
-import { Columns, useMapping } from "../community/mapping";
+import type { Job } from "../jobs/job";
+import { Columns, useMapping } from "../jobs/mapping";
 import { Action } from "../shell/controls";
 import { suggests } from "../shell/findings";
 import { t } from "../shell/words";

@@ -5,7 +5,7 @@ import { causesText } from "../care/correcting";
 import { hours, period, spelled } from "../care/durations";
 import { useNameOf } from "../care/names";
 import { sum } from "../care/rows";
-import { money } from "../community/parts";
+import { money } from "../jobs/parts";
 import { type Event, insist } from "../outbox/requests";
 import { href } from "../shell/address";
 import * as format from "../shell/format";

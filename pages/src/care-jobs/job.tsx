@@ -2,8 +2,8 @@
 import type { ComponentChildren } from "preact";
 import { scheme } from "../care/contracts";
 import type { Screen } from "../care/parts";
-import { type Job, runJob } from "../community/job";
-import { Said } from "../community/parts";
+import { type Job, runJob } from "../jobs/job";
+import { Said } from "../jobs/parts";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import { save } from "../shell/controls";

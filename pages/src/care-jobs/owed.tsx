@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { useNameOf } from "../care/names";
 import type { Screen } from "../care/parts";
-import { money } from "../community/parts";
+import { money } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { Field, Form } from "../shell/controls";
 import * as format from "../shell/format";

@@ -1,7 +1,7 @@
 /** What a job could not decide about a file of care. Its findings name the options that settle it. */
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
-import { Ambiguities } from "../community/questions";
+import { Ambiguities } from "../jobs/questions";
 import { Choice, Field, Form } from "../shell/controls";
 import { type Finding, suggests } from "../shell/findings";
 import { t, UserError } from "../shell/words";

@@ -1,8 +1,8 @@
 /** The bank jobs, on the screens that energy communities use. */
 import { SchemaType_Kind as Kind } from "concordat/proto/contracts";
-import { Ordering } from "../community/orders";
-import { PeopleField, useList } from "../community/parts";
-import { Statements } from "../community/statements";
+import { Ordering } from "../bank/orders";
+import { Statements } from "../bank/statements";
+import { PeopleField, useList } from "../jobs/parts";
 import { Card } from "../shell/layout";
 import { knownPeople } from "../shell/names";
 import { arrayOf, textOf } from "../view/values";

@@ -2,17 +2,10 @@
 import type { SchemaField } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
 import { type Community, signerOf } from "../community/contract";
-import { type Job, runJob } from "../community/job";
-import type { Mapping } from "../community/mapping";
-import { Said } from "../community/parts";
-import {
-  Ambiguities,
-  type Answers,
-  Ask,
-  idOf,
-  optionsOf,
-  questionsOf,
-} from "../community/questions";
+import { type Job, runJob } from "../jobs/job";
+import type { Mapping } from "../jobs/mapping";
+import { Said } from "../jobs/parts";
+import { Ambiguities, type Answers, Ask, idOf, optionsOf, questionsOf } from "../jobs/questions";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
 import { Choice, Form, save } from "../shell/controls";

@@ -3,6 +3,7 @@ import { Amount } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
+import { balanceText, Fold, NeedsUpgrade, shortDay, withName } from "../jobs/parts";
 import * as format from "../shell/format";
 import { Card, Facts, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -11,7 +12,6 @@ import { t } from "../shell/words";
 import { choiceOf, titleOf } from "../values/labels";
 import { todayIn } from "./calendar";
 import { accountHoldersOf, type Community, rowsOf, total } from "./contract";
-import { balanceText, Fold, NeedsUpgrade, shortDay, withName } from "./parts";
 
 const KINDS = ["opening", "write_off", "donation", "sale", "purchase"] as const;
 

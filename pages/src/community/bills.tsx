@@ -1,5 +1,7 @@
 /** A month's bills, made by the desk, to be saved. */
 import { useState } from "preact/hooks";
+import { filesOf, runAndSeal } from "../jobs/job";
+import { PeopleField, Person, Said, useList } from "../jobs/parts";
 import { linesOf } from "../outbox/requests";
 import { Action, Form, save } from "../shell/controls";
 import type { Work } from "../shell/desk";
@@ -7,8 +9,6 @@ import { Card, Notice, Table } from "../shell/layout";
 import { language, t } from "../shell/words";
 import type { Community } from "./contract";
 import { Invoices } from "./invoices";
-import { filesOf, runAndSeal } from "./job";
-import { PeopleField, Person, Said, useList } from "./parts";
 
 const ALL = "all.html";
 

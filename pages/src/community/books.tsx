@@ -1,6 +1,8 @@
 /** The treasurer's view of a range of days: VAT, open amounts, the bank, and the files. */
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
+import { filesOf, runJob } from "../jobs/job";
+import { Fold, kwh, Person, Said, shortDay, useList } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { save } from "../shell/controls";
 import type { Work } from "../shell/desk";
@@ -13,9 +15,7 @@ import { titleOf } from "../values/labels";
 import { AccountNumbers, useAccountNumbers } from "./account-numbers";
 import { earlier, todayIn } from "./calendar";
 import type { Community } from "./contract";
-import { filesOf, runJob } from "./job";
 import { Letters } from "./letters";
-import { Fold, kwh, Person, Said, shortDay, useList } from "./parts";
 import { type Range, RangeForm, rangeText } from "./range";
 import { Vat, type VatTotal } from "./vat";
 

@@ -1,10 +1,10 @@
 /** What a member list changes in recorded days, keys, prices, taxes, numbers and opening balances. */
 import { Amount } from "concordat";
+import { balanceText, NOTHING, shortDay, withName } from "../jobs/parts";
 import { percentText } from "../my/allocation";
 import { type Event, insist } from "../outbox/requests";
 import { Badge, Table } from "../shell/layout";
 import { t } from "../shell/words";
-import { balanceText, NOTHING, shortDay, withName } from "./parts";
 import { perKwh } from "./price-text";
 import { TERM_EVENTS } from "./term-events";
 

@@ -133,7 +133,7 @@ export function Checklist(props: {
 }) {
   const { of, period, missing, closing } = props;
   const load = useLoad(() => debtsOf(of, period), [period, props.version]);
-  const bank = href("community", of.name, "bank");
+  const bank = href("bank", of.name);
   function show({ documents, unordered, ordered, overdue }: Awaited<ReturnType<typeof debtsOf>>) {
     const isPaid = documents > 0 && unordered.count + ordered.count === 0n;
     const owing = (

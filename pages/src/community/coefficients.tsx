@@ -1,14 +1,14 @@
 /** A month's allocation coefficients, as files for the grid operator (docs/reference/key-files.md). */
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
+import { filesOf, type Job, runJob } from "../jobs/job";
+import { Fold, ListField, Said, useList } from "../jobs/parts";
+import { Ask } from "../jobs/questions";
 import { Choice, Field, Files, Form, save } from "../shell/controls";
 import { Card, Notice } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import type { Community } from "./contract";
-import { filesOf, type Job, runJob } from "./job";
-import { Fold, ListField, Said, useList } from "./parts";
-import { Ask } from "./questions";
 
 const LAYOUTS = [
   "fr-producer",

@@ -1,11 +1,11 @@
 /** Which readings of a month are missing: a row a member, a square a day. */
 import type { Amount } from "concordat";
+import { Person } from "../jobs/parts";
 import { quartersOf } from "../my/calendar";
 import * as format from "../shell/format";
 import { t } from "../shell/words";
 import { daysOf, ranges, todayIn } from "./calendar";
 import { type Community, type Member, takesPart } from "./contract";
-import { Person } from "./parts";
 
 export interface Daily {
   meter: string;

@@ -1,10 +1,11 @@
 /** The manager of an energy community: from the grid operator's files to bills and payments. */
 import { knownPeople } from "../shell/names";
 import "./community.css";
-import { useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
+import { restoreList } from "../jobs/parts";
 import { go, href } from "../shell/address";
 import { Choice } from "../shell/controls";
-import { Card, Page, Tabs } from "../shell/layout";
+import { Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad, Waiting } from "../shell/load";
 import { loadMessages } from "../shell/messages";
 import { useNames } from "../shell/names";
@@ -17,12 +18,9 @@ import { isMonth } from "./calendar";
 import { type Community, communitiesOf } from "./contract";
 import { Members } from "./members";
 import { Month } from "./month";
-import { Ordering } from "./orders";
 import { Origin } from "./origin";
-import { PeopleField, restoreList, useList } from "./parts";
 import { Readings } from "./readings";
 import { Schedules } from "./schedules";
-import { Statements } from "./statements";
 
 function tabsOf(of: Community | undefined) {
   const isManager = visit().party === of?.organiser;
@@ -30,26 +28,15 @@ function tabsOf(of: Community | undefined) {
     ...(["month", "import"] as const),
     ...(isManager ? (["members"] as const) : []),
     ...(isManager && of?.hasKeys ? (["prices"] as const) : []),
-    ...(isManager ? (["bank"] as const) : []),
     ...(isManager && of?.isSeller ? (["books", "adjustments"] as const) : []),
     ...(of?.isSeller ? [] : (["origin"] as const)),
   ];
 }
 
-function Bank({ of }: { of: Community }) {
-  const list = `${of.name} people`;
-  const [people] = useList(list);
-  const [bookings, setBookings] = useState(0); // what was due before a booking is out of date
-  return (
-    <>
-      <Card>
-        {!people && <p>{t("community.bank.help")}</p>}
-        <PeopleField name={list} />
-      </Card>
-      {people && <Statements of={of} people={people} onDone={() => setBookings(bookings + 1)} />}
-      {people && <Ordering key={bookings} of={of} people={people} />}
-    </>
-  );
+/** Release 0.4 had the bank files here, and bookmarks still lead to it. */
+function ToBankFiles({ of }: { of: Community }) {
+  useEffect(() => location.replace(href("bank", of.name)), []);
+  return null;
 }
 
 /** #/community/CONTRACT/TAB, and for a month .../month/2026-07. */
@@ -63,6 +50,7 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
     [of],
   );
   useNames();
+  if (of && tab === "bank") return <ToBankFiles of={of} />;
   if (list.state === "loading") return <Waiting />;
   if (!of || !tabs.some((one) => one === tab) || (month !== undefined && !isMonth(month))) {
     return <p>{t("shell.nowhere.help")}</p>;
@@ -93,7 +81,6 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
         {tab === "import" && <Readings of={of} />}
         {tab === "members" && <Members of={of} />}
         {tab === "prices" && <Schedules of={of} />}
-        {tab === "bank" && <Bank of={of} />}
         {tab === "books" && <Books of={of} />}
         {tab === "adjustments" && <Adjustments of={of} />}
         {tab === "origin" && <Origin of={of} />}

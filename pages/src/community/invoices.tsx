@@ -1,6 +1,8 @@
 /** The documents of the template `community`, also the producers': to print, to e-mail and for the accountant. */
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
+import { runAndSeal } from "../jobs/job";
+import { Person, Said, shortDay, withName } from "../jobs/parts";
 import type { Bill } from "../my/bills";
 import { euros } from "../my/euros";
 import { linesOf } from "../outbox/requests";
@@ -10,8 +12,6 @@ import type { Finding } from "../shell/findings";
 import { Badge, Notice, Table } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { t, UserError, type Word } from "../shell/words";
-import { runAndSeal } from "./job";
-import { Person, Said, shortDay, withName } from "./parts";
 
 /** Keeps a job's response within the gateway's limit. */
 const MEMBERS_PER_JOB = 50;

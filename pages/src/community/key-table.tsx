@@ -1,9 +1,10 @@
 /** One allocation key: its rule in words, and each meter's share and rank (community_keys.rules). */
+
+import { NOTHING, withName } from "../jobs/parts";
 import { type KeyPart, percentText } from "../my/allocation";
 import { Table } from "../shell/layout";
 import { t } from "../shell/words";
 import { total } from "./contract";
-import { NOTHING, withName } from "./parts";
 
 export type Part = KeyPart & { meter: string };
 

@@ -1,5 +1,6 @@
 /** The allocation key in force, those to come and the earlier ones; changing and withdrawing one. */
 import type { Values } from "../forms/draft";
+import { Fold, shortDay } from "../jobs/parts";
 import type { AllocationKey } from "../my/allocation";
 import { Card } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
@@ -7,7 +8,6 @@ import { t } from "../shell/words";
 import { todayIn } from "./calendar";
 import { applyingFrom, type Community, NEVER, rowsOf } from "./contract";
 import { KeyTable, type Part } from "./key-table";
-import { Fold, shortDay } from "./parts";
 import { Term, type TermsProps } from "./terms";
 
 type Key = AllocationKey & { parts: Part[] };

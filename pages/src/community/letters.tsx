@@ -1,6 +1,8 @@
 /** Statements of account and reminder letters, for all members or for one. */
 import { useState } from "preact/hooks";
 import { Form as EventForm } from "../forms/form";
+import { filesOf, type Job, runJob } from "../jobs/job";
+import { Fold, PeopleField, Said, useList, withName } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { periodText } from "../my/periods";
 import { Choice, Form, save } from "../shell/controls";
@@ -10,8 +12,6 @@ import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { accountHoldersOf, type Community, rowsOf } from "./contract";
-import { filesOf, type Job, runJob } from "./job";
-import { Fold, PeopleField, Said, useList, withName } from "./parts";
 
 type Report = { letters: number; total_cents: number };
 

@@ -3,6 +3,9 @@
 import type { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
+import { filesOf, runJob } from "../jobs/job";
+import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "../jobs/parts";
+import { Ambiguities } from "../jobs/questions";
 import type { Price } from "../my/prices";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
@@ -45,15 +48,12 @@ import {
   rowsOf,
   takesPart,
 } from "./contract";
-import { filesOf, runJob } from "./job";
 import { Keys } from "./keys";
 import { AdmitOne, SamePerson } from "./names";
-import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "./parts";
 import { ConfirmPast } from "./past-changes";
 import { type PriceRow, perKwh, timePriceText } from "./price-text";
 import { Prices, termsOf } from "./prices";
 import { Producers } from "./producers";
-import { Ambiguities } from "./questions";
 import { TermEvents } from "./term-events";
 import { Terms } from "./terms";
 import { Unsettled } from "./unsettled";

@@ -3,6 +3,7 @@
 import type { Amount } from "concordat";
 import { useMemo, useState } from "preact/hooks";
 import { Form } from "../forms/form";
+import { Fold, shortDay, withName } from "../jobs/parts";
 import { awaitsShares } from "../my/curves";
 import { monthsOfPeriod } from "../my/periods";
 import { href } from "../shell/address";
@@ -17,7 +18,6 @@ import { Checklist } from "./checklist";
 import { Coefficients } from "./coefficients";
 import { type Community, membersOf, rowsOf, total } from "./contract";
 import { type Daily, Gaps, stripsOf } from "./gaps";
-import { Fold, shortDay, withName } from "./parts";
 import { ClosePeriod, dryRun, periodAround } from "./period";
 import { Unsettled, unsettledOf } from "./unsettled";
 

@@ -3,9 +3,9 @@ import { Refused } from "concordat";
 import { Persons } from "concordat/proto/persons";
 import { useState } from "preact/hooks";
 import { Form, type FormProps } from "../forms/form";
+import { Ask } from "../jobs/questions";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { Ask } from "./questions";
 
 export function SamePerson(props: {
   names: string[];

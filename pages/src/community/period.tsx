@@ -1,4 +1,7 @@
 /** Closing a month, quarter or year of a community that sells: a dry run, then an event a party. */
+
+import { type Job, runJob } from "../jobs/job";
+import { Said, shortDay, withName } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { Recording } from "../outbox/recording";
@@ -11,8 +14,6 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
-import { type Job, runJob } from "./job";
-import { Said, shortDay, withName } from "./parts";
 
 interface ReadingIssue {
   meter: string;

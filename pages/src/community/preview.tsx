@@ -1,12 +1,12 @@
 /** What `concordat community import readings --dry-run` shows, and whether the requests are what it shows. */
 import { Amount } from "concordat";
+import type { Job } from "../jobs/job";
+import { kwh, Said, shortDay, withName } from "../jobs/parts";
 import { insist } from "../outbox/requests";
 import * as format from "../shell/format";
 import { Badge, Notice, Table } from "../shell/layout";
 import { t, type Word } from "../shell/words";
 import type { Community } from "./contract";
-import type { Job } from "./job";
-import { kwh, Said, shortDay, withName } from "./parts";
 
 interface Line {
   month: string;

@@ -1,6 +1,7 @@
 /** The community's seller, prices and VAT rates: today's, next month's, and all their entries. */
 import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { Fold, NOTHING, shortDay } from "../jobs/parts";
 import { Facts, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
@@ -12,7 +13,6 @@ import { termsOn } from "../view/functions";
 import { Source } from "../view/source";
 import { addMonths, todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
-import { Fold, NOTHING, shortDay } from "./parts";
 
 const TERMS = [
   "seller",

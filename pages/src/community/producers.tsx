@@ -2,6 +2,7 @@
 import type { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
+import { NOTHING, shortDay, withName } from "../jobs/parts";
 import { percentText } from "../my/allocation";
 import { Choice } from "../shell/controls";
 import { Card, Table } from "../shell/layout";
@@ -18,7 +19,6 @@ import {
   ownersOf,
   rowsOf,
 } from "./contract";
-import { NOTHING, shortDay, withName } from "./parts";
 import { perKwh } from "./price-text";
 import { termsOf } from "./prices";
 import { Term, TermForm, type TermsProps, useOptionOf } from "./terms";

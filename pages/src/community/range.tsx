@@ -1,5 +1,6 @@
 /** Choosing a year, a quarter, a month or any other days. */
 import { useState } from "preact/hooks";
+import { shortDay } from "../jobs/parts";
 import { partsOf } from "../my/calendar";
 import { periodOf, periodText, yearsBetween } from "../my/periods";
 import { Choice, Field, Form } from "../shell/controls";
@@ -8,7 +9,6 @@ import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
-import { shortDay } from "./parts";
 
 /** As the options of the job `community-books`. */
 export type Range = { period: string } | { from: string; to: string };

@@ -1,6 +1,10 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
 import { useMemo, useState } from "preact/hooks";
 import { stored } from "../directory/list";
+import { filesOf, runJob } from "../jobs/job";
+import { Columns, useMapping } from "../jobs/mapping";
+import { Fold, Lines, ListField, Said, useList } from "../jobs/parts";
+import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "../jobs/questions";
 import { Recording } from "../outbox/recording";
 import type { Actor } from "../outbox/requests";
 import { href } from "../shell/address";
@@ -13,9 +17,6 @@ import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import type { Community } from "./contract";
-import { filesOf, runJob } from "./job";
-import { Columns, useMapping } from "./mapping";
-import { Fold, Lines, ListField, Said, useList } from "./parts";
 import {
   Allocated,
   checkReadings,
@@ -25,7 +26,6 @@ import {
   READING_ACTIONS,
   type ReadingsJob,
 } from "./preview";
-import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "./questions";
 import { Unsettled } from "./unsettled";
 
 const EXIT_FAULTS = 2;

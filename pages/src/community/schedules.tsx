@@ -1,11 +1,12 @@
 /** Prices by time and between two members: their import, a schedule's day, and the forms. */
+
+import { shortDay, withName } from "../jobs/parts";
 import type { DayPrices } from "../my/prices";
 import * as format from "../shell/format";
 import { Card, Facts, Table } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { type Community, membersOf, rowsOf } from "./contract";
-import { shortDay, withName } from "./parts";
 import { PriceImport } from "./price-import";
 import { type PriceRow, pairPriceText } from "./price-text";
 import { ScheduleDay, type ScheduleMonth } from "./schedule-day";

@@ -1,11 +1,11 @@
 /** Keys, taxes, prices and invoice numbers that a job gives to be signed, shown from the events themselves. */
 import { Amount } from "concordat";
+import { NOTHING, shortDay, withName } from "../jobs/parts";
 import { percentText } from "../my/allocation";
 import type { Event } from "../outbox/requests";
 import { Table } from "../shell/layout";
 import { t } from "../shell/words";
 import { KeyTable } from "./key-table";
-import { NOTHING, shortDay, withName } from "./parts";
 import { pairPriceText, perKwh, timePriceText } from "./price-text";
 
 type Texts = "meter" | "who" | "producer" | "since" | "price" | "prices" | "markup" | "lowest";

@@ -5,6 +5,8 @@ import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
 import { Form, type FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
+import { filesOf, runJob } from "../jobs/job";
+import { Fold, NeedsUpgrade, useList, withName } from "../jobs/parts";
 import { Notice } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
@@ -14,8 +16,6 @@ import { titleOf } from "../values/labels";
 import { LIST_EVENTS } from "./changes";
 import { CloseAgain } from "./close-again";
 import { type Community, type Member, metersOf, ownersOf } from "./contract";
-import { filesOf, runJob } from "./job";
-import { Fold, NeedsUpgrade, useList, withName } from "./parts";
 import { Unsettled } from "./unsettled";
 import { CloseWhileValid, Validity } from "./validity";
 

@@ -1,4 +1,7 @@
 /** The days whose shares or amounts are not computed yet (community_days.rules), and settling them. */
+
+import { runJob } from "../jobs/job";
+import { Said } from "../jobs/parts";
 import { awaitsShares, type Stage } from "../my/curves";
 import { Recording } from "../outbox/recording";
 import * as format from "../shell/format";
@@ -8,8 +11,6 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { ranges } from "./calendar";
 import { type Community, rowsOf } from "./contract";
-import { runJob } from "./job";
-import { Said } from "./parts";
 import type { PriceRow } from "./price-text";
 
 type Day = { day: string; stage: Stage };

@@ -1,13 +1,13 @@
 /** A dated value applies only until the next one that is recorded: which one is that? */
 import type { Amount } from "concordat";
 import type { Values } from "../forms/draft";
+import { shortDay } from "../jobs/parts";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { addDays } from "../values/days";
 import { consumerPriceText, rateText } from "./changes";
 import { CloseAgain } from "./close-again";
 import { type Community, NEVER, rowsOf } from "./contract";
-import { shortDay } from "./parts";
 import { type PriceRow, pairPriceText, timePriceText } from "./price-text";
 import { termEntries } from "./prices";
 import { taxText } from "./term-events";

@@ -1,6 +1,7 @@
 /** The VAT totals of a range of days, and recording the return. */
 import { Amount } from "concordat";
 import { Form } from "../forms/form";
+import { Fold, NeedsUpgrade } from "../jobs/parts";
 import { euros } from "../my/euros";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";
@@ -8,7 +9,6 @@ import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { addMonths, earlier, todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
-import { Fold, NeedsUpgrade } from "./parts";
 
 export interface VatTotal {
   side: "sales" | "purchases";

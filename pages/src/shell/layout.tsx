@@ -11,7 +11,13 @@ export type Tone = "good" | "warn" | "bad" | "info";
 let firstPage = true;
 
 /** A screen. Its heading takes the focus at each new address, so that a screen reader tells it. */
-export function Page(props: { title: string; lead?: string } & Children) {
+export function Page(
+  props: {
+    title: string;
+    lead?: string /** Beside the heading. */;
+    actions?: ComponentChildren;
+  } & Children,
+) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     document.title = `${props.title} · ${institution().name ?? "Concordat"}`;
@@ -23,9 +29,12 @@ export function Page(props: { title: string; lead?: string } & Children) {
   }, [currentPath().join("/")]);
   return (
     <>
-      <h1 ref={heading} tabIndex={-1}>
-        {props.title}
-      </h1>
+      <div class="heading">
+        <h1 ref={heading} tabIndex={-1}>
+          {props.title}
+        </h1>
+        {props.actions && <div class="buttons">{props.actions}</div>}
+      </div>
       {props.lead && <p class="lead">{props.lead}</p>}
       {props.children}
     </>
@@ -49,7 +58,16 @@ export function Card({ title, children }: { title?: string } & Children) {
   );
 }
 
-/** A second row of them on a screen needs a `label`. */
+/** Two children: the main content, and what stands beside it in a wide window of staff. */
+export function Columns({ children }: Children) {
+  return <div class="columns">{children}</div>;
+}
+
+/** The figures that a screen begins with. */
+export function Totals({ children }: Children) {
+  return <div class="card totals">{children}</div>;
+}
+
 /** A row of links that scrolls sideways on a phone, with the current one in view. */
 export function ScrollingNav(props: { class: string; label: string } & Children) {
   const nav = useRef<HTMLElement>(null);
@@ -68,6 +86,7 @@ export function ScrollingNav(props: { class: string; label: string } & Children)
   );
 }
 
+/** A second row of them on a screen needs a `label`. */
 export function Tabs(props: {
   tabs: { href: string; label: string; current: boolean }[];
   label?: string;

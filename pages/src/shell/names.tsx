@@ -2,6 +2,7 @@
  * Display names from the gateway's directory (docs/reference/directory.md), kept in memory only.
  * Only parties that are shown are looked up: each lookup enters that party's access log.
  */
+import { href } from "./address";
 import { cache, cached } from "./cache";
 import { desk } from "./desk";
 import { useUpdates } from "./load";
@@ -184,4 +185,13 @@ export function optionsOf(people: Person[]): [string, string][] {
     const isShared = [people[index - 1]?.name, people[index + 1]?.name].includes(name);
     return [party, isShared ? `${name} (${party})` : name];
   });
+}
+
+/** For staff: her name, which leads to her page. */
+export function PersonLink(props: { contract?: string; party: string }) {
+  return (
+    <a href={href("person", props.party)}>
+      <Name {...props} />
+    </a>
+  );
 }

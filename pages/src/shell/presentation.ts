@@ -14,6 +14,8 @@ interface Presentation {
   phrases?: Texts;
   view?: unknown[];
   tasks?: unknown[];
+  staff?: string;
+  person?: unknown[];
 }
 
 /** In order of precedence. */
@@ -68,6 +70,16 @@ export function viewFileOf(contract: string): Presentation | undefined {
 /** Of the first file that has any. */
 export function tasksOf(contract: string): unknown[] {
   return byContract.get(contract)?.find(({ tasks }) => tasks !== undefined)?.tasks ?? [];
+}
+
+/** Who works for the contract, besides the parties that its events name as signers. */
+export function staffConditionOf(contract: string): string | undefined {
+  return byContract.get(contract)?.find(({ staff }) => staff !== undefined)?.staff;
+}
+
+/** Of all matching files, so that a module's file adds its sections to the contract's. */
+export function personSectionsOf(contract: string): unknown[] {
+  return (byContract.get(contract) ?? []).flatMap(({ person = [] }) => person);
 }
 
 function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {

@@ -1,6 +1,11 @@
 /** The bank's statements: what would be booked, what wants a decision, and whether the sums agree. */
 import { Amount } from "concordat";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { type Community, membersOf, ownersOf, rolesOf, rowsOf } from "../community/contract";
+import { filesOf, type Job, runJob } from "../jobs/job";
+import { Columns, useMapping } from "../jobs/mapping";
+import { money, Said, shortDay } from "../jobs/parts";
+import { Ambiguities } from "../jobs/questions";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
 import { Action, Choice, Files, Form } from "../shell/controls";
@@ -10,7 +15,6 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownPeople } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { type Community, membersOf, ownersOf, rolesOf, rowsOf } from "./contract";
 import {
   Decide,
   type Decisions,
@@ -20,10 +24,6 @@ import {
   optionsOf,
   type Unmatched,
 } from "./decisions";
-import { filesOf, type Job, runJob } from "./job";
-import { Columns, useMapping } from "./mapping";
-import { money, Said, shortDay } from "./parts";
-import { Ambiguities } from "./questions";
 import { checkWithdrawals, type Outstanding, Outstandings, type Withdrawal } from "./rejections";
 import { Sharing, useSharing } from "./sharing";
 

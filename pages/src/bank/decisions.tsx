@@ -1,8 +1,9 @@
 /** What the manager decides about a bank entry that was not matched. */
+
+import { Message, money, shortDay, withName } from "../jobs/parts";
 import { Choice, Field } from "../shell/controls";
 import * as format from "../shell/format";
 import { t, UserError } from "../shell/words";
-import { Message, money, shortDay, withName } from "./parts";
 
 export interface Unmatched {
   ref: string;

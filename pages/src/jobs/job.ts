@@ -16,7 +16,6 @@ import { desk, type Order, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
 import { atThisGateway } from "../shell/names";
 import { visit } from "../shell/visit";
-import type { Community } from "./contract";
 import type { Mapping } from "./mapping";
 
 export interface Job<Report, Args> {
@@ -63,7 +62,7 @@ export async function runJob<Report, Args>(
   job: {
     name: string;
     actions: string[];
-    of: Pick<Community, "name">;
+    of: { name: string };
     /** Contracts that it may also change. A function finds them in what the page shows. */
     others?: string[] | ((report: Report) => string[]);
     as: Actor;

@@ -1,7 +1,11 @@
 /** Direct debits and transfers: ordered in the ledger first, and then written as the bank's files. */
 
 import { useMemo, useState } from "preact/hooks";
+import { todayIn } from "../community/calendar";
+import type { Community } from "../community/contract";
 import { Form as EventForm } from "../forms/form";
+import { filesOf, type Job, runJob } from "../jobs/job";
+import { Fold, money, Person, Said, withName } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { insist, type Unsigned } from "../outbox/requests";
 import { Action, Choice, Field, Form, save } from "../shell/controls";
@@ -12,11 +16,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { addDays } from "../values/days";
-import { todayIn } from "./calendar";
-import type { Community } from "./contract";
 import { announcedDay } from "./debit-day";
-import { filesOf, type Job, runJob } from "./job";
-import { Fold, money, Person, Said, withName } from "./parts";
 import { type Obstacle, type Payee, PayeeAccount, Reason } from "./payees";
 
 interface Batch {

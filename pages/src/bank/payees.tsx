@@ -1,9 +1,9 @@
 /** In a bank preview: each order's account, and why somebody is left out. */
 import { groupedIban, Iban } from "../directory/iban";
+import { Message, withName } from "../jobs/parts";
 import * as format from "../shell/format";
 import { Badge } from "../shell/layout";
 import { isWord, t } from "../shell/words";
-import { Message, withName } from "./parts";
 
 export interface Payee {
   iban?: string;

@@ -1,12 +1,12 @@
 /** The day of the direct debit that the invoices have announced. */
 import type { Amount } from "concordat";
+import { todayIn } from "../community/calendar";
+import type { Community } from "../community/contract";
 import { documentTables } from "../my/holdings";
 import { visit } from "../shell/visit";
 import { addDays } from "../values/days";
 import { Source } from "../view/source";
 import { arrayOf } from "../view/values";
-import { todayIn } from "./calendar";
-import type { Community } from "./contract";
 
 type Invoice = { due: string; gross: Amount; side?: string };
 

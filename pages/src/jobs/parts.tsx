@@ -1,4 +1,4 @@
-/** What the community's screens share. */
+/** What the screens that run jobs share. */
 
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";

@@ -1,9 +1,10 @@
 /** What an import says besides its bookings: rejected orders, reports, and older open entries. */
+
+import { Message, money, Said, shortDay } from "../jobs/parts";
 import { type Event, insist } from "../outbox/requests";
 import { Table } from "../shell/layout";
 import { t } from "../shell/words";
 import { labelOf, type Unmatched } from "./decisions";
-import { Message, money, Said, shortDay } from "./parts";
 
 interface Rejection {
   order: string;
