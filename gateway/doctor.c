@@ -24,14 +24,41 @@ static void list_protections(const struct settings *s, json_t *findings)
     }
 }
 
+static void check_invitations(const struct settings *s, json_t *findings)
+{
+    const struct diagnosis d = {findings, "invitations"};
+    if (s->invitations.count > 0 && s->directory == NULL) {
+        diagnosis_add(d, DIAGNOSIS_PROBLEM, "set `directory`",
+                      "managers invite only people of their lists, and this gateway stores none");
+    }
+    if (s->invitations_only && s->invitations.count == 0 && s->registrar != NULL) {
+        diagnosis_add(d, DIAGNOSIS_OFF, "remove `registrar`",
+                      "the gateway holds an officer's key that it never uses");
+    }
+    for (size_t i = 0; i < s->invitations.count; i++) {
+        const char *grant = s->invitations.names[i];
+        const char *prefix = strchr(grant, '=');
+        if (strcmp(grant, "*") == 0) {
+            diagnosis_add(d, DIAGNOSIS_OFF, "list the contracts under `invitations`",
+                          "the managers of every contract invite, also of future ones");
+        } else if (prefix != NULL && strchr(prefix, '.') == NULL) {
+            diagnosis_add(d, DIAGNOSIS_OFF, "give a prefix of its own, such as `town.m`",
+                          "%s: other services may use such names too", grant);
+        } else {
+            diagnosis_add(d, DIAGNOSIS_OK, NULL, "%s: its managers invite", grant);
+        }
+    }
+}
+
 static json_t *describe(const struct gateway *g)
 {
     const struct settings *s = g->settings;
     const json_t *own = json_array_get(g->network.shown, 0);
-    return json_pack("{ss sb sb sb sb ss* ss* sO* sO*}", "listen", s->listen, "tls",
+    return json_pack("{ss sb sb sb sb sb ss* ss* sO* sO*}", "listen", s->listen, "tls",
                      s->certificate != NULL, "trusts_proxy", s->trusted_proxies.count > 0, "pages",
-                     g->site != NULL, "registrar", s->registrar != NULL, "metrics", s->metrics,
-                     "directory", s->directory, "url", json_object_get(own, "gateway"), "ledger_id",
+                     g->site != NULL, "registrar", s->registrar != NULL && !s->invitations_only,
+                     "invitations", s->invitations.count > 0, "metrics", s->metrics, "directory",
+                     s->directory, "url", json_object_get(own, "gateway"), "ledger_id",
                      json_object_get(g->network.profile, "ledger_id"));
 }
 
@@ -46,6 +73,7 @@ static json_t *examine(struct settings *s, json_t *findings, struct errtext *ret
     if (!failed(e)) {
         credentials_check(&(struct credentials_check){s, &g.network, findings, true, NULL});
         list_protections(s, findings);
+        check_invitations(s, findings);
         report = describe(&g);
     }
     gateway_close(&g);

@@ -8,6 +8,7 @@
 #include "gateway/branding.h"
 #include "gateway/call.h"
 #include "gateway/http/limits.h"
+#include "gateway/invitations.h"
 #include "gateway/job_queue.h"
 #include "gateway/jobs/process.h"
 #include "gateway/jobs/sandbox.h"
@@ -101,6 +102,7 @@ err gateway_open(struct gateway *g, const struct settings *settings, struct errt
         (struct rate_limit_options){settings->person_calls_per_s, settings->person_streams},
         (struct rate_limit_options){settings->address_calls_per_s, settings->address_streams});
     managers_init(g);
+    invitations_init(g);
     loop_timer_init(&g->sweep, on_sweep, g);
     loop_timer_init(&g->refresh, on_refresh, g);
     TRY(loop_new(&g->loop, reterr));
@@ -270,6 +272,7 @@ void gateway_close(struct gateway *g)
         loop_signal_free(g->signals[i]);
     }
     managers_done(g);
+    invitations_done(g);
     rate_limit_done(&g->callers);
     site_free(g->site);
     node_trust_free(g->trust);

@@ -42,6 +42,7 @@ struct gateway {
     struct rate_limit callers;
     struct security_log security_log;
     struct map managers; /* party > owned uint64_t: when its check expires */
+    struct map inviters; /* party > owned uint64_t; see invitations.c */
     LIST_HEAD(, call) streams;
     size_t stream_count;
     struct issuer issuer;

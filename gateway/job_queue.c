@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "gateway/http/limits.h"
+#include "gateway/invitations.h"
 #include "gateway/job_profiles.h"
 #include "gateway/jobs/process.h"
 #include "gateway/jobs/signature.h"
@@ -28,6 +29,7 @@ struct job_queue_task {
     char *party, *profile, *session; /* owned */
     struct job_process work;         /* from here on the worker's, while it runs */
     struct job_signature signature;
+    struct invitation_grant *grant; /* owned; NULL for other jobs */
     bool needs_signature, forged, is_small_upload;
     struct buf answer;
     err outcome;
@@ -48,7 +50,9 @@ bool job_queue_offers(const struct job_queue *d, const struct job *job)
 {
     return d != NULL && job != NULL &&
            (!job_needs_directory(job) || d->gateway->settings->directory != NULL) &&
-           (job->callers != JOB_REGISTRAR || d->rights.registrar != NULL);
+           (!job_uses_registrar(job) || d->rights.registrar != NULL) &&
+           (job->callers != JOB_REGISTRAR || !d->gateway->settings->invitations_only) &&
+           (job->callers != JOB_INVITERS || d->gateway->settings->invitations.count > 0);
 }
 
 /* NULL if she may, else why not. */
@@ -61,11 +65,12 @@ static const char *objection(const struct job_queue *d, const struct job *job,
     if (job->callers == JOB_STAFF) {
         return "is for the institution's staff, with a token and without a session";
     }
-    if (job->callers == JOB_REGISTRAR && (strcmp(who.party, "ledger") == 0 ||
-                                          strncmp(who.party, "ledger.", strlen("ledger.")) == 0)) {
+    if (job_uses_registrar(job) && (strcmp(who.party, "ledger") == 0 ||
+                                    strncmp(who.party, "ledger.", strlen("ledger.")) == 0)) {
         return "is not for institutions and officers; use the command";
     }
-    return job->callers == JOB_MANAGERS && !managers_include(d->gateway, who.party)
+    const bool is_for_managers = job->callers == JOB_MANAGERS || job->callers == JOB_INVITERS;
+    return is_for_managers && !managers_include(d->gateway, who.party)
                ? "is for the parties in this gateway's `managers`, and for this institution's "
                  "signers of a contract after GET /manager/CONTRACT"
                : NULL;
@@ -96,13 +101,13 @@ bool job_queue_admit(struct call *c, const struct job *job)
 {
     const struct gateway *g = c->gateway;
     struct rate_limit_session who;
-    if (c->via != NULL && job->callers == JOB_REGISTRAR) {
+    if (c->via != NULL && job_uses_registrar(job)) {
         response_refuse(c, 0, REASON_BUSY, "%s needs this gateway's own node; try later",
                         job->name);
     } else if (c->session == NULL && c->token == NULL) {
         response_refuse(c, 401, REASON_DENIED, "the desk needs a session or a token; sign in");
     } else if (c->session == NULL) {
-        if (job->callers == JOB_REGISTRAR) {
+        if (job_uses_registrar(job)) {
             response_refuse(c, 0, REASON_DENIED, "%s is for a person's own session", job->name);
         }
     } else if (!rate_limit_know(&g->callers, bytes_text(c->session), &who)) {
@@ -121,6 +126,7 @@ static void task_free(struct job_queue_task *t)
     struct job_queue *d = t->desk;
     TAILQ_REMOVE(&d->tasks, t, link);
     loop_post(d->gateway->loop, &d->advance);
+    invitations_settle(d->gateway, t->grant, t->work.registrar_started, buf_bytes(&t->answer));
     buf_done(&t->work.body);
     buf_done(&t->answer);
     free(t->party);
@@ -196,7 +202,7 @@ static void tell(struct call *c, const struct job_queue_task *t)
                         "body with the key that opened the session");
     } else if (!failed(t->outcome)) {
         note_security(c, t->work.order.job);
-        if (t->work.registrar != NULL) {
+        if (t->work.order.job->callers == JOB_REGISTRAR) {
             log_failed_key_job(c->gateway, t);
         }
         response_work(c, buf_bytes(&t->answer));
@@ -354,7 +360,10 @@ void job_queue_start(struct call *c, const struct job *job)
     struct job_queue *d = g->desk;
     struct rate_limit_session who = {.party = NULL};
     require(c->session == NULL || rate_limit_know(&g->callers, bytes_text(c->session), &who));
-    const bool needs_signature = g->settings->signed_changes && job_needs_signature(job);
+    /* No earlier client invites, so these jobs need a signature whatever the setting says. */
+    const bool invites = job->callers == JOB_INVITERS && job_takes(job, JOB_KEY);
+    const bool needs_signature =
+        invites || (g->settings->signed_changes && job_needs_signature(job));
     struct job_signature signature = {.value = {0}};
     const bool is_small = is_small_upload(d, job, who.party);
     if (!has_room(c, who.party, is_small) ||
@@ -384,6 +393,11 @@ void job_queue_start(struct call *c, const struct job *job)
         t->work.session = t->session;
     } else {
         t->work.profile = t->profile = job_profiles_of_token(&d->rights, &c->token->files);
+    }
+    if (job->callers == JOB_INVITERS) {
+        t->work.registrar = d->rights.registrar;
+        t->grant = invitations_grant(c, t->party, invites);
+        t->work.order.granted = t->grant->options;
     }
     atomic_init(&t->work.unwanted, false);
     web_take_body(c->exchange, &t->work.body);

@@ -1,5 +1,6 @@
 #include "gateway/settings.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -10,6 +11,7 @@
 enum { TEXT = CONFIG_TEXT, PATH = CONFIG_PATH, NUMBER = CONFIG_U32, LEVEL = CONFIG_LEVEL };
 enum { BOOL = CONFIG_BOOL };
 enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, STATE, ORIGINS, PROXIES, TOKENS, CONTRACTS, PARTIES };
+enum { GRANTS = PARTIES + 1 };
 
 /* A row: name, kind, required, maximum of a number, value, description. The value is the default
  * of a NUMBER, an ADDRESS and, if the file exists, an INSTALLED path; otherwise an example. */
@@ -85,6 +87,14 @@ static const struct config_key KEYS[] = {
     {AT(registrar), PATH, false, 0, "registrar.json",
      "profile with one officer's key, used to add and revoke the keys of signed-in users whose key "
      "has no purpose, as below feature level 4; if left out, only an officer changes such keys"},
+    {AT(invitations), GRANTS, false, 0, "[solar.roq, monnaie.galet=galet.]",
+     "contracts, or `\"*\"` for all, whose managers invite the people of their lists through the "
+     "`registrar`. A party's name must be `CONTRACT.`, or a prefix given after `=`, and a member "
+     "number; if left out, only officers invite"},
+    {AT(invitations_per_day), NUMBER, false, 1000000, "1000",
+     "rate limit per manager in invitations per day, all of which may come at once"},
+    {AT(invitations_only), BOOL, false, 0, "false",
+     "the `registrar` signs only `invitations`, and changes no keys of signed-in users"},
     {AT(job_failover), BOOL, false, 0, "false",
      "while the node is down, jobs use another node of `profile`, and trust it to say who is "
      "signed in. Their files stay here"},
@@ -163,6 +173,15 @@ static bool is_origin(const char *text)
            host[strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-_:[]")] == '\0';
 }
 
+static bool is_grant(const char *text)
+{
+    const size_t size = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789._");
+    const char *prefix = text + size + (text[size] == '=');
+    return strcmp(text, "*") == 0 || (size > 0 && text[size] == '\0') ||
+           (size > 0 && text[size] == '=' && isalnum((unsigned char)prefix[0]) &&
+            prefix[strspn(prefix, "abcdefghijklmnopqrstuvwxyz0123456789._-")] == '\0');
+}
+
 static err take_item(const struct config_value *v, const struct config_key *k, void *target)
 {
     struct settings *s = target;
@@ -179,6 +198,12 @@ static err take_item(const struct config_value *v, const struct config_key *k, v
         return text[strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789._")] == '\0'
                    ? err_ok()
                    : config_value_refuse(v, "write a contract's name, or a list of names");
+    }
+    if (k->kind == GRANTS) {
+        s->invitations.names[s->invitations.count++] = text;
+        return is_grant(text) ? err_ok()
+                              : config_value_refuse(v, "write CONTRACT, CONTRACT=PREFIX or \"*\", "
+                                                       "as in [solar.roq, monnaie.galet=galet.]");
     }
     if (k->kind == PROXIES) {
         return proxies_add(&s->trusted_proxies, text)
@@ -253,6 +278,10 @@ err gateway_settings_load(const char *path, struct settings *ret, struct errtext
     TRY(config_file_load(&SCHEMA, path, ret, &ret->arena, reterr));
     if ((ret->certificate == NULL) != (ret->private_key == NULL)) {
         return err_fail(reterr, ERR_INVALID, "%s: give certificate and private_key, or neither",
+                        path);
+    }
+    if (ret->invitations.count > 0 && ret->registrar == NULL) {
+        return err_fail(reterr, ERR_INVALID, "%s: invitations: give a `registrar`, who signs them",
                         path);
     }
     if (ret->metrics != NULL && failed(address_parse(ret->metrics, &(struct address){0}, reterr))) {

@@ -40,6 +40,9 @@ struct settings {
     const char *presentations;    /* likewise */
     const char *managers[SETTINGS_LIST_MAX];
     size_t manager_count;
+    struct settings_contracts invitations; /* "*", CONTRACT or CONTRACT=PREFIX */
+    uint32_t invitations_per_day;
+    bool invitations_only;
     const char *directory; /* NULL: none, as for the following */
     const char *institution_name, *institution_logo, *institution_color, *institution_address,
         *institution_phone;

@@ -64,6 +64,7 @@ SHAPE(held_key);
 static const struct shape_field FIELDS_keys_reply[] = {
     F_VALUE(keys_reply, institution),
     F_LIST(keys_reply, keys, key_count, &SHAPE_held_key),
+    F_VALUE(keys_reply, only_invited),
 };
 SHAPE(keys_reply);
 

@@ -62,6 +62,7 @@ struct keys_reply {
     struct bytes institution;
     struct held_key *keys;
     size_t key_count;
+    bool only_invited;
 };
 
 struct parties_request {

@@ -124,11 +124,13 @@ def invite(story: Story) -> None:
                  hint="assesses a tax, and answers Samira's objection")
     story.invite("controller", tax.CONTROLLER, hint="co-signs relief that the tax office grants")
     story.invite("shop", SHOPS[0], hint="shows a payment code at the till, and refunds a purchase")
+    story.invite("board", currency.BOARD, hint="admits a newcomer to the currency, and invites her")
 
 
 def set_up(story: Story) -> None:
     story.zone_override = story.zone_override or energy.ZONE  # also for the Dutch care settings
-    story.found(story.zone_override, managers=[energy.MANAGER, care.OFFICE, care.CITY, care.PAYER])
+    story.found(story.zone_override, managers=[energy.MANAGER, care.OFFICE, care.CITY, care.PAYER],
+                invitations=[energy.CONTRACT, currency.INVITATIONS, tax.INVITATIONS])
     story.configure_gateway(institution_name="Ville de Roquefort", institution_color="#0055a4",
                             institution_iban=tax.IBAN)
     story.facts["resident"] = {"party": RESIDENT, "name": PERSON["name"], "email": PERSON["email"]}

@@ -13,4 +13,7 @@ extern const struct command BANK_EXPORT, BANK_WITHDRAW, BANK_IMPORT, PARTY_INVIT
 extern const struct command RETENTION_HOLD, RETENTION_LIFT, RETENTION_HOLDS, RETENTION_SCHEDULE;
 extern const struct command RETENTION_RUN;
 
+extern const struct command PARTY_REGISTER_INVITATIONS, DIRECTORY_CHECK_LISTED,
+    DIRECTORY_PROPOSE_PARTY;
+
 #endif

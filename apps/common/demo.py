@@ -90,13 +90,15 @@ class Story:
         return next(str(node["gateway"]) for node in self.profile()["nodes"]
                     if node["name"] == institution)
 
-    def found(self, zone: str, managers: Sequence[str] = (), options: Sequence[str] = ()) -> None:
-        """Managers may upload files to a gateway. `options` go to `deploy/lab up`."""
+    def found(self, zone: str, managers: Sequence[str] = (), options: Sequence[str] = (),
+              invitations: Sequence[str] = ()) -> None:
+        """Managers may upload files to a gateway, and `invitations` is its setting of that name.
+        `options` go to `deploy/lab up`."""
         self.step("Start a ledger of three institutions, with strict reads")
         self._zone = zone = self.zone_override or zone
         self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
                  "--gateways", "--gateway-host", "localhost", *PROTECTIONS, *self._lab_options,
-                 *options,
+                 *options, *(f"--invitations={rule}" for rule in invitations),
                  "--directory", "--requests", *(f"--manager={party}" for party in managers))
 
     def configure_gateway(self, institution: str = "ville", **settings: object) -> None:

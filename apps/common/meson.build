@@ -28,6 +28,8 @@ office_dep = declare_dependency(
       'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',
       'letters/invitation_key.c', 'letters/letters.c', 'lists/list_history.c',
       'lists/list_import.c', 'lists/list_import_options.c',
+      'letters/cmd_party_register.c', 'letters/invitation_scope.c',
+      'directory/cmd_directory_listed.c', 'directory/cmd_directory_propose.c',
       'lists/list_replaced.c', 'lists/list_submit.c',
       'lists/list_recorded.c', 'lists/list_names.c', 'lists/list_command.c',
       'lists/cmd_request_import.c', 'lists/list_meters.c',

@@ -5,6 +5,7 @@ from collections.abc import Collection
 from apps.common.demo import Story, main
 
 CONTRACT, BOARD, AUDITOR = "monnaie.galet", "galet.bureau", "galet.controle"
+INVITATIONS = f"{CONTRACT}=galet."
 
 
 def add_measure(story: Story, line: str) -> None:
@@ -44,7 +45,7 @@ def admit_members(story: Story, registered: Collection[str] = ()) -> tuple[list[
 
 
 def set_up(story: Story) -> None:
-    story.found("Europe/Paris")
+    story.found("Europe/Paris", invitations=[INVITATIONS])
     residents, shops = admit_members(story)
     story.configure_gateway(institution_name="Ville de Saint-Aubin")
     trade(story, residents, shops)

@@ -178,7 +178,7 @@ def set_up(story: Story) -> None:
         lyon_story.set_up(story, ZONE, out)
         return
     zone = ZoneInfo(story.zone_override or ZONE)
-    story.found(ZONE, managers=[MANAGER])
+    story.found(ZONE, managers=[MANAGER], invitations=[CONTRACT])
     paths = story.args.data or [story.folder / "readings.csv"]
     if not story.args.data:
         readings.generate(paths[0], zone, months=2)

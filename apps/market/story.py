@@ -56,7 +56,7 @@ def put_motion(story: Story) -> None:
 
 
 def set_up(story: Story) -> None:
-    story.found("Europe/Paris")
+    story.found("Europe/Paris", invitations=[f"{MARKET}=canal."])
     story.register(OPERATOR, ROLL, OBSERVER, *MEMBERS)
     story.deploy("market")
     story.deploy("vote")

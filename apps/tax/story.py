@@ -4,6 +4,7 @@ from apps.common.demo import Story, main
 CONTRACT = "taxes.annecy"
 OFFICE, COUNCIL, CONTROLLER = "annecy.fisc", "annecy.conseil", "annecy.controle"
 TAXPAYER, IBAN = "annecy.c1001", "FR4900000000000000000000001"
+INVITATIONS = f"{CONTRACT}=annecy."
 
 
 def assess(story: Story, *import_options: str) -> None:
@@ -30,7 +31,7 @@ def assess(story: Story, *import_options: str) -> None:
 
 
 def set_up(story: Story) -> None:
-    story.found("Europe/Paris")
+    story.found("Europe/Paris", invitations=[INVITATIONS])
     story.configure_gateway(institution_name="Régie des impôts d’Annecy", institution_iban=IBAN)
     assess(story)
     story.step("It enters an objection that came by letter")

@@ -110,6 +110,11 @@ static void check_sign_up(struct doctor *d, const json_t *report)
     if (d->level < KEY_PURPOSES_LEVEL && !has_registrar) {
         diagnosis_add(part, DIAGNOSIS_PROBLEM, "add a `registrar`",
                       "invitations cannot be used: feature level %u needs a registrar", d->level);
+    } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar && is_set(report, "invitations")) {
+        diagnosis_add(part, DIAGNOSIS_OFF,
+                      "set `invitations_only: true` once `concordat party list --without-purpose` "
+                      "is short",
+                      "the registrar also changes the keys of signed-in users");
     } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar) {
         diagnosis_add(part, DIAGNOSIS_OFF,
                       "remove `registrar` once `concordat party list --without-purpose` is short",

@@ -26,7 +26,8 @@ def registrar(settings: Settings, folder: Folder, ledger: Ledger) -> str:
     """The officer's name, or "". Older keys need her also at a level where new ones do not."""
     if not settings.url or settings.registrar == "none" or "registrar" in settings.gateway:
         return ""
-    needed = ledger.level < KEY_PURPOSES_LEVEL or folder.has(REGISTRAR_KEY)
+    needed = (ledger.level < KEY_PURPOSES_LEVEL or folder.has(REGISTRAR_KEY)
+              or "invitations" in settings.gateway)
     return settings.registrar or ("desk" if needed else "")
 
 

@@ -33,6 +33,7 @@ enum {
     DESK_TASKS_OF_PARTY_MAX = 3,       /* one party leaves a place to others */
     DESK_SMALL_RUNNING_MAX = 2,        /* uploads of non-managers, who may be anybody */
     DESK_SMALL_TASKS_MAX = 8,          /* of these, that run or wait */
+    DESK_INVITATIONS_MAX = 100,        /* of one job, which takes a request for each */
 
     SITE_FILE_BYTES_MAX = 8 << 20, /* a few of them fit into the answers' share */
     SITE_BYTES_MAX = 32 << 20,     /* a folder that was named by mistake is refused */

@@ -443,27 +443,52 @@ static char **put_values(const struct reading *r, const struct job_input *in, ch
 }
 
 /* A value is one word with its option, or stands behind "--": none is taken for an option. */
-static char **make_argv(const struct reading *r)
+static char **make_argv(const struct reading *r, bool for_guard)
 {
     const struct job_arguments *o = r->order;
-    char **argv = arena_new(r->arena, FIXED_WORDS_MAX + r->count + 4, sizeof *argv);
+    const unsigned wanted = for_guard ? JOB_GUARDED : 0;
+    const unsigned mask = wanted | JOB_ARGUMENT;
+    size_t granted = 0;
+    while (!for_guard && o->granted != NULL && o->granted[granted] != NULL) {
+        granted++;
+    }
+    char **argv = arena_new(r->arena, FIXED_WORDS_MAX + granted + r->count + 4, sizeof *argv);
     char **at = argv;
-    char *rest = arena_printf(r->arena, "%s", o->job->words);
+    char *rest = arena_printf(r->arena, "%s", for_guard ? JOB_GUARD : o->job->words);
     *at++ = arena_printf(r->arena, "%s", o->program);
     while (rest != NULL && at - argv <= FIXED_WORDS_MAX) {
         *at++ = strsep(&rest, " ");
     }
-    if (o->job->callers == JOB_REGISTRAR) {
+    if (!for_guard && job_uses_registrar(o->job)) {
         *at++ = arena_printf(r->arena, "--as=%s", o->officer);
     }
+    for (size_t i = 0; i < granted; i++) {
+        *at++ = arena_printf(r->arena, "%s", o->granted[i]);
+    }
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
-        at = (in->flags & JOB_ARGUMENT) == 0 ? put_values(r, in, at) : at;
+        at = (in->flags & mask) == wanted ? put_values(r, in, at) : at;
     }
     *at++ = arena_printf(r->arena, "--");
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
-        at = (in->flags & JOB_ARGUMENT) != 0 ? put_values(r, in, at) : at;
+        at = (in->flags & mask) == mask ? put_values(r, in, at) : at;
     }
     return argv;
+}
+
+static err pass_guard(const struct reading *r)
+{
+    const struct job_arguments *o = r->order;
+    size_t parties = 0;
+    for (size_t i = 0; i < r->count; i++) {
+        parties += strcmp(r->values[i].input->name, "party") == 0;
+    }
+    if (parties > DESK_INVITATIONS_MAX) {
+        return err_fail(r->reterr, ERR_LIMIT, "%s takes at most %d parties; send fewer at once",
+                        o->job->name, DESK_INVITATIONS_MAX);
+    }
+    return o->run_guard == NULL
+               ? err_fail(r->reterr, ERR_INVALID, "%s needs a manager's session", o->job->name)
+               : o->run_guard(o->ctx, make_argv(r, true), r->reterr);
 }
 
 err job_arguments_read(const struct job_arguments *o, struct bytes body, struct arena *a,
@@ -482,6 +507,7 @@ err job_arguments_read(const struct job_arguments *o, struct bytes body, struct 
                         fault.line, fault.column, fault.remedy);
     }
     TRY(e);
-    *ret_argv = make_argv(&r);
+    TRY(o->job->callers == JOB_INVITERS ? pass_guard(&r) : err_ok());
+    *ret_argv = make_argv(&r, false);
     return e;
 }

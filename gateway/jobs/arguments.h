@@ -17,6 +17,11 @@ struct job_arguments {
     const char *presentations;       /* their directory, or NULL */
     int folder;                      /* open: where the files go, under their own names */
     struct directory_use *directory; /* gets the folders to attach; may be NULL */
+    /* For JOB_INVITERS: the registrar's further options, ending with NULL, and what runs JOB_GUARD.
+     * Its failure is that of job_arguments_read. */
+    const char *const *granted;
+    err (*run_guard)(void *ctx, char **argv, struct errtext *reterr);
+    void *ctx;
 };
 
 enum { JOB_ARGUMENTS_ARENA_BYTES = 16 << 20 };

@@ -49,6 +49,7 @@ struct place {
     int folder, work; /* open, or -1 */
     struct directory_use directory;
     int exit_code; /* of the last command */
+    bool as_registrar;
 };
 
 static const char *temporary(void)
@@ -72,7 +73,7 @@ static err furnish(const struct job_process *w, struct place *p, struct errtext 
     if (p->work < 0) {
         return err_fail(reterr, ERR_IO, "a folder cannot be made: %s", strerror(errno));
     }
-    if (w->registrar != NULL) {
+    if (w->profile == NULL) {
         return err_ok();
     }
     TRY(job_arguments_write_file(p->folder, "profile.json", bytes_text(w->profile), reterr));
@@ -93,8 +94,8 @@ static char **make_environment(const struct job_process *w, struct place *p)
     struct arena *a = &p->arena;
     char **all = arena_new(a, ENVIRONMENT_MAX, sizeof *all);
     char **at = all;
-    *at++ = arena_printf(a, "CONCORDAT_PROFILE=%s",
-                         w->registrar != NULL ? w->registrar : "../profile.json");
+    *at++ =
+        arena_printf(a, "CONCORDAT_PROFILE=%s", p->as_registrar ? w->registrar : "../profile.json");
     *at++ = arena_printf(a, "HOME=%s/tmp", p->path);
     *at++ = arena_printf(a, "TMPDIR=%s/tmp", p->path);
     *at++ = arena_printf(a, "LC_ALL=C.UTF-8");
@@ -214,7 +215,7 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
     const pid_t parent = getpid();
     int status = 0;
     /* The registrar's jobs need its key, and take no files. */
-    const bool confined = w->registrar == NULL && sandbox_available();
+    const bool confined = !p->as_registrar && sandbox_available();
     struct path_list readable = {.count = 0};
     if (confined) {
         list_readable(w, &p->arena, &readable);
@@ -284,6 +285,14 @@ static err read_rights(void *ctx, const char *contract, struct directory_rights 
     }
     json_decref(reply);
     return err_ok();
+}
+
+/* DENIED: it has refused; its output is the answer. */
+static err run_guard(void *ctx, char **argv, struct errtext *reterr)
+{
+    struct place *p = ctx;
+    TRY(run(p->job, p, argv, &p->exit_code, reterr));
+    return p->exit_code == 0 ? err_ok() : (err){ERR_DENIED};
 }
 
 /* ---- the answer ---- */
@@ -388,6 +397,7 @@ static err work_in(struct job_process *w, struct place *p, struct buf *ret, stru
         return put_answer(w->order.job, p, p->exit_code, ret, reterr);
     }
     TRY(e);
+    p->as_registrar = w->registrar_started = w->registrar != NULL;
     TRY(atomic_load(&w->unwanted) ? (err){ERR_AGAIN} : run(w, p, argv, &p->exit_code, reterr));
     TRY(directory_commit(&p->directory, w->order.party, reterr));
     return put_answer(w->order.job, p, p->exit_code, ret, reterr);
@@ -416,8 +426,11 @@ err job_process_run(struct job_process *w, struct buf *ret, struct errtext *rete
                                          .read_rights = read_rights,
                                          .ctx = &p};
     w->order.directory = &p.directory;
+    w->order.run_guard = run_guard;
+    w->order.ctx = &p;
     const err e = work_in(w, &p, ret, reterr);
     w->order.directory = NULL;
+    w->order.ctx = NULL;
     directory_detach(&p.directory);
     arena_done(&p.arena);
     if (p.work >= 0) {

@@ -18,12 +18,13 @@
 struct job_process {
     struct job_arguments order; /* but for its folder */
     struct buf body;            /* freed once it is read */
-    const char *registrar;      /* the file of a profile, or NULL: ... */
-    const char *profile;        /* ... this text */
+    const char *registrar;      /* the file of the profile for the job's own command, or NULL */
+    const char *profile;        /* as text: for every other command; NULL if there is none */
     const char *session;        /* that it names, or NULL */
     const char *directory;      /* of stored lists, or NULL */
     struct bytes party_key;     /* that it names instead (PEM), or empty */
     atomic_bool unwanted;       /* any thread: the command is ended */
+    bool registrar_started;     /* a result: it may have signed, whatever the outcome */
 };
 
 /* Appends the answer. The folder is removed in any case. INVALID, LIMIT: the caller's fault; AGAIN:

@@ -14,6 +14,22 @@ static const struct job JOBS[] = {
         {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
         {"key", JOB_KEY, JOB_NEEDED},
     }},
+    {"invite", JOB_INVITERS, "party register-invitations --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS | JOB_GUARDED},
+        {"party", JOB_WORD, JOB_NEEDED | JOB_MANY | JOB_GUARDED},
+        {"key", JOB_KEY, JOB_NEEDED | JOB_MANY},
+    }},
+    {"invitation-status", JOB_INVITERS, "party register-invitations --json --dry-run", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS | JOB_GUARDED},
+        {"party", JOB_WORD, JOB_NEEDED | JOB_MANY | JOB_GUARDED},
+    }},
+    {"directory-propose", JOB_MANAGERS, "directory propose-party --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+        {"name", JOB_TEXT, 0},
+        {"iban", JOB_TEXT, 0},
+        {"prefix", JOB_WORD, 0},
+    }},
     {"directory-names", JOB_ANYBODY, "directory names --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"lists", JOB_LISTS, 0},
@@ -392,14 +408,20 @@ const struct job *job_table_find(struct bytes name)
 
 bool job_needs_directory(const struct job *job)
 {
-    return bytes_has_prefix(bytes_text(job->name), bytes_text("directory-")) &&
-           strcmp(job->name, "directory-check") != 0;
+    return job->callers == JOB_INVITERS ||
+           (bytes_has_prefix(bytes_text(job->name), bytes_text("directory-")) &&
+            strcmp(job->name, "directory-check") != 0);
 }
 
 bool job_needs_signature(const struct job *job)
 {
     return job->callers == JOB_REGISTRAR || strcmp(job->name, "directory-store") == 0 ||
            strcmp(job->name, "directory-forget") == 0;
+}
+
+bool job_uses_registrar(const struct job *job)
+{
+    return job->callers == JOB_REGISTRAR || job->callers == JOB_INVITERS;
 }
 
 bool job_has_input(const struct job *job, const char *name)

@@ -10,6 +10,7 @@ enum job_callers {
     JOB_MANAGERS,  /* the session of a party in `managers`, or a token */
     JOB_STAFF,     /* a token */
     JOB_REGISTRAR, /* a person's session; it runs with the registrar's profile, --as its officer */
+    JOB_INVITERS,  /* a manager's session; JOB_GUARD runs as her, then the job as the registrar */
 };
 
 enum job_kind {
@@ -35,10 +36,14 @@ enum {
     JOB_RETURNED = 16, /* that list is also part of the response */
     /* For a JOB_WORD that names a contract: what the command may do in that contract's folder of
      * the directory. A job writes to at most one folder. */
-    JOB_READS = 32,   /* implied for "contract" if the job takes a stored list */
-    JOB_ISSUES = 64,  /* also add to the archive */
-    JOB_WRITES = 128, /* also replace lists */
+    JOB_READS = 32,    /* implied for "contract" if the job takes a stored list */
+    JOB_ISSUES = 64,   /* also add to the archive */
+    JOB_WRITES = 128,  /* also replace lists */
+    JOB_GUARDED = 256, /* JOB_GUARD gets this input too */
 };
+
+/* The registrar is not confined, so it opens no list. It starts only if this exits with 0. */
+#define JOB_GUARD "directory check-listed --json"
 
 enum { JOB_INPUTS_MAX = 24 };
 
@@ -61,11 +66,13 @@ const struct job *job_table_at(size_t index);
 /* NULL: there is none. */
 const struct job *job_table_find(struct bytes name);
 
-/* The jobs named directory-*, except the check of an upload. */
+/* Invitations, and the jobs named directory-* except the check of an upload. */
 bool job_needs_directory(const struct job *job);
 
 /* With the setting `signed_changes`: the jobs that change keys or people lists. */
 bool job_needs_signature(const struct job *job);
+
+bool job_uses_registrar(const struct job *job);
 
 bool job_has_input(const struct job *job, const char *name);
 

@@ -69,10 +69,11 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
         *no = refusal_of(REASON_NOT_FOUND, "no party of this name is registered");
         return err_ok();
     }
-    struct keys_reply r = {.institution = party.institution};
+    struct keys_reply r = {.institution = party.institution, .only_invited = party.key_count > 0};
     r.keys = arena_new(a, party.key_count + 1, sizeof *r.keys);
     for (size_t i = 0; i < party.key_count; i++) {
         const struct ledger_key *key = &party.keys[i];
+        r.only_invited = r.only_invited && key->attributes.purpose == KEY_PURPOSE_INVITATION;
         if (!ledger_key_valid(key, clock_wall_ns(&n->clock))) {
             continue;
         }

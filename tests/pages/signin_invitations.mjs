@@ -8,7 +8,7 @@ const officerKey = (stage, institution) => stage.path(institution, "keys/officer
 
 /** The text of the letters, and the address in the first one's QR code. */
 async function printed(page) {
-  const { path } = await page.saved("invite.letters");
+  const { path } = await page.saved("invite.letter");
   output("pdftoppm", "-singlefile", "-gray", "-png", "-r", "130", path, path);
   const address = output("zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", `${path}.png`);
   await page.press("shell.back");

@@ -78,12 +78,13 @@ static struct event key_event(struct session *s, const char *action, const char 
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
 }
 
-err invitation_enter(struct session *s, const struct invitation *v, struct submit_reply **ret)
+/* Revokes the first `ended` of her keys, then adds the new one if `adds`. */
+static err change_keys(struct session *s, const struct invitation *v, size_t ended, bool adds,
+                       struct submit_reply **ret)
 {
-    const size_t ended = v->lost ? v->had.key_count : 0;
     struct signers signers = {.count = 0};
     err e = signers_add_party(&signers, &s->profile, v->officer, &s->why);
-    for (size_t i = 0; i <= ended && !failed(e); i++) {
+    for (size_t i = 0; i < ended + adds && !failed(e); i++) {
         const struct event event =
             i < ended ? key_event(s, "key_revoke", v->party, v->had.keys[i].public_key, 0)
                       : key_event(s, v->known ? "key_add" : "party_add", v->party, v->key,
@@ -97,6 +98,16 @@ err invitation_enter(struct session *s, const struct invitation *v, struct submi
     }
     signers_done(&signers);
     return e;
+}
+
+err invitation_enter(struct session *s, const struct invitation *v, struct submit_reply **ret)
+{
+    return change_keys(s, v, v->lost ? v->had.key_count : 0, true, ret);
+}
+
+err invitation_revoke_keys(struct session *s, const struct invitation *v, struct submit_reply **ret)
+{
+    return change_keys(s, v, v->had.key_count, false, ret);
 }
 
 const char *invitation_address(struct session *s, const struct invitation *v)

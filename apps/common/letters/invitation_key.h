@@ -38,6 +38,10 @@ void invitation_make_code(const struct profile *p, struct invitation *v);
 err invitation_enter(struct session *s, const struct invitation *v,
                      struct submit_reply **ret) ERR_MUST_USE;
 
+/* Only revokes the keys in `had`, of which there must be one. */
+err invitation_revoke_keys(struct session *s, const struct invitation *v,
+                           struct submit_reply **ret) ERR_MUST_USE;
+
 /* The link that contains the code; NULL: the profile names no gateway. */
 const char *invitation_address(struct session *s, const struct invitation *v);
 

@@ -153,7 +153,7 @@ class Operation:
 
 
 def set_up(story: Story, zone: str, out: Path) -> None:
-    story.found(zone, managers=[MANAGER])
+    story.found(zone, managers=[MANAGER], invitations=[CONTRACT])
     story.configure_gateway(institution_name="Quartier des Tisseurs, Lyon")
     story.register(MANAGER)
     shutil.rmtree(out, ignore_errors=True)

@@ -11,8 +11,9 @@ import { Loaded, useLoad } from "../shell/load";
 import { contractsSignedByVisitor } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import { keysOf, type Mailing, readList } from "./issue";
+import { keysOf, type Mailing, mailingTo, readList } from "./issue";
 import { Issuing } from "./issuing";
+import { hasRegistrar, standingOf } from "./registrar";
 
 type Step = { onMailing(mailing: Mailing): void };
 
@@ -23,6 +24,15 @@ let unfinished: Mailing | undefined;
 addEventListener("visit", () => {
   unfinished = undefined;
 });
+
+/** The first contract through whose stored list the registrar can act on her. */
+async function contractListing(party: string): Promise<string | undefined> {
+  for (const contract of hasRegistrar() ? await contractNames() : []) {
+    const standing = (await hasStoredList(contract)) && (await standingOf(contract, party));
+    if (standing && standing !== "outside") return contract;
+  }
+  return undefined;
+}
 
 function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
   const [typed, setTyped] = useState({ party: "", name: "", street: "", postcode: "", city: "" });
@@ -39,12 +49,15 @@ function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
       ["party", ...ADDRESS],
       [party, ...ADDRESS.map((field) => typed[field])],
     ];
+    const people = new File([csv(rows)], "recipient.csv");
+    const person = { party, name: typed.name.trim() };
+    const contract = keys ? undefined : await contractListing(party);
     const ordinary = keys ? "extra" : "new";
-    onMailing({
-      mode: isLost ? "lost" : ordinary,
-      invitations: [{ party, name: typed.name.trim() }],
-      people: new File([csv(rows)], "recipient.csv"),
-    });
+    onMailing(
+      contract
+        ? { ...mailingTo(contract, person), ...(person.name && { people }) }
+        : { mode: isLost ? "lost" : ordinary, invitations: [person], people },
+    );
   }
   // Only a token can list another party's keys.
   if (isLost && visit().signer) return <Notice tone="info">{t("invite.staff_only")}</Notice>;

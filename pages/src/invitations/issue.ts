@@ -12,11 +12,16 @@ import { atThisGateway, type Person } from "../shell/names";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
+import { hasRegistrar, type Obstacle } from "./registrar";
 
 export interface Invitation extends Person {
+  email?: string | undefined;
   code?: string;
+  /** The code's public key, once it may have reached the registrar. */
+  key?: string;
+  obstacle?: Obstacle;
   /** The last whole day on which the code works, as YYYY-MM-DD. From feature level 4. */
-  lastDay?: string;
+  lastDay?: string | undefined;
   /** Kept while its outcome is unknown, so that a retry registers the same code. */
   request?: Request;
   /** `taken`: the party exists already, or belongs to another institution. */
@@ -30,6 +35,16 @@ export interface Mailing {
   /** The postal addresses; without a file, the visitor's stored list for the contract. */
   people?: File;
   contract?: string;
+  /** The contract in whose stored list the registrar finds them. Without it, an officer signs. */
+  registrar?: string | undefined;
+  /** The registrar also replaces a code that is valid and unused. */
+  replaces?: boolean;
+}
+
+/** To one person of the visitor's stored list. */
+export function mailingTo(contract: string, person: Invitation): Mailing {
+  const registrar = hasRegistrar() ? contract : undefined;
+  return { mode: "new", invitations: [person], contract, registrar, replaces: true };
 }
 
 const VALID_DAYS = 30;
@@ -98,6 +113,11 @@ export async function issue(one: Invitation, mode: Mailing["mode"], officer: Sig
 export const invited = ({ invitations }: Mailing) =>
   invitations.filter(({ state }) => state === "invited");
 
+export const addressOf = ({ party, code = "" }: Invitation) =>
+  `${site().publicUrl}/${href("join", party, code)}`;
+
+export const senderName = () => institution().name ?? site().profile.nodes[0]?.institution ?? "";
+
 /** In the format of `concordat import invitations`. */
 export function codesOf(mailing: Mailing): string {
   const expires = invited(mailing).some(({ lastDay }) => lastDay) ? ["expires"] : [];
@@ -105,7 +125,7 @@ export function codesOf(mailing: Mailing): string {
     party,
     escapeFormula(name),
     code,
-    `${site().publicUrl}/${href("join", party, code)}`,
+    addressOf({ party, name, code }),
     ...(lastDay ? [lastDay] : []),
   ]);
   return csv([["party", "name", "code", "address", ...expires], ...rows]);
@@ -125,13 +145,14 @@ async function run(job: string, order: Order, role: string, source: Partial<Mail
 export async function readList(source: Pick<Mailing, "people" | "contract">): Promise<Mailing> {
   const { output } = await run("directory-check", {}, "list", source);
   const { people }: { people: (Person & { role: boolean })[] } = JSON.parse(output);
-  return { ...source, mode: "new", invitations: people.filter(({ role }) => !role) };
+  const registrar = hasRegistrar() && !source.people ? source.contract : undefined;
+  return { ...source, mode: "new", invitations: people.filter(({ role }) => !role), registrar };
 }
 
 /** PDF files with one letter per page. */
 export async function lettersOf(mailing: Mailing) {
-  const { name = site().profile.nodes[0]?.institution, address = "" } = institution();
-  const from = [name, ...address.split(/\n|, /)].filter(Boolean).join("\n");
+  const { address = "" } = institution();
+  const from = [senderName(), ...address.split(/\n|, /)].filter(Boolean).join("\n");
   const files = [{ role: "codes", file: new File([codesOf(mailing)], "invitation-codes.csv") }];
   const order = { options: { from, lang: language() }, files };
   return (await run("invitation-letters", order, "people", mailing)).files;

@@ -1,15 +1,20 @@
-/** The officer signs a mailing, and saves its letters. */
+/** The registrar or an officer signs a mailing, and its letters are saved. */
 
+import "./invitations.css";
 import { WebCryptoSigner } from "concordat";
 import { useEffect, useState } from "preact/hooks";
 import { KeyFileField } from "../entry/key-file-field";
+import { confirmPresence } from "../entry/passkey";
 import { Action, Field, Form, save } from "../shell/controls";
 import * as format from "../shell/format";
-import { Facts, Notice } from "../shell/layout";
+import { Notice } from "../shell/layout";
 import { site } from "../shell/site";
+import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { t, UserError } from "../shell/words";
-import { codesOf, invited, issue, lettersOf, type Mailing } from "./issue";
+import { codesOf, type Invitation, invited, issue, lettersOf, type Mailing } from "./issue";
+import { InvitationButtons, InvitationCode } from "./link";
+import { hasRegistrar, issueByRegistrar, PARTIES_MAX } from "./registrar";
 
 const NAMES_SHOWN = 10;
 /** One print file, and a few minutes of signing. */
@@ -22,10 +27,14 @@ function someNames(people: Mailing["invitations"]): string {
   return names.join(", ") + (people.length > NAMES_SHOWN ? ", …" : "");
 }
 
-function Letters({ mailing, onClose }: { mailing: Mailing; onClose(): void }) {
+/** `onClose` is offered once the codes are saved. */
+type Props = { mailing: Mailing; onClose?(): void };
+
+function Letters({ mailing, onClose }: Props) {
   const [savedCount, setSavedCount] = useState(0);
   const [first, ...rest] = invited(mailing);
   const { length } = invited(mailing);
+  const only = rest.length === 0 ? first : undefined;
   useEffect(() => {
     if (savedCount === length) return;
     const warn = (event: Event) => event.preventDefault();
@@ -42,24 +51,21 @@ function Letters({ mailing, onClose }: { mailing: Mailing; onClose(): void }) {
   }
   return (
     <>
-      {first && <Notice tone="warn">{t("invite.save_now")}</Notice>}
-      {first && rest.length === 0 && (
-        <Facts
-          items={[
-            [t("entry.name"), first.party],
-            [
-              t("entry.code"),
-              <code key="code" data-code>
-                {first.code}
-              </code>,
-            ],
-          ]}
-        />
-      )}
+      {first && <Notice tone="warn">{t(only ? "invite.hand_over" : "invite.save_now")}</Notice>}
+      {only && <InvitationCode one={only} />}
       <div class="buttons">
-        {first && <Action kind="primary" label={t("invite.letters")} run={saveLetters} />}
-        {first && <Action label={t("invite.codes")} run={saveCodes} />}
-        {savedCount === length && (
+        {first && (
+          <Action
+            kind="primary"
+            label={t(only ? "invite.letter" : "invite.letters")}
+            run={saveLetters}
+          />
+        )}
+        {only && <InvitationButtons one={only} onUsed={() => setSavedCount(length)} />}
+        {mailing.invitations.length > 1 && first && (
+          <Action label={t("invite.codes")} run={saveCodes} />
+        )}
+        {onClose && (savedCount === length || only) && (
           <button type="button" onClick={onClose}>
             {t("shell.back")}
           </button>
@@ -69,7 +75,7 @@ function Letters({ mailing, onClose }: { mailing: Mailing; onClose(): void }) {
   );
 }
 
-function Report({ mailing }: { mailing: Mailing }) {
+function Report({ mailing, isFull }: { mailing: Mailing; isFull: boolean }) {
   const taken = mailing.invitations.filter(({ state }) => state === "taken");
   const { length } = invited(mailing);
   return (
@@ -78,51 +84,123 @@ function Report({ mailing }: { mailing: Mailing }) {
       {taken.length > 0 && (
         <p>{t("invite.taken", { count: taken.length, names: someNames(taken) })}</p>
       )}
-      {mailing.invitations.some(({ state }) => !state) && <p>{t("invite.more")}</p>}
+      {isFull && mailing.invitations.some(({ state }) => !state) && <p>{t("invite.more")}</p>}
     </Notice>
   );
 }
 
-export function Issuing({ mailing, onClose }: { mailing: Mailing; onClose(): void }) {
+/** Tells a manager why she needs a key file, and what to ask for. */
+function Obstacles({ mailing, due }: { mailing: Mailing; due: Invitation[] }) {
+  const found = hasRegistrar()
+    ? due.map(({ obstacle }) => obstacle ?? "unlisted")
+    : ["off" as const];
+  const prefix = due.find(({ obstacle }) => obstacle === "outside")?.party.replace(/[^.]*$/, "");
+  const setting = [mailing.contract || "CONTRACT", prefix].filter(Boolean).join("=");
+  if (visit().signer === undefined) return null;
+  return (
+    <Notice tone="info">
+      {[...new Set(found)].map((obstacle) => (
+        <p key={obstacle}>{t(`invite.obstacle.${obstacle}`)}</p>
+      ))}
+      {(prefix || !hasRegistrar()) && (
+        <p>
+          {t("invite.ask_for")} <code translate={false}>invitations: [{setting}]</code>
+        </p>
+      )}
+    </Notice>
+  );
+}
+
+interface Signing {
+  mailing: Mailing;
+  /** Those whom it would invite now. */
+  due(): Invitation[];
+  onProgress(): void;
+}
+
+function Summary({ mailing }: { mailing: Mailing }) {
   const { invitations, mode } = mailing;
+  const waiting = invitations.filter(({ state }) => !state);
+  const values = { count: format.number(waiting.length), names: someNames(waiting) };
+  const finished = invitations.length - waiting.length;
+  return (
+    <>
+      <Notice tone={mode === "new" ? "info" : "warn"} focus>
+        {t(`invite.review.${mode}`, values)}
+      </Notice>
+      {finished > 0 && (
+        <progress aria-label={t("invite.title")} max={invitations.length} value={finished} />
+      )}
+    </>
+  );
+}
+
+function ByRegistrar({ mailing, due, onProgress }: Signing) {
+  async function run(): Promise<void> {
+    await confirmPresence();
+    while (due().length > 0) {
+      await issueByRegistrar(mailing, due().slice(0, PARTIES_MAX));
+      onProgress();
+    }
+  }
+  return (
+    <Form label={t("invite.create")} run={run}>
+      <Summary mailing={mailing} />
+      {mailing.replaces && <p class="hint">{t("invite.again.hint")}</p>}
+    </Form>
+  );
+}
+
+function ByOfficer({ mailing, due, onProgress }: Signing) {
+  const { mode } = mailing;
   const home = site().profile.nodes[0]?.institution;
   const [officer, setOfficer] = useState(browserStorage.getItem("officer") ?? `${home}.officer`);
   const [keys, setKeys] = useState<CryptoKeyPair>();
-  const [, render] = useState({});
-  const [shown] = useState(() => new AbortController());
-  useEffect(() => () => shown.abort(), []);
-  const next = () =>
-    invited(mailing).length < LETTERS_MAX ? invitations.find(({ state }) => !state) : undefined;
   async function run(): Promise<void> {
     if (keys === undefined) throw new UserError(t("entry.file.none"));
     const signer = await WebCryptoSigner.from(`ledger.${officer.trim().toLowerCase()}`, keys);
     browserStorage.setItem("officer", officer);
-    for (let one = next(); one && !shown.signal.aborted; one = next()) {
+    for (let [one] = due(); one; [one] = due()) {
       await issue(one, mode, signer);
-      render({});
+      onProgress();
     }
   }
-  const finished = invitations.filter(({ state }) => state).length;
-  const values = { count: format.number(invitations.length), names: someNames(invitations) };
+  return (
+    <Form label={t(mode === "lost" ? "invite.sign.lost" : "invite.sign")} run={run}>
+      <Summary mailing={mailing} />
+      <Obstacles mailing={mailing} due={due()} />
+      <Field label={t("invite.officer")} value={officer} onValue={setOfficer} required />
+      <div data-key-open={keys !== undefined}>
+        <KeyFileField label={t("invite.key")} onKeys={setKeys} />
+      </div>
+    </Form>
+  );
+}
+
+/** The registrar invites whom it may, and an officer's key file the rest. */
+export function Issuing({ mailing, onClose }: Props) {
+  const [, render] = useState({});
+  const [shown] = useState(() => new AbortController());
+  useEffect(() => () => shown.abort(), []);
+  const room = () => (shown.signal.aborted ? 0 : LETTERS_MAX - invited(mailing).length);
+  const waiting = () => mailing.invitations.filter(({ state }) => !state);
+  const forOfficer = () => waiting().slice(0, room());
+  const forRegistrar = () =>
+    waiting()
+      .filter(({ obstacle }) => mailing.registrar && !obstacle)
+      .slice(0, room());
+  const signing = { mailing, onProgress: () => render({}) };
+  const needsOfficer = forRegistrar().length === 0 && forOfficer().length > 0;
+  const isSingleLetter = mailing.invitations.length === 1 && invited(mailing).length === 1;
+  const hasReport = forOfficer().length === 0 || (needsOfficer && invited(mailing).length > 0);
   return (
     <>
-      {next() ? (
-        <Form label={t(mode === "lost" ? "invite.sign.lost" : "invite.sign")} run={run}>
-          <Notice tone={mode === "new" ? "info" : "warn"} focus>
-            {t(`invite.review.${mode}`, values)}
-          </Notice>
-          <Field label={t("invite.officer")} value={officer} onValue={setOfficer} required />
-          <div data-key-open={keys !== undefined}>
-            <KeyFileField label={t("invite.key")} onKeys={setKeys} />
-          </div>
-          {finished > 0 && (
-            <progress aria-label={t("invite.title")} max={invitations.length} value={finished} />
-          )}
-        </Form>
-      ) : (
-        <Report mailing={mailing} />
+      {forRegistrar().length > 0 && <ByRegistrar {...signing} due={forRegistrar} />}
+      {hasReport && (onClose || !isSingleLetter) && (
+        <Report mailing={mailing} isFull={room() === 0} />
       )}
-      <Letters mailing={mailing} onClose={onClose} />
+      {needsOfficer && <ByOfficer {...signing} due={forOfficer} />}
+      <Letters mailing={mailing} {...(onClose && { onClose })} />
     </>
   );
 }

@@ -147,7 +147,8 @@ export async function desk(
       try {
         // Other gateways say so if they need it; older ones would refuse the header.
         const signs =
-          site().signIn.signed_changes && route.isThisGateway && SIGNED_JOBS.includes(job);
+          job === "invite" ||
+          (site().signIn.signed_changes && route.isThisGateway && SIGNED_JOBS.includes(job));
         const work = await post(route, { job, body, managed, isOwnSession, signer, signs });
         const made: { name: string; content: string }[] = work.files ?? [];
         const findings = work.findings ?? findingsOfText(work.messages);

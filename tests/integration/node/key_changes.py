@@ -5,13 +5,14 @@ import hashlib
 import json
 import os
 import re
+import subprocess
 import time
 
 import harness
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from gateways import Gateway
 from harness import check, equal, wait_for
-from persons_town import MEALS, Reader, Town, public
+from persons_town import MEALS, PAY, Reader, Town, public
 
 CREDIT = {"account": {"contract": MEALS, "place": "credit[mia]"}}
 
@@ -160,11 +161,137 @@ def jobs(town):
               ["key-add", "key-revoke"], "the gateway logs her key changes")
 
 
+class Manager:
+    """A party's session at a gateway of ville, with jobs for the contract PAY."""
+
+    def __init__(self, town, gateway, party="pmo.roquefort"):
+        self.key, self.gateway = town.key(party), gateway
+        request = Reader(town, "ville").signed(party)
+        self.session = gateway.call("Persons/Open", {
+            name: b64(value) if isinstance(value, bytes) else value
+            for name, value in request.items()}).json()["session"]
+
+    def post(self, job, signs=True, files=(), **options):
+        body = json.dumps({"options": {"contract": PAY, **options}, "files": files}).encode()
+        text = f"concordat/job/v1\n{job}\n{self.session}\n{hashlib.sha256(body).hexdigest()}\n"
+        signature = {"concordat-signature": self.key.sign(text.encode()).hex()} if signs else {}
+        return self.gateway.ask("POST", f"/desk/{job}", {
+            "concordat-session": self.session, "content-type": "application/json", **signature},
+            body)
+
+    def send(self, codes, **more):
+        keys = ["ed25519:" + b64(public(key)) for key in codes.values()]
+        return self.post("invite", party="\n".join(codes), key="\n".join(keys), **more)
+
+    def invite(self, party, key=None):
+        return self.states(self.send({party: key or Ed25519PrivateKey.generate()}))[0]
+
+    def status(self, party):
+        return self.states(self.post("invitation-status", signs=False, party=party))[0]
+
+    @staticmethod
+    def states(answer):
+        assert answer.json().get("exit") == 0, answer
+        return [one["state"] for one in json.loads(answer.json()["output"])["people"]]
+
+
+def list_newcomers(town, manager):
+    """club.m8 signs for another contract, and club.m9 is one of the gateway's managers."""
+    with open(f"{harness.ROOT}/contracts/transfer.rules", encoding="utf-8") as f:
+        source = f.read().replace(PAY, "club.cash").replace("pmo.roquefort", "club.m8")
+    town.bench.run("contract", "deploy", manager.gateway.write("cash.rules", source))
+    names = [f"{PAY}.m1", *(f"club.m{n}" for n in range(1, 10)), "club.office", "club.a.m1",
+             "town.m1", "mia"]
+    people = "party,name,iban\nlea,Léa Roux,NL91ABNA0417164300\n" + "".join(
+        f"{party},Member {party},\n" for party in names)
+    file = {"name": "list.csv", "role": "list", "content": b64(people.encode())}
+    equal(manager.post("directory-store", files=[file]).json()["exit"], 0, "she stores a list")
+
+
+def proposals(town, manager):
+    def proposed(**options):
+        return json.loads(manager.post("directory-propose", **options).json()["output"])
+
+    equal(proposed()["party"], "club.m10", "a newcomer gets the list's next number")
+    invite(town, "club.m10", "30d")
+    equal(proposed()["party"], "club.m11", "but none that is registered")
+    for given in ({"name": "roux lea"}, {"iban": "nl91 abna 0417 1643 00"}):
+        equal([one["party"] for one in proposed(**given)["similar"]], ["lea"],
+              f"a listed person is recognized by {given}")
+    equal(proposed(name="Léa")["similar"], [], "but not by a part of her name")
+
+
+def invitation_scope(town, manager):
+    code = {"club.m1": Ed25519PrivateKey.generate()}
+    equal(manager.send(code, signs=False).brief(), (403, "UNSIGNED"), "a session invites nobody")
+    equal(Manager(town, manager.gateway, "lea").send(code).brief(), (403, "DENIED"),
+          "nor does a resident")
+    equal(manager.send(code, contract=MEALS).json()["exit"], 1, "nor another contract's manager")
+    unlisted = manager.send({**code, "club.m77": Ed25519PrivateKey.generate()}).json()
+    equal(json.loads(unlisted["output"]), {"missing": ["club.m77"]}, "she must be in the list")
+    equal(manager.status("club.m1"), "new", "none of these has registered her")
+    many = {f"club.m{n}": code["club.m1"] for n in range(101)}
+    equal(manager.send(many).status, 413, "a job takes 100 people")
+    for party in ("town.m1", "mia", "club.office", "club.a.m1"):
+        equal(manager.invite(party), "outside", f"{party} is no member number of hers")
+    equal(manager.invite("club.m8"), "role", "a party of any contract's header is not invited")
+    equal(manager.invite("club.m9"), "role", "nor is a manager")
+
+
+def invitation_states(town, manager):
+    first, second, phone = (Ed25519PrivateKey.generate() for _ in "abc")
+    equal(manager.invite(f"{PAY}.m1"), "invited", "the contract's own names need no prefix")
+    equal(manager.invite("club.m1", first), "invited", "a listed prefix grants more")
+    equal(manager.invite("club.m1", first), "invited", "a repeated job changes nothing")
+    equal(manager.invite("club.m1", second), "invited", "an unused invitation is replaced")
+    town.settle()
+    equal(sign_in(town, "club.m1", first), "KEY_REVOKED", "which ends the earlier code")
+    sign_in(town, "club.m1", second).start("Ledger/Submit", wait=1, envelope=change(
+        town, "club.m1", second, key=public(phone), purpose="passkey"))
+    equal(manager.invite("club.m1"), "signed-up", "who has signed up gets no further key")
+    equal(purposes(town, "club.m1"), ["passkey"], "and keeps her own")
+    town.bench.run("party", "invite", "club.m1", "--as", "ville.officer", "--lost", "--expires=9d")
+    equal(manager.invite("club.m1"), "signed-up", "an officer's letter for a lost phone stays")
+    ended = "ed25519:" + b64(public(invite(town, "club.m2", "30d")))
+    town.bench.run("key", "revoke", "club.m2", "--key", ended, "--as", "ville.officer")
+    equal(manager.status("club.m2"), "expired", "an invitation that has ended is told")
+    town.bench.run("party", "invite", "club.m3", "--as", "social.officer", "--expires=9d")
+    equal(manager.invite("club.m3"), "taken", "another institution's party gets no key")
+    codes = {party: Ed25519PrivateKey.generate() for party in ("club.m2", "club.m4")}
+    equal(manager.states(manager.send(codes)), ["invited", "limit"], "the fifth of a day waits")
+    equal(re.findall(r"key-change who=pmo.roquefort \S+ what=invite party=(\S+)",
+                     manager.gateway.log()), [f"{PAY}.m1", "club.m1", "club.m1", "club.m2"],
+          "the security log has each invitation with its manager")
+
+
+def invitations_by_managers(town):
+    bench = town.bench
+    settings = {"desk": bench.cli, "profile": bench.lab.profile, "pages": "none",
+                "directory": os.path.join(bench.folder, "club"), "security_log_per_s": 100,
+                "registrar": bench.lab.path("ville", "registrar.json"),
+                "managers": ["pmo.roquefort", "club.m9"]}
+    with Gateway(bench, **settings) as gateway:
+        equal(Manager(town, gateway).post("invite").status, 404, "a registrar alone invites nobody")
+    with Gateway(bench, **settings, invitations=[f"{PAY}=club."], invitations_per_day=4,
+                 invitations_only=True) as gateway:
+        manager = Manager(town, gateway)
+        equal(manager.post("key-add").status, 404, "it can be kept from changing other keys")
+        for part in (list_newcomers, proposals, invitation_scope, invitation_states):
+            part(town, manager)
+    for more, words in (({"invitations": ["*"]}, "every contract"),
+                        ({"invitations": [f"{PAY}="]}, "write CONTRACT"),
+                        ({"invitations": [PAY], "directory": "none"}, "stores none")):
+        gateway = Gateway(bench, **(settings | more))
+        report = subprocess.run([gateway.program, "--config", gateway.config, "--diagnose"],
+                                capture_output=True, text=True)
+        check(words in report.stdout, f"doctor reports {more}")
+
+
 def main(bench, _args):
     """Invitations and key changes."""
     bench.up(3, options=["--gateways", "--no-pages"], person_quota_mib=8, security_log_per_s=100)
     town = Town(bench)
-    for part in (invitation, expiry, listing, jobs):
+    for part in (invitation, expiry, listing, jobs, invitations_by_managers):
         part(town)
 
 

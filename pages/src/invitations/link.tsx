@@ -1,0 +1,54 @@
+/** One person's invitation, to be scanned, copied or e-mailed. */
+
+import { QrCode } from "../qr/qr-code";
+import { Copy } from "../shell/controls";
+import * as format from "../shell/format";
+import { Facts } from "../shell/layout";
+import { t } from "../shell/words";
+import { addressOf, type Invitation, senderName } from "./issue";
+
+function draftOf(one: Invitation): string {
+  const values = { name: one.name, sender: senderName(), link: addressOf(one) };
+  const lines = [
+    t("invite.mail.greeting", values),
+    t("invite.mail.lead", values),
+    values.link,
+    one.lastDay && t("invite.mail.until", { day: format.day(one.lastDay) }),
+    t("invite.mail.secret"),
+    values.sender,
+  ];
+  const subject = encodeURIComponent(t("invite.mail.subject", values));
+  const body = encodeURIComponent(lines.filter(Boolean).join("\r\n\r\n"));
+  const to = encodeURIComponent(one.email ?? "").replace("%40", "@");
+  return `mailto:${to}?subject=${subject}&body=${body}`;
+}
+
+export function InvitationCode({ one }: { one: Invitation }) {
+  const code = (
+    <code key="code" data-code>
+      {one.code}
+    </code>
+  );
+  const until: [string, string][] = one.lastDay
+    ? [[t("invite.until"), format.day(one.lastDay)]]
+    : [];
+  return (
+    <div class="invitation">
+      <Facts items={[[t("entry.name"), one.party], [t("entry.code"), code], ...until]} />
+      <QrCode text={addressOf(one)} label={t("invite.qr")} />
+    </div>
+  );
+}
+
+export function InvitationButtons({ one, onUsed }: { one: Invitation; onUsed(): void }) {
+  return (
+    <>
+      {one.email && (
+        <a class="button" href={draftOf(one)} onClick={onUsed}>
+          {t("invite.mail")}
+        </a>
+      )}
+      <Copy text={addressOf(one)} label={t("invite.copy")} />
+    </>
+  );
+}
