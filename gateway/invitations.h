@@ -1,5 +1,5 @@
 /* What the setting `invitations` lends to managers: the registrar invites people of their lists
- * (docs/explanation/threat-model.md). Here are the daily allowance and the log. Loop thread only. */
+ * (docs/explanation/threat-model.md). Their daily allowance and log are here. Loop thread only. */
 #ifndef GATEWAY_INVITATIONS_H
 #define GATEWAY_INVITATIONS_H
 
