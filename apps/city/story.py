@@ -90,7 +90,8 @@ def bill_energy(story: Story, zone: ZoneInfo) -> None:
 
 def send_hours(story: Story) -> None:
     use_files(story, "care", care.MOTHER)
-    story.register(care.OFFICE, care.CITY, care.COURT, care.PAYER, care.ELS, care.LINDE)
+    story.register(care.OFFICE, care.CITY, care.COURT, care.PAYER, care.OFFICER, care.ELS,
+                   care.LINDE)
     care.set_up_office(story)
     care.attest_parents(story, mother=RESIDENT)
     story.step("Approve two agreements; the day care sends last month's hours")

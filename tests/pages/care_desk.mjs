@@ -107,10 +107,10 @@ async function setUp() {
 /** Two days of three hours, at 20.00 an hour. */
 async function enter(officer, client, offset, shot) {
   await workList(officer);
-  await officer.press(linkIn(officer, rowWith(officer, PEOPLE[client]), "care:event.client"));
-  await officer.sees("care.budget.before", { amount: euros(officer, 1200) });
+  await officer.go(`#/person/${client}`);
+  await rowWith(officer, euros(officer, 6000), euros(officer, 1200)).waitFor();
   if (shot) await look(officer, `${shot}-file`);
-  await officer.press("care.entry");
+  await officer.press("care:event.paper_claim");
   await officer.control("forms.check").waitFor();
   const months = officer.field("care.period");
   if (await months.count()) {
@@ -483,7 +483,7 @@ async function strangers() {
     await other.sees("cases.valid");
   }
   await other.go(`#/care/client/${ANNA}`);
-  await other.sees("care.unknown");
+  await other.sees("person.unknown");
   await other.context().close();
   stage.ok("another funder's officer finds none of these clients");
 }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { choosePerson } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { comeBack, signUp, step } from "./journey.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
@@ -602,7 +603,7 @@ async function budgets(office, parents) {
   await look(office, "25-import");
   await office.press("shell.back");
   await office.press("care:event.grant");
-  await office.choose("arg.holder", "Daan Visser");
+  await choosePerson(office, "arg.holder", "Daan Visser");
   await office.press(office.getByRole("radio", { name: "Zvw" }));
   const typed = { amount: "30.000,-", since: "15-1-2040", last_day: "31-12-2040" };
   for (const [name, text] of Object.entries(typed)) await office.enter(`arg.${name}`, text);

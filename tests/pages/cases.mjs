@@ -31,7 +31,8 @@ async function deliveredViews(stage, page) {
     const path = join(folder, files.get(name));
     await stage.once(name, () => stage.run("contract", "deploy", path, "--no-policy"));
   }
-  const hasView = (name) => JSON.parse(read(files.get(name).replace(".rules", ".ui.json"))).view;
+  const presentation = (name) => JSON.parse(read(files.get(name).replace(".rules", ".ui.json")));
+  const hasView = (name) => presentation(name).view ?? presentation(name).person;
   const names = [...files.keys()].filter(hasView);
   for (const name of names) await deploy(name);
   await page.reload();

@@ -7,6 +7,16 @@ export const link = (page, name) => page.getByRole("link", { name }).first();
 export const rowsOf = (page, title) =>
   page.getByRole("table", { name: page.t(title), exact: true }).locator("tbody tr");
 
+/** The page of the row that names this person; her name leads to her own. */
+export const rowLink = (page, name) =>
+  page.locator("tbody tr", { hasText: name }).locator('a:not([href^="#/person/"])').first();
+
+/** In a field that searches people by name. */
+export async function choosePerson(page, field, name) {
+  await page.enter(field, name);
+  await page.press(page.getByRole("radio", { name, exact: true }));
+}
+
 /** From an action's review back to the page that offered it. */
 export async function signAndReturn(page) {
   await page.sees("forms.would_pass");

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { link, rowsOf } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
+import { personPages } from "./person.mjs";
 import { PHONE, play } from "./stage.mjs";
 
 const HOME = { at: "#/", viewport: PHONE };
@@ -171,7 +172,7 @@ async function lists(stage, office) {
   }
   await search(stage.story.resident.name.split(" ").reverse().join(" ").toUpperCase());
   await expect(rows).toHaveText([new RegExp(stage.story.tax.id)]);
-  await office.press(link(office, stage.story.resident.name));
+  await office.press(link(office, stage.story.tax.id));
   await office.press("shell.back");
   await expect(rows).toHaveText([new RegExp(stage.story.tax.id)]);
   await step(stage, office, "home-search");
@@ -199,6 +200,7 @@ await play(
     const office = await stage.signIn(OFFICE, { at: "#/" });
     await strangersRequest(stage, await secondSignature(stage, office, resident));
     await lists(stage, office);
+    await personPages(stage, office, resident);
     const elsewhere = await stage.signIn(party, { at: "#/care", node: "social" });
     await elsewhere.sees("shell.no_names");
     stage.ok("another institution's gateway says that it has no names");

@@ -12,11 +12,17 @@ HEAD, *ROWS = [line.split("\t") for line in (ROOT / "pages/words.tsv").read_text
 LANGUAGES = set(HEAD[1:])
 
 
-def view_labels(sections):
+def has_title(section):
+    """On a person's page, only a card has one; a row of her history is told by it."""
+    return any(key in section for key in ("rows", "extends", "facts", "payment"))
+
+
+def view_labels(sections, is_titled=lambda _: True):
     """For each text that a view shows, the labels of which one must exist."""
     for section in sections:
         name, plot = section["name"], section.get("plot", {})
-        yield [f"view.{name}"]
+        if is_titled(section):
+            yield [f"view.{name}"]
         if "tab" in section:
             yield [f"tab.{section['tab']}"]
         values = [one for key in ("columns", "facts", "figures") for one in section.get(key, [])]
@@ -51,12 +57,17 @@ def check(path):
     wanted |= set(starts.values())
     wanted |= {keys[0] for keys in view_labels(FILES[path.stem].get("view", []))
                if known.isdisjoint(keys)}
+    person = [section for name in matched for section in FILES[name].get("person", [])]
+    wanted |= {keys[0] for keys in view_labels(person, has_title) if known.isdisjoint(keys)}
+    view = {section["name"] for section in FILES[path.stem].get("view", [])}
+    assert {section["extends"] for section in person if "extends" in section} <= view, path
     assert wanted <= known, f"{path.stem}.ui.json lacks {sorted(wanted - known)}"
 
 
 for contract in [*ROOT.glob("contracts/*.rules"), *ROOT.glob("contracts/released/*/*.rules")]:
     check(contract)
 for file in FILES.values():
+    assert isinstance(file.get("staff", ""), str), file["staff"]
     for key, texts in file["labels"].items():
         assert set(texts) == LANGUAGES, key
     for key, texts in file["phrases"].items():

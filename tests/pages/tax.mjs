@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { cosign, link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
+import { choosePerson, cosign, link, rowLink, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { signUp, step } from "./journey.mjs";
 import { ROOT, zoneFarFromMidnight } from "./lab.mjs";
 import { play } from "./stage.mjs";
@@ -69,7 +69,7 @@ async function objections(stage, office, page) {
   await page.locator(".cases-payment").getByText("83,34").waitFor();
 
   await office.go(HOME);
-  await office.press(link(office, /Inès Favre/));
+  await office.press(rowLink(office, /Inès Favre/));
   await office.press("tax:event.reject_objection");
   await office.enter("tax:arg.answer", "La taxe est due par le propriétaire au 1er janvier.");
   await submit(office);
@@ -141,7 +141,7 @@ async function correctTax(stage, office, page) {
   await page.enter("tax:arg.grounds", "La base est de 2 000 €.");
   await submit(page);
   await office.go(HOME);
-  await office.press(link(office, /Léa Martin/));
+  await office.press(rowLink(office, /Léa Martin/));
   await office.press("tax:event.correct_bill");
   await office.enter("tax:arg.base", "2000");
   await office.enter("arg.reason", "Surface mesurée");
@@ -156,6 +156,10 @@ async function correctTax(stage, office, page) {
 async function writeOff(stage, office, page) {
   await office.go(`${HOME}/bills`);
   await office.press(link(office, /Léa Martin/));
+  await rowsOf(office, "bank:view.bank_entries").getByText("83,34").waitFor();
+  await rowsOf(office, "person.history").filter({ hasText: "Surface mesurée" }).waitFor();
+  await step(stage, office, "tax-person");
+  await office.press(rowsOf(office, "tax:view.notices").getByRole("link", { name: "TF-1001" }));
   await office.press("bank:event.write_off");
   await office.enter("bank:arg.write_off.grounds", "Surendettement");
   await office.press("forms.check");
@@ -181,8 +185,8 @@ async function correctList(stage, office) {
   await office.enter("tax:arg.selection", stage.story.new_year);
   await office.press("forms.check");
   assert.match(await printed(office), /18 avenue de Genève/);
-  await office.getByRole("option", { name: "Omar Benali" }).waitFor({ state: "attached" });
-  await office.choose("archive.recipient", "Omar Benali");
+  await choosePerson(office, "archive.recipient", "Omar Benali");
+  await step(stage, office, "tax-reissue");
   await office.press("archive.reissue");
   await office.control("archive.reissue").waitFor({ state: "detached" });
   assert.match(await printed(office), /81 avenue de Genève/);

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { Grounds } from "../care/corrected";
 import { spelled } from "../care/durations";
+import { About } from "../care/names";
 import { Go, type Screen } from "../care/parts";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
@@ -20,13 +21,13 @@ type Report = Record<"changes" | "waiting" | "dropped" | "more_minutes" | "not_j
   judged: number;
 };
 
-/** Without a reason, it only lists. */
-async function recalculate(reason: string) {
+/** Without a reason, it only lists. Without a client, it checks the claims of all. */
+async function recalculate(reason: string, client: string) {
   const job = await runCareJob<Report, Args>(
     "care-recalculate",
     ["recalculate", "drop_correction"],
     {
-      options: { reason, lang: language() },
+      options: { reason, client, lang: language() },
     },
   );
   const { changes = [], dropped = [] } = job.report ?? {};
@@ -100,10 +101,13 @@ function Lists(props: {
   );
 }
 
-function Check() {
+function Check({ client }: { client: string }) {
   const [reason, setReason] = useState("");
   return (
-    <Loaded load={useLoad(() => recalculate(reason), [reason])} waiting={t("shell.working")}>
+    <Loaded
+      load={useLoad(() => recalculate(reason, client), [reason])}
+      waiting={t("shell.working")}
+    >
       {(job) => (
         <>
           <Findings job={job} />
@@ -114,11 +118,12 @@ function Check() {
   );
 }
 
-export function Recalculation({ standing }: Screen) {
+export function Recalculation({ standing, path: [client = ""] }: Screen) {
   const title = titleOf({ contract: scheme().care, event: "check_paid" });
   return (
     <JobPage {...{ standing, title }} lead={t("care.recalculate.lead")} needs="officer">
-      <Check />
+      <About holder={client || undefined} />
+      <Check client={client} />
     </JobPage>
   );
 }

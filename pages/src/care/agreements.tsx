@@ -21,7 +21,7 @@ import { newId, sealing } from "./sealing";
 
 /** An id is a random part, a space and the holder's label, in 40 bytes. */
 const LABEL_BYTES_MAX = 27;
-export const labelIn = (id: unknown) => `${id}`.replace(/^[0-9a-f]{12} /, "");
+const labelIn = (id: unknown) => `${id}`.replace(/^[0-9a-f]{12} /, "");
 
 function labelCodec(): Codec {
   const prefix = newId();

@@ -47,7 +47,7 @@ function totalsOf(claims: Claim[], opening?: Budget["opening"]) {
   return { spent: sum(paid), held: sum(claims.map(waiting)) };
 }
 
-export function PaidBefore({ budget: { opening } }: { budget: Budget }) {
+function PaidBefore({ budget: { opening } }: { budget: Budget }) {
   if (opening === undefined) return null;
   const values = { amount: format.amount(opening.amount), day: format.day(opening.paid_through) };
   return <p class="hint">{t("care.budget.before", values)}</p>;

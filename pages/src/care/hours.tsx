@@ -186,7 +186,7 @@ export function PaperClaim({ standing, path: [id = "", from] }: Screen) {
           <>
             <Months of={of} from={from} today={standing.today} isCaregiver={false} isPaper />
             <div class="buttons">
-              <BackLink href={href("care", "client", of.terms.holder)} />
+              <BackLink href={href("person", of.terms.holder)} />
             </div>
           </>
         )}

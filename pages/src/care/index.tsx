@@ -9,7 +9,6 @@ import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { Agree, Register, Reword, Share } from "./agreements";
 import { Approval, SendBack } from "./approval";
-import { Client } from "./client";
 import { rememberScheme, scheme } from "./contracts";
 import { ConfirmCorrection, Correct, Decline, Drop } from "./correcting";
 import { Confirm, Excuse, Propose, Waiting } from "./deciding";
@@ -33,11 +32,17 @@ import { Contest } from "./recoveries";
 import { Recover } from "./recovering";
 import { rankedSchemes } from "./standing";
 
+/** A client's file is her page. */
+function Client({ path: [party = ""] }: Screen) {
+  useEffect(() => location.replace(href("person", party)), []);
+  return null;
+}
+
 const TABS = { decide: Waiting, own: Overview, mandates: Mandates };
 
 export type ScreensByName = Map<string | undefined, ComponentType<Screen>>;
 
-const SCREENS: ScreensByName = new Map([
+const SCREENS: ScreensByName = new Map<string, ComponentType<Screen>>([
   ["hours", Hours],
   ["approve", Approval],
   ["return", SendBack],

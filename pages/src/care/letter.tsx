@@ -1,5 +1,7 @@
 /** A decision as a letter: what was decided, why, what you can do, and until when. */
 import type { Ledger } from "concordat";
+import { href } from "../shell/address";
+import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Contact } from "../shell/institution";
 import { Card, Facts, Notice, Page, Table } from "../shell/layout";
@@ -337,7 +339,7 @@ export function Letter({ standing, path: [id = ""] }: Screen) {
         </Card>
       </div>
       <div class="buttons">
-        <Go to={standing.officerOf ? ["decide"] : []} text={t("shell.back")} />
+        <BackLink href={standing.officerOf ? href("care", "decide") : href("care")} />
         <button type="button" onClick={() => print()}>
           {t("care.print")}
         </button>

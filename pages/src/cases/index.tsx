@@ -4,14 +4,15 @@ import { href } from "../shell/address";
 import { Notice, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { allCases, type Case, errorsIn } from "../view/cases";
+import { allCases, type Case } from "../view/cases";
+import { errorsOf } from "../view/check";
 import { ActionPage, ContractPage, RowPage } from "./screens";
 
-function Errors({ of }: { of: Case }) {
+export function Errors({ of }: { of: Case }) {
   const file = `${of.file}.ui.json`;
   return (
     <Page title={of.title()}>
-      <Loaded load={useLoad(() => errorsIn(of), [of])}>
+      <Loaded load={useLoad(() => errorsOf(of.schema), [of])}>
         {(errors) => (
           <Notice tone={errors.length > 0 ? "bad" : "good"}>
             <p>{t(errors.length > 0 ? "cases.invalid" : "cases.valid", { file })}</p>

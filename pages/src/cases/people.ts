@@ -1,27 +1,40 @@
 /** Parties by their names in the gateway's directory. */
 
-import { knownName, knownPeople, optionsOf } from "../shell/names";
-import { t, UserError } from "../shell/words";
+import {
+  hasNames,
+  knownName,
+  knownPeople,
+  optionsOf,
+  partyName,
+  searchPeople,
+} from "../shell/names";
+import { locale, t } from "../shell/words";
 import type { Codec } from "../values/codecs";
+import { offices } from "../view/offices";
 
-const CHOICES_MAX = 1000;
+/** By name, or by her party if the text is one. */
+async function search(contract: string, text: string) {
+  const [{ parties, more }, named] = await Promise.all([
+    searchPeople(contract, text),
+    partyName(contract, text),
+  ]);
+  const found = new Set([...(named === text ? [] : [text]), ...parties]);
+  const people = [...found].map((party) => ({ party, name: knownName(party, contract) }));
+  const { compare } = new Intl.Collator(locale());
+  return { choices: optionsOf(people.sort((a, b) => compare(a.name, b.name))), more };
+}
 
-/** A choice of the listed people, or for a long list a typed name. Undefined without a list. */
+/**
+ * Staff search, since they may see a whole city's names. Others choose among the few that they
+ * see. Undefined without a list.
+ */
 export async function personCodec(contract: string): Promise<Codec | undefined> {
-  const people = await knownPeople(contract);
-  if (people.length === 0) return undefined;
   const show = (party: unknown) => knownName(`${party}`, contract);
-  if (people.length <= CHOICES_MAX) {
-    const choices = optionsOf(people);
-    return { read: String, write: String, show, choices, hint: t("directory.missing") };
+  const codec = { read: String, write: String, show };
+  if ((await offices()).some((office) => office.contract === contract)) {
+    if (!(await hasNames(contract))) return undefined;
+    return { ...codec, hint: t("forms.person.hint"), search: (text) => search(contract, text) };
   }
-  const { compare } = new Intl.Collator(undefined, { sensitivity: "base" });
-  function read(text: string): string {
-    const found = people.filter(({ party, name }) => party === text || compare(name, text) === 0);
-    const [one, other] = found.map(({ party }) => party);
-    if (one === undefined) throw new UserError(t("directory.missing"));
-    if (other !== undefined) throw new UserError(t("forms.which", { one, other }));
-    return one;
-  }
-  return { read, write: String, show };
+  const choices = optionsOf(await knownPeople(contract));
+  return choices.length > 0 ? { ...codec, choices, hint: t("directory.missing") } : undefined;
 }

@@ -5,18 +5,51 @@ import { BackLink } from "../shell/back";
 import { Card, Facts, Page, Tabs } from "../shell/layout";
 import { listState } from "../shell/list";
 import { ledgerSize } from "../shell/live";
-import { Loaded, useLive, useLoad } from "../shell/load";
+import { type Load, Loaded, useLive, useLoad } from "../shell/load";
+import { Name } from "../shell/names";
 import { language, t, UserError } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { type Case, rootScope } from "../view/cases";
-import { buttonsOf, type Content, contentOf, isOffered, showsAny } from "../view/content";
+import {
+  buttonsOf,
+  type Content,
+  contentOf,
+  isOffered,
+  showsAny,
+  withLinks,
+} from "../view/content";
 import { factsOf, heading, sentence } from "../view/display";
 import { actionName, type Section } from "../view/format";
-import { parentOf, resolve } from "../view/route";
+import { NO_ROW, parentOf, resolve } from "../view/route";
 import type { Scope } from "../view/scope";
 import { EventAction } from "./event-action";
 import { JobAction } from "./job-action";
 import { Buttons, SectionCard } from "./section-card";
+
+/** The address holds the state of the lists. */
+export function useLiveLists<T>(ask: () => Promise<T>): Load<T> {
+  const load = useLive(ask, [language()]);
+  useEffect(() => {
+    addEventListener("hashchange", load.again);
+    return () => removeEventListener("hashchange", load.again);
+  }, [language()]);
+  return load;
+}
+
+/** The page that lists the last pair. */
+function parentPage({ base, view, about }: Case, pairs: string[]): string {
+  if (about && pairs.length <= 2) return href("person", about.person);
+  return href(...base, ...parentOf(view, pairs));
+}
+
+/** A row that has neither page nor actions stands for the person in its first column. */
+async function leaveForPerson(of: Case, [name = "", key = NO_ROW]: string[]): Promise<void> {
+  const section = of.view.find((one) => one.name === name);
+  if (!section || section.details || section.row_actions || key === NO_ROW) return;
+  const { scope, cells } = await resolve(rootScope(of), of.view, [name, key]);
+  const [first] = await withLinks(scope, cells);
+  if (first?.href) location.replace(first.href);
+}
 
 type Props = { of: Case; path: string[] };
 type Reader = (scope: Scope, sections: Section[], path: string[]) => Promise<Content[]>;
@@ -27,15 +60,11 @@ function useSections<T extends { contents: Content[] }>(
   ask: (read: Reader) => Promise<T>,
 ) {
   const read: Reader = async (scope, sections, pairs) => {
-    const page = ["cases", of.contract, ...pairs];
+    const page = [...of.base, ...pairs];
     const all = sections.map((one) => contentOf(scope, one, page, listState(one.name)));
     return (await Promise.all(all)).filter((content) => content !== undefined);
   };
-  const load = useLive(() => ask(read), [language()]);
-  useEffect(() => {
-    addEventListener("hashchange", load.again); // the address holds the state of the lists
-    return () => removeEventListener("hashchange", load.again);
-  }, [language()]);
+  const load = useLiveLists(() => ask(read));
   const hasPayment = load.value?.contents.some(({ transfer }) => transfer);
   const cards: ComponentChildren = load.value?.contents.map((content) => (
     <SectionCard
@@ -82,10 +111,11 @@ export function ContractPage(props: Props) {
 export function RowPage(props: Props) {
   const { of, path } = props;
   const { load, cards } = useSections(props, async (read) => {
+    await leaveForPerson(of, path);
     const { scope, sections, cells, actions } = await resolve(rootScope(of), of.view, path);
     const contents = await read(scope, sections, path);
     const labels = contents.flatMap(({ buttons }) => buttons.map(({ label }) => label));
-    const buttons = await buttonsOf(scope, ["cases", of.contract, ...path], actions);
+    const buttons = await buttonsOf(scope, [...of.base, ...path], actions);
     return { cells, contents, buttons: buttons.filter(({ label }) => !labels.includes(label)) };
   });
   const title = load.value?.cells[0]?.text;
@@ -93,7 +123,7 @@ export function RowPage(props: Props) {
     <Page title={title || of.title()} lead={title && of.title()}>
       <Loaded load={load}>{() => cards}</Loaded>
       <Buttons buttons={load.value?.buttons ?? []} />
-      <BackLink href={href("cases", of.contract, ...parentOf(of.view, path))} />
+      <BackLink href={parentPage(of, path)} />
     </Page>
   );
 }
@@ -104,20 +134,25 @@ export function ActionPage({ of, path }: Props) {
   const [isDone, setDone] = useState(false);
   const load = useLoad(async () => {
     await ledgerSize(); // sets the clock
+    await leaveForPerson(of, path);
     const { scope, actions, cells } = await resolve(rootScope(of), of.view, pairs);
     const action = actions.find((one) => actionName(one) === event && !one.link);
     if (!action || !(await isOffered(scope, action))) throw new UserError(t("cases.gone"));
     return { scope, action, cells, hint: await sentence(scope, `event.${event}.hint`) };
   }, [language()]);
-  const name = path.join("/");
+  const person = of.about?.person;
+  const name = (person ? [person, ...path] : path).join("/");
+  const whose: [string, ComponentChildren][] = person
+    ? [[t("person.title"), <Name key={person} contract={of.contract} party={person} />]]
+    : [];
   return (
     <Page title={titleOf({ contract: of.contract, event })} lead={load.value?.hint}>
       <Loaded load={load}>
         {({ cells, scope, action }) => (
           <>
-            {cells.length > 0 && !isDone && (
+            {whose.length + cells.length > 0 && !isDone && (
               <Card>
-                <Facts items={factsOf(cells)} />
+                <Facts items={[...whose, ...factsOf(cells)]} />
               </Card>
             )}
             {action.job ? (
@@ -130,7 +165,7 @@ export function ActionPage({ of, path }: Props) {
           </>
         )}
       </Loaded>
-      <BackLink href={href("cases", of.contract, ...parentOf(of.view, pairs))} />
+      <BackLink href={parentPage(of, pairs)} />
     </Page>
   );
 }

@@ -1,17 +1,17 @@
 /** Shows one section. */
 
 import { Amount } from "concordat";
+import type { ComponentChildren } from "preact";
 import * as format from "../shell/format";
 import { Card, type Column, Facts, Figure, Table } from "../shell/layout";
 import { extendList, isNarrowed, List } from "../shell/list";
 import { type Colour, Plot } from "../shell/plot";
-import { phraseOf } from "../shell/presentation";
 import { unitSymbol } from "../shell/units";
 import { t } from "../shell/words";
 import { inDisplayUnit, showAmount } from "../values/codecs";
-import { postingTitle } from "../values/labels";
+import { postingReason } from "../values/labels";
 import type { Button, Content, Line } from "../view/content";
-import { type Cell, factsOf } from "../view/display";
+import type { Cell } from "../view/display";
 import { compare, isDay } from "../view/values";
 import { Payment } from "./payment";
 
@@ -31,19 +31,53 @@ export function Buttons({ buttons, primary }: { buttons: Button[]; primary?: boo
   );
 }
 
-/** Columns without any value are left out. */
-export function Lines({ title, lines }: { title: string; lines: Line[] }) {
+/** Further buttons, behind one. */
+export function More({ children }: { children: ComponentChildren }) {
+  return (
+    <details class="cases-more">
+      <summary class="button">{t("cases.more")}</summary>
+      <div>{children}</div>
+    </details>
+  );
+}
+
+function RowButtons({ buttons, isNarrow }: { buttons: Button[]; isNarrow?: boolean }) {
+  if (!isNarrow || buttons.length <= 2) return <Buttons buttons={buttons} />;
+  return (
+    <div class="buttons">
+      <Buttons buttons={buttons.slice(0, 1)} />
+      <More>
+        <Buttons buttons={buttons.slice(1)} />
+      </More>
+    </div>
+  );
+}
+
+const linked = ({ href, text }: Cell) => (href ? <a href={href}>{text}</a> : text || undefined);
+
+/** Columns without any value are left out. The first that is no link to a person opens the row. */
+export function Lines(props: { title: string; lines: Line[]; isNarrow?: boolean }) {
+  const { title, lines, isNarrow } = props;
+  const isPeople = (at: number) => lines.some(({ cells }) => cells[at]?.href);
+  const opening = Math.max(lines[0]?.cells.findIndex((_, at) => !isPeople(at)) ?? 0, 0);
   const columns = (lines[0]?.cells ?? []).flatMap(({ label }, at): Column<Line>[] => {
     const sample = lines.find(({ cells }) => cells[at]?.text)?.cells[at]?.value;
     const figures = at > 0 && (sample instanceof Amount || typeof sample === "bigint");
     function cell({ cells, href }: Line) {
-      const text = cells[at]?.text || undefined;
-      return at === 0 && href ? <a href={href}>{text ?? t("cases.open")}</a> : text;
+      const own = cells[at] as Cell;
+      return at === opening && href ? (
+        <a href={href}>{own.text || t("cases.open")}</a>
+      ) : (
+        linked(own)
+      );
     }
-    return at === 0 || sample !== undefined ? [{ head: label, cell, figures }] : [];
+    return at === 0 || at === opening || sample !== undefined
+      ? [{ head: label, cell, figures }]
+      : [];
   });
   if (lines.some(({ buttons }) => buttons.length > 0)) {
-    columns.push({ head: t("cases.actions"), cell: (line) => <Buttons buttons={line.buttons} /> });
+    const cell = ({ buttons }: Line) => <RowButtons {...{ buttons, isNarrow }} />;
+    columns.push({ head: t("cases.actions"), cell });
   }
   return lines.length > 0 ? <Table caption={title} columns={columns} rows={lines} /> : null;
 }
@@ -84,11 +118,6 @@ function Chart({ schema, section, points }: Content) {
 }
 
 function Postings({ schema, title, postings }: Content) {
-  const contract = schema.contract?.name ?? "";
-  const clauses = schema.events.flatMap((event) => event.clauses);
-  const reasonOf = (clause: string) =>
-    postingTitle(contract, clause) ??
-    phraseOf(contract, clauses.find(({ number }) => number === clause)?.title ?? clause);
   const style = { dateStyle: "medium", timeStyle: "short" } as const;
   return (
     <Table
@@ -99,7 +128,7 @@ function Postings({ schema, title, postings }: Content) {
           head: t("arg.reason"),
           cell: ({ clause, time }) => (
             <>
-              {reasonOf(clause)}
+              {postingReason(schema, clause)}
               <div class="hint">{format.time(time, style)}</div>
             </>
           ),
@@ -110,8 +139,14 @@ function Postings({ schema, title, postings }: Content) {
   );
 }
 
-/** `isQuiet`: another card of the page has the main action. */
-export function SectionCard(props: { content: Content; isQuiet?: boolean; onChange(): void }) {
+export function SectionCard(props: {
+  content: Content;
+  /** Another card of the page has the main action. */
+  isQuiet?: boolean;
+  /** It shares the page's width. */
+  isNarrow?: boolean;
+  onChange(): void;
+}) {
   const { content, onChange } = props;
   const { title, figures, facts, lines, points, postings, list, section } = content;
   const isEmpty = lines.length + points.length + postings.length === 0;
@@ -129,13 +164,13 @@ export function SectionCard(props: { content: Content; isQuiet?: boolean; onChan
           ))}
         </div>
       )}
-      {facts.length > 0 && <Facts items={factsOf(facts)} />}
+      {facts.length > 0 && <Facts items={facts.map((cell) => [cell.label, linked(cell)])} />}
       {content.transfer && <Payment {...content.transfer} />}
       <Buttons buttons={content.buttons} primary={!section.rows && !props.isQuiet} />
       {points.length > 0 && <Chart {...content} />}
       {section.columns && (
         <List {...list} onChange={onChange}>
-          <Lines title={title} lines={lines} />
+          <Lines title={title} lines={lines} isNarrow={props.isNarrow} />
         </List>
       )}
       {postings.length > 0 && <Postings {...content} />}

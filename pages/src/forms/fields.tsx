@@ -7,6 +7,7 @@ import { hex } from "../shell/hex";
 import { Facts, Table } from "../shell/layout";
 import { t } from "../shell/words";
 import { type Draft, draftOf, type Faults, type Shape, type Values } from "./draft";
+import { Searched } from "./searched";
 
 interface Props<S = Shape> {
   shape: S;
@@ -62,6 +63,7 @@ function Leaf(props: Props<Shape & { is: "leaf" }>) {
     value: props.draft as string,
     onValue: (text: string) => props.onDraft(text, at),
   };
+  if (shape.codec.search) return <Searched {...common} codec={shape.codec} />;
   if (choices) return <Choice {...common} options={[["", "–"], ...choices]} />;
   if (shape.codec.multiline) return <TextArea {...common} />;
   if (shape.codec.file) {

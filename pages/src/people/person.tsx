@@ -1,7 +1,187 @@
 /** #/person/PARTY: what all applications record about one person. */
-import { Page } from "../shell/layout";
-import { useNames } from "../shell/names";
+import "./person.css";
+import { Errors } from "../cases";
+import { ActionPage, RowPage, useLiveLists } from "../cases/screens";
+import { Buttons, More, SectionCard } from "../cases/section-card";
+import { href } from "../shell/address";
+import { Columns, Figure, Notice, Page, Totals } from "../shell/layout";
+import { isNarrowed } from "../shell/list";
+import { Loaded, useLoad } from "../shell/load";
+import { isPartyName, partyName } from "../shell/names";
+import { t } from "../shell/words";
+import type { Content } from "../view/content";
+import { History } from "./person-history";
+import { type OfficeRecord, personCase, recordOf } from "./person-record";
 
-export function PersonPage({ path: [party = ""] }: { path: string[] }) {
-  return <Page title={useNames()(party)} />;
+/** Beside her name; the others are behind one more. */
+const BUTTONS_SHOWN = 3;
+
+interface Props {
+  party: string;
+  records: OfficeRecord[];
+}
+
+function Parts({
+  party,
+  records,
+  place,
+}: Props & { place: "Figures" | "Actions" | "Main" | "Side" }) {
+  const shown = records.flatMap(({ office, parts }) =>
+    parts.map(
+      ({ [place]: Part }, at) =>
+        Part && <Part key={`${office.contract}/${at}`} office={office} party={party} />,
+    ),
+  );
+  return <>{shown}</>;
+}
+
+/** A section without rows gives its figures and buttons to the top of the page. */
+const ofTop = ({ contents }: OfficeRecord) => contents.filter(({ section }) => !section.rows);
+
+function cardOf(content: Content): Content[] {
+  const { section, facts, transfer, lines, list, points, buttons } = content;
+  if (!section.rows)
+    return facts.length > 0 || transfer ? [{ ...content, figures: [], buttons: [] }] : [];
+  const isShown = lines.length + points.length + buttons.length > 0 || isNarrowed(list.state);
+  // The hint of a view's section speaks of its whole list.
+  return isShown || list.more
+    ? [{ ...content, hint: "extends" in section ? "" : content.hint }]
+    : [];
+}
+
+/** What two offices call the same is told apart by the office's title. */
+function titled<T>(
+  records: OfficeRecord[],
+  itemsOf: (one: OfficeRecord) => T[],
+  titleOf: (item: T) => string,
+) {
+  const all = records.flatMap((one) => itemsOf(one).map((item) => ({ item, office: one.office })));
+  return all.map(({ item, office }) => {
+    const title = titleOf(item);
+    const isShared = all.some((one) => one.office !== office && titleOf(one.item) === title);
+    return { item, title: isShared ? `${title} · ${office.title()}` : title };
+  });
+}
+
+function Actions(props: Props) {
+  const all = titled(
+    props.records,
+    (one) => ofTop(one).flatMap(({ buttons }) => buttons),
+    ({ label }) => label,
+  ).map(({ item, title }) => ({ ...item, label: title }));
+  const count = all.length > BUTTONS_SHOWN + 1 ? BUTTONS_SHOWN : all.length;
+  return (
+    <>
+      <Parts {...props} place="Actions" />
+      {all.slice(0, count).map(({ label, href }, at) => (
+        <a key={href} href={href} class={at === 0 ? "button primary" : "button"}>
+          {label}
+        </a>
+      ))}
+      {all.length > count && (
+        <More>
+          <Buttons buttons={all.slice(count)} />
+        </More>
+      )}
+    </>
+  );
+}
+
+function Records({ onChange, ...props }: Props & { onChange(): void }) {
+  const { records } = props;
+  const figures = titled(
+    records,
+    (one) => ofTop(one).flatMap(({ figures }) => figures),
+    ({ label }) => label,
+  );
+  const cards = titled(
+    records,
+    ({ contents }) => contents.flatMap(cardOf),
+    ({ title }) => title,
+  );
+  return (
+    <>
+      {records.map(
+        ({ office, isBroken }) =>
+          isBroken && (
+            <Notice key={office.contract} tone="bad">
+              <a href={href("cases", office.contract, "check")}>
+                {t("person.broken", { title: office.title() })}
+              </a>
+            </Notice>
+          ),
+      )}
+      <Totals>
+        {figures.map(({ item, title }) => (
+          <Figure key={title} label={title} value={item.text} />
+        ))}
+        <Parts {...props} place="Figures" />
+      </Totals>
+      <Columns>
+        <div>
+          <Parts {...props} place="Main" />
+          {cards.map(({ item, title }) => (
+            <SectionCard
+              key={item.list.name}
+              content={{ ...item, title }}
+              isNarrow
+              onChange={onChange}
+            />
+          ))}
+          <History entries={records.flatMap(({ history }) => history)} onChange={onChange} />
+        </div>
+        <div>
+          <Parts {...props} place="Side" />
+        </div>
+      </Columns>
+    </>
+  );
+}
+
+function Unknown() {
+  return (
+    <Page title={t("person.unknown")} lead={t("person.unknown.help")}>
+      <a href={href()}>{t("shell.home")}</a>
+    </Page>
+  );
+}
+
+function Overview({ party }: { party: string }) {
+  const load = useLiveLists(() => recordOf(party));
+  const records = load.value;
+  if (load.state === "ready" && !records) return <Unknown />;
+  const title = records ? (records.find(({ name }) => name)?.name ?? party) : t("person.title");
+  return (
+    <Page title={title} actions={records && <Actions {...{ party, records }} />}>
+      <Loaded load={load}>
+        {() => records && <Records {...{ party, records }} onChange={load.again} />}
+      </Loaded>
+    </Page>
+  );
+}
+
+/** The page of one of her rows, or the form of an action. */
+function Within({ party, contract, path }: { party: string; contract: string; path: string[] }) {
+  const load = useLoad(async () => {
+    const of = isPartyName(party) ? await personCase(contract, party) : undefined;
+    const name = of && (await partyName(contract, party));
+    return of && { ...of, title: () => `${name} · ${of.title()}` };
+  }, []);
+  const Screen = path.length % 2 === 0 ? RowPage : ActionPage;
+  return (
+    <Loaded load={load}>
+      {(of) =>
+        !of ? <Unknown /> : of.isBroken ? <Errors of={of} /> : <Screen of={of} path={path} />
+      }
+    </Loaded>
+  );
+}
+
+export function PersonPage({ path: whole }: { path: string[] }) {
+  const [party = "", contract = "", ...path] = whole;
+  return (
+    <div class="cases person-page" key={href(...whole)}>
+      {path.length < 2 ? <Overview party={party} /> : <Within {...{ party, contract, path }} />}
+    </div>
+  );
 }

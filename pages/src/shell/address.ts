@@ -24,6 +24,9 @@ export function currentPath(): string[] {
 
 export const currentQuery = () => new URLSearchParams(location.hash.replace(/^[^?]*/, ""));
 
+/** Appended to an address, it makes Back return to that person's page. */
+export const fromPerson = (party: string) => `?person=${encodeURIComponent(party)}`;
+
 /** Adds no entry to the history, and does not move the focus. */
 export function replaceQuery(query: URLSearchParams): void {
   const address = query.size > 0 ? `${withoutQuery()}?${query}` : withoutQuery();

@@ -1,7 +1,7 @@
 /** A review has an entry in the browser's history, so that Back returns to its form. */
 
 import { useLayoutEffect } from "preact/hooks";
-import { asLeft } from "./address";
+import { href as addressOf, asLeft, currentQuery } from "./address";
 import { t } from "./words";
 
 const reviews = new Set<() => void>();
@@ -47,12 +47,13 @@ export async function leaveReview(address: string): Promise<void> {
   location.replace(address);
 }
 
-/** From a review it leads to the form, and otherwise to `href`. */
+/** From a review it leads to the form, and otherwise to the person's page that led here, or `href`. */
 export function BackLink({ href }: { href: string }) {
+  const person = currentQuery().get("person");
   return (
     <a
       class="button"
-      href={asLeft(href)}
+      href={asLeft(person ? addressOf("person", person) : href)}
       onClick={(event) => closeReviews() && event.preventDefault()}
     >
       {t("shell.back")}

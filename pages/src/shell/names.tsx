@@ -101,12 +101,13 @@ async function withNames(contract: string): Promise<string> {
   return reader?.contract?.name ?? contract;
 }
 
+export const isPartyName = (text: string): boolean => /^[a-z0-9._:-]{1,64}$/.test(text);
+
 /** Without a directory or an entry, the party's own name. */
 export async function partyName(shownIn: string, party: string): Promise<string> {
   const contract = await withNames(shownIn).catch(() => shownIn);
-  const isParty = /^[a-z0-9._:-]{1,64}$/.test(party);
   const mayBeListed = hasDirectory() && contract !== "" && listsIn(contract)?.owners.length !== 0;
-  if (isParty && mayBeListed && currentVisit() && !knownIn(contract).has(party)) {
+  if (isPartyName(party) && mayBeListed && currentVisit() && !knownIn(contract).has(party)) {
     const read = () => lookUp(contract, party).then(Boolean, () => false);
     await cached(["name asked", contract, party], read, FRESH_MS).catch(() => undefined);
   }
@@ -121,6 +122,10 @@ export async function listsOf(contract: string): Promise<Lists> {
     return { owners, registered };
   };
   return cached([NAMES, "lists", contract], read, FRESH_MS);
+}
+
+export async function hasNames(shownIn: string): Promise<boolean> {
+  return (await listsOf(await withNames(shownIn))).owners.length > 0;
 }
 
 /** After a request, which may have made names visible. */

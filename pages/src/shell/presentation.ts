@@ -63,8 +63,10 @@ export function isKindOf(template: string, contract: string): boolean {
   return !!byContract.get(contract)?.some(({ name, local }) => name === template && !local);
 }
 
+/** The first file with a view, or else with sections for a person's page. */
 export function viewFileOf(contract: string): Presentation | undefined {
-  return byContract.get(contract)?.find(({ view }) => view !== undefined);
+  const all = byContract.get(contract);
+  return all?.find(({ view }) => view) ?? all?.find(({ person }) => person);
 }
 
 /** Of the first file that has any. */
@@ -78,8 +80,9 @@ export function staffConditionOf(contract: string): string | undefined {
 }
 
 /** Of all matching files, so that a module's file adds its sections to the contract's. */
-export function personSectionsOf(contract: string): unknown[] {
-  return (byContract.get(contract) ?? []).flatMap(({ person = [] }) => person);
+export function personSectionsOf(contract: string, onlyLocal = false): unknown[] {
+  const among = byContract.get(contract)?.filter(({ local }) => local || !onlyLocal) ?? [];
+  return among.flatMap(({ person = [] }) => person);
 }
 
 function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {

@@ -34,6 +34,8 @@ export interface Codec {
   keyboard?: "decimal" | "numeric";
   /** [text, label]: it is chosen, not typed. */
   choices?: [string, string][];
+  /** In place of `choices` that would be too many: those that fit a text. */
+  search?(text: string): Promise<{ choices: [string, string][]; more: boolean }>;
   radio?: boolean;
   multiline?: boolean;
   /** A file is chosen, and the text is its SHA-256. */

@@ -1,7 +1,11 @@
 /** What a contract's names are called: by its presentation file, else by words.tsv, else as is. */
 
-import { type SchemaEvent, SchemaSigners_Kind as Signed } from "concordat/proto/contracts";
-import { contractLabel } from "../shell/presentation";
+import {
+  type SchemaEvent,
+  type SchemaReply,
+  SchemaSigners_Kind as Signed,
+} from "concordat/proto/contracts";
+import { contractLabel, phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 
@@ -51,6 +55,14 @@ export function titleOf({ contract, event }: Where): string {
 
 export function postingTitle(contract: string, clause: string): string | undefined {
   return contractLabel(contract, `posting.${clause}`);
+}
+
+/** Its label, or else the title of its clause. */
+export function postingReason({ contract, events }: SchemaReply, clause: string): string {
+  const title = events
+    .flatMap(({ clauses }) => clauses)
+    .find((one) => one.number === clause)?.title;
+  return postingTitle(contract?.name ?? "", clause) ?? phraseOf(contract?.name, title ?? clause);
 }
 
 export function maySign({ signers }: SchemaEvent): boolean {

@@ -1,12 +1,12 @@
 /** The contracts that have a view. */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { href } from "../shell/address";
-import { contractLabel, contractTitle, tasksOf, viewFileOf } from "../shell/presentation";
+import { contractLabel, contractTitle, personSectionsOf, viewFileOf } from "../shell/presentation";
 import type { Service } from "../shell/task";
 import { visit } from "../shell/visit";
 import { errorsOf } from "./check";
 import { showsAny } from "./content";
-import type { Section } from "./format";
+import type { Expression, Section } from "./format";
 import { Scope } from "./scope";
 import { Source } from "./source";
 
@@ -18,19 +18,22 @@ export interface Case {
   /** Of the presentation. */
   file: string;
   isBroken: boolean;
+  /** The address of its pages, before the pairs of section and row. */
+  base: string[];
+  /** On a person's page: her party, and the names that all sections share. */
+  about?: { person: string; shared: Record<string, Expression> };
 }
 
-export const rootScope = ({ schema }: Case): Scope => new Scope(new Source(schema));
-
-export function errorsIn({ contract, view, schema }: Pick<Case, "contract" | "view" | "schema">) {
-  return errorsOf(view, tasksOf(contract), schema);
+export function rootScope({ schema, about }: Case): Scope {
+  const scope = new Scope(new Source(schema));
+  return about ? scope.with({ person: about.person }).define(about.shared) : scope;
 }
 
 export async function allCases(): Promise<Case[]> {
   const withView = (await visit().schemas()).flatMap((schema) => {
     const contract = schema.contract?.name ?? "";
     const file = viewFileOf(contract);
-    return file ? [{ contract, schema, file, view: file.view as Section[] }] : [];
+    return file ? [{ contract, schema, file, view: (file.view ?? []) as Section[] }] : [];
   });
   const labelOf = ({ contract }: { contract: string }) => contractLabel(contract, "title");
   return Promise.all(
@@ -38,8 +41,9 @@ export async function allCases(): Promise<Case[]> {
       // Contracts of one template share its label, so their own titles tell them apart.
       const isShared = withView.some((other) => other !== one && labelOf(other) === labelOf(one));
       const title = () => (isShared ? undefined : labelOf(one)) ?? contractTitle(one.schema);
-      const isBroken = one.file.local && (await errorsIn(one)).length > 0;
-      return { ...one, title, file: one.file.name, isBroken };
+      const isOwn = one.file.local || personSectionsOf(one.contract, true).length > 0;
+      const isBroken = isOwn && (await errorsOf(one.schema)).length > 0;
+      return { ...one, title, file: one.file.name, isBroken, base: ["cases", one.contract] };
     }),
   );
 }

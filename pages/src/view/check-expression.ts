@@ -57,6 +57,8 @@ function checkCall(callee: Node, args: Node[], names: Names, events: string[]): 
   if (args.length < needed) throw new Error(`${name}() needs ${needed} argument(s)`);
   if (name === "may" && first?.type === "Literal") expectOneOf("event", `${first.value}`, events);
   const [given = {}] = args.map((arg) => check(arg));
+  for (const field of (name === "matching" && item.fields && given.fields?.keys()) || [])
+    expectOneOf("field", field, item.fields?.keys() ?? []);
   return name === "history" ? given : item;
 }
 

@@ -1,5 +1,6 @@
 /** Lists the errors of a view, each with its place. */
 import type { SchemaReply } from "concordat/proto/contracts";
+import { personSectionsOf, staffConditionOf, tasksOf, viewFileOf } from "../shell/presentation";
 import { headerParties } from "../shell/roles";
 import {
   checkExpression,
@@ -17,8 +18,10 @@ import {
   type Filter,
   INPUT_TYPES,
   LIST_IMPORT,
+  type PersonSection,
   type Section,
 } from "./format";
+import { personView } from "./person";
 import { parse } from "./syntax";
 
 /** By key: a JSON type or another structure. "!": required, "[]": a list, "{}": by name. */
@@ -48,7 +51,9 @@ const STRUCTURES: Record<string, Record<string, string>> = {
   payment: { name: "string!", iban: "string!", amount: "string!", reference: "string!" },
   plot: { x: "string!", y: "string[]!", lines: "string[]" },
 };
+STRUCTURES.person = { ...STRUCTURES.section, extends: "string", happened: "string" };
 const ROW_KEYS = [
+  "happened",
   "match",
   "search",
   "amount",
@@ -160,15 +165,20 @@ class Checker {
     for (const action of actions ?? []) this.#action(`${at}[${actionName(action)}]`, action, names);
   }
 
-  #section(at: string, section: Section, outer: Names): void {
-    const { rows, where, attention, due, plot, columns = [], facts = [], figures = [] } = section;
+  #section(at: string, section: PersonSection, outer: Names): void {
+    const { rows, where, attention, due, plot, happened } = section;
+    const { columns = [], facts = [], figures = [] } = section;
     const before = this.errors.length;
     const { fields } = this.#expression(`${at}.rows`, rows, outer);
     if (this.errors.length > before) return;
     const stray = ROW_KEYS.find((key) => key in section);
     this.#require(rows || !stray, at, `${stray} needs rows`);
     this.#require(!rows || fields, `${at}.rows`, "expected a table or a list of records");
-    this.#require(!rows || plot || columns.length > 0, at, "rows need columns or a plot");
+    this.#require(
+      !rows || plot || happened || columns.length > 0,
+      at,
+      "rows need columns or a plot",
+    );
     const inner = new Map([...outer, ...(fields ?? [])]);
     for (const [name, text] of Object.entries(section.let ?? {})) {
       inner.set(name, this.#expression(`${at}.let.${name}`, text, inner));
@@ -176,8 +186,8 @@ class Checker {
     const own = rows ? outer : inner;
     this.#expressions(at, { if: section.if, statement: section.statement }, own);
     this.#expressions(`${at}.payment`, section.payment, own);
-    this.#expressions(at, { where, attention, due, amount: section.amount }, inner);
-    const isTable = /^[\w.]+(\[.*\])?(\.(reverse|from|before)\(.*\))*$/.test(rows ?? "");
+    this.#expressions(at, { where, attention, due, happened, amount: section.amount }, inner);
+    const isTable = /^[\w.]+(\[.*\])?(\.(reverse|from|before|matching)\(.*\))*$/.test(rows ?? "");
     this.#require(
       isTable || !(section.match || section.search),
       at,
@@ -216,25 +226,45 @@ class Checker {
     this.#filter(`${at}.match`, task.match, fields);
   }
 
+  staff(condition: string | undefined, names: Names): void {
+    this.#expression("staff", condition, names);
+  }
+
+  /** Only the `own` sections: those of a module's file may name what the contract lacks. */
+  person(all: PersonSection[], own: PersonSection[], view: Section[], globals: Names): void {
+    for (const { name, extends: base } of own)
+      this.#among(`person[${name}].extends`, "section", [base], declaredIn(view));
+    const { shared, sections } = personView(all, view);
+    const names = new Map(globals).set("person", {});
+    for (const [name, text] of Object.entries(shared))
+      names.set(name, this.#expression(`person.let.${name}`, text, names));
+    const checked = sections.filter(({ name }) => declaredIn(own).includes(name));
+    this.sections("person", checked, names);
+  }
+
   sections(at: string, sections: Section[], names: Names): void {
     this.#unique(at, declaredIn(sections));
     for (const section of sections) this.#section(`${at}[${section.name}]`, section, names);
   }
 }
 
-export async function errorsOf(
-  view: unknown,
-  tasks: unknown,
-  schema: SchemaReply,
-): Promise<string[]> {
+export async function errorsOf(schema: SchemaReply): Promise<string[]> {
+  const contract = schema.contract?.name ?? "";
+  const { view = [], person = [], local } = viewFileOf(contract) ?? {};
+  const tasks = tasksOf(contract);
+  const own = [...personSectionsOf(contract, true), ...(local ? [] : person)] as PersonSection[];
   const malformed = [
     ...structureErrors(view, "section[]", "view"),
     ...structureErrors(tasks, "task[]", "tasks"),
+    ...structureErrors(own, "person[]", "person"),
   ];
   if (malformed.length > 0) return malformed;
   const checker = new Checker(schema);
   const roles = Object.keys(await headerParties(schema));
-  checker.sections("view", view as Section[], globalNames(schema, roles));
+  const names = globalNames(schema, roles);
+  checker.sections("view", view as Section[], names);
+  checker.staff(staffConditionOf(contract), names);
+  checker.person(personSectionsOf(contract) as PersonSection[], own, view as Section[], names);
   for (const task of tasks as DeclaredTask[]) checker.task(task, roles, view as Section[]);
   return checker.errors;
 }

@@ -1,21 +1,23 @@
 /** Reads what a section shows. */
 
 import { Amount, type Posting } from "concordat";
-import { href } from "../shell/address";
+import { fromPerson, href } from "../shell/address";
 import type { Cell as CsvCell } from "../shell/csv";
 import { isNarrowed, type ListState } from "../shell/list";
 import { gather } from "../shell/load";
 import { contractLabel } from "../shell/presentation";
+import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { choiceOf, maySign, titleOf } from "../values/labels";
 import { type Cell, cellsOf, fieldLabel, heading, sentence } from "./display";
-import { type Action, actionName, type Section } from "./format";
+import { type Action, actionName, isOnlyText, type Section } from "./format";
 import { evaluated } from "./lists";
 import { findRows, listRows, type Match, sortBy } from "./matches";
+import { officesWithPeople } from "./offices";
 import { NO_ROW, rowKey, sectionScope } from "./route";
 import type { Scope } from "./scope";
 import { Place, Rows, unlessHidden } from "./source";
-import { arrayOf, isDay, textOf } from "./values";
+import { arrayOf, isDay, isList, textOf } from "./values";
 
 const PLOT_ROWS = 500;
 
@@ -47,7 +49,8 @@ export async function buttonsOf(
     const event = actionName(action);
     const target = action.link ? await arrayOf(await scope.value(action.link)) : [...path, event];
     const label = titleOf({ contract: scope.source.contract, event });
-    return [{ label, href: href(...target.map(textOf)) }];
+    const origin = action.link && path[0] === "person" ? fromPerson(path[1] ?? "") : "";
+    return [{ label, href: href(...target.map(textOf)) + origin }];
   });
   return (await Promise.all(buttons)).flat();
 }
@@ -61,10 +64,26 @@ export async function lineOf(section: Section, path: string[], match: Match): Pr
   return { cells, buttons, href: section.details && href(...own) };
 }
 
+/** For staff, a person's name leads to her page. */
+export async function withLinks({ source }: Scope, cells: Cell[]): Promise<Cell[]> {
+  const isOther = ({ isParty, value }: Cell) => isParty && value !== visit().party;
+  if (!cells.some(isOther) || (await officesWithPeople()).length === 0) return cells;
+  const institutions = Object.values(await headerParties(source.schema));
+  return cells.map((cell) =>
+    isOther(cell) && !institutions.includes(`${cell.value}`)
+      ? { ...cell, href: href("person", `${cell.value}`) }
+      : cell,
+  );
+}
+
 async function linesOf(scope: Scope, section: Section, path: string[], state: ListState) {
   if (section.columns === undefined) return { lines: [], more: false, count: 0 };
   const { matches, ...found } = await listRows(scope, section, state);
-  return { ...found, lines: await Promise.all(matches.map((one) => lineOf(section, path, one))) };
+  const lines = matches.map(async (one) => {
+    const line = await lineOf(section, path, one);
+    return { ...line, cells: await withLinks(scope, line.cells) };
+  });
+  return { ...found, lines: await Promise.all(lines) };
 }
 
 /** The columns that the node can filter by a stored word, which a `let` may show more precisely. */
@@ -106,12 +125,17 @@ async function pointsOf(scope: Scope, section: Section): Promise<Cell[][]> {
   return Promise.all(matches.map((one) => cellsOf(one.scope, section.name, [x, ...y, ...lines])));
 }
 
-async function postingsOf(scope: Scope, section: Section, count: number): Promise<Posting[]> {
-  const place = await scope.value(section.statement);
-  if (!(place instanceof Place)) return [];
+/** The newest of one account or several. */
+export async function postingsOf(scope: Scope, section: Section, count: number) {
+  const value = await scope.value(section.statement);
   const options = { newestFirst: true, pageSize: Math.min(count, 1000) };
-  const all = visit().ledger.statement(scope.source.contract, place.family, place.keys, options);
-  return (await gather(all, count).catch(unlessHidden)) ?? [];
+  const each = (isList(value) ? await arrayOf(value) : [value]).map(async (place) => {
+    if (!(place instanceof Place)) return [];
+    const all = visit().ledger.statement(scope.source.contract, place.family, place.keys, options);
+    return (await gather(all, count).catch(unlessHidden)) ?? [];
+  });
+  const postings: Posting[] = (await Promise.all(each)).flat();
+  return postings.sort((a, b) => Number(b.position - a.position)).slice(0, count);
 }
 
 export interface Transfer {
@@ -127,9 +151,6 @@ async function transferOf(scope: Scope, section: Section): Promise<Transfer | un
   return { name: `${name}`, iban: `${iban}`, amount, reference: `${reference}` };
 }
 
-const isOnlyText = (section: Section) =>
-  Object.keys(section).every((key) => ["name", "tab", "if", "let"].includes(key));
-
 /** Undefined if it has nothing to show. `path` is the address of its page. */
 export async function contentOf(outer: Scope, section: Section, path: string[], state: ListState) {
   const scope = sectionScope(outer, section);
@@ -142,7 +163,7 @@ export async function contentOf(outer: Scope, section: Section, path: string[], 
       sentence(scope, `view.${name}.hint`),
       sentence(scope, `view.${name}.empty`),
       present(section.figures),
-      present(section.facts),
+      present(section.facts).then((cells) => withLinks(scope, cells)),
       buttonsOf(scope, [...path, name, NO_ROW], section.actions),
       linesOf(scope, section, path, state),
       pointsOf(scope, section),

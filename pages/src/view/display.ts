@@ -18,6 +18,9 @@ export interface Cell {
   value: unknown;
   /** Empty if the value is absent. */
   text: string;
+  isParty?: boolean;
+  /** For staff, that party's page. */
+  href?: string;
 }
 
 /** Smaller integers are not grouped, because they may be years. */
@@ -65,8 +68,11 @@ export async function show(
 export function cellsOf(scope: Scope, section: string, names: string[] = []): Promise<Cell[]> {
   const cells = names.map(async (name) => {
     const value = await scope.get(name);
-    const text = await show(scope.source, name, value, scope.typeOf(name));
-    return { name, value, text, label: fieldLabel(scope.source.contract, section, name) };
+    const { source } = scope;
+    const type = scope.typeOf(name);
+    const text = await show(source, name, value, type);
+    const isParty = (!type || type.kind === Kind.PARTY) && source.parties.has(value as string);
+    return { name, value, text, isParty, label: fieldLabel(source.contract, section, name) };
   });
   return Promise.all(cells);
 }

@@ -66,4 +66,14 @@ export interface Section {
   plot?: { x: string; y: string[]; lines?: string[] };
 }
 
+/** An item of `person` (docs/reference/person-page.md). */
+export interface PersonSection extends Section {
+  extends?: string;
+  happened?: Expression;
+}
+
+/** It has nothing but a hint, or names for others. */
+export const isOnlyText = (section: Section): boolean =>
+  Object.keys(section).every((key) => ["name", "tab", "if", "let"].includes(key));
+
 export const actionName = ({ name, event, job }: Action): string => name ?? event ?? job ?? "";

@@ -1,7 +1,7 @@
 /** The list operations of expressions. */
 import type { Key } from "concordat";
 import { Rows } from "./source";
-import { add, arrayOf, compare, lazy, listOf } from "./values";
+import { add, arrayOf, compare, type Fields, isList, lazy, listOf, textOf } from "./values";
 
 type Body = (item: unknown) => Promise<unknown>;
 
@@ -51,7 +51,20 @@ const bounded = (bound: "from" | "before") => (rows: unknown, key: unknown) => {
   throw new TypeError(`${bound}() applies to a table, before other list operations`);
 };
 
+/** No row equals an absent value. */
+async function matching(rows: unknown, wanted: unknown): Promise<Rows | undefined> {
+  if (rows === undefined) return undefined;
+  if (!(rows instanceof Rows))
+    throw new TypeError("matching() applies to a table, before other list operations");
+  const conditions = Object.entries(wanted as Fields).map(async ([name, value]) => {
+    const values = isList(value) ? await arrayOf(value) : [value];
+    return [name, [...new Set(values.filter((one) => one !== undefined).map(textOf))]];
+  });
+  return rows.matching(Object.fromEntries(await Promise.all(conditions)));
+}
+
 export const METHODS: Record<string, (list: unknown, ...args: unknown[]) => unknown> = {
+  matching,
   from: bounded("from"),
   before: bounded("before"),
   take: (list, count) => arrayOf(list, Number(count)),

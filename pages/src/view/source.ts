@@ -16,6 +16,8 @@ import { arrayOf, compare, type Fields, textOf } from "./values";
 const PAGE_ROWS = 1000;
 const LOOKUPS_PER_CALL = 32;
 const BALANCES_MAX = 256;
+/** Of one condition of a filter. */
+const VALUES_MAX = 100;
 
 const tables = new WeakMap<object, SchemaTable>();
 
@@ -78,7 +80,8 @@ export class Rows {
 
   /** With all keys, the row. */
   async at(more: Key[]): Promise<unknown> {
-    const rows = new Rows(this.source, this.table, [...this.keys, ...more]);
+    const range = this.range?.where && { where: this.range.where };
+    const rows = new Rows(this.source, this.table, [...this.keys, ...more], range);
     return rows.keys.length < this.table.keys.length ? rows : (await arrayOf(rows, 1))[0];
   }
 
@@ -138,7 +141,14 @@ export class Source {
     return row;
   }
 
-  async *#fetch({ table, keys, range }: Rows): AsyncGenerator<Fields> {
+  async *#fetch(rows: Rows): AsyncGenerator<Fields> {
+    const { table, keys, range } = rows;
+    for (const [name, values] of Object.entries(range?.where ?? {})) {
+      if (!Array.isArray(values) || values.length <= VALUES_MAX) continue;
+      for (const part of [values.slice(0, VALUES_MAX), values.slice(VALUES_MAX)])
+        yield* this.#fetch(rows.within({ where: { ...range?.where, [name]: part } }));
+      return;
+    }
     const options = { ...range, pageSize: range?.pageSize ?? PAGE_ROWS };
     const owner = table.owner || this.contract;
     this.calls += keys.length > 0 ? 1 / LOOKUPS_PER_CALL : 1;

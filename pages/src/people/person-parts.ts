@@ -1,0 +1,26 @@
+/** The parts of a person's page that a presentation file cannot declare. */
+import type { ComponentType } from "preact";
+import type { Office } from "../view/offices";
+
+export interface PartProps {
+  office: Office;
+  party: string;
+}
+
+/** It is asked for each office of the visitor, and loads its own data. */
+export interface PersonPart {
+  appliesTo(props: PartProps): boolean | Promise<boolean>;
+  /** It applies only to people whom the office knows, who then have a page for this alone. */
+  isProof?: boolean;
+  /** `<Figure>`s, after the declared ones. */
+  Figures?: ComponentType<PartProps>;
+  /** Buttons beside her name, before the declared ones. */
+  Actions?: ComponentType<PartProps>;
+  /** Cards on the left, before the declared sections. */
+  Main?: ComponentType<PartProps>;
+  /** Cards on the right. */
+  Side?: ComponentType<PartProps>;
+}
+
+/** In the order in which they are shown. */
+export const PERSON_PARTS: PersonPart[] = [];
