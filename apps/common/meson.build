@@ -18,7 +18,7 @@ office_dep = declare_dependency(
       'bank/bank_account.c', 'bank/bank_documents.c', 'bank/bank_options.c',
       'bank/bank_floor.c', 'bank/bank_late.c', 'bank/bank_origins.c',
       'bank/bank_rejections.c', 'bank/bank_repeated.c', 'bank/bank_report.c',
-      'bank/bank_returns.c',
+      'bank/bank_returns.c', 'bank/bank_unsettled.c', 'bank/cmd_bank_list_waiting.c',
       'bank/cmd_bank_withdraw.c', 'bank/bank_files.c', 'bank/bank_kept.c', 'bank/bank_status.c',
       'directory/kept_entries.c', 'directory/cmd_directory_split.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',

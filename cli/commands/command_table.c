@@ -120,6 +120,7 @@ const struct command *const COMMANDS[] = {
     &OUTCOME,
     &BANK_EXPORT,
     &BANK_IMPORT,
+    &BANK_LIST_WAITING,
     &BANK_WITHDRAW,
     &BALLOT_NEW,
     &BALLOT_FIX_ROLL,

@@ -288,7 +288,7 @@ static const struct job JOBS[] = {
     }},
     {"bank-import", JOB_MANAGERS, "bank import --json --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
-        {"statement", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
+        {"statement", JOB_FILE, JOB_ARGUMENT | JOB_MANY},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"with", JOB_WORD, JOB_READS | JOB_MANY},
         {"own", JOB_WORD, 0},
@@ -300,6 +300,11 @@ static const struct job JOBS[] = {
         {"distinct", JOB_TEXT, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},
+    }},
+    {"bank-waiting", JOB_MANAGERS, "bank list-waiting --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"people", JOB_FILE, JOB_STORED},
+        {"no-holds", JOB_FLAG, 0},
     }},
     {"care-apply", JOB_ANYBODY, "care apply --json --unsigned out/requests.jsonl", {
         {"settings", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},

@@ -203,9 +203,21 @@ void bank_kept_store(struct bank_kept *k, const struct match *m, const char *con
 struct listing_context {
     struct bank_tables *tables;
     const struct match *match; /* NULL: it is about another account */
-    const char *command;
+    const json_t *statement;
+    const char *command; /* that would match it; NULL: not wanted */
     json_t *result;
 };
+
+static bool is_signed(const struct bank_tables *b, const json_t *part)
+{
+    const bool was_bookable = strcmp(text_of(part, "why"), BANK_KEPT_BOOKABLE) == 0;
+    for (size_t i = 0; i < b->booking_count && was_bookable; i++) {
+        if (strcmp(b->bookings[i].ref, text_of(part, "ref")) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void list_payment(void *context, const json_t *entry, json_t *payment)
 {
@@ -220,13 +232,19 @@ static void list_payment(void *context, const json_t *entry, json_t *payment)
     for (size_t i = 0; i < json_array_size(open); i++) {
         const json_t *part = json_array_get(open, i);
         const int64_t cents = json_integer_value(json_object_get(part, "cents"));
+        if (l->command == NULL && is_signed(l->tables, part)) {
+            continue;
+        }
         json_array_append_new(
             l->result,
-            json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s++}", "ref", text_of(part, "ref"), "day",
-                      text_of(entry, "day"), "amount", bank_tables_amount(l->tables, cents), "name",
-                      text_of(payment, "name"), "iban", text_of(payment, "iban"), "text",
+            json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s++,s:s,s:O*}", "ref", text_of(part, "ref"),
+                      "day", text_of(entry, "day"), "amount", bank_tables_amount(l->tables, cents),
+                      "name", text_of(payment, "name"), "iban", text_of(payment, "iban"), "text",
                       text_of(payment, "text"), "why", text_of(part, "why"),
-                      "; it is matched again by: ", l->command));
+                      l->command == NULL ? "" : "; it is matched again by: ",
+                      l->command == NULL ? "" : l->command, "account",
+                      text_of(l->statement, "account"), "contracts",
+                      json_object_get(l->statement, "contracts")));
     }
 }
 
@@ -252,12 +270,26 @@ json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m)
             const bool same_account = strcmp(text_of(statement, "account"), a->iban) == 0;
             if (!same_account || !has_all_contracts(a, statement)) {
                 l.match = same_account ? m : NULL;
+                l.statement = statement;
                 l.command = command_for(a->tables, statement);
                 kept_entries_each(statement, list_payment, &l);
             }
         }
     }
     return l.result;
+}
+
+err bank_kept_list(struct bank_tables *b, json_t *list)
+{
+    struct listing_context l = {.tables = b, .result = list};
+    json_t *file = NULL;
+    TRY(kept_entries_load(&b->folder, &file, &b->session.why));
+    for (size_t i = 0; i < json_array_size(statements_of(file)); i++) {
+        l.statement = json_array_get(statements_of(file), i);
+        kept_entries_each(l.statement, list_payment, &l);
+    }
+    json_decref(file);
+    return err_ok();
 }
 
 void bank_kept_done(struct bank_kept *k)

@@ -9,6 +9,9 @@
 
 #include "apps/common/bank/bank_account.h"
 
+/* Why an entry is kept while its booking is not known to be signed. */
+#define BANK_KEPT_BOOKABLE "it can be booked now"
+
 struct bank_kept {
     struct bank_account *account;
     json_t *files[MATCH_CONTRACTS_MAX];   /* as they were read */
@@ -35,6 +38,10 @@ void bank_kept_store(struct bank_kept *k, const struct match *m, const char *con
 /* A new array of the entries that were not matched, with the keys of a report's `left`. Those that
  * the statements of `m` have are left out. */
 json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m);
+
+/* Appends all entries of one contract's folder as they were last matched, without those whose
+ * booking was signed since. The caller has read the bookings. CORRUPT. */
+err bank_kept_list(struct bank_tables *b, json_t *list) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void bank_kept_done(struct bank_kept *k);

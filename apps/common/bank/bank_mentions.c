@@ -107,6 +107,7 @@ int32_t bank_mentions_window_start(const struct bank_mentions *mentions)
     for (size_t i = 0; i < m->word_count; i++) {
         due = earlier(due, due_of(mentions, session_text(m->words[i].to)));
     }
+    due = m->recalls ? 0 : due;
     const int32_t start = earlier(first - BANK_WINDOW_DAYS, due - EARLY_DAYS);
     return start > 0 ? start : 0;
 }

@@ -6,6 +6,7 @@
 #include "apps/common/bank/bank_repeated.h"
 #include "apps/common/retention/retention.h"
 #include "apps/formats/bank/match_floor.h"
+#include "apps/formats/bank/match_recall.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -29,13 +30,20 @@ static json_t *booking_json(struct bank_tables *b, const struct match_booking *k
                      "amount", bank_tables_amount(b, k->cents), "who", k->who);
 }
 
-static json_t *tell_left(struct report *u, const struct match_booking *k,
-                         const struct camt_payment *p, const char *why, bool kept)
+static json_t *payment_json(struct bank_tables *b, const struct match_booking *k,
+                            const struct camt_payment *p)
 {
-    json_t *j = booking_json(u->books, k);
+    json_t *j = booking_json(b, k);
     json_object_set_new(j, "name", show_text(bytes_text(p->name)));
     json_object_set_new(j, "iban", show_text(bytes_text(p->iban)));
     json_object_set_new(j, "text", show_text(bytes_text(p->text)));
+    return j;
+}
+
+static json_t *tell_left(struct report *u, const struct match_booking *k,
+                         const struct camt_payment *p, const char *why, bool kept)
+{
+    json_t *j = payment_json(u->books, k, p);
     json_object_set_new(j, "why", show_text(bytes_text(why)));
     json_array_append_new(kept ? u->kept : u->left, j);
     u->unbooked_cents += k->day <= u->last->closing_day ? k->cents : 0;
@@ -59,12 +67,16 @@ static void tell_question(struct report *u, const struct match_left *left)
     json_t *choices =
         left->choices[0] == NULL ? NULL : json_pack("[s,s]", left->choices[0], left->choices[1]);
     const char *why = with_expiry(u, left->movement, left->payment, left->why);
+    json_t *likely = json_array();
+    for (size_t i = 0; i < MATCH_LIKELY_MAX && left->likely[i] != NULL; i++) {
+        json_array_append_new(likely, json_string(left->likely[i]));
+    }
     json_object_update_new(tell_left(u, &left->booking, left->payment, why, left->kept),
-                           json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "waits_for",
+                           json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*,s:o}", "waits_for",
                                      left->waits_for, "duplicate_of", left->duplicate_of, "cause",
                                      left->cause, "debit_of", left->debit_of, "return_of",
                                      left->return_of, "booked_in", left->booked_in, "choices",
-                                     choices));
+                                     choices, "likely", likely));
 }
 
 static void tell_refusal(struct report *u, const struct match_step *s, const char *why)
@@ -199,6 +211,39 @@ static json_t *report_correctable(struct report *u)
         }
     }
     map_done(&ordered);
+    return all;
+}
+
+/* The same without statements: the latest payments. */
+static json_t *report_recent(struct report *u)
+{
+    size_t count = 0;
+    const struct bank_bookings *bookings = &u->of.account->bookings;
+    const struct recalled *recent =
+        match_recall_all(u->of.match, bookings->list, bookings->count, &u->books->arena, &count);
+    json_t *all = json_array();
+    for (size_t i = 0; i < count && i < CORRECTABLE_MAX; i++) {
+        const struct recalled *r = &recent[i];
+        const struct match_booking whole = {
+            .ref = r->ref, .who = r->shares[0]->who, .cents = r->cents, .day = r->day};
+        json_t *j = booking_json(u->books, &whole);
+        json_t *shares = json_array();
+        for (size_t k = 0; k < r->share_count; k++) {
+            json_array_append_new(shares, booking_json(u->books, r->shares[k]));
+        }
+        json_object_set_new(j, "shares", shares);
+        json_array_append_new(all, j);
+    }
+    return all;
+}
+
+static json_t *report_left_out(struct report *u)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < u->of.match->left_out_count; i++) {
+        const struct match_left *one = &u->of.match->left_out[i];
+        json_array_append_new(all, payment_json(u->books, &one->booking, one->payment));
+    }
     return all;
 }
 
@@ -349,7 +394,7 @@ static const char *field(const json_t *object, const char *name)
     return text == NULL ? "" : text;
 }
 
-static void print_unbooked(const json_t *list, const char *label)
+void bank_report_print_unbooked(const json_t *list, const char *label)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *one = json_array_get(list, i);
@@ -385,8 +430,8 @@ static void print_lines(const struct report *u, const json_t *r)
         printf("%s %16s  before the retention floor  %s\n", field(one, "day"), field(one, "amount"),
                field(one, "ref"));
     }
-    print_unbooked(u->left, "NOT BOOKED");
-    print_unbooked(u->kept, "STILL NOT BOOKED");
+    bank_report_print_unbooked(u->left, "NOT BOOKED");
+    bank_report_print_unbooked(u->kept, "STILL NOT BOOKED");
     json_array_foreach(u->strays, i, one)
     {
         printf("%s %16s  ONLY IN THE LEDGER  %s, %s\n"
@@ -522,7 +567,9 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_object_set_new(report, "late",
                         bank_late_report(outcome->account, outcome->match, outcome->events));
     if (outcome->dry) {
-        json_object_set_new(report, "correctable", report_correctable(&u));
+        json_object_set_new(report, "correctable",
+                            outcome->has_files ? report_correctable(&u) : report_recent(&u));
+        json_object_set_new(report, "left_out", report_left_out(&u));
     }
     if (u.books->settings.json) {
         show_json_line(json_incref(report));

@@ -20,4 +20,7 @@ struct bank_outcome {
  * ledger's. What earlier imports have left counts only if there are no files. */
 bool bank_report_print(const struct bank_outcome *outcome);
 
+/* Prints the entries of a report's `left` or `kept`. */
+void bank_report_print_unbooked(const json_t *list, const char *label);
+
 #endif

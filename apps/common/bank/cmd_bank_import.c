@@ -226,7 +226,7 @@ static void keep_unbooked(struct importing *u, bool sent)
         if (sent) {
             whys[i] = step_events(u)[i].refusal;
         } else if (match_was_kept(&m->steps[i])) {
-            whys[i] = "it can be booked now";
+            whys[i] = BANK_KEPT_BOOKABLE;
         }
     }
     bank_kept_store(&u->kept, m, whys);
@@ -246,6 +246,28 @@ static err send_events(struct importing *u)
     return bank_account_read_bookings(&u->account); /* the sums are the ledger's, not ours */
 }
 
+static bool has_entry(const struct camt *c, const char *ref)
+{
+    const struct bytes stem = bytes_of(ref, strcspn(ref, "@#"));
+    for (size_t i = 0; i < c->entry_count; i++) {
+        if (bytes_equal(stem, bytes_text(c->entries[i].ref)) ||
+            bytes_equal(stem, bytes_text(c->entries[i].spare))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With a statement, a reference that it lacks is a typing error. */
+static bool corrects_from_ledger(const struct match *m)
+{
+    bool found = false;
+    for (size_t i = 0; i < m->word_count && camt_read_count(m->camt) == 0; i++) {
+        found |= match_word_changes(&m->words[i]) && !has_entry(m->camt, m->words[i].ref);
+    }
+    return found;
+}
+
 static err book(struct importing *u)
 {
     struct bank_tables *b = u->books;
@@ -253,6 +275,7 @@ static err book(struct importing *u)
     const bool sends = !u->dry || b->settings.writes_unsigned;
     m->camt = &u->camt;
     TRY(take_words(u));
+    m->recalls = corrects_from_ledger(m);
     TRY(bank_account_read(&u->account, m));
     TRY(resolve_names(u));
     if (u->camt.payment_count > 0) {
@@ -323,11 +346,23 @@ static struct bank_mapping mapping_of(const struct given *g, struct arena *a)
                                  .dates = given_value(g, "dates")};
 }
 
+/* Two decisions on one entry can have different references, such as REF and REF#s1, and the
+ * contract would accept both. So the second command waits, and then sees the first one's booking.
+ * If there is no folder to lock, storing warns of it. */
+static void wait_for_other_decisions(struct importing *u, const struct given *g)
+{
+    struct errtext ignored;
+    if (!given_has(g, "dry-run") && (given_has(g, "assign") || given_has(g, "split"))) {
+        (void)failed(folder_lock(&u->books->folder, &ignored));
+    }
+}
+
 static err import(const struct given *g, struct importing *u, int *ret_code)
 {
     u->mapping = mapping_of(g, &u->books->arena);
     u->match.fees = given_value(g, "fees");
     TRY(bank_mapping_load(u->books, &u->mapping, &u->columns));
+    wait_for_other_decisions(u, g);
     err e = read_files(u);
     e = failed(e) ? e : book(u);
     json_t *mapping = bank_mapping_json(&u->mapping, &u->columns);
@@ -413,7 +448,8 @@ const struct command BANK_IMPORT = {
     "bank's totals differ from the ledger's, or a report cannot be applied.\n\n"
     "Unmatched entries and possible duplicates are listed with a remedy, and kept in\n"
     "the directory. Every import matches and lists them again. Without a FILE, it does\n"
-    "only that, and exits with 1 if any remain.\n\n"
+    "only that, and exits with 1 if any remain. --assign, --split and --undo then also\n"
+    "correct a booked payment.\n\n"
     "If contracts share the account, name the others with --with; WHO can then be\n"
     "CONTRACT/WHO. For the office's own money, WHO is @funding, @treasury or @fees.\n"
     "In a care scheme, @funding:FUNDER books it as that funder's advance.\n\n"

@@ -31,6 +31,7 @@ struct movement {
     bool certain;       /* the bank's reference or balances show that it hides no second payment */
     bool shifted;       /* `doubt` is due to a value date */
     bool explained;     /* the statements show its money */
+    bool recalled;      /* its entry is made up from the ledger (match_recall.h) */
     bool from_start, whole_day;             /* how much of its day a statement lists */
     const struct camt_entry *entry;         /* the most detailed one; NULL: only in the ledger */
     const struct camt_entry *kept_entry;    /* what an earlier import has kept of it, or NULL */

@@ -153,7 +153,7 @@ static json_t *entry_of(struct keeping *k, const struct movement *v)
 static void keep(struct keeping *k, const struct movement *v, const struct camt_payment *p,
                  const struct match_booking *part, const char *why)
 {
-    if (!match_floor_may_keep(k->match, v, p)) {
+    if (v->recalled || !match_floor_may_keep(k->match, v, p)) {
         return;
     }
     json_t *payment = map_get(&k->by_payment, ADDRESS(p));

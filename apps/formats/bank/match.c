@@ -7,7 +7,9 @@
 #include "apps/formats/bank/match_documents.h"
 #include "apps/formats/bank/match_doubles.h"
 #include "apps/formats/bank/match_floor.h"
+#include "apps/formats/bank/match_likely.h"
 #include "apps/formats/bank/match_payer.h"
+#include "apps/formats/bank/match_recall.h"
 #include "apps/formats/bank/match_rejected.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/match_transfers.h"
@@ -590,13 +592,38 @@ static void take_any_line(struct match *m, struct line *l)
     const size_t steps = m->step_count;
     const size_t results = steps + m->left_count;
     const size_t there = m->there;
+    const size_t transfers = m->transfer_count;
+    const int64_t skipped_cents = m->skipped_cents;
     (line_is_kept(l) || l->day < m->floor ? take_uncounted_line : take_line)(m, l);
+    if (m->skipped_cents == skipped_cents + l->cents && m->step_count == steps &&
+        m->transfer_count == transfers && !l->movement->recalled) {
+        m->left_out[m->left_out_count++] = (struct match_left){
+            .booking = {.ref = l->ref, .cents = l->cents, .day = l->day}, .payment = l->payment};
+    }
     for (size_t i = steps; i < m->step_count && w != NULL && w->to != NULL; i++) {
         m->steps[i].assigned_as = w->ref;
     }
     if (w != NULL && (w->to != NULL || w->share_count > 0 || w->distinct)) {
         m->words[w - m->words].superfluous =
             m->there > there && m->step_count + m->left_count == results;
+    }
+}
+
+/* Corrections of booked payments that no statement has. */
+static void take_recalled(struct match *m)
+{
+    size_t count = 0;
+    const struct recalled *all =
+        match_recall_all(m, m->bookings, m->booking_count, &m->arena, &count);
+    for (size_t i = 0; i < m->word_count; i++) {
+        const struct match_word *w = &m->words[i];
+        for (size_t k = 0; k < count && !w->used && match_word_changes(w) && w->alias != NULL;
+             k++) {
+            if (strcmp(all[k].ref, w->alias) == 0) {
+                struct line l = match_recall_line(m, &all[k]);
+                take_any_line(m, &l);
+            }
+        }
     }
 }
 
@@ -613,8 +640,12 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
             }
         }
     }
+    if (m->recalls) {
+        take_recalled(m);
+    }
     match_rejected_finish(m);
     match_candidates_mark(m);
+    match_likely_mark(m);
 }
 
 #define MAPS_OF(m)                                                                                 \
@@ -634,6 +665,7 @@ void match_run(struct match *m)
     index_books(m);
     m->assumed = (const char **)arena_new(&m->arena, c->entry_count + 1, sizeof *m->assumed);
     m->expired = arena_new(&m->arena, c->payment_count + 1, sizeof *m->expired);
+    m->left_out = arena_new(&m->arena, c->payment_count + 1, sizeof *m->left_out);
     for (struct movement **v = duplicates_merge(m); *v != NULL; v++) {
         count += add_lines(m, *v, lines + count);
         if ((*v)->repeated && !(*v)->certain && (*v)->entry->day >= m->floor) {

@@ -67,6 +67,8 @@ struct match_step {
     const struct movement *movement;
 };
 
+enum { MATCH_LIKELY_MAX = 5 };
+
 struct match_left {
     struct match_booking booking; /* who: NULL */
     const struct camt_payment *payment;
@@ -80,6 +82,7 @@ struct match_left {
     const char *waits_for;    /* the rejected order whose other entry will cancel it, or NULL */
     const char *booked_in;    /* a contract outside this import that has it, or NULL */
     const char *choices[2];   /* two that it fits, or NULL */
+    const char *likely[MATCH_LIKELY_MAX]; /* see match_likely.h; the unused ones are NULL */
 };
 
 /* A payment of other statements that two contracts have booked. */
@@ -116,6 +119,12 @@ struct match_word {
     bool superfluous;  /* set: it assigns or distinguishes what is booked, and changes nothing */
     bool remembered;   /* it stands for a struct match_decision */
 };
+
+/* Whether it can change a payment that is booked. */
+static inline bool match_word_changes(const struct match_word *w)
+{
+    return w->to != NULL || w->share_count > 0 || w->undo;
+}
 
 /* A payment that is settled without a booking, so the ledger does not know it. */
 struct match_decision {
@@ -177,6 +186,7 @@ struct match {
     const char *fee_hint; /* the same for fees */
     const char *fees;     /* who pays the bank's fees; NULL: they are left */
     bool skips_fees;      /* they are not the contract's money */
+    bool recalls;         /* all orders are given, so words may correct what no statement has */
 
     /* Results; owned. */
     struct match_step *steps;
@@ -186,7 +196,8 @@ struct match {
     struct match_decision *decisions; /* that are not among `decided` */
     struct match_transfer *transfers; /* they count as skipped */
     struct match_booking *expired;    /* payments before the floor without a booking; who: NULL */
-    size_t transfer_count, expired_count;
+    struct match_left *left_out; /* payments of the files that a person has skipped or taken out */
+    size_t transfer_count, expired_count, left_out_count;
     size_t step_count, left_count, assumed_count, double_count, decision_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */

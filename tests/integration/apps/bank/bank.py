@@ -12,6 +12,7 @@ import harness
 import pain_rules
 import play_bank
 from bank_desk import OWN, SOLAR, SUPPLIER, Desk, Payments, bill_july, ordered, read, wallets
+from bank_files import sign
 from harness import check, equal
 
 
@@ -116,6 +117,15 @@ def refused_order(desk: Desk, exported: Any) -> Payments:
     return payments
 
 
+def waiting(desk: Desk) -> Any:
+    return json.loads(desk.run("list-waiting", "--json").stdout)
+
+
+def unsettled(desk: Desk) -> dict[str, tuple[str, str, str]]:
+    return {one["who"]: (one["state"], one["open"], one["return_code"])
+            for one in waiting(desk)["rejections"]}
+
+
 def returns(desk: Desk, payments: Payments) -> None:
     """In each style all comes back with a fee, is ordered again, and goes through."""
     bank = desk.bank
@@ -128,8 +138,14 @@ def returns(desk: Desk, payments: Payments) -> None:
               and desk.book(statement, "--fees", OWN)["equal"]
               and wallets(desk, "bakery", "roof") == [-50220, 45770],
               f"{name}: returns open the debt and the credit again; fees need a bearer")
+        equal(unsettled(desk), {"bakery": ("due", "502.20 EUR", "AM04"),
+                                "roof": ("due", "457.70 EUR", "AM04")}, f"{name}: both are listed")
+        equal({one.get("fee") for one in waiting(desk)["rejections"]},
+              {"1.50 EUR" if bank.style.fee_inside else None}, f"{name}: with a fee in the return")
         desk.next_day()
         payments = desk.send(desk.export())
+        equal({state for state, *_ in unsettled(desk).values()}, {"ordered"},
+              f"{name}: a new order is no payment yet")
         statement = desk.statement()
         told = desk.book(statement)
         before = desk.records()
@@ -137,6 +153,7 @@ def returns(desk: Desk, payments: Payments) -> None:
               and wallets(desk, "bakery", "home", "roof") == [0, 0, 0]
               and not desk.book(statement)["booked"] and desk.records() == before,
               f"{name}: ordered again and booked; a second import records nothing")
+        equal(unsettled(desk), {}, f"{name}: its booking settles them")
         with zipfile.ZipFile(desk.path("all.zip"), "a") as archive:
             archive.write(statement, name + ".xml")
     equal(wallets(desk, OWN), [1555 - 300 * len(play_bank.STYLES)], "the organiser bore the fees")
@@ -180,6 +197,44 @@ def transfers(desk: Desk) -> None:
           "a payment that was entered by hand is not booked again")
 
 
+def without_statement(desk: Desk) -> None:
+    """Entries are decided and corrected as the web UI does it: from the directory and the ledger."""
+    before = wallets(desk, "bakery", "home")
+
+    def credited() -> list[int]:
+        return [now - was for now, was in zip(wallets(desk, "bakery", "home"), before)]
+
+    gift = desk.bank.receive(desk.next_day(), 900, desk.ibans["home"], "bakery").ref
+    other = desk.bank.receive(desk.day, 300, play_bank.iban("DE", 8), "rent", "Stranger").ref
+    statement = desk.statement()
+    desk.book(statement, code=1)
+    equal([one["ref"] for one in waiting(desk)["entries"]], [gift, other], "both entries wait")
+    equal([one["likely"] for one in desk.book(code=1)["kept"]], [["bakery", "home"], []],
+          "the text and the account each suggest somebody")
+    desk.book(f"--assign={gift}=home", f"--skip={other}", "--out", desk.path("gift.jsonl"))
+    equal(len(waiting(desk)["entries"]), 1, "an entry waits until its booking is signed")
+    sign(desk, desk.path("gift.jsonl"))
+    equal(waiting(desk)["entries"], [], "and no longer")
+    desk.book(f"--assign={gift}=bakery")
+    equal(credited(), [900, 0], "a booking is moved")
+    desk.book(f"--split={gift}=bakery:4", f"--split={gift}=home:5")
+    equal(credited(), [400, 500], "and split")
+    [recent] = [one for one in desk.book("--dry-run")["correctable"] if one["ref"] == gift]
+    equal([one["amount"] for one in recent["shares"]], ["4.00 EUR", "5.00 EUR"],
+          "it is listed once, with its shares")
+    desk.book(f"--split={gift}=bakery:1", code=1)
+    equal(waiting(desk)["entries"], [], "a correction that fails is not kept")
+    equal(desk.book(statement)["booked"], [], "its statement books nothing again")
+    desk.book(f"--undo={gift}")
+    equal(credited(), [0, 0], "it is taken out")
+    equal([one["ref"] for one in desk.book(statement, "--dry-run")["left_out"]], [gift, other],
+          "the statement shows what is left out")
+    orders = desk.bench.lines("row", "list", desk.contract, "bank_item")
+    order = next(row["row"]["ref"] for row in reversed(orders) if "ref" in row["row"])
+    check("nothing was booked" in desk.run("import", f"--assign={order}=home", code=2).stderr,
+          "the booking of an order is not moved")
+
+
 def foreign_statements(desk: Desk) -> None:
     before = desk.records()
     other = play_bank.Bank(play_bank.iban("NL", 1))
@@ -200,6 +255,7 @@ def solar(bench: Any) -> None:
     returns(desk, refused_order(desk, export_twice(desk)))
     bank_orders.life_cycle(desk)
     transfers(desk)
+    without_statement(desk)
     foreign_statements(desk)
     bank_orders.former_account(desk)
 

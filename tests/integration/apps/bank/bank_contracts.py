@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+import bank_files
 import contract_versions
 import harness
 import play_bank
@@ -271,6 +272,26 @@ def only_bill(desk: Desk, since: str) -> None:
     for left, cause in zip(report["left"], ("is for 40.00", "another payment", "several unpaid"),
                            strict=True):
         check(cause in left["cause"], f"otherwise the import asks: {cause}")
+    check("X-2" in report["left"][2]["likely"], "and suggests the unpaid bills of the account")
+
+
+def closed_account(desk: Desk) -> None:
+    """A rejection stays on the list until the bill is paid."""
+    def unsettled() -> list[tuple[str, str, bool]]:
+        listed = json.loads(desk.run("list-waiting", "--json").stdout)["rejections"]
+        return [(one["holder"], one["open"], one["held"]) for one in listed if one["who"] == "X-2"]
+
+    desk.day += datetime.timedelta(30)
+    desk.next_day()
+    [batch] = desk.export("--only", "collect")["batches"]
+    owed = next(one["amount"] for one in batch["orders"] if one["who"] == "X-2")
+    desk.bench.run("bank", "withdraw", desk.contract, batch["batch"], "X-2", "--reason", "AC04")
+    equal(unsettled(), [("bob", owed, True)], "a closed account is on hold")
+    bank_files.move_account(desk, "bob", 31)
+    equal(unsettled(), [("bob", owed, False)], "a new account ends the hold")
+    desk.submit("bank.gateway", ("bank_received", {"ref": "counter", "who": "X-2", "amount": owed,
+                                                   "booked": str(desk.day)}))
+    equal(unsettled(), [], "his payment settles it")
 
 
 def tax(bench: Any, clock: Any) -> None:
@@ -305,6 +326,7 @@ def tax(bench: Any, clock: Any) -> None:
     check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),
           "without the number of a bill nothing is booked")
     punctual_debit(desk, clock, since)
+    closed_account(desk)
 
 
 def main(bench: Any, _args: object) -> None:

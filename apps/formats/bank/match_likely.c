@@ -1,0 +1,113 @@
+#include "apps/formats/bank/match_likely.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "apps/formats/bank/match_payer.h"
+
+/* The payments that are left with one account, or with one name. */
+struct sharing {
+    struct match_left *left;
+    struct sharing *next;
+};
+
+enum { WORDS_MAX = SEPA_NAME_SIZE / 2 + 1 };
+
+static int by_text(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". */
+static struct bytes name_key(const char *name, char ret[SEPA_NAME_SIZE + 1])
+{
+    char plain[SEPA_NAME_SIZE];
+    const char *words[WORDS_MAX];
+    size_t count = 0;
+    size_t size = 0;
+    (void)sepa_text(name, plain, sizeof plain);
+    for (char *at = plain; *at != '\0'; at++) {
+        *at = isalnum((uint8_t)*at) ? (char)tolower((uint8_t)*at) : '\0';
+        if (*at != '\0' && (at == plain || at[-1] == '\0')) {
+            words[count++] = at;
+        }
+    }
+    qsort((void *)words, count, sizeof *words, by_text);
+    for (size_t i = 0; i < count; i++) {
+        memcpy(ret + size, words[i], strlen(words[i]));
+        size += strlen(words[i]);
+        ret[size++] = ' ';
+    }
+    return bytes_of(ret, size);
+}
+
+static void suggest(struct match_left *left, const char *who)
+{
+    size_t at = 0;
+    while (at < MATCH_LIKELY_MAX && left->likely[at] != NULL &&
+           strcmp(left->likely[at], who) != 0) {
+        at++;
+    }
+    if (at < MATCH_LIKELY_MAX) {
+        left->likely[at] = who;
+    }
+}
+
+static void index_left(struct match *m, struct map *index, struct bytes key,
+                       struct match_left *left)
+{
+    if (key.size > 0) {
+        struct sharing *added = arena_new(&m->arena, 1, sizeof *added);
+        added->left = left;
+        added->next = map_put(index, key, added);
+    }
+}
+
+static void suggest_holders(struct match *m, const struct match_contract *c,
+                            const struct map *index, bool by_name)
+{
+    char key[SEPA_NAME_SIZE + 1];
+    for (size_t i = 0; i < (c->holders_pay ? c->holder_count : c->document_count); i++) {
+        const char *holder = c->holders_pay ? c->holders[i].party : c->documents[i].holder;
+        const char *who = c->holders_pay ? holder : c->documents[i].who;
+        const struct sepa_holder *h =
+            holder == NULL ? NULL : map_get(&c->by_party, bytes_text(holder));
+        if (h == NULL) {
+            continue;
+        }
+        const struct sharing *s =
+            map_get(index, by_name ? name_key(h->name, key) : bytes_text(h->iban));
+        for (; s != NULL; s = s->next) {
+            suggest(s->left,
+                    m->contract_count == 1 ? who : arena_printf(&m->arena, "%s/%s", c->name, who));
+        }
+    }
+}
+
+void match_likely_mark(struct match *m)
+{
+    char key[SEPA_NAME_SIZE + 1];
+    struct map by_iban;
+    struct map by_name;
+    map_init(&by_iban, 0, 0);
+    map_init(&by_name, 0, 0);
+    for (size_t i = 0; i < m->left_count; i++) {
+        struct match_left *left = &m->left[i];
+        struct camt_payment text_only = *left->payment;
+        text_only.iban[0] = '\0';
+        const char *named = match_payer(m, &text_only).who;
+        if (named != NULL) {
+            suggest(left, named);
+        }
+        index_left(m, &by_iban, bytes_text(left->payment->iban), left);
+        index_left(m, &by_name, name_key(left->payment->name, key), left);
+    }
+    for (size_t i = 0; i < m->contract_count && by_iban.count > 0; i++) {
+        suggest_holders(m, &m->contracts[i], &by_iban, false);
+    }
+    for (size_t i = 0; i < m->contract_count && by_name.count > 0; i++) {
+        suggest_holders(m, &m->contracts[i], &by_name, true);
+    }
+    map_done(&by_name);
+    map_done(&by_iban);
+}

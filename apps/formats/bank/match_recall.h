@@ -1,0 +1,25 @@
+/* Booked payments as the ledger alone shows them, so that they can be corrected without their
+ * statement (apps/formats/bank/match.h). */
+#ifndef APPS_FORMATS_BANK_MATCH_RECALL_H
+#define APPS_FORMATS_BANK_MATCH_RECALL_H
+
+#include "apps/formats/bank/match_steps.h"
+
+/* A payment of this account that is no order and no return, and has not been taken out. */
+struct recalled {
+    const char *ref; /* without the marks of corrections and shares */
+    int64_t cents;
+    int32_t day;
+    const struct match_booking *shares[MATCH_SHARES_MAX]; /* its bookings that are in force */
+    size_t share_count;
+    bool unfit; /* private */
+};
+
+/* The latest first, in the arena. `m` must have all orders that these bookings carry out. */
+struct recalled *match_recall_all(const struct match *m, const struct match_booking *bookings,
+                                  size_t booking_count, struct arena *a, size_t *ret_count);
+
+/* A line without name, account or text, which is never kept. After duplicates_merge. */
+struct line match_recall_line(struct match *m, const struct recalled *r);
+
+#endif
