@@ -3,11 +3,20 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { decide } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { play } from "./stage.mjs";
 
 const [CONTRACT, MANAGER, ANNA] = ["solar.hill", "hill.office", "solar.hill.m1"];
+const [BEN, BATCH] = ["solar.hill.m2", "DD000000-1-ABCDEF"];
+const TODAY = new Date().toISOString().slice(0, 10);
+const REJECTION = `<Document><CstmrPmtStsRpt>
+<OrgnlGrpInfAndSts><OrgnlMsgId>${BATCH}</OrgnlMsgId></OrgnlGrpInfAndSts>
+<OrgnlPmtInfAndSts><OrgnlPmtInfId>${BATCH}</OrgnlPmtInfId><TxInfAndSts>
+<OrgnlEndToEndId>${BATCH}-1</OrgnlEndToEndId><TxSts>RJCT</TxSts>
+<StsRsnInf><Rsn><Cd>AC04</Cd></Rsn></StsRsnInf>
+</TxInfAndSts></OrgnlPmtInfAndSts></CstmrPmtStsRpt></Document>`;
 const ADDRESS = "Main Street 1;4020;Linz;AT;ATU12345675";
 const LIST = [
   "Member number;Name;Street;Postcode;City;Country;VAT number;IBAN;Meter;Price;" +
@@ -26,6 +35,12 @@ const READINGS = `time,meter,consumption,production
 const pdfText = ({ path }) =>
   execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
 const row = (page, name) => page.getByRole("row", { name }).first().waitFor();
+
+async function balanceOf(stage, party) {
+  const profile = stage.scratch("office/profile.json");
+  const shown = await stage.run("account", "show", `${CONTRACT}/wallet[${party}]`, { profile });
+  return /-?[\d.]+ EUR/.exec(shown)[0];
+}
 
 function shows(page, word, value) {
   const items = page.locator(".figure, .facts > div").filter({ hasText: page.t(word) });
@@ -153,29 +168,99 @@ async function readBooks(stage, page) {
   stage.ok("the books have the VAT, the open amounts and the letters, and record a refund");
 }
 
+async function importStatement(stage, page, ...rows) {
+  const statement = ["Booking date;Amount;Name;IBAN;Reference", ...rows, ""].join("\n");
+  await page.go(`#/bank/${CONTRACT}`);
+  await page.press("bank.import");
+  await page.upload("community.statement", stage.scratch("bank.csv", statement));
+}
+
 async function takeOut(stage, page) {
-  const statement =
-    "Booking date;Amount;Name;IBAN;Reference\n" +
-    "2022-11-15;14.40;Ben Maier;DE89370400440532013000;Power\n";
-  const upload = () => page.upload("community.statement", stage.scratch("bank.csv", statement));
-  await page.press("community.tab.bank");
-  await upload();
+  await importStatement(stage, page, "2022-11-15;14.40;Ben Maier;DE89370400440532013000;Power");
   await page.press("community.mapping.confirm");
   await page.press("community.book");
   await page.sees("community.recorded", { count: 1, all: 1 });
-  await upload();
-  await page.reach(page.field("community.rebook.which"));
-  await page.keyboard.press("ArrowDown");
-  await page.press("community.rebook");
-  const decision = page.getByRole("combobox", { name: /€14\.40/ });
-  await page.choose(decision, page.t("community.decide.undo"));
-  await page.press("community.check_again");
+  await page.press("shell.back");
+  await page.press("bank.bookings");
+  await row(page, /Ben Maier.*€14\.40/);
+  await step(stage, page, "books-bookings");
+  await decide(page, /€14\.40/, { kind: "community.decide.undo" });
   await row(page, /Ben Maier.*booking undone/);
   await page.press("community.book");
   await page.sees("community.recorded", { count: 1, all: 1 });
-  await page.press("community.tab.members");
-  await row(page, /Ben Maier.*-€14\.40/);
-  stage.ok("a booked payment is taken out again");
+  await page.go(`#/community/${CONTRACT}/members`);
+  await row(page, /Ben Maier.*€14\.40/);
+  assert.equal(await balanceOf(stage, BEN), "-14.40 EUR");
+  stage.ok("a booked payment is taken out again, without its statement");
+}
+
+async function rejectedDebit(stage, page) {
+  const order = [`batch=${BATCH}`, "way=collect", `due=${TODAY}`, `whom=["${BEN}"]`];
+  const profile = stage.scratch("office/profile.json");
+  const args = order.map((one) => `--arg=${one}`);
+  await stage.run("submit", CONTRACT, "bank_order", "--as", MANAGER, ...args, { profile });
+  await page.go(`#/bank/${CONTRACT}/statement`);
+  await page.upload("community.statement", stage.scratch("status.xml", REJECTION));
+  await row(page, /Ben Maier.*The account is closed.*will be withdrawn/);
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await page.go("#/");
+  await page.press(page.getByRole("link", { name: page.t("bank.task.failed", { count: 1 }) }));
+  await row(page, /Ben Maier.*The account is closed.*On hold.*€14\.40.*another account/);
+  const correct = page.control("bank.failed.correct");
+  await expect(correct).toHaveAttribute("href", `#/person/${BEN}`);
+  assert.match(pdfText(await page.saved("bank.failed.letter")), /14[.,]40.*AT61/s);
+  stage.ok("a rejected debit is a task and a record, with its reason and a letter");
+}
+
+async function waitingEntries(stage, page) {
+  const rows = [
+    `${TODAY};14.40;MAIER Ben;AT026000000001349870;Thank you`,
+    `${TODAY};9.00;Granny;AT483200000012345864;For both`,
+    `${TODAY};3.00;Stranger;;Rent`,
+  ];
+  await importStatement(stage, page, ...rows);
+  await shows(page, "bank.statement.undecided", "3");
+  await step(stage, page, "books-statement");
+  await page.go("#/");
+  await page.press(page.getByRole("link", { name: page.t("bank.task.unbooked", { count: 3 }) }));
+  await row(page, /MAIER Ben.*Thank you.*Perhaps Ben Maier.*€14\.40/);
+  await page.sees("bank.failed.held");
+  await step(stage, page, "books-waiting");
+
+  const colleague = await stage.signIn(MANAGER, { at: `#/bank/${CONTRACT}` });
+  await decide(colleague, /€14\.40/, { shares: [["Anna", "4.40"], ["Ben", "10"]] });
+  await colleague.reach("community.book");
+  await decide(page, /€14\.40/, { audit: () => step(stage, page, "books-entry") });
+  await row(page, /Ben Maier.*payment received.*€14\.40/);
+  await step(stage, page, "books-entry-preview");
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await colleague.press("community.book");
+  await colleague.sees("bank.entry.meanwhile");
+  await colleague.context().close();
+  assert.equal(await balanceOf(stage, BEN), "0.00 EUR");
+  stage.ok("of two decisions on one waiting entry, only the first is booked");
+
+  await page.press("shell.back");
+  await decide(page, /€3\.00/, { kind: "community.decide.skip" });
+  await page.sees("bank.entry.left_out");
+  await page.press("shell.back");
+  const audit = () => step(stage, page, "books-split");
+  await decide(page, /€9\.00/, { shares: [["Anna", "4"], ["Ben", "5"]], audit });
+  await page.press("community.book");
+  await page.sees("community.recorded", { count: 2, all: 2 });
+  await page.press("shell.back");
+  await shows(page, "bank.unbooked", "€0.00");
+  await shows(page, "bank.failed", "€0.00");
+  stage.ok("his transfer settles the rejected debit; other entries are split and left out");
+
+  await importStatement(stage, page, ...rows);
+  await page.sees("community.booked.there", { count: 2 });
+  await page.press("bank.statement.left_out");
+  await row(page, /Stranger.*€3\.00/);
+  await expect(page.control("community.book")).toHaveCount(0);
+  stage.ok("the statement books nothing again");
 }
 
 async function correctPrices(stage, page) {
@@ -261,5 +346,7 @@ await play(async (stage) => {
   for (const task of tasks) {
     await task(stage, page);
   }
+  await rejectedDebit(stage, page);
+  await waitingEntries(stage, page);
   await firstVersion(stage);
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { decide } from "./bank_entries.mjs";
 import { choosePerson } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { comeBack, signUp, step } from "./journey.mjs";
@@ -375,25 +376,21 @@ async function sharedAccount({ payer, iban }) {
   lines.push(`:61:${day}C9000,00NTRFNONREF//F0000001`, ":86:voorschot");
   lines.push(`:61:${day}C5,00NTRFNONREF//F0000002`, `:86:${debtor}`);
   lines.push(`:61:${day}D7,00NCHGNONREF//F0000003`, `:62F:C${day}EUR8998,00`, "-");
-  const entry = (value) => payer.getByRole("combobox", { name: euros(value) });
+  const entry = (value) => payer.getByRole("row", { name: euros(value) });
   async function book() {
-    await payer.press("community.check_again");
     await payer.sees("community.equal");
     await payer.press("community.book");
     await payer.sees("community.recorded");
   }
   await payer.upload("community.statement", stage.scratch("gedeeld.sta", lines.join("\n")));
   await payer.press(payer.getByRole("checkbox", { name: RECOVERY }));
-  await expect(entry(5)).toContainText(payer.t("community.own.treasury"));
-  await payer.choose(entry(5), `${RECOVERY}/${debtor}`);
-  await payer.choose(entry(9000), "@treasury");
+  await decide(payer, entry(5), { who: debtor, option: RECOVERY });
+  await decide(payer, entry(9000), { kind: "community.own.treasury" });
   await book();
   await step(stage, payer, "care-22-shared-account");
   await payer.upload("community.statement", stage.scratch("opnieuw.sta", lines.join("\n")));
-  await payer.choose("community.rebook.which", "F0000001@");
-  await payer.press("community.rebook");
-  await expect(entry(9000)).toContainText(payer.t("community.own.funding"));
-  await payer.choose(entry(9000), "@funding");
+  await payer.press("bank.statement.correctable");
+  await decide(payer, entry(9000), { kind: "community.own.funding" });
   await book();
   const balance = (account) => stage.run("balance", account, as(PAYER));
   assert.match(await balance(`${CARE}/office_money[funding]`), /9000\.00 EUR/);

@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
+import { decide } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { reword } from "./reword.mjs";
 import { play } from "./stage.mjs";
@@ -319,12 +320,10 @@ async function bank(stage, page, data) {
   await page.upload("community.statement", statement);
   await page.sees("community.unequal");
   await page.sees("<b>Unknown</b>");
-  await page.choose(page.getByRole("combobox", { name: /12[.,]50/ }), "c02");
+  await decide(page, /12[.,]50/, { who: "c02" });
   // A debit quotes the first order and is 3 EUR higher, without a return code.
   const returned = again.orders[0].id;
-  const answer = page.t("community.decide.return", { name: returned });
-  await page.choose(page.getByRole("combobox").filter({ hasText: answer }), answer);
-  await page.press("community.check_again");
+  await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: `=${returned}` });
   await page.sees("community.equal");
   await page.press("community.book");
   await page.control("community.save.file").waitFor({ state: "detached" });

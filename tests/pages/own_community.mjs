@@ -6,6 +6,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { unzipSync } from "fflate";
+import { decide } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
 import { lyon } from "./own_community_lyon.mjs";
@@ -283,23 +284,11 @@ async function book(stage, page) {
     stage.scratch("Umsätze.csv", `Buchungstag;Betrag;Name;IBAN;Verwendungszweck\n${row}\n`);
   await page.upload("community.statement", statement(`15.11.2022;15,00;Oma;${iban(77)};für beide`));
   await page.press("community.mapping.confirm");
-  await page.choose(
-    page.getByRole("combobox", { name: /15,00/ }),
-    page.t("community.decide.split"),
-  );
-  const share = (what, number) => page.getByLabel(page.t(`community.split.${what}`, { number }));
-  for (const [number, amount] of [
-    [1, "10,50"],
-    [2, "4"],
-  ]) {
-    await page.choose(share("who", number), partyOf(`c0${number}`));
-    await page.enter(share("amount", number), amount);
-  }
-  await page.press("community.check_again");
+  const shares = (second) => [[partyOf("c01"), "10,50"], [partyOf("c02"), second]];
+  await decide(page, /15,00/, { shares: shares("4") });
   await page.sees(/14[.,]50/);
   await german(stage, page);
-  await page.enter(share("amount", 2), "4,50");
-  await page.press("community.check_again");
+  await decide(page, /15,00/, { shares: shares("4,50") });
   await page.press("community.book");
   await page.sees("community.recorded", { count: 2, all: 2 });
   assert.equal(await page.getByText(/14[.,]50/).count(), 0);

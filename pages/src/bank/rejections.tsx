@@ -1,96 +1,156 @@
-/** What an import says besides its bookings: rejected orders, reports, and older open entries. */
+/** Orders that the bank has rejected or returned: in a preview, and as records until they are settled. */
+import { filesOf, runJob } from "../jobs/job";
+import { money, shortDay } from "../jobs/parts";
+import { isSeller } from "../my/shapes";
+import { href } from "../shell/address";
+import { Action, save } from "../shell/controls";
+import { Badge, Card, Table } from "../shell/layout";
+import { type ListColumn, LoadedList } from "../shell/list";
+import { Loaded, useLive } from "../shell/load";
+import { translateText } from "../shell/messages";
+import { knownName } from "../shell/names";
+import { visit } from "../shell/visit";
+import { language, t, UserError } from "../shell/words";
+import { maySign } from "../view/offices";
+import type { Account, Rejection } from "./booking";
+import { type Bank, bankHref } from "./contract";
+import { reasonOf } from "./reasons";
+import { type Failure, listWaiting, waitingOf } from "./waiting";
+import { Who } from "./who";
 
-import { Message, money, Said, shortDay } from "../jobs/parts";
-import { type Event, insist } from "../outbox/requests";
-import { Table } from "../shell/layout";
-import { t } from "../shell/words";
-import { labelOf, type Unmatched } from "./decisions";
-
-interface Rejection {
-  order: string;
-  batch: string;
-  who: string;
-  amount: string;
-  return_code: string;
-  state: "withdrawn" | "withdrawn_before" | "open" | "booked" | "returned";
-  /** What somebody must still do. */
-  why?: string;
-}
-
-export interface Outstanding {
-  rejections: Rejection[];
-  notes: { kind: string; who?: string; why: string }[];
-  kept: Unmatched[];
-}
-
-export type Withdrawal = Partial<Record<"batch" | "who" | "return_code", string>>;
-
-/** A large batch is recorded in parts: NAME, NAME~0001 and so on. */
-export function checkWithdrawals(shown: Rejection[], events: Event<Withdrawal>[], shared: boolean) {
-  const withdrawn = shown.filter(({ state }) => state === "withdrawn");
-  insist(events.length === withdrawn.length, "other withdrawals than those shown");
-  for (const [index, { contract, args }] of events.entries()) {
-    const { order, batch, who, return_code: code } = withdrawn[index] as Rejection;
-    const same =
-      who === (shared ? `${contract}/${args.who}` : args.who) &&
-      batch === args.batch?.split("~")[0] &&
-      code === (args.return_code ?? code);
-    insist(same, `the withdrawal ${order}`);
-  }
-}
-
-function Rejections({ rows, contracts }: { rows: Rejection[]; contracts: string[] }) {
+/** What an import does about them. */
+export function Rejections({ account, rows }: { account: Account; rows: Rejection[] }) {
   if (rows.length === 0) return null;
-  const stateOf = ({ state, why }: Rejection) =>
-    why ? <Message line={{ text: why }} /> : t(`community.rejected.${state}`);
   return (
-    <>
-      <h3>{t("community.rejected")}</h3>
-      <Table
-        caption={t("community.rejected")}
-        rows={rows}
-        columns={[
-          { head: t("arg.name"), cell: (one) => labelOf(one.who, contracts) },
-          { head: t("community.rejected.reason"), cell: (one) => one.return_code },
-          { head: t("community.what"), cell: stateOf },
-          { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
-        ]}
-      />
-    </>
+    <Table
+      caption={t("community.rejected")}
+      rows={rows}
+      columns={[
+        { head: t("arg.name"), cell: (one) => <Who account={account} who={one.who} /> },
+        { head: t("community.rejected.reason"), cell: (one) => reasonOf(one.return_code) },
+        { head: t("community.what"), cell: (one) => t(`community.rejected.${one.state}`) },
+        { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
+      ]}
+    />
   );
 }
 
-function Kept({ rows }: { rows: Unmatched[] }) {
-  if (rows.length === 0) return null;
+/** The options of the letter that tells her what she owes and how it is paid, if there is one. */
+function letterOf(of: Bank, { who }: Failure): Record<string, string> | undefined {
+  if (isSeller(of.schema)) return { kind: "statement", to: who };
+  const assesses = maySign({ ...of, contract: of.name }, "assess");
+  return assesses && !of.isByParty ? { kind: "tax-notice", selection: `bill:${who}` } : undefined;
+}
+
+async function saveLetter({ of, people }: Account, options: Record<string, string>) {
+  const { files, findings } = await runJob(
+    { name: "letters", actions: [], of, as: visit() },
+    { options: { ...options, lang: language() }, files: filesOf("people", [people]) },
+  );
+  const [letter] = files;
+  const why = findings.map(({ text }) => translateText(text));
+  if (!letter) throw new UserError([t("community.letters.failed"), ...why].join(" "));
+  save(letter.name, letter.content);
+}
+
+function adviceOf({ state, way, held, return_code: code = "" }: Failure): string {
+  if (state !== "due") return t(`bank.failed.${state}`);
+  if (held === undefined) return t("bank.failed.due");
+  if (!held) return t(`bank.failed.due.${way}`);
+  if (code === "MD07") return t("bank.failed.held.died");
+  if (way === "pay") return t("bank.failed.held.pay");
+  return t(code.startsWith("A") ? "bank.failed.held.account" : "bank.failed.held.mandate");
+}
+
+/** Her page has her account and mandate, and the write-off. */
+function NextStep({ account, failure }: { account: Account; failure: Failure }) {
+  const { of } = account;
+  const { state, way, held, holder } = failure;
+  const letter = way === "collect" && letterOf(of, failure);
+  const person = href("person", holder);
   return (
-    <>
-      <h3>{t("community.kept")}</h3>
-      <p>{t("community.kept.hint")}</p>
-      <Table
-        caption={t("community.kept")}
-        rows={rows}
-        columns={[
-          { head: t("arg.name"), cell: (one) => one.name || one.text || one.ref },
-          { head: t("community.day"), cell: (one) => shortDay(one.day) },
-          {
-            head: t("community.what"),
-            cell: (one) => <Message line={{ text: one.cause ?? one.why }} />,
-          },
-          { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
-        ]}
-      />
-    </>
+    <div class="bank-lines">
+      <span>{adviceOf(failure)}</span>
+      {state === "due" && of.mayOrder && (
+        <div class="bank-actions">
+          {held && (
+            <a class="button" href={person}>
+              {t("bank.failed.correct")}
+            </a>
+          )}
+          <a class="button" href={bankHref(of, way)}>
+            {t(held ? "bank.release" : `bank.failed.again.${way}`)}
+          </a>
+          {letter && (
+            <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />
+          )}
+          {way === "collect" && (
+            <a class="button" href={person}>
+              {t("bank.failed.write_off")}
+            </a>
+          )}
+        </div>
+      )}
+    </div>
   );
 }
 
-export function Outstandings({ report, contracts }: { report: Outstanding; contracts: string[] }) {
-  const lines = report.notes.map(({ who, why }) => ({ text: who ? `${who}: ${why}` : why }));
-  const tone = report.notes.every(({ kind }) => kind === "progress") ? "info" : "warn";
+function columnsOf(account: Account): ListColumn<Failure>[] {
+  const alone = { ...account, others: [] };
+  return [
+    {
+      head: t("arg.name"),
+      text: ({ holder }) => knownName(holder, account.of.name),
+      cell: ({ who, way, due }) => (
+        <div class="bank-lines">
+          <Who account={alone} who={who} />
+          <small>{t(`bank.failed.order.${way}`, { day: shortDay(due) })}</small>
+        </div>
+      ),
+    },
+    {
+      head: t("community.rejected.reason"),
+      text: ({ return_code: code }) => reasonOf(code),
+      cell: ({ return_code: code, held, fee }) => (
+        <div class="bank-lines">
+          <span>
+            {reasonOf(code)} {held && <Badge tone="warn">{t("bank.failed.held")}</Badge>}
+          </span>
+          {fee && <small>{t("bank.failed.fee", { amount: money(fee) })}</small>}
+        </div>
+      ),
+    },
+    {
+      head: t("bank.failed.still_open"),
+      text: ({ open }) => money(open),
+      rank: ({ open }) => Number.parseFloat(open),
+      figures: true,
+    },
+    {
+      head: t("bank.failed.next"),
+      cell: (failure) => <NextStep account={account} failure={failure} />,
+    },
+  ];
+}
+
+/** Holds need the people list and the archive, which are those of the party that orders. */
+export function Unsettled({ account }: { account: Account }) {
+  const { of, people } = account;
+  const load = useLive(async () => {
+    const { rejections } = await waitingOf(of);
+    const needsHolds = of.mayOrder && rejections.some(({ state }) => state === "due");
+    return needsHolds ? (await listWaiting(of, people)).rejections : rejections;
+  }, [of.name, people]);
+  const title = t("bank.failed");
   return (
-    <>
-      {lines.length > 0 && <Said tone={tone} title={t("community.status_reports")} lines={lines} />}
-      <Rejections rows={report.rejections} contracts={contracts} />
-      <Kept rows={report.kept} />
-    </>
+    <Loaded load={load}>
+      {(rows) =>
+        rows.length > 0 && (
+          <Card title={title}>
+            <LoadedList name="failed" title={title} rows={rows} columns={columnsOf(account)} />
+          </Card>
+        )
+      }
+    </Loaded>
   );
 }

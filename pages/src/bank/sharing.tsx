@@ -4,14 +4,19 @@ import { useLoad } from "../shell/load";
 import { keep, recall } from "../shell/store";
 import { t } from "../shell/words";
 
+const keyOf = (contract: string) => `bank-account/${contract}`;
+
+export async function savedSharing(contract: string): Promise<string[]> {
+  return (await recall<string[]>(keyOf(contract)).catch(() => [])) ?? [];
+}
+
 /** The list is undefined until it is loaded. */
 export function useSharing(contract: string) {
-  const key = `bank-account/${contract}`;
-  const saved = useLoad(async () => (await recall<string[]>(key).catch(() => [])) ?? [], [key]);
+  const saved = useLoad(() => savedSharing(contract), [contract]);
   const [chosen, setChosen] = useState<string[]>();
   function choose(contracts: string[]): void {
     setChosen(contracts);
-    void keep(key, contracts);
+    void keep(keyOf(contract), contracts);
   }
   return [chosen ?? saved.value, choose] as const;
 }

@@ -1,11 +1,9 @@
 /** The bank jobs, on the screens that energy communities use. */
-import { SchemaType_Kind as Kind } from "concordat/proto/contracts";
+import { bankOf } from "../bank/contract";
 import { Ordering } from "../bank/orders";
 import { Statements } from "../bank/statements";
 import { PeopleField, useList } from "../jobs/parts";
 import { Card } from "../shell/layout";
-import { knownPeople } from "../shell/names";
-import { arrayOf, textOf } from "../view/values";
 import type { ActionProps } from "./event-action";
 import { argumentsOf, officeOf } from "./job-result";
 
@@ -18,13 +16,6 @@ export function Bank({ scope, action }: ActionProps) {
   const of = officeOf(source);
   const typeOf = (event: string, name: string) =>
     argumentsOf(source, event).find((one) => one.name === name)?.type;
-  async function payers(): Promise<string[]> {
-    const { choices } = action.ask?.assign ?? {};
-    if (choices || typeOf("bank_received", "who")?.kind !== Kind.PARTY) {
-      return (await arrayOf(await scope.value(choices))).map(textOf);
-    }
-    return (await knownPeople(source.contract)).map(({ party }) => party);
-  }
   return (
     <>
       <Card>
@@ -39,11 +30,12 @@ export function Bank({ scope, action }: ActionProps) {
       )}
       {people && action.job === "bank-import" && (
         <Statements
-          of={of}
+          of={bankOf({
+            contract: source.contract,
+            schema: source.schema,
+            title: () => source.contract,
+          })}
           people={people}
-          payers={payers}
-          booksOwn={typeOf("bank_own", "purpose") !== undefined}
-          onDone={() => undefined}
         />
       )}
     </>

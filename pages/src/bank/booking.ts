@@ -1,0 +1,164 @@
+/** Runs `bank import`, and checks what it asks to sign against what it reports. */
+import { Amount } from "concordat";
+import { communitiesOf } from "../community/contract";
+import { filesOf, type Job, runJob } from "../jobs/job";
+import { type Event, insist } from "../outbox/requests";
+import { visit } from "../shell/visit";
+import type { Bank } from "./contract";
+
+/** A bank account, as an import sees it. */
+export interface Account {
+  of: Bank;
+  people: File;
+  /** The other contracts that use it. If there are any, every `who` is CONTRACT/WHO. */
+  others: string[];
+  /** A community's own money and fees are those of its organiser. */
+  organiser: string | undefined;
+}
+
+export interface Entry {
+  ref: string;
+  day: string;
+  amount: string;
+  who?: string;
+  /** Of a booked payment. */
+  shares?: Entry[];
+  /** As the statement has them. */
+  name?: string;
+  iban?: string;
+  text?: string;
+}
+
+export interface Unmatched extends Entry {
+  why?: string;
+  /** `why` without its advice for the command line. */
+  cause?: string;
+  /** The direct debit order that the entry may carry out. */
+  debit_of?: string;
+  duplicate_of?: string | null;
+  /** The order or batch that the entry may return. */
+  return_of?: string;
+  /** Two parties, of different contracts, that the entry fits. */
+  choices?: string[];
+  likely?: string[];
+  /** Its IBAN, if the entry is of another account than the import. */
+  account?: string;
+}
+
+export interface Booked extends Entry {
+  what: "collected" | "paid" | "received" | "charged" | "returned" | "undone";
+  reason?: string;
+}
+
+export interface Rejection {
+  order: string;
+  batch: string;
+  who: string;
+  amount: string;
+  return_code: string;
+  state: "withdrawn" | "withdrawn_before" | "open" | "booked" | "returned";
+}
+
+export interface Report {
+  account: string;
+  statements: number;
+  there: number;
+  booked: Booked[];
+  left: Unmatched[];
+  kept: Unmatched[];
+  left_out: Entry[];
+  ledger_only: Entry[];
+  correctable: Entry[];
+  rejections: Rejection[];
+  notes: { kind: string; who?: string; why: string }[];
+  other_contracts: string[];
+  superfluous: string[];
+  not_skipped: string[];
+  bank: { in: string; out: string; net: string };
+  ledger: { net: string };
+  skipped: string;
+  /** Of rejected orders whose other entry is on another statement. */
+  cancelled: string;
+  balance_difference: string;
+  equal: boolean;
+}
+
+type Name = "ref" | "booked" | "amount" | "purpose" | "way" | "batch" | "who" | "return_code";
+export type Args = Partial<Record<Name | "paid_by", string>>;
+export type Booking = Job<Report, Args>;
+
+const BOOKINGS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
+const ACTIONS = [...BOOKINGS, "bank_withdraw", "assign_advance"];
+
+export async function accountOf(of: Bank, people: File, others: string[]): Promise<Account> {
+  const community = (await communitiesOf(visit())).find(({ name }) => name === of.name);
+  return { of, people, others, organiser: community?.organiser };
+}
+
+/** A large batch is recorded in parts: NAME, NAME~0001 and so on. */
+function checkWithdrawals(shown: Rejection[], events: Event<Args>[], isShared: boolean): void {
+  const withdrawn = shown.filter(({ state }) => state === "withdrawn");
+  insist(events.length === withdrawn.length, "other withdrawals than those shown");
+  for (const [index, { contract, args }] of events.entries()) {
+    const { order, batch, who, return_code: code } = withdrawn[index] as Rejection;
+    const same =
+      who === (isShared ? `${contract}/${args.who}` : args.who) &&
+      batch === args.batch?.split("~")[0] &&
+      code === (args.return_code ?? code);
+    insist(same, `the withdrawal ${order}`);
+  }
+}
+
+/** A funder's advance is a funding entry, and the event that follows it. */
+function checkBookings(shown: Booked[], all: Event<Args>[], isShared: boolean): void {
+  let count = 0;
+  for (const [index, { contract, action, args }] of all.entries()) {
+    if (action === "assign_advance") {
+      const funding = all[index - 1];
+      const follows = funding?.action === "bank_own" && funding.contract === contract;
+      insist(follows && funding?.args.ref === args.ref, `the advance ${args.ref}`);
+      continue;
+    }
+    insist(count < shown.length, "other bookings than those shown");
+    const { ref, day, who = "", amount, what } = shown[count++] as Booked;
+    const isOut = action === "bank_paid" || args.way === "out";
+    const signed = args.amount && `${isOut ? "-" : ""}${args.amount}`;
+    const prefix = isShared ? `${contract}/` : "";
+    const next = all[index + 1];
+    const funder = next?.action === "assign_advance" ? `:${next.args.paid_by}` : "";
+    const name = action === "bank_own" ? `@${args.purpose}${funder}` : args.who;
+    const same =
+      signed === undefined
+        ? who.startsWith(prefix) && (what === "returned" || what === "undone")
+        : who === prefix + name && new Amount(amount).equals(signed);
+    insist(same && ref === args.ref && day === args.booked, `the booking ${args.ref}`);
+  }
+  insist(count === shown.length, "other bookings than those shown");
+}
+
+/** Without statements, it matches the kept entries again. */
+export async function runImport(
+  { of, people, others, organiser }: Account,
+  options: Record<string, string> = {},
+  statements: File[] = [],
+): Promise<Booking> {
+  const fees = of.booksOwn ? "@fees" : (organiser ?? "");
+  const job: Booking = await runJob(
+    { name: "bank-import", actions: ACTIONS, of, others, as: visit() },
+    {
+      options: { ...options, fees: of.mayBook ? fees : "", with: others.join("\n") },
+      files: [...filesOf("statement", statements), ...filesOf("people", [people])],
+    },
+  );
+  const withdrawals = job.events.filter(({ action }) => action === "bank_withdraw");
+  const bookings = job.events.filter(({ action }) => action !== "bank_withdraw");
+  checkWithdrawals(job.report?.rejections ?? [], withdrawals, others.length > 0);
+  checkBookings(job.report?.booked ?? [], bookings, others.length > 0);
+  return job;
+}
+
+/** Whether a booking is of the payment: REF#s1 and REF#r1 are of REF, and REF#3s1 is of REF#3. */
+export function isOf(payment: string, booking = ""): boolean {
+  const rest = booking.startsWith(payment) ? booking.slice(payment.length) : undefined;
+  return rest !== undefined && (payment.includes("#") ? /^([a-z]|$)/ : /^(#|$)/).test(rest);
+}

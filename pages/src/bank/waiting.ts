@@ -1,0 +1,86 @@
+/** Unbooked entries and unsettled rejections, as `bank list-waiting` has them. */
+import { Amount } from "concordat";
+import { filesOf, runJob } from "../jobs/job";
+import { current } from "../shell/cache";
+import { NotManager } from "../shell/desk";
+import * as format from "../shell/format";
+import { site } from "../shell/site";
+import type { Task } from "../shell/task";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { type Bank, bankHref, type Way } from "./contract";
+
+/** An order that the bank has rejected or returned. */
+export interface Failure {
+  order: string;
+  way: Way;
+  due: string;
+  who: string;
+  holder: string;
+  amount: string;
+  open: string;
+  state: "open" | "booked" | "due" | "ordered";
+  return_code?: string;
+  fee?: string;
+  /** Known only with the people list. */
+  held?: boolean;
+}
+
+interface Waiting {
+  /** `contracts` shared the account in the import that kept it. */
+  entries: { amount: string; contracts: string[] }[];
+  rejections: Failure[];
+}
+
+const JOB = "bank-waiting";
+
+export async function listWaiting(of: Bank, people?: File): Promise<Waiting> {
+  const { report, findings } = await runJob<Waiting, object>(
+    { name: JOB, actions: [], of, as: visit() },
+    { options: { "no-holds": `${!people}` }, files: filesOf("people", [people]) },
+  );
+  if (report) return report;
+  const cause = findings.map(({ text }) => text).join(" ");
+  throw new UserError(t("bank.waiting.failed"), { cause });
+}
+
+/** Reads no people list. At a gateway that does not work for the visitor, nothing waits. */
+export function waitingOf(of: Bank): Promise<Waiting> {
+  const nothing = { entries: [], rejections: [] };
+  return current(["bank waiting", of.name], async () => {
+    if (!site().desk.includes(JOB)) return nothing;
+    return listWaiting(of).catch((error) =>
+      error instanceof NotManager ? nothing : Promise.reject(error),
+    );
+  });
+}
+
+/** Money in and money out both wait, so they do not cancel. */
+function figureOf(amounts: string[]) {
+  const sizes = amounts.map((amount) => new Amount(amount.replace("-", "")));
+  const sum = sizes.reduce((all, one) => all.add(one), new Amount("0.00 EUR"));
+  return { count: amounts.length, sum: format.amount(sum) };
+}
+
+/** What is ordered again needs nobody's action. */
+export async function entryFigures(of: Bank) {
+  const { entries, rejections } = await waitingOf(of);
+  const failed = rejections.filter(({ state }) => state !== "ordered");
+  return {
+    unbooked: figureOf(entries.map(({ amount }) => amount)),
+    failed: figureOf(failed.map(({ open }) => open)),
+  };
+}
+
+export async function entryTasks(of: Bank): Promise<Task[]> {
+  const figures = await entryFigures(of);
+  return (["unbooked", "failed"] as const)
+    .filter((kind) => figures[kind].count > 0)
+    .map((kind) => ({
+      href: bankHref(of),
+      title: t(`bank.task.${kind}`, { count: figures[kind].count }),
+      subject: of.title(),
+      row: of.name,
+      amount: figures[kind].sum,
+    }));
+}

@@ -1,0 +1,141 @@
+/** Whom money is booked for: a person, a bill or the office itself. */
+import { useEffect, useId, useState } from "preact/hooks";
+import { current } from "../shell/cache";
+import { Field } from "../shell/controls";
+import { gather, useLoad } from "../shell/load";
+import { Name, PersonLink, searchPeople } from "../shell/names";
+import { Problem } from "../shell/problem";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import type { Account } from "./booking";
+import type { Bank } from "./contract";
+
+export const PURPOSES = ["funding", "treasury", "fees"] as const;
+const FOUND_MAX = 8;
+const BILLS_MAX = 100;
+const TYPING_MS = 300;
+
+type Bill = { id: string; payer: string; status?: string };
+
+const hasBills = (of: Bank) =>
+  !of.isByParty && of.schema.tables.some(({ name }) => name === "bill");
+
+export function billsOf(of: Bank, payers: string[]): Promise<Bill[]> {
+  if (!hasBills(of) || payers.length === 0) return Promise.resolve([]);
+  const where = { payer: payers };
+  return gather(visit().ledger.rows<Bill>(of.name, "bill", [], { where }), BILLS_MAX);
+}
+
+async function billOf(of: Bank, id: string): Promise<Bill | undefined> {
+  const read = () => gather(visit().ledger.rows<Bill>(of.name, "bill", [id]), 1);
+  return hasBills(of) ? (await current(["bill", of.name, id], read).catch(() => []))[0] : undefined;
+}
+
+/** Takes CONTRACT/WHO apart. */
+export function partsOf({ of, others }: Account, who: string): [contract: string, who: string] {
+  const contract = [of.name, ...others].find((name) => who.startsWith(`${name}/`));
+  return contract && others.length > 0
+    ? [contract, who.slice(contract.length + 1)]
+    : [of.name, who];
+}
+
+type Shown = typeof PersonLink;
+
+function BillHolder({ of, id, As }: { of: Bank; id: string; As: Shown }) {
+  const payer = useLoad(() => billOf(of, id), [of.name, id]).value?.payer;
+  return (
+    <>
+      {payer && <As contract={of.name} party={payer} />} <bdi translate={false}>{id}</bdi>
+    </>
+  );
+}
+
+/** `plain` is for a label, in which a link would take the click. */
+export function Who(props: { account: Account; who: string; plain?: boolean }) {
+  const { of, organiser } = props.account;
+  const [contract, who] = partsOf(props.account, props.who);
+  const As = props.plain ? Name : PersonLink;
+  const [own, funder] = who.split(/:(.*)/);
+  const purpose = PURPOSES.find((one) => own === `@${one}`);
+  function name() {
+    if (purpose) return t(`community.own.${purpose}`);
+    if (who === organiser) return t("bank.entry.organiser");
+    if (contract === of.name && !of.isByParty) return <BillHolder of={of} id={who} As={As} />;
+    return <As contract={contract} party={who} />;
+  }
+  return (
+    <span>
+      {name()} {purpose && funder && <Name contract={contract} party={funder} />}{" "}
+      {contract !== of.name && <small translate={false}>{contract}</small>}
+    </span>
+  );
+}
+
+async function billsFound(of: Bank, parties: string[], text: string): Promise<string[]> {
+  const [named, owed] = await Promise.all([billOf(of, text.toUpperCase()), billsOf(of, parties)]);
+  const unpaidFirst = owed.toSorted((a, b) => +(a.status === "paid") - +(b.status === "paid"));
+  return [...(named ? [named] : []), ...unpaidFirst].map(({ id }) => id);
+}
+
+/** An identifier that no list has is offered as typed, and the command checks it. */
+async function search({ of, others }: Account, text: string): Promise<string[]> {
+  const inList = async (contract: string) => (await searchPeople(contract, text)).parties;
+  const listed = await inList(of.name);
+  const typed = (found: string[]) =>
+    found.length === 0 && /^\S*[\d.]\S*$/.test(text) ? [text] : found;
+  const own = typed(of.isByParty ? listed : await billsFound(of, listed, text));
+  if (others.length === 0) return own;
+  // A contract without a people list of its own uses that of the first.
+  const elsewhere = others.map(async (other) => {
+    const found = await inList(other);
+    return typed(found.length > 0 ? found : listed).map((party) => `${other}/${party}`);
+  });
+  const lists = [own.map((who) => `${of.name}/${who}`), ...(await Promise.all(elsewhere))];
+  return lists.flatMap((list) => list.slice(0, FOUND_MAX));
+}
+
+/** A search field, and a choice among the likely and the found. */
+export function WhoPicker(props: {
+  account: Account;
+  label: string;
+  likely: string[];
+  value: string;
+  onValue(who: string): void;
+}) {
+  const { account, label, likely, value } = props;
+  const group = useId();
+  const [text, setText] = useState("");
+  const [asked, setAsked] = useState("");
+  useEffect(() => {
+    const timer = setTimeout(() => setAsked(text.trim()), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  const load = useLoad(async () => (asked.length < 2 ? [] : search(account, asked)), [asked]);
+  const found = (load.value ?? []).slice(0, FOUND_MAX * (1 + account.others.length));
+  const offered = [...new Set([...likely, ...found, value])].filter(Boolean);
+  const hint = t(account.of.isByParty ? "bank.entry.search" : "bank.entry.search.bill");
+  return (
+    <div class="bank-picker">
+      <Field type="search" label={label} hint={hint} value={text} onValue={setText} />
+      <div role="radiogroup" aria-label={label}>
+        {offered.map((who) => (
+          <label key={who} class="community-check">
+            <input
+              type="radio"
+              name={group}
+              checked={who === value}
+              onChange={() => props.onValue(who)}
+            />
+            <Who account={account} who={who} plain />
+            <small>{/\.m(\d+)$/.exec(who)?.[1]?.replace(/^/, "#")}</small>
+            {likely.includes(who) && <small>{t("bank.entry.likely")}</small>}
+          </label>
+        ))}
+      </div>
+      <p class="hint" role="status">
+        {asked.length >= 2 && load.value?.length === 0 && t("list.none")}
+      </p>
+      {load.state === "failed" && <Problem error={load.error} />}
+    </div>
+  );
+}
