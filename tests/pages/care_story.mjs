@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { decide } from "./bank_entries.mjs";
+import { decide as decideEntry } from "./bank_entries.mjs";
 import { choosePerson } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { comeBack, signUp, step } from "./journey.mjs";
@@ -384,13 +384,13 @@ async function sharedAccount({ payer, iban }) {
   }
   await payer.upload("community.statement", stage.scratch("gedeeld.sta", lines.join("\n")));
   await payer.press(payer.getByRole("checkbox", { name: RECOVERY }));
-  await decide(payer, entry(5), { who: debtor, option: RECOVERY });
-  await decide(payer, entry(9000), { kind: "community.own.treasury" });
+  await decideEntry(payer, entry(5), { who: debtor, option: RECOVERY });
+  await decideEntry(payer, entry(9000), { kind: "community.own.treasury" });
   await book();
   await step(stage, payer, "care-22-shared-account");
   await payer.upload("community.statement", stage.scratch("opnieuw.sta", lines.join("\n")));
   await payer.press("bank.statement.correctable");
-  await decide(payer, entry(9000), { kind: "community.own.funding" });
+  await decideEntry(payer, entry(9000), { kind: "community.own.funding" });
   await book();
   const balance = (account) => stage.run("balance", account, as(PAYER));
   assert.match(await balance(`${CARE}/office_money[funding]`), /9000\.00 EUR/);

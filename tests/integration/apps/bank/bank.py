@@ -198,7 +198,7 @@ def transfers(desk: Desk) -> None:
 
 
 def without_statement(desk: Desk) -> None:
-    """Entries are decided and corrected as the web UI does it: from the directory and the ledger."""
+    """Entries are decided and corrected as in the web UI: from the directory and the ledger."""
     before = wallets(desk, "bakery", "home")
 
     def credited() -> list[int]:
