@@ -9,7 +9,8 @@
 #include "apps/common/bank/bank_tables.h"
 
 /* Appends those of the window to the array (docs/reference/bank.md has the keys). The caller has
- * read the bookings. With the people list, it also finds who is on hold. DENIED, TIMEOUT, CORRUPT. */
+ * read the bookings. With the people list, it also finds who is on hold.
+ * DENIED, TIMEOUT, CORRUPT. */
 err bank_unsettled_list(struct bank_tables *b, int32_t today, json_t *list) ERR_MUST_USE;
 
 #endif

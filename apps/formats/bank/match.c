@@ -609,24 +609,6 @@ static void take_any_line(struct match *m, struct line *l)
     }
 }
 
-/* Corrections of booked payments that no statement has. */
-static void take_recalled(struct match *m)
-{
-    size_t count = 0;
-    const struct recalled *all =
-        match_recall_all(m, m->bookings, m->booking_count, &m->arena, &count);
-    for (size_t i = 0; i < m->word_count; i++) {
-        const struct match_word *w = &m->words[i];
-        for (size_t k = 0; k < count && !w->used && match_word_changes(w) && w->alias != NULL;
-             k++) {
-            if (strcmp(all[k].ref, w->alias) == 0) {
-                struct line l = match_recall_line(m, &all[k]);
-                take_any_line(m, &l);
-            }
-        }
-    }
-}
-
 static void take_lines(struct match *m, struct line *lines, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -641,7 +623,7 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
         }
     }
     if (m->recalls) {
-        take_recalled(m);
+        match_recall_named(m, take_any_line);
     }
     match_rejected_finish(m);
     match_candidates_mark(m);

@@ -88,7 +88,7 @@ struct recalled *match_recall_all(const struct match *m, const struct match_book
     return all;
 }
 
-struct line match_recall_line(struct match *m, const struct recalled *r)
+static struct line line_of(struct match *m, const struct recalled *r)
 {
     static const struct camt_statement NO_STATEMENT = {.partial = true};
     const struct movement *booked = duplicates_find(m, r->ref);
@@ -108,4 +108,21 @@ struct line match_recall_line(struct match *m, const struct recalled *r)
                            .statement = &NO_STATEMENT};
     return (struct line){
         .payment = payment, .movement = v, .ref = r->ref, .cents = r->cents, .day = r->day};
+}
+
+void match_recall_named(struct match *m, void (*take)(struct match *m, struct line *l))
+{
+    size_t count = 0;
+    const struct recalled *all =
+        match_recall_all(m, m->bookings, m->booking_count, &m->arena, &count);
+    for (size_t i = 0; i < m->word_count; i++) {
+        const struct match_word *w = &m->words[i];
+        const bool may_name = match_word_changes(w) && w->alias != NULL;
+        for (size_t k = 0; k < count && may_name && !w->used; k++) {
+            if (strcmp(all[k].ref, w->alias) == 0) {
+                struct line l = line_of(m, &all[k]);
+                take(m, &l);
+            }
+        }
+    }
 }

@@ -19,7 +19,8 @@ struct recalled {
 struct recalled *match_recall_all(const struct match *m, const struct match_booking *bookings,
                                   size_t booking_count, struct arena *a, size_t *ret_count);
 
-/* A line without name, account or text, which is never kept. After duplicates_merge. */
-struct line match_recall_line(struct match *m, const struct recalled *r);
+/* Calls `take` for each of them that an unused word changes. Its line has no name, account or text,
+ * and is never kept. After the lines of the statements. */
+void match_recall_named(struct match *m, void (*take)(struct match *m, struct line *l));
 
 #endif

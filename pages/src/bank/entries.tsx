@@ -172,6 +172,11 @@ function EntryDecision({ account, entry }: { account: Account; entry: Unmatched 
           <p>{t("bank.entry.left_out")}</p>
         </Notice>
       )}
+      {books && !isDone && (
+        <Notice tone="info" focus>
+          <p>{t("bank.entry.check")}</p>
+        </Notice>
+      )}
       {tried && books && <Preview {...tried} account={account} onDone={() => setDone(true)} />}
       {tried && (
         <div class="buttons">

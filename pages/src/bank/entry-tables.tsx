@@ -47,7 +47,7 @@ function EntryList<T extends Entry>(
       rank: ({ amount }) => Number.parseFloat(amount),
       figures: true,
     },
-    ...(action ? [{ head: t("bank.entry.action"), cell: action }] : []),
+    ...(action ? [{ head: t("bank.entry.action"), cell: action, figures: true }] : []),
   ];
   return <LoadedList {...{ name, title, rows, columns }} />;
 }

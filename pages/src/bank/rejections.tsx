@@ -78,17 +78,14 @@ function NextStep({ account, failure }: { account: Account; failure: Failure }) 
               {t("bank.failed.correct")}
             </a>
           )}
-          <a class="button" href={bankHref(of, way)}>
-            {t(held ? "bank.release" : `bank.failed.again.${way}`)}
-          </a>
-          {letter && (
-            <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />
-          )}
-          {way === "collect" && (
-            <a class="button" href={person}>
-              {t("bank.failed.write_off")}
+          {!held && (
+            <a class="button" href={bankHref(of, way)}>
+              {t(`bank.failed.again.${way}`)}
             </a>
           )}
+          {letter && <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />}
+          {held && <a href={bankHref(of, way)}>{t("bank.release")}</a>}
+          {way === "collect" && <a href={person}>{t("bank.failed.write_off")}</a>}
         </div>
       )}
     </div>

@@ -267,7 +267,7 @@ function Check({ account, files, onOffer }: CheckProps) {
           )
         }
       </Loaded>
-      <Columns state={columns} />
+      {columns.confirmed && <Card><Columns state={columns} /></Card>}
     </>
   );
 }

@@ -113,6 +113,12 @@ export function WhoPicker(props: {
   const load = useLoad(async () => (asked.length < 2 ? [] : search(account, asked)), [asked]);
   const found = (load.value ?? []).slice(0, FOUND_MAX * (1 + account.others.length));
   const offered = [...new Set([...likely, ...found, value])].filter(Boolean);
+  /** Her member number tells namesakes apart. */
+  function noteOf(who: string): string {
+    const number = /\.m(\d+)$/.exec(who)?.[1];
+    const notes = [number && `#${number}`, likely.includes(who) && t("bank.entry.likely")];
+    return notes.filter(Boolean).join(" · ");
+  }
   const hint = t(account.of.isByParty ? "bank.entry.search" : "bank.entry.search.bill");
   return (
     <div class="bank-picker">
@@ -126,9 +132,9 @@ export function WhoPicker(props: {
               checked={who === value}
               onChange={() => props.onValue(who)}
             />
-            <Who account={account} who={who} plain />
-            <small>{/\.m(\d+)$/.exec(who)?.[1]?.replace(/^/, "#")}</small>
-            {likely.includes(who) && <small>{t("bank.entry.likely")}</small>}
+            <span>
+              <Who account={account} who={who} plain /> <small>{noteOf(who)}</small>
+            </span>
           </label>
         ))}
       </div>
