@@ -83,7 +83,9 @@ function NextStep({ account, failure }: { account: Account; failure: Failure }) 
               {t(`bank.failed.again.${way}`)}
             </a>
           )}
-          {letter && <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />}
+          {letter && (
+            <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />
+          )}
           {held && <a href={bankHref(of, way)}>{t("bank.release")}</a>}
           {way === "collect" && <a href={person}>{t("bank.failed.write_off")}</a>}
         </div>

@@ -232,7 +232,7 @@ function Check({ account, files, onOffer }: CheckProps) {
   if (columns.isOpen) {
     return (
       <Card>
-        <Columns state={columns} />
+        <Columns state={columns} Heading="h2" />
       </Card>
     );
   }
@@ -267,7 +267,11 @@ function Check({ account, files, onOffer }: CheckProps) {
           )
         }
       </Loaded>
-      {columns.confirmed && <Card><Columns state={columns} /></Card>}
+      {columns.mapping && (
+        <Card>
+          <Columns state={columns} Heading="h2" />
+        </Card>
+      )}
     </>
   );
 }
