@@ -21,6 +21,8 @@ interface Lists {
   owners: string[];
   /** The owners of the registered lists in force, including an inherited one. */
   registered: string[];
+  /** The size of the visitor's own list. */
+  people: number;
 }
 
 const NAMES = "names";
@@ -40,7 +42,7 @@ async function ask(contract: string, options: () => Record<string, string>) {
   const asker = currentVisit();
   if (!hasDirectory() || !asker || ["", "ledger"].includes(contract)) {
     options();
-    return { owners: [], registered: [], names: new Map<string, string>(), more: false };
+    return { owners: [], registered: [], people: 0, names: new Map<string, string>(), more: false };
   }
   const run = () =>
     desk("directory-names", { options: { contract, ...options() } }, atThisGateway());
@@ -50,6 +52,7 @@ async function ask(contract: string, options: () => Record<string, string>) {
   const {
     owners = [],
     registered = [],
+    people = 0,
     names = {},
     more = false,
   } = JSON.parse(work.output || "{}");
@@ -57,11 +60,14 @@ async function ask(contract: string, options: () => Record<string, string>) {
   if (asker === currentVisit()) {
     const isElsewhere = registered.length > 0 && owners.length === 0;
     cache.setQueryData([NAMES, "unavailable", contract], work.exit !== 0 || isElsewhere);
-    if (work.exit === 0) cache.setQueryData([NAMES, "lists", contract], { owners, registered });
+    // Only the answer to a selection has the size.
+    const size = people || (listsIn(contract)?.people ?? 0);
+    if (work.exit === 0)
+      cache.setQueryData([NAMES, "lists", contract], { owners, registered, people: size });
     cache.setQueryData([NAMES, "known", contract], new Map([...knownIn(contract), ...found]));
   }
   if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
-  return { owners, registered, names: found, more };
+  return { owners, registered, people, names: found, more };
 }
 
 const knownIn = (contract: string) =>
@@ -116,10 +122,10 @@ export async function partyName(shownIn: string, party: string): Promise<string>
 
 export async function listsOf(contract: string): Promise<Lists> {
   const read = async () => {
-    const { owners, registered } = await ask(contract, () => ({
+    const { owners, registered, people } = await ask(contract, () => ({
       party: visit().party || "ledger",
     }));
-    return { owners, registered };
+    return { owners, registered, people };
   };
   return cached([NAMES, "lists", contract], read, FRESH_MS);
 }

@@ -31,6 +31,8 @@ interface Wanted extends Partial<ListState> {
   test?(match: Match): Promise<boolean>;
   /** The scan ends as early as that of a first page. */
   isBrief?: boolean;
+  /** The search is for a number, and not also for a name. */
+  isByNumber?: boolean;
 }
 
 interface Found {
@@ -117,7 +119,10 @@ export async function findRows(outer: Scope, section: Section, wanted: Wanted): 
     list = list.within({ pageSize }).matching(section.match)?.matching(filters);
   }
   if (list instanceof Rows && section.search && search !== "") {
-    const found = await searchesOf(list, section.search, search);
+    const rows = list;
+    const isWanted = (name: string) =>
+      !wanted.isByNumber || rows.declared(name)?.type?.kind === Kind.STRING;
+    const found = await searchesOf(rows, section.search.filter(isWanted), search);
     [list, words, note] = [union(found.searches), "", found.note];
   }
   const isExact = section.where === undefined && !test && words === "";

@@ -1,0 +1,140 @@
+/** Finds people by name or number, and documents by number, in all offices of the visitor. */
+import { Amount } from "concordat";
+import { href } from "../shell/address";
+import * as format from "../shell/format";
+import { FIRST_ROWS } from "../shell/list";
+import { isPartyName, type Person, partyName, searchPeople } from "../shell/names";
+import { headerParties } from "../shell/roles";
+import { locale, t } from "../shell/words";
+import { allCases, type Case, rootScope } from "../view/cases";
+import { lineOf } from "../view/content";
+import { heading } from "../view/display";
+import type { Section } from "../view/format";
+import { findRows } from "../view/matches";
+import { type Office, offices, officesWithPeople } from "../view/offices";
+import { Scope } from "../view/scope";
+import { Source } from "../view/source";
+
+export interface FoundPerson extends Person {
+  /** Whose lists have her. */
+  offices: Office[];
+}
+
+export interface FoundDocument {
+  href: string;
+  number: string;
+  kind: string;
+  /** Whom it concerns, and its amount. */
+  summary: string;
+}
+
+export interface Found {
+  people: FoundPerson[];
+  documents: FoundDocument[];
+  /** The words fit more than is shown. */
+  more: boolean;
+}
+
+/** One entry for each party, sorted by name. The contracts' own institutions are left out. */
+export async function gatherPeople(lists: [Office, Person[]][]): Promise<FoundPerson[]> {
+  const all = new Map<string, FoundPerson>();
+  for (const [office, people] of lists) {
+    const institutions = Object.values(await headerParties(office.schema));
+    for (const person of people.filter(({ party }) => !institutions.includes(party))) {
+      const found = all.get(person.party) ?? { ...person, offices: [] };
+      found.offices.push(office);
+      all.set(person.party, found);
+    }
+  }
+  const { compare } = new Intl.Collator(locale());
+  return [...all.values()].sort((a, b) => compare(a.name, b.name));
+}
+
+/** A word with a digit or a dot may be a party's name, or a member number. */
+function partiesMeantBy(text: string, contract: string): string[] {
+  const word = text.toLowerCase();
+  if (!/[\d.]/.test(word)) return [];
+  return [word, `${contract}.m${word.replace(/^m?0*(?=\d)/, "")}`].filter(isPartyName);
+}
+
+async function peopleIn(office: Office, text: string) {
+  const { contract } = office;
+  const { parties, more } = await searchPeople(contract, text);
+  const named = [...new Set([...parties, ...partiesMeantBy(text, contract)])].map(
+    async (party) => ({ party, name: await partyName(contract, party) }),
+  );
+  const people = (await Promise.all(named)).filter(({ party, name }) => name !== party);
+  return { list: [office, people] as [Office, Person[]], more };
+}
+
+/** The rows with a page of their own, in the sections whose `search` has a text. */
+async function rowsIn(of: Case, search: string): Promise<FoundDocument[]> {
+  const scope = rootScope(of);
+  async function inSection(section: Section): Promise<FoundDocument[]> {
+    if (!section.search || !section.details || !(await scope.allows(section.if))) return [];
+    const wanted = { search, limit: FIRST_ROWS, isBrief: true, isByNumber: true };
+    const { matches } = await findRows(scope, section, wanted);
+    const found = matches.map(async (match) => {
+      const line = await lineOf(section, of.base, match);
+      const number = `${match.row[section.search?.[0] ?? ""]}`;
+      const texts = line.cells.map(({ text }) => text).filter((text) => text && text !== number);
+      const kind = `${of.title()} · ${heading(of.contract, "view", section.name)}`;
+      return { href: line.href ?? "", number, kind, summary: texts.join(" · ") };
+    });
+    return Promise.all(found);
+  }
+  return (await Promise.all(of.view.map(inSection))).flat();
+}
+
+/** The rows with a `number` and a `gross` amount. They are on the page of their recipient. */
+async function invoicesIn({ contract, schema }: Office, search: string): Promise<FoundDocument[]> {
+  const source = new Source(schema);
+  const isInvoice = (table: string) =>
+    ["number", "who", "gross"].every((field) => source.rows(table)?.declared(field));
+  const tables = schema.tables.filter(({ name, owner }) => !owner && isInvoice(name));
+  const results = tables.map(({ name }) =>
+    findRows(
+      new Scope(source),
+      { name, rows: `table.${name}`, search: ["number"] },
+      { search, limit: FIRST_ROWS, isBrief: true },
+    ),
+  );
+  const found = (await Promise.all(results))
+    .flatMap(({ matches }) => matches)
+    .map(async ({ row: { number, who, gross } }) => ({
+      href: href("person", `${who}`),
+      number: `${number}`,
+      kind: t("search.invoice"),
+      summary: [
+        await partyName(contract, `${who}`),
+        gross instanceof Amount && format.amount(gross),
+      ]
+        .filter(Boolean)
+        .join(" · "),
+    }));
+  return Promise.all(found);
+}
+
+async function documentsOf(text: string): Promise<FoundDocument[]> {
+  // Every number has a digit. A search for a name is spared the scans of these tables.
+  if (!/\d/.test(text)) return [];
+  const [served, cases] = await Promise.all([offices(), allCases()]);
+  const own = cases.filter(
+    (of) => !of.isBroken && served.some((one) => one.contract === of.contract),
+  );
+  const parts = [
+    ...own.map((of) => rowsIn(of, text)),
+    ...served.map((office) => invoicesIn(office, text)),
+  ];
+  return (await Promise.all(parts)).flat();
+}
+
+export async function search(text: string): Promise<Found> {
+  const served = await officesWithPeople();
+  const [lists, documents] = await Promise.all([
+    Promise.all(served.map((office) => peopleIn(office, text))),
+    documentsOf(text),
+  ]);
+  const people = await gatherPeople(lists.map(({ list }) => list));
+  return { people, documents, more: lists.some(({ more }) => more) };
+}
